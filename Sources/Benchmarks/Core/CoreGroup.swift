@@ -18,7 +18,7 @@ struct CoreGroup: ~Copyable {
   private let single = [[UInt8](repeating: 0, count: 128)]
   private let nodes: UnsafeMutablePointer<RaftNode>
   private let count: Int
-  private var ring = MessageRing()
+  private var queue = MessageQueue()
   private var now = Instant.zero
   /// How many messages nodes have taken in so far.
   private(set) var delivered = 0
@@ -81,20 +81,24 @@ struct CoreGroup: ~Copyable {
     deliverAll()
   }
 
-  /// Delivers messages in order until none are left. Answers to a wave end no turn of the leader:
-  /// the commit index that they raise travels with the next wave.
+  /// Delivers messages in order until none are left. Answers to a wave end no turn of the leader, who does at once what all of
+  /// them ask for: the commit index that they raise travels with the next wave.
   private mutating func deliverAll() {
-    while ring.count > 0 {
-      let envelope = ring.removeFirst()
-      let slot = envelope.to.slot
-      nodes[slot].receive(envelope, at: now)
-      delivered += 1
-      if nodes[slot].role == .leader { nodes[slot].drain(into: &ring, at: now) } else { endTurn(of: slot) }
+    while !queue.isEmpty {
+      var isAnswered = false
+      while !queue.isEmpty {
+        let envelope = queue.removeFirst()
+        let slot = envelope.to.slot
+        nodes[slot].receive(envelope, at: now)
+        delivered += 1
+        if nodes[slot].role == .leader { isAnswered = true } else { endTurn(of: slot) }
+      }
+      if isAnswered { nodes[0].drain(into: &queue, at: now) }
     }
   }
 
   private mutating func endTurn(of slot: Int) {
     nodes[slot].endTurn(at: now)
-    nodes[slot].drain(into: &ring, at: now)
+    nodes[slot].drain(into: &queue, at: now)
   }
 }

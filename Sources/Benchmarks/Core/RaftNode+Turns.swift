@@ -17,10 +17,11 @@ extension RaftNode {
 
   /// Does what the node wants: writes are durable at once, messages are queued, entries are applied.
   @inline(__always)
-  mutating func drain(into ring: inout MessageRing, at now: Instant) {
-    if let last = effects.writes.popLast()?.sequence { writesCompleted(through: last, at: now) }
-    ring.append(moving: &effects.messages)
-    effects.removeAll()
+  mutating func drain(into queue: inout MessageQueue, at now: Instant) {
+    if !effects.writes.isEmpty { writesCompleted(through: effects.writes.removeLast().sequence, at: now) }
+    queue.append(moving: &effects.messages)
+    // Nothing else is wanted of a host here, save that elections are events.
+    if !effects.events.isEmpty { effects.events.removeAll(keepingCapacity: true) }
     let applicable = applicableIndex
     if applicable > appliedIndex {
       applied(through: applicable, at: now)

@@ -9,7 +9,7 @@ struct FleetGroup: ~Copyable {
   private let nodeCount: Int
   private let secretaries: UnsafeMutablePointer<SecretaryNode>
   private let secretaryCount: Int
-  private var ring = MessageRing()
+  private var queue = MessageQueue()
   private var now = Instant.zero
   /// How many messages nodes and secretaries have taken in so far.
   private(set) var delivered = 0
@@ -82,8 +82,8 @@ struct FleetGroup: ~Copyable {
   }
 
   private mutating func deliverAll() {
-    while ring.count > 0 {
-      let envelope = ring.removeFirst()
+    while !queue.isEmpty {
+      let envelope = queue.removeFirst()
       let slot = envelope.receiver.slot
       delivered += 1
       if slot >= FleetGroup.firstSecretary {
@@ -91,7 +91,7 @@ struct FleetGroup: ~Copyable {
         drainSecretary(slot - FleetGroup.firstSecretary)
       } else {
         nodes[slot].receive(envelope, at: now)
-        if nodes[slot].role == .leader { nodes[slot].drain(into: &ring, at: now) } else { endTurn(of: slot) }
+        if nodes[slot].role == .leader { nodes[slot].drain(into: &queue, at: now) } else { endTurn(of: slot) }
       }
     }
   }
@@ -99,12 +99,11 @@ struct FleetGroup: ~Copyable {
   private mutating func drainSecretary(_ place: Int) {
     let secretary = secretaries + place
     secretary.pointee.endTurn(at: now)
-    for message in secretary.pointee.messages.indices { ring.append(secretary.pointee.messages[message]) }
-    secretary.pointee.messages.removeAll(keepingCapacity: true)
+    queue.append(moving: &secretary.pointee.messages)
   }
 
   private mutating func endTurn(of slot: Int) {
     nodes[slot].endTurn(at: now)
-    nodes[slot].drain(into: &ring, at: now)
+    nodes[slot].drain(into: &queue, at: now)
   }
 }

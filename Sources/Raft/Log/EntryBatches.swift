@@ -36,8 +36,22 @@ struct EntryBatches: Sendable {
     push(Batch(first: first, entries: entries))
   }
 
-  /// Begins a batch of this node's own, to which entries are added one by one.
-  mutating func start(at first: LogIndex) {
+  /// Begins a batch of this node's own with an entry, which takes so many bytes.
+  mutating func start(at first: LogIndex, with entry: consuming Entry, bytes: Int) {
+    var entries = emptyArray()
+    entries.append(entry)
+    push(Batch(first: first, entries: entries, bytes: bytes))
+  }
+
+  /// The same with commands, which take so many bytes as entries.
+  mutating func start(at first: LogIndex, with commands: [[UInt8]], in term: Term, bytes: Int) {
+    var entries = emptyArray()
+    EntryBatches.add(commands, in: term, to: &entries)
+    push(Batch(first: first, entries: entries, bytes: bytes))
+  }
+
+  /// An array with the memory of one that was dropped, if there is one.
+  private mutating func emptyArray() -> [Entry] {
     var entries: [Entry] = []
     // What was dropped last may still be in others' hands, and its memory with it.
     if spares > 1 {
@@ -47,11 +61,10 @@ struct EntryBatches: Sendable {
       spares -= 1
       entries.removeAll(keepingCapacity: true)
     }
-    push(Batch(first: first, entries: entries))
+    return entries
   }
 
   /// Adds an entry, which takes so many bytes, to the last batch.
-  @inline(__always)
   mutating func append(_ entry: consuming Entry, bytes: Int) {
     let last = place(count &- 1)
     ring[last].entries.append(entry)
@@ -61,12 +74,13 @@ struct EntryBatches: Sendable {
   /// Adds commands, which take so many bytes as entries, to the last batch.
   mutating func append(_ commands: [[UInt8]], in term: Term, bytes: Int) {
     let last = place(count &- 1)
-    // Out of the ring meanwhile, so that this is looked up once.
-    var entries: [Entry] = []
-    swap(&entries, &ring[last].entries)
-    for place in commands.indices { entries.append(Entry(term: term, payload: .command(commands[place]))) }
-    swap(&entries, &ring[last].entries)
+    EntryBatches.add(commands, in: term, to: &ring[last].entries)
     ring[last].bytes += bytes
+  }
+
+  @inline(__always)
+  private static func add(_ commands: [[UInt8]], in term: Term, to entries: inout [Entry]) {
+    for place in commands.indices { entries.append(Entry(term: term, payload: .command(commands[place]))) }
   }
 
   private mutating func push(_ batch: consuming Batch) {

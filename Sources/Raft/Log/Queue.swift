@@ -1,45 +1,59 @@
-/// A first-in-first-out queue in one reused buffer.
+/// A first-in-first-out queue that needs no memory of its own while it holds a single element, as most do.
 ///
-/// Elements that left stay in the buffer until at least as many have left as remain; they must be small.
+/// The others lie in one reused buffer. Those that left stay there until at least as many have left as remain; they must be
+/// small.
 struct Queue<Element: Sendable>: Sendable {
-  private var elements: ContiguousArray<Element> = []
+  private(set) var first: Element?
+  private var others: ContiguousArray<Element> = []
+  /// How many of the others have left.
   private var head = 0
 
-  var count: Int { elements.count - head }
+  var count: Int { first == nil ? 0 : 1 + others.count - head }
 
-  var isEmpty: Bool { head == elements.count }
-
-  var first: Element? { isEmpty ? nil : elements[head] }
+  var isEmpty: Bool { first == nil }
 
   /// The element `offset` places behind the first one.
   subscript(offset: Int) -> Element {
     @inline(__always)
-    _read {
+    get {
       precondition(offset >= 0, "queue offset \(offset) is negative")
-      yield elements[head + offset]
+      return offset == 0 ? first! : others[head + offset - 1]
     }
     @inline(__always)
     _modify {
       precondition(offset >= 0, "queue offset \(offset) is negative")
-      yield &elements[head + offset]
+      if offset == 0 { yield &first! } else { yield &others[head + offset - 1] }
     }
   }
 
-  mutating func append(_ element: consuming Element) { elements.append(element) }
+  @inline(__always)
+  mutating func append(_ element: consuming Element) {
+    if first == nil { first = element } else { others.append(element) }
+  }
 
+  @inline(__always)
   mutating func removeFirst() -> Element {
-    if count == 1 && head == 0 { return elements.removeLast() }
-    let element = elements[head]
-    head += 1
-    if head * 2 >= elements.count {
-      elements.removeFirst(head)
-      head = 0
-    }
+    guard let element = first.take() else { preconditionFailure("an empty queue has no first element") }
+    if !others.isEmpty { moveUp() }
     return element
   }
 
+  private mutating func moveUp() {
+    if others.count == 1 {
+      first = others.removeLast()
+      return
+    }
+    first = others[head]
+    head += 1
+    if head * 2 >= others.count {
+      others.removeFirst(head)
+      head = 0
+    }
+  }
+
   mutating func removeAll() {
-    elements.removeAll(keepingCapacity: true)
+    first = nil
+    others.removeAll(keepingCapacity: true)
     head = 0
   }
 }

@@ -76,8 +76,11 @@ struct RaftLog: Sendable {
   mutating func append(_ entry: consuming Entry, startsBatch: Bool = false) {
     let position = LogPosition(index: last.index.next, term: entry.term)
     let bytes = entry.cost
-    if startsBatch || batches.isEmpty { batches.start(at: position.index) }
-    batches.append(entry, bytes: bytes)
+    if startsBatch || batches.isEmpty {
+      batches.start(at: position.index, with: entry, bytes: bytes)
+    } else {
+      batches.append(entry, bytes: bytes)
+    }
     if position.term != last.term { lastTermStart = position.index }
     last = position
   }
@@ -85,8 +88,11 @@ struct RaftLog: Sendable {
   /// Appends commands of this node's own, which take so many bytes as entries.
   mutating func append(_ commands: [[UInt8]], in term: Term, bytes: Int, startsBatch: Bool) {
     let first = last.index.next
-    if startsBatch || batches.isEmpty { batches.start(at: first) }
-    batches.append(commands, in: term, bytes: bytes)
+    if startsBatch || batches.isEmpty {
+      batches.start(at: first, with: commands, in: term, bytes: bytes)
+    } else {
+      batches.append(commands, in: term, bytes: bytes)
+    }
     if term != last.term { lastTermStart = first }
     last = LogPosition(index: last.index + commands.count, term: term)
   }

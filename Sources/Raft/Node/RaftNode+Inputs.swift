@@ -89,6 +89,8 @@ extension RaftNode {
     if role == .leader { onOwnWriteDurable() }
     while let promise = writes.release() {
       switch consume promise {
+      case .accepted(let message, let target, let secretary):
+        effects.messages.append(Envelope(from: id, to: target, message: .appendAccepted(message), via: secretary))
       case .send(let envelope): effects.messages.append(consume envelope)
       case .ownVote(let term): onOwnVoteDurable(in: term)
       }
@@ -135,6 +137,8 @@ extension RaftNode {
     let message = promise.wrapped
     if writes.isSettled || breaksPromise(message) {
       effects.messages.append(Envelope(from: id, to: target, message: consume message, via: secretary))
+    } else if case .appendAccepted(let message) = message {
+      writes.gate(.accepted(message, to: target, via: secretary))
     } else {
       writes.gate(.send(Envelope(from: id, to: target, message: consume message, via: secretary)))
     }

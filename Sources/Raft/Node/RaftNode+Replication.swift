@@ -72,16 +72,18 @@ extension RaftNode {
   private mutating func sendSlice() {
     let first = leadership.sliceFirst
     let previousTerm = log.term(at: first.previous)
-    let message = append(leadership.slice, after: LogPosition(index: first.previous, term: previousTerm ?? .zero))
-    let bytes = leadership.sliceBytes
+    let previous = LogPosition(index: first.previous, term: previousTerm ?? .zero)
+    let (count, bytes) = (leadership.slice.count, leadership.sliceBytes)
     // Who has more on its way than one message may carry could have to wait for others.
     let byteLimit = min(settings.maximumBytesPerMessage, settings.maximumInflightBytes)
-    for slot in peers {
+    // By place: a loop over the elements holds on to the array.
+    for place in peers.indices {
+      let slot = peers[place]
       if previousTerm != nil,
         progress[slot].awaits(first, inflightLimit: settings.maximumInflightMessages, byteLimit: byteLimit)
       {
-        send(message, to: NodeID(UInt32(slot)))
-        noteSent(to: slot, count: message.entries.count, bytes: bytes)
+        send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
+        noteSent(to: slot, count: count, bytes: bytes)
       } else {
         sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
       }

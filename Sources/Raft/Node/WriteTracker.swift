@@ -27,7 +27,9 @@ struct WriteTracker: Sendable {
 
   /// What waits for the writes before it.
   enum Promise: Sendable {
-    case send(Envelope)
+    /// What followers say most often; it refers to nothing, and so is moved quickly.
+    case accepted(AppendAccepted, to: NodeID, via: NodeID?)
+    indirect case send(Envelope)
     /// The candidate's vote for itself in this term.
     case ownVote(Term)
   }
@@ -60,8 +62,8 @@ struct WriteTracker: Sendable {
     guard sequence > completed else { return }
     completed = sequence
     lastProgress = now
-    while !pending.isEmpty, pending[0].sequence <= sequence {
-      let first = pending.removeFirst()
+    while let first = pending.first, first.sequence <= sequence {
+      _ = pending.removeFirst()
       durableIndex = max(durableIndex, first.lastIndex)
       durableCommit = max(durableCommit, first.commit)
     }
@@ -69,7 +71,7 @@ struct WriteTracker: Sendable {
 
   /// The next promise that may leave now.
   mutating func release() -> Promise? {
-    guard !gated.isEmpty, gated[0].after <= completed else { return nil }
+    guard let first = gated.first, first.after <= completed else { return nil }
     return gated.removeFirst().promise
   }
 

@@ -1,0 +1,68 @@
+import Raft
+
+/// A first-in-first-out queue of messages, in the arrays in which nodes left them.
+///
+/// A node gets an empty array of the queue for each that it leaves there, so that their memory is used again and again.
+struct MessageQueue: ~Copyable {
+  /// A ring; each array has its messages from the last to the first, since an array gives away no other than its last element
+  /// without a copy.
+  private var arrays: UnsafeMutablePointer<ContiguousArray<Envelope>>
+  /// A power of two.
+  private var capacity: Int
+  private var head = 0
+  private var count = 0
+
+  init(capacity: Int = 16) {
+    self.capacity = capacity
+    arrays = .allocate(capacity: capacity)
+    arrays.initialize(repeating: [], count: capacity)
+  }
+
+  deinit {
+    arrays.deinitialize(count: capacity)
+    arrays.deallocate()
+  }
+
+  var isEmpty: Bool { count == 0 }
+
+  /// Takes all messages out of an array, in their order.
+  @inline(__always)
+  mutating func append(moving messages: inout ContiguousArray<Envelope>) {
+    guard !messages.isEmpty else { return }
+    if messages.count > 1 { MessageQueue.turnRound(&messages) }
+    if count == capacity { grow() }
+    swap(&arrays[(head + count) & (capacity - 1)], &messages)
+    count += 1
+  }
+
+  /// Reverses the order by moving messages, while `reverse` copies them and so counts what they refer to.
+  private static func turnRound(_ messages: inout ContiguousArray<Envelope>) {
+    messages.withUnsafeMutableBufferPointer { messages in
+      for place in 0..<messages.count / 2 { messages.swapAt(place, messages.count - 1 - place) }
+    }
+  }
+
+  /// The oldest message; the queue must not be empty.
+  @inline(__always)
+  mutating func removeFirst() -> Envelope {
+    precondition(count > 0, "no message is waiting")
+    let envelope = arrays[head].removeLast()
+    if arrays[head].isEmpty {
+      head = (head + 1) & (capacity - 1)
+      count -= 1
+    }
+    return envelope
+  }
+
+  private mutating func grow() {
+    let larger = UnsafeMutablePointer<ContiguousArray<Envelope>>.allocate(capacity: capacity * 2)
+    for offset in 0..<count {
+      (larger + offset).moveInitialize(from: arrays + ((head + offset) & (capacity - 1)), count: 1)
+    }
+    (larger + count).initialize(repeating: [], count: capacity * 2 - count)
+    arrays.deallocate()
+    arrays = larger
+    capacity *= 2
+    head = 0
+  }
+}
