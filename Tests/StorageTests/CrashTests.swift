@@ -6,11 +6,14 @@ import Testing
 /// What went wrong with a storage after a crash; nil when nothing did.
 private struct CrashTrial {
   /// Runs a history until the power fails in operation `point`, starts again, and compares; whether the power failed.
-  static func run(seed: UInt64, point: Int?, steps: Int, defect: StorageDefect?) -> (violation: String?, failed: Bool) {
+  static func run(seed: UInt64, point: Int?, steps: Int, defect: StorageDefect?, zeroedBytes: Int) -> (
+    violation: String?, failed: Bool
+  ) {
     do {
       var base = try Member.setUp(DefectiveFiles()).base
       base.powerFailsAt = point.map { base.operations + $0 }
-      var member = try Member.start(DefectiveFiles(base, defect: defect), RandomSource(seed: seed))
+      var member = try Member.start(
+        DefectiveFiles(base, defect: defect), RandomSource(seed: seed), zeroedBytes: zeroedBytes)
       do throws(StorageError) {
         for _ in 0..<steps { try member.step() }
       } catch {
@@ -46,10 +49,12 @@ private struct CrashTrial {
   }
 
   /// The first violation of crashes at every operation of a history, and how many operations there were.
-  static func all(seed: UInt64, steps: Int, defect: StorageDefect? = nil) -> (violation: String?, points: Int) {
+  static func all(seed: UInt64, steps: Int, defect: StorageDefect? = nil, zeroedBytes: Int = 0) -> (
+    violation: String?, points: Int
+  ) {
     var point = 0
     while true {
-      let (violation, failed) = run(seed: seed, point: point, steps: steps, defect: defect)
+      let (violation, failed) = run(seed: seed, point: point, steps: steps, defect: defect, zeroedBytes: zeroedBytes)
       if let violation { return (violation, point) }
       if !failed { return (nil, point) }
       point += 1
@@ -63,6 +68,9 @@ private struct CrashTrial {
     let (violation, points) = CrashTrial.all(seed: seed, steps: 60)
     #expect(violation == nil)
     #expect(points > 150)
+    let zeroing = CrashTrial.all(seed: seed, steps: 60, zeroedBytes: 4_096)
+    #expect(zeroing.violation == nil)
+    #expect(zeroing.points > points, "zeros were written")
   }
 
   @Test(arguments: [StorageDefect.acknowledgesBeforeSync, .neverSynchronizesDirectory, .leavesSnapshotUnsynchronized])
@@ -70,7 +78,8 @@ private struct CrashTrial {
     #expect(CrashTrial.all(seed: 1, steps: 60, defect: defect).violation != nil)
   }
 
-  @Test func oneLifeAfterAnother() throws {
+  @Test(arguments: [0, 4_096])
+  func oneLifeAfterAnother(zeroedBytes: Int) throws {
     var random = RandomSource(seed: 99)
     var files = try Member.setUp(DefectiveFiles())
     var (crashes, discarded, starts, segments) = (0, 0, 0, 0)
@@ -80,7 +89,7 @@ private struct CrashTrial {
       files.base.powerFailsAt = Int(random.next(below: 60))
       var member: MemberLife<DefectiveFiles>
       do throws(StorageError) {
-        let (log, recovered) = try Member.open(files)
+        let (log, recovered) = try Member.open(files, zeroedBytes: zeroedBytes)
         #expect(possible.contains(Model(recovered)))
         member = MemberLife(log, Model(recovered), life)
         starts += 1

@@ -47,6 +47,7 @@ enum OpenedLog {
   ) throws(StorageError) -> (log: WriteAheadLog<Files>, recovered: RecoveredStorage) {
     var settings = StorageSettings()
     settings.reserveBytes = configuration.diskReserve
+    settings.zeroedBytes = 256 << 10
     let found = try WriteAheadLog.identity(in: files)
     // Set up anew after a loss it would be other storage, which the others tell by its number.
     var system = SystemRandomNumberGenerator()

@@ -9,6 +9,7 @@ extension WriteAheadLog {
     if place + sectors > segments[segments.count - 1].sectors { try startSegment(for: sectors) }
     let bytes = batch.buffer.seal(batch: nextBatch, at: place)
     try files.writeAll(bytes, to: current, at: place * Sector.bytes)
+    if place + sectors > written, 4 * bytes.count <= settings.zeroedBytes { try writeZeros(from: place + sectors) }
     if waitsForDisk { try files.synchronize(current) }
     place += sectors
     lastBatch = nextBatch
@@ -19,6 +20,14 @@ extension WriteAheadLog {
     batch.buffer.removeAll()
   }
 
+  /// Behind the last batch lies nothing that counts, and zeros are what a start expects there: whichever of them a loss of power
+  /// leaves, the log is the same.
+  private func writeZeros(from first: Int) throws(StorageError) {
+    written = min(first + settings.zeroedBytes / Sector.bytes, segments[segments.count - 1].sectors)
+    let zeros = [UInt8](repeating: 0, count: (written - first) * Sector.bytes)
+    try files.writeAll(zeros, to: current, at: first * Sector.bytes)
+  }
+
   /// Starts the next segment, with room for a batch of `sectors` at least.
   private func startSegment(for sectors: Int) throws(StorageError) {
     let usual = settings.segmentBytes / Sector.bytes
@@ -26,9 +35,10 @@ extension WriteAheadLog {
       number: segments[segments.count - 1].number + 1, sectors: max(usual, 1 + sectors), lastBatch: lastBatch,
       identity: identity, image: durable)
     let spare = header.sectors == usual ? spares.popLast() : nil
-    current = try header.create(from: spare, in: &files)
+    current = try header.create(from: spare?.name, in: &files)
     segments.append(Segment(number: header.number, sectors: header.sectors))
     place = 1
+    written = spare?.wasUsed == true ? header.sectors : 1
   }
 
   /// Removes the segments that a snapshot covers, oldest first, or sets them aside.
@@ -40,7 +50,7 @@ extension WriteAheadLog {
       if spares.count < settings.spareSegments, segment.sectors == settings.segmentBytes / Sector.bytes {
         let spare = takeSpareName()
         try files.rename(name, to: spare)
-        spares.append(spare)
+        spares.append((spare, wasUsed: true))
       } else {
         try files.remove(name)
       }
@@ -73,7 +83,7 @@ extension WriteAheadLog {
         return .nearlyFull(available: try files.availableBytes(), needed: needed)
       }
       try files.synchronize(file)
-      spares.append(name)
+      spares.append((name, wasUsed: false))
       return .ample
     }
     let needed = settings.reserveBytes

@@ -23,11 +23,13 @@ package final class WriteAheadLog<Files: FileSystem> {
   /// The last segment, and the sector at which its next batch starts.
   var current: Files.File
   var place: Int
+  /// Up to which sector the last segment is known to have been written to, with whatever.
+  var written = 0
   var lastBatch: UInt64
   var nextBatch: UInt64
   var nextSnapshot: UInt64
   /// Segments that are set aside: files that have their room, and perhaps batches of an earlier use.
-  var spares: [String] = []
+  var spares: [(name: String, wasUsed: Bool)] = []
   var nextSpare: UInt64 = 1
   var waitingSnapshots: [SnapshotSave] = []
   var staging: SnapshotStaging<Files>?

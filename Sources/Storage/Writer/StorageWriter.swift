@@ -44,6 +44,8 @@ private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
     self.report = report
   }
 
+  // Other modules make the thread, and would get code that looks its types up for each write.
+  @_specialize(where Files == DiskFiles)
   func run() {
     guard let log else { return }
     do throws(StorageError) {

@@ -135,16 +135,18 @@ enum Member {
 
   /// Opens a storage, and what it holds.
   static func open<Files: FileSystem>(
-    _ files: Files
+    _ files: Files, zeroedBytes: Int = 0
   ) throws(StorageError) -> (log: WriteAheadLog<Files>, recovered: RecoveredStorage) {
-    try WriteAheadLog<Files>.open(files, identity: identity, settings: settings)
+    var settings = settings
+    settings.zeroedBytes = zeroedBytes
+    return try WriteAheadLog<Files>.open(files, identity: identity, settings: settings)
   }
 
   /// Opens a storage and goes on with what it holds.
   static func start<Files: FileSystem>(
-    _ files: Files, _ random: RandomSource
+    _ files: Files, _ random: RandomSource, zeroedBytes: Int = 0
   ) throws(StorageError) -> MemberLife<Files> {
-    let (log, recovered) = try open(files)
+    let (log, recovered) = try open(files, zeroedBytes: zeroedBytes)
     return MemberLife(log, Model(recovered), random)
   }
 }

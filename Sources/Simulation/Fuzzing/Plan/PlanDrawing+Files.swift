@@ -12,6 +12,8 @@ extension PlanDrawing {
     storage.reserveBytes = 0
     storage.snapshotChunkBytes = 1_024
     storage.spareSegments = number(0...2)
+    // Not drawn, so that the rest of a seed's plan stays what it is.
+    if storage.segmentBytes >= 512 * 9 { storage.zeroedBytes = 512 * 4 }
     plan.setup.storage = storage
     plan.setup.server.snapshotEvery = number(2...15)
     plan.setup.server.keepEntries = number(0...10)
