@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftKeyValue
 import RaftServer
@@ -30,11 +31,13 @@ extension ExperimentRun {
     // They are looked at where they are: to take them out would copy each.
     var seen = Observations()
     swap(&seen, &simulation.observations)
-    try seen.commands.withUnsafeBufferPointer { commands in
+    if !seen.commands.isEmpty {
+      try traces.record(seen.commands)
+      if isChecked { history.add(seen.commands, size: seen.commands.count) }
+    }
+    seen.commands.withUnsafeBufferPointer { commands in
       for place in commands.indices {
-        try traces.record(commands[place])
         epochs?.statistics.record(commands[place])
-        if isChecked { history.append(commands[place]) }
         if plan.spec.record.checks != .none { audit.acknowledged(commands[place]) }
       }
     }
@@ -43,6 +46,12 @@ extension ExperimentRun {
         try traces.record(records[place], group: simulation.router.group(of: records[place].key).place)
         epochs?.statistics.record(records[place])
       }
+    }
+    if plan.spec.record.history, !seen.commands.isEmpty {
+      // The workers have the array. Its successor gets the room that was needed, not the most that ever was.
+      let count = seen.commands.count
+      seen.commands = []
+      seen.commands.reserveCapacity(count + count / 4)
     }
     seen.removeAll()
     swap(&seen, &simulation.observations)

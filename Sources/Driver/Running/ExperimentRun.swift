@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import RaftBase
 import RaftEmulation
 import RaftExperiment
 import RaftPolicies
@@ -20,7 +21,8 @@ package struct ExperimentRun: ~Copyable {
   package var traces: RunTraces
   package var timeline: Schedule
   package var random: RandomSource
-  package var history: History
+  /// Gathered beside the simulation, whose own data stay in the processor's cache then.
+  var history: Worker<History, ContiguousArray<CommandRecord>, Never>
   package var audit = DurabilityAudit()
   /// By group: up to where its log was audited.
   package var lastAudited: [LogIndex] = []
@@ -68,7 +70,10 @@ package struct ExperimentRun: ~Copyable {
     self.plan = plan
     self.fleet = fleet
     epochs = loop
-    history = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
+    let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
+    history = Worker(empty, portion: RunTraces.commandsAtOnce) { history, commands in
+      for place in commands.indices { history.append(commands[place]) }
+    }
     timeline = Schedule(plan)
     random = RandomSource(seed: spec.seed, stream: 0xFA17)
     memberships = simulation.groupIDs.map { group in
@@ -163,7 +168,7 @@ package struct ExperimentRun: ~Copyable {
     report.add(.invariants, details.isEmpty ? .pass : .fail, details: details)
     report.add(simulation.groupIDs.flatMap { ReplicaDigest.disagreements(among: replicas(of: $0)) })
     report.add(audit.result())
-    if plan.spec.record.history { report.add(LinearizabilityChecker().check(history)) }
+    if plan.spec.record.history { report.add(LinearizabilityChecker().check(history.settled())) }
     return report
   }
 

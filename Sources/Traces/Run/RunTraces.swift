@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftWorkload
 
@@ -6,6 +7,9 @@ import RaftWorkload
 ///
 /// After an I/O error, such as a full disk, every later call throws that error again; what was written stays.
 package final class RunTraces {
+  /// How many commands are worth waking another thread for.
+  package static let commandsAtOnce = 4_096
+
   /// The recorder, for everything but operations; its rows reach the files with the next operation or ``flush()``.
   package var recorder: Recorder
   /// The run directory.
@@ -32,7 +36,7 @@ package final class RunTraces {
   private let actions: CSVWriter<ActionRow>
   private let prices: CSVWriter<PriceRow>
   private let switchOrders: CSVWriter<SwitchRow>?
-  private let history: HistoryWriter?
+  private let history: Worker<HistoryWriter, (ContiguousArray<CommandRecord>, NameTable), TraceError>?
 
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
@@ -69,7 +73,13 @@ package final class RunTraces {
       actions = try CSVWriter(path: directory.claim(.actions), clock: clock)
       prices = try CSVWriter(path: directory.claim(.prices), clock: clock)
       self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
-      self.history = history ? try HistoryWriter(path: directory.claim(.history), initial: initial, clock: clock) : nil
+      let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial, clock: clock) : nil
+      self.history = writer.map { writer in
+        Worker(writer, portion: RunTraces.commandsAtOnce) { (writer, item) throws(TraceError) in
+          let (commands, names) = item
+          for place in commands.indices { try writer.write(commands[place], names: names) }
+        }
+      }
     } catch {
       directory.abandon()
       throw error
@@ -91,15 +101,29 @@ package final class RunTraces {
   /// Records a command that ended, in the order in which commands end.
   package func record(_ command: CommandRecord) throws(TraceError) {
     if let failure { throw failure }
-    if recorder.awaitsValues, command.operation.isRead, case .ok(let result) = command.outcome {
-      recorder.noteAnswer(result)
-    }
+    if recorder.awaitsValues { noteAnswer(of: command) }
     do throws(TraceError) {
-      try history?.write(command, names: recorder.names)
+      try history?.settled().write(command, names: recorder.names)
     } catch {
       failure = error
       throw error
     }
+  }
+
+  /// The same for many, whose lines another thread writes: that it could not is thrown by a later call.
+  package func record(_ commands: ContiguousArray<CommandRecord>) throws(TraceError) {
+    if let failure { throw failure }
+    for place in commands.indices where recorder.awaitsValues { noteAnswer(of: commands[place]) }
+    do throws(TraceError) {
+      try history?.add((commands, recorder.names), size: commands.count)
+    } catch {
+      failure = error
+      throw error
+    }
+  }
+
+  private func noteAnswer(of command: CommandRecord) {
+    if command.operation.isRead, case .ok(let result) = command.outcome { recorder.noteAnswer(result) }
   }
 
   /// Hands everything recorded so far to the system: after it, the files hold whole rows up to now.
@@ -120,7 +144,7 @@ package final class RunTraces {
     try actions.flush()
     try prices.flush()
     try switchOrders?.flush()
-    try history?.flush()
+    try history?.settled().flush()
   }
 
   /// Ends the run: writes what is left, closes the files, and writes the final manifest.
@@ -149,7 +173,7 @@ package final class RunTraces {
     files.append(try actions.close())
     files.append(try prices.close())
     if let switchOrders { files.append(try switchOrders.close()) }
-    if let history { files.append(try history.close()) }
+    if let history { files.append(try history.settled().close()) }
     manifest.files = files
     manifest.duration = clock.run(end) - .zero
     manifest.loadEnd = clock.run(summary.loadEnd) - .zero
