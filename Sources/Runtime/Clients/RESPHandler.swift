@@ -13,8 +13,15 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
 
+  /// The most memory that a connection keeps for its next replies.
+  private static let keptBytes = 1_024
+
   private unowned let host: NodeHost
-  private var channel: (any Channel)?
+  private var context: ChannelHandlerContext?
+  /// What the channel said last: to ask it takes longer than to make a reply.
+  private var isWritable = true
+  /// Small replies leave in this, whose memory is free again as soon as the system has taken them.
+  private var replies = ByteBuffer()
   private var connection = RESPConnection(id: 0)
   /// The connection's place in the host's book, once it has one.
   private var slot: Int?
@@ -36,7 +43,7 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
 
   func channelActive(context: ChannelHandlerContext) {
     guard host.takesClients, let slot = host.addresses.add(.resp(self)) else { return context.close(promise: nil) }
-    channel = context.channel
+    self.context = context
     self.slot = slot
     connection = RESPConnection(id: host.addresses.number(of: slot))
     context.fireChannelActive()
@@ -45,7 +52,7 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   func channelInactive(context: ChannelHandlerContext) {
     if let slot { host.addresses.remove(slot) }
     slot = nil
-    channel = nil
+    self.context = nil
     unread = nil
     context.fireChannelInactive()
   }
@@ -63,7 +70,8 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
       pause(true)
     }
     handOver()
-    host.touch(self)
+    // A request that waits for its answer leaves nothing to do until that comes.
+    if connection.output.count > 0 || unread != nil || connection.isFinished { host.touch(self) }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
@@ -78,7 +86,7 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
   /// Ends the connection.
-  func close() { channel?.close(promise: nil) }
+  func close() { context?.close(promise: nil) }
 
   /// The connection in one line.
   var line: String { connection.description }
@@ -115,36 +123,38 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   /// Writes the replies of this turn, and takes what was left unread when there is room again.
   func flush() {
     isTouched = false
-    guard let channel else { return }
+    guard let context else { return }
     while true {
-      let hasWritten = writeReplies(to: channel)
-      let hasTaken = takeUnread(channel)
+      let hasWritten = writeReplies(to: context)
+      let hasTaken = takeUnread()
       guard hasWritten || hasTaken else { break }
     }
     if hasInputEnded, unread == nil { connection.endInput() }
-    pause(unread != nil || !channel.isWritable)
-    if connection.isFinished { endAfterReplies(channel) }
+    pause(unread != nil || !isWritable)
+    if connection.isFinished { endAfterReplies(context.channel) }
   }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
+    isWritable = context.channel.isWritable
     host.touch(self)
     context.fireChannelWritabilityChanged()
   }
 
   /// Gives the channel the replies that there are; those that it has no room for wait, and more are made meanwhile only up
   /// to the connection's bound.
-  private func writeReplies(to channel: any Channel) -> Bool {
+  private func writeReplies(to context: ChannelHandlerContext) -> Bool {
     let count = connection.output.count
-    guard count > 0, channel.isWritable else { return false }
-    var buffer = channel.allocator.buffer(capacity: count)
-    buffer.writeBytes(connection.output.bytes)
+    guard count > 0, isWritable else { return false }
+    replies.clear(minimumCapacity: count)
+    replies.writeBytes(connection.output.bytes)
     connection.written(count)
-    channel.writeAndFlush(buffer, promise: nil)
+    context.writeAndFlush(wrapOutboundOut(replies), promise: nil)
+    if count > RESPHandler.keptBytes { replies = ByteBuffer() }
     return true
   }
 
-  private func takeUnread(_ channel: any Channel) -> Bool {
-    guard var bytes = unread, connection.wantsMoreInput, channel.isWritable else { return false }
+  private func takeUnread() -> Bool {
+    guard var bytes = unread, connection.wantsMoreInput, isWritable else { return false }
     let taken = bytes.withUnsafeReadableBytes { connection.receive($0) }
     bytes.moveReaderIndex(forwardBy: taken)
     unread = bytes.readableBytes > 0 ? bytes : nil
@@ -163,7 +173,7 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   }
 
   private func pause(_ pauses: Bool) {
-    guard pauses != isPaused, let channel else { return }
+    guard pauses != isPaused, let channel = context?.channel else { return }
     isPaused = pauses
     channel.setOption(.autoRead, value: !pauses).whenFailure { _ in }
   }

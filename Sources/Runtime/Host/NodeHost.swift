@@ -201,6 +201,8 @@ final class NodeHost: @unchecked Sendable {
   private func flush() {
     // A client that takes up reading again may ask for something that is passed on.
     repeat {
+      // First, so that other nodes work while clients are answered.
+      while let link = peers.touched.popLast() { flush(link) }
       while let client = touchedClients.popLast() { client.flush() }
       while let link = peers.touched.popLast() { flush(link) }
       while let connection = touchedFrames.popLast() { connection.flush() }
