@@ -34,8 +34,13 @@ public struct ReplicaConfiguration: Sendable {
   public var certificates: Certificates?
   /// Where the node serves its metrics in the format of Prometheus, on loopback; nil: nowhere.
   public var status: String?
-  /// How the node takes part in the protocol: timeouts, batches, how reads are confirmed.
-  public var settings = Settings()
+  /// How the node takes part in the protocol: timeouts, batches, how reads are confirmed. At first as the core has them, with a
+  /// `writeBatchInterval` of 2 ms.
+  public var settings = {
+    var settings = Settings()
+    settings.writeBatchInterval = .milliseconds(2)
+    return settings
+  }()
   /// A snapshot is taken whenever this many commands were applied since the last one; 0: never.
   public var snapshotEvery = 10_000
   /// How many commands before a snapshot stay in the log for members that are a little behind.

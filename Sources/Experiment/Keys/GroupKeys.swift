@@ -43,6 +43,10 @@ enum GroupKeys {
         "read_batch", .duration, \.raft.readBatchInterval,
         "The least time between two rounds for reads alone; reads that arrive in between share the next one."),
       Field(
+        "write_batch", .duration, \.raft.writeBatchInterval,
+        "How long after entries were sent the next ones may wait for those to be committed, and a commit index for entries "
+          + "to travel with: fewer and larger messages and writes."),
+      Field(
         "snapshot_every", Codec<Int>.integer(1...1_000_000_000).optional("never"), \.snapshotEvery,
         "A member takes a snapshot whenever it has applied this many entries since the last one."),
       Field(

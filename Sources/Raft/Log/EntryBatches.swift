@@ -83,6 +83,7 @@ struct EntryBatches: Sendable {
     for place in commands.indices { entries.append(Entry(term: term, payload: .command(commands[place]))) }
   }
 
+  @inline(__always)
   private mutating func push(_ batch: consuming Batch) {
     if count + spares == ring.count { makeRoom() }
     ring[place(count)] = batch

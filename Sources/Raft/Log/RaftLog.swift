@@ -98,6 +98,7 @@ struct RaftLog: Sendable {
   }
 
   /// Appends the entries of a message, whose terms never decrease.
+  @inline(__always)
   mutating func append(contentsOf more: [Entry]) {
     guard let terms = more.terms else { return }
     let first = last.index.next

@@ -5,12 +5,14 @@ struct Leadership: Sendable {
   var termStart: LogIndex = .zero
   /// The last wave sent.
   var round: Round = .zero
-  /// The first entry appended in this turn and not yet written.
+  /// The first entry that was appended and is not yet written.
   var unwritten: LogIndex?
   /// Whether entries were appended since the last wave of append messages.
   var unsent = false
   /// Whether followers are to be told of a new commit index at the end of the turn.
   var commitToAnnounce = false
+  /// Until when the next wave may be put off, see ``Settings/writeBatchInterval``.
+  var batchEnd: Instant = .zero
   /// How many incoming voters have a match above the commit index.
   var ahead = 0
   /// Bytes appended in this term and not committed yet.
@@ -29,6 +31,8 @@ struct Leadership: Sendable {
   @usableFromInline var heartbeatDeadline: Instant = .distantFuture
   @usableFromInline var quorumDeadline: Instant = .distantFuture
   @usableFromInline var readDeadline: Instant = .distantFuture
+  /// When a wave that was put off leaves at the latest.
+  @usableFromInline var waveDeadline: Instant = .distantFuture
   /// When commit progress is checked next; never unless a bound is set.
   @usableFromInline var stallDeadline: Instant = .distantFuture
 
@@ -78,6 +82,7 @@ struct Leadership: Sendable {
   var nextDeadline: Instant {
     var earliest = min(heartbeatDeadline, quorumDeadline)
     if readDeadline < earliest { earliest = readDeadline }
+    if waveDeadline < earliest { earliest = waveDeadline }
     if stallDeadline < earliest { earliest = stallDeadline }
     if fleet.deadline < earliest { earliest = fleet.deadline }
     if let transfer, transfer.deadline < earliest { earliest = transfer.deadline }

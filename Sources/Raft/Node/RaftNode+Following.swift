@@ -3,6 +3,7 @@ extension RaftNode {
   ///
   /// Only a round higher than the last one seen counts as a sign of life: a repeated or delayed message cannot keep a
   /// dead leader alive, nor extend a lease.
+  @inline(__always)
   mutating func acceptLeader(_ from: NodeID, term messageTerm: Term, round: Round) -> Bool {
     if messageTerm < term { return false }
     if messageTerm > term || leader != from || role != .follower {

@@ -74,7 +74,7 @@ extension RaftNode {
     guard fault == nil else { return }
     observe(now)
     if role == .leader {
-      flushProposals()
+      flushProposalsIfDue()
       startReadRoundIfDue()
     }
     if hasUnfedEntries { pushFeeds() }

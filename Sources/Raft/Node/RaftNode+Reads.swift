@@ -45,6 +45,8 @@ extension RaftNode {
 
   private mutating func takeRead(_ id: ReadID, from: NodeID) {
     let read = Leadership.PendingRead(id: id, from: from, index: commitIndex, round: .zero)
+    // Whoever asks will wait until it has applied this index.
+    if from != self.id, leadership.commitToAnnounce { leadership.batchEnd = now }
     // Until an entry of its term is committed, a leader's commit index may lag what was acknowledged.
     if commitIndex < leadership.termStart, !plays(.readBeforeFirstCommit) {
       counters.readsHeldForTerm += 1

@@ -51,10 +51,22 @@ extension RaftNode {
     return log.last
   }
 
-  /// Writes what this turn's proposals appended and sends it: the disk and the followers work at the same time.
+  /// Lets the next wave leave, or says when it will at the latest.
+  @inline(__always)
+  mutating func flushProposalsIfDue() {
+    if now < leadership.batchEnd, mayPutOffWave {
+      leadership.waveDeadline = leadership.batchEnd
+    } else {
+      flushProposals()
+    }
+  }
+
+  /// Writes what proposals appended and sends it: the disk and the followers work at the same time.
   mutating func flushProposals() {
-    writeUnwritten()
     guard leadership.unsent || leadership.commitToAnnounce else { return }
+    leadership.waveDeadline = .distantFuture
+    if leadership.unsent { leadership.batchEnd = now + settings.writeBatchInterval }
+    writeUnwritten()
     leadership.unsent = false
     leadership.commitToAnnounce = false
     nextRound()
@@ -68,12 +80,24 @@ extension RaftNode {
     }
   }
 
+  /// Whether the wave is worth less than a larger one later: it has only a commit index to tell, or less than a message holds
+  /// behind entries that are still under way. Changes of the members or of the leader never wait.
+  private var mayPutOffWave: Bool {
+    mutating get {
+      guard pendingConfigurations.isEmpty, leadership.transfer == nil, leadership.departure == nil else { return false }
+      guard let first = leadership.unwritten else { return leadership.commitToAnnounce && !leadership.unsent }
+      return commitIndex < first.previous && log.lastIndex.next - first < settings.maximumEntriesPerMessage
+        && leadership.uncommittedBytes < settings.maximumBytesPerMessage
+    }
+  }
+
   /// Sends the entries cut last to all members that have what is before them, and others what they lack.
   private mutating func sendSlice() {
     let first = leadership.sliceFirst
     let previousTerm = log.term(at: first.previous)
-    let previous = LogPosition(index: first.previous, term: previousTerm ?? .zero)
-    let (count, bytes) = (leadership.slice.count, leadership.sliceBytes)
+    // Made before the loop, in which another slice is cut for whoever lags.
+    let message = append(leadership.slice, after: LogPosition(index: first.previous, term: previousTerm ?? .zero))
+    let (count, bytes) = (message.entries.count, leadership.sliceBytes)
     // Who has more on its way than one message may carry could have to wait for others.
     let byteLimit = min(settings.maximumBytesPerMessage, settings.maximumInflightBytes)
     // By place: a loop over the elements holds on to the array.
@@ -82,7 +106,7 @@ extension RaftNode {
       if previousTerm != nil,
         progress[slot].awaits(first, inflightLimit: settings.maximumInflightMessages, byteLimit: byteLimit)
       {
-        send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
+        send(message, to: NodeID(UInt32(slot)))
         noteSent(to: slot, count: count, bytes: bytes)
       } else {
         sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
@@ -209,6 +233,7 @@ extension RaftNode {
   // MARK: Answers
 
   /// Whether the sender is a member that answers this leadership; steps down when its term is higher.
+  @inline(__always)
   private mutating func acceptAnswer(from: NodeID, term messageTerm: Term, round: Round) -> Bool {
     if messageTerm > term {
       becomeFollower(term: messageTerm, leader: nil)
@@ -323,6 +348,7 @@ extension RaftNode {
   ///
   /// In a configuration that is not joint, voters ahead of the commit index are counted as they pass it, so that most
   /// acknowledgements cost the same in a group of 3 and of 301.
+  @inline(__always)
   private mutating func noteMatch(of slot: Int, from before: LogIndex) {
     let match = progress[slot].match
     guard match > commitIndex else { return }

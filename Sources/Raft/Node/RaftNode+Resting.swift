@@ -7,7 +7,8 @@ extension RaftNode {
   package var isAtRest: Bool {
     mutating get {
       guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
-        leadership.transfer == nil, leadership.departure == nil, leadership.fleet.isEmpty, !configuration.isJoint
+        leadership.transfer == nil, leadership.departure == nil, leadership.fleet.isEmpty, !configuration.isJoint,
+        leadership.waveDeadline == .distantFuture
       else { return false }
       return peers.allSatisfy { progress[$0].match == log.lastIndex }
     }

@@ -47,6 +47,7 @@ struct WriteTracker: Sendable {
   /// Whether nothing issued is still under way.
   var isSettled: Bool { completed == issued }
 
+  @inline(__always)
   mutating func issue(lastIndex: LogIndex, commit: LogIndex, at now: Instant) -> WriteSequence {
     if isSettled { lastProgress = now }
     issued = WriteSequence(issued.rawValue + 1)
@@ -57,6 +58,7 @@ struct WriteTracker: Sendable {
   mutating func gate(_ promise: consuming Promise) { gated.append(Gated(after: issued, promise: promise)) }
 
   /// Takes the completion of every write up to `sequence`; a number that was never issued counts as the last one.
+  @inline(__always)
   mutating func complete(through sequence: WriteSequence, at now: Instant) {
     let sequence = min(sequence, issued)
     guard sequence > completed else { return }

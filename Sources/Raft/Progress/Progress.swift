@@ -143,9 +143,10 @@ struct Progress: Sendable {
   }
 
   /// Takes note that what was sent up to `index` has arrived, and lets more follow if that is news.
+  @inline(__always)
   mutating func freeWindow(through index: LogIndex, resumes: Bool) {
     inflights.free(through: index)
-    if resumes { state = .replicate(isPaused: false) }
+    if resumes, isPaused { state = .replicate(isPaused: false) }
   }
 
   /// Lets one more message through: the answer to a heartbeat shows that the member is there.

@@ -108,6 +108,8 @@ struct NewGroupCommand: ParsableCommand {
     configuration.group.relay.timeout = .milliseconds(3 * heartbeat)
     // Less than a round trip on loopback: one client's reads, one after the other, never wait for it.
     configuration.group.raft.readBatchInterval = .microseconds(50)
+    // More than a commit takes within a site: there one batch is under way at a time.
+    configuration.group.raft.writeBatchInterval = .milliseconds(2)
     configuration.group.snapshotEvery = snapshotEvery
     return configuration
   }

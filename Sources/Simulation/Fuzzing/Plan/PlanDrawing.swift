@@ -128,6 +128,8 @@ struct PlanDrawing {
     settings.snapshotChunkBytes = chance(0.7) ? number(32...400) : 256 << 10
     settings.promotionLag = chance(0.5) ? number(0...8) : 1_024
     settings.readBatchInterval = chance(0.5) ? .zero : .milliseconds(Int64(number(1...5)))
+    // Not drawn, so that the rest of a seed's plan stays what it is.
+    if settings.readBatchInterval >= .milliseconds(4) { settings.writeBatchInterval = settings.readBatchInterval }
     if chance(profile.leases) {
       settings.checksQuorum = true
       settings.readConfirmation = .lease(clockDriftPartsPerMillion: pick([1_000, 50_000, 200_000]))

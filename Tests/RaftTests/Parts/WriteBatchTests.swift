@@ -1,0 +1,82 @@
+import Testing
+
+@testable import Raft
+
+@Suite("Batches of writes across turns") struct WriteBatchTests {
+  private static let interval = TimeSpan.milliseconds(2)
+
+  /// A leader of term 1 that has just sent entry 2 to both followers, who have what is before it.
+  private func busyLeader(_ change: (inout Settings) -> Void = { _ in }) throws -> Solo {
+    var leader = Solo(settings: {
+      $0.writeBatchInterval = WriteBatchTests.interval
+      change(&$0)
+    })
+    leader.lead()
+    for follower in 1...2 { leader.receive(accepted(1, 1), from: follower) }
+    try #require(try propose(to: &leader) == [1, 1], "nothing is under way, so that it leaves at once")
+    return leader
+  }
+
+  /// How many entries the messages have that leave with a proposal.
+  private func propose(bytes: Int = 1, to leader: inout Solo) throws -> [Int] {
+    try leader.turn { node, _ in _ = try node.propose([UInt8](repeating: 7, count: bytes)) }.appends.map(
+      \.entries.count)
+  }
+
+  @Test func proposalsLeaveTogetherWithTheCommitOfThoseBefore() throws {
+    var leader = try busyLeader()
+    for _ in 1...3 { #expect(try propose(to: &leader) == []) }
+    let sent = leader.receive(accepted(1, 2)).appends
+    #expect(sent.map(\.entries.count) == [3, 3])
+    #expect(sent.map(\.commit.rawValue) == [2, 2])
+    #expect(leader.disk.entries.count == 5)
+  }
+
+  @Test func theyWaitNoLongerThanTheInterval() throws {
+    var leader = try busyLeader()
+    let end = leader.now + WriteBatchTests.interval
+    leader.wait(.milliseconds(1))
+    #expect(try propose(to: &leader) == [])
+    #expect(leader.node.nextDeadline == end)
+    #expect(leader.timeOut().appends.map(\.entries.count) == [1, 1])
+    #expect(leader.node.nextDeadline > end + WriteBatchTests.interval)
+  }
+
+  @Test func whatFillsAMessageDoesNotWait() throws {
+    var leader = try busyLeader { $0.maximumEntriesPerMessage = 2 }
+    #expect(try propose(to: &leader) == [])
+    #expect(try propose(to: &leader) == [2, 2])
+    #expect(try propose(bytes: 1 << 20, to: &leader) == [1, 1])
+  }
+
+  @Test func aCommitIndexThatFindsNoEntriesGoesAloneBeforeTheGroupRests() throws {
+    var leader = try busyLeader()
+    for follower in 1...2 { #expect(leader.receive(accepted(1, 2), from: follower).isEmpty) }
+    let restsBefore = leader.node.isAtRest
+    #expect(leader.wait(WriteBatchTests.interval).appends.map(\.commit.rawValue) == [2, 2])
+    let restsAfter = leader.node.isAtRest
+    #expect(!restsBefore && restsAfter)
+  }
+
+  @Test func aMemberThatReadsIsToldTheCommitIndexAtOnce() throws {
+    var leader = try busyLeader()
+    leader.receive(accepted(1, 2))
+    let sent = leader.receive(.readIndexRequest(ReadIndexRequest(term: Term(1), id: ReadID(1))), from: 2)
+    #expect(sent.appends.map(\.commit.rawValue) == [2, 2])
+  }
+
+  @Test func aLeaderThatStepsDownWritesWhatWaited() throws {
+    var leader = try busyLeader()
+    #expect(try propose(to: &leader) == [])
+    leader.receive(beat(2))
+    #expect(leader.node.role == .follower)
+    #expect(leader.disk.entries.count == 3)
+  }
+
+  @Test func aTransferTakesWhatWaitedAlong() throws {
+    var leader = try busyLeader()
+    #expect(try propose(to: &leader) == [])
+    let sent = try leader.turn { try $0.transferLeadership(to: n(1), at: $1) }
+    #expect(sent.appends.filter { !$0.entries.isEmpty }.count == 2)
+  }
+}
