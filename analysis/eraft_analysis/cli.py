@@ -7,6 +7,7 @@ Exit code 2: the input cannot be used.
 from __future__ import annotations
 
 import argparse
+import gc
 import os
 import sys
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -58,11 +59,15 @@ def _plot(options: argparse.Namespace) -> None:
     if len(names) > 1 and (os.cpu_count() or 1) > 1 and hasattr(os, "fork") and "polars" not in sys.modules:
         paths = _plot_side_by_side(options.run_dir, out, options.formats, names)
     else:
-        from eraft_analysis.run import Run
-
-        paths = plot(Run(options.run_dir), out, options.formats, names)
+        paths = _plot_in_turn(options.run_dir, out, options.formats, names)
     for path in paths:
         print(path)
+
+
+def _plot_in_turn(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str]) -> list[Path]:
+    from eraft_analysis.run import Run
+
+    return plot(Run(run_dir), out, formats, names)
 
 
 def _plot_side_by_side(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str]) -> list[Path]:
@@ -70,8 +75,14 @@ def _plot_side_by_side(run_dir: Path, out: Path, formats: Sequence[str], names: 
     from concurrent.futures import ProcessPoolExecutor
     from multiprocessing import get_context
 
+    try:
+        # They end after a few figures, and would spend a sixth of their time looking for garbage.
+        processes = ProcessPoolExecutor(2, get_context("fork"), initializer=gc.disable)
+    except OSError:
+        # Their locks lie in /dev/shm, which some containers do not let anybody write to.
+        return _plot_in_turn(run_dir, out, formats, names)
     paths, told = [], set()
-    with ProcessPoolExecutor(2, get_context("fork")) as processes:
+    with processes:
         for written, warnings in processes.map(partial(_plot_one, run_dir, out, formats), names):
             paths += written
             for warning in warnings:
