@@ -18,6 +18,9 @@ PLOT_ARGS ?=
 # The experiments that `make reproduce` runs; all when empty.
 IDS ?=
 
+# The commit that `make bench` compares with; none when empty.
+AGAINST ?=
+
 # Tests that run real processes, or packets between network namespaces, in real time.
 REAL_TIME_TESTS := ^(RuntimeTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld|NamespaceWorld|RemoteWorld|RecoveryCommand)Tests|WideAreaTests\.(DatagramTrial|NamespaceNetwork|Recording|RunningSwitch)Tests)[./]
 
@@ -29,7 +32,8 @@ DESTDIR ?=
 TRAITS ?= default
 
 # One build serves program, benchmarks and tests: hence the flag by which tests look into modules.
-SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing
+# With no more jobs than processors NIO's modules, each of which waits for the last, are left to the end, and a processor idle.
+SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing --jobs $(shell echo $$(($$(nproc) + 2)))
 # The option keeps `swift test` from adding that flag once more, with which all would be built again.
 SWIFT_TEST := swift test $(SWIFT_FLAGS) --disable-testable-imports
 
@@ -41,6 +45,7 @@ PYTEST_ARGS ?= -q --numprocesses auto
 ERAFT := .build/release/eraft
 PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift
+PYTHON_SCRIPTS := scripts/check_links.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py packaging/manual.py
 # Whatever bash or sh is to run.
 SHELL_SOURCES := $(shell grep -lE '^\#!.*sh$$' scripts/* packaging/* .ci/run 2>/dev/null) scripts/lib/real-group.bash
 
@@ -141,10 +146,17 @@ test-python: python ## Run the tests of the figures alone.
 	$(call say,Testing the analysis)
 	@cd analysis && ../$(PYTHON) -m pytest $(PYTEST_ARGS)
 
-bench: system ## Measure the core, the simulator and the checker; writes runs/bench.json
+bench: system ## Measure the core, the simulator and the checker; writes runs/bench.json. AGAINST=d637354: beside that commit, etcd and Redis.
 	$(call say,Measuring on this machine)
 	@mkdir -p runs
+ifeq ($(AGAINST),)
 	@swift run $(SWIFT_FLAGS) eraft-bench $(ARGS)
+else
+	@swift build $(SWIFT_FLAGS)
+	@python3 scripts/compare_benchmarks.py '$(AGAINST)' $(ARGS)
+	$(call say,Real groups beside etcd and Redis)
+	@scripts/compare-etcd --json runs/compare-etcd.json --seconds 2
+endif
 
 fuzz: build ## Break random groups for two minutes (ARGS="--for 10min --profile membership").
 	$(call say,Fuzzing)
@@ -170,9 +182,9 @@ lint: python ## Check the format and the style of all sources.
 	$(call say,Checking Python)
 	@$(PYTHON) -m ruff check analysis
 	@$(PYTHON) -m ruff format --check analysis
-	@$(PYTHON) -m ruff check --config analysis/pyproject.toml scripts/check_links.py scripts/lib/check_transfers.py packaging/manual.py
-	@$(PYTHON) -m ruff format --check --config analysis/pyproject.toml scripts/check_links.py scripts/lib/check_transfers.py packaging/manual.py
-	@$(PYTHON) -m mypy --strict scripts/check_links.py scripts/lib/check_transfers.py packaging/manual.py
+	@$(PYTHON) -m ruff check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
+	@$(PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
+	@$(PYTHON) -m mypy --strict $(PYTHON_SCRIPTS)
 	@cd analysis && ../$(PYTHON) -m mypy
 	@cd analysis && ../$(PYTHON) -m ruff check --config pyproject.toml ../Tests/RedisClients
 	@cd analysis && ../$(PYTHON) -m ruff format --check --config pyproject.toml ../Tests/RedisClients

@@ -21,6 +21,8 @@ declare -A node_pids=()
 declare -a other_pids=()
 # The executables of nodes that have another one than the rest.
 declare -A programs=()
+# How long a node may take to listen.
+start_seconds=20
 
 usage() { sed -n '2,/^set /{/^set /d; s/^# \{0,1\}//; p}' "$0"; }
 
@@ -97,14 +99,14 @@ new_group() {
 
 # Starts a node and waits until it listens; further words are options of `eraft node`.
 start_node() {
-  local node=$1 give_up=$(($(milliseconds) + 20000))
+  local node=$1 give_up=$(($(milliseconds) + 1000 * start_seconds))
   shift
   : >"$work/node-$node.ready"
   "${programs[$node]:-$eraft}" node --config "$work/node-$node.yaml" "$@" >"$work/node-$node.ready" 2>>"$work/node-$node.log" &
   node_pids[$node]=$!
   until grep -q '"ready":true' "$work/node-$node.ready"; do
     kill -0 "${node_pids[$node]}" 2>/dev/null || fail "node $node did not start"
-    (($(milliseconds) < give_up)) || fail "node $node did not listen within 20 s"
+    (($(milliseconds) < give_up)) || fail "node $node did not listen within $start_seconds s"
     sleep 0.02
   done
 }

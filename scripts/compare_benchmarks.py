@@ -1,0 +1,79 @@
+"""Runs the benchmarks of this checkout and those of a commit in turns, and prints their figures with ratios.
+
+The commit is built once, below .build-against/. Exit code 2: it is unknown, or a program failed.
+"""
+
+import argparse
+import json
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from statistics import median
+
+ROOT = Path(__file__).resolve().parent.parent
+PROGRAM = ".build/release/eraft-bench"
+
+#: By name and unit.
+Figures = dict[tuple[str, str], float]
+
+
+def built(revision: str) -> Path:
+    """The benchmarks of a commit."""
+    commit = subprocess.check_output(["git", "rev-list", "-1", revision, "--"], cwd=ROOT, text=True).strip()
+    tree = ROOT / ".build-against" / commit
+    if not (tree / PROGRAM).exists():
+        print(f"building the benchmarks of {revision}, once", file=sys.stderr)
+        tree.mkdir(parents=True, exist_ok=True)
+        archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
+        subprocess.run(["tar", "-x"], cwd=tree, input=archive, check=True)
+        subprocess.check_call(["swift", "build", "-c", "release", "--product", "eraft-bench"], cwd=tree)
+    return tree / PROGRAM
+
+
+def measure(program: Path, options: list[str]) -> Figures:
+    """One round of one side."""
+    with tempfile.TemporaryDirectory() as directory:
+        output = Path(directory) / "bench.json"
+        subprocess.check_call([str(program), "--quick", "--output", str(output), *options], stdout=subprocess.DEVNULL)
+        return {(row["name"], row["unit"]): row["value"] for row in json.loads(output.read_text())}
+
+
+def table(revision: str, rounds: list[tuple[Figures, Figures]]) -> str:
+    """What both sides measure. Ratios are taken within a round, since the machine's pace changes between rounds."""
+    lines = [f"{'':36}{revision:>14}{'checkout':>14}  {'ratio (range)':22}unit"]
+    for key in (key for key in rounds[0][1] if key in rounds[0][0]):
+        name, unit = key
+        medians = [median(figures[key] for figures in side) for side in zip(*rounds, strict=True)]
+        values = "".join(f"{value:14,.{0 if value >= 100 else 2}f}" for value in medians)
+        ratios = [ours[key] / theirs[key] for theirs, ours in rounds if theirs[key]]
+        ratio = f"{median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})" if ratios else "-"
+        lines.append(f"{name:36}{values}  {ratio:22}{unit}")
+    return "\n".join(lines)
+
+
+def main() -> int:
+    """Compare; returns the exit code."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("revision", help="the commit to compare with")
+    parser.add_argument("--rounds", type=int, default=5, help="how often each side is measured (default: 5)")
+    parser.add_argument("--only", help="measure only what has a name that begins with this")
+    arguments = parser.parse_args()
+    if arguments.rounds < 1:
+        parser.error(f"--rounds: found {arguments.rounds}, expected a whole number from 1")
+    options = ["--only", arguments.only] if arguments.only else []
+    rounds = []
+    try:
+        theirs = built(arguments.revision)
+        for number in range(1, arguments.rounds + 1):
+            print(f"round {number} of {arguments.rounds}", file=sys.stderr)
+            rounds.append((measure(theirs, options), measure(ROOT / PROGRAM, options)))
+    except (OSError, subprocess.CalledProcessError) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 2
+    print(table(arguments.revision, rounds))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
