@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from synthetic import Synthetic
 
-from eraft_analysis.cli import main
+from eraft_analysis.cli import _plot_side_by_side, main
 from eraft_analysis.figures import FIGURES
 
 SIGNATURES = {"png": b"\x89PNG", "svg": b"<?xml", "pdf": b"%PDF"}
@@ -113,6 +113,15 @@ def test_two_processes_draw_what_one_does(run: Path, tmp_path: Path) -> None:
     assert main([*arguments, "--out", str(tmp_path / "alone")]) == 0
     for path in (tmp_path / "alone").iterdir():
         assert path.read_bytes() == (run / "figures" / path.name).read_bytes()
+
+
+def test_one_process_draws_where_two_cannot_be_had(run: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuse(*arguments: object, **options: object) -> None:
+        raise PermissionError
+
+    monkeypatch.setattr("multiprocessing.synchronize.SemLock.__init__", refuse)
+    paths = _plot_side_by_side(run, run / "figures", ["svg"], ["elections", "traffic"])
+    assert [path.name for path in paths if path.exists()] == ["elections.svg", "traffic.svg"]
 
 
 def test_an_error_passes_from_a_process_that_draws(run: Path) -> None:

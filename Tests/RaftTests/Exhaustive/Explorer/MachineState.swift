@@ -4,7 +4,7 @@
 ///
 /// Left out, and why (a test holds the list to the fields that there are):
 /// - what time decides, since the clock stands still and every span is zero: `now`, `random`, `electionTimeout`,
-///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines and round times of a leadership, `lastSent` and
+///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd` and round times of a leadership, `lastSent` and
 ///   `lastHeard` of a member, `lastProgress` of writes;
 /// - what storage that is nearly full needs, since there is none: `isStorageNearlyFull`, `timeoutsPassed`, `storage` of a
 ///   member, `lastSuccessor` and `nextHandover` of a leadership;
@@ -56,6 +56,8 @@ extension Machine {
       while let promise = tracker.release() {
         var part = StateWriter(writer.renaming, rounds: writer.rounds)
         switch promise {
+        case .accepted(let message, let target, let secretary):
+          part.put(Envelope(from: node.id, to: target, message: .appendAccepted(message), via: secretary))
         case .send(let envelope): part.put(envelope)
         case .ownVote(let term): part.put(term)
         }

@@ -51,7 +51,8 @@ import Testing
         // Nothing is in them at the end of a turn without reads and transfers, as is made sure.
         "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "isLeaseForfeited", "fleet",
         // Left out.
-        "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "stallDeadline", "assignedReads",
+        "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
+        "assignedReads",
         "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor", "nextHandover",
       ])
     #expect(
