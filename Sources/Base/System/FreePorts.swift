@@ -13,27 +13,45 @@ package enum FreePorts {
     _ count: Int, at host: String = "127.0.0.1", in range: Range<UInt16> = usual
   ) throws(SystemError) -> [UInt16] {
     var found: [UInt16] = []
+    try bind(count, at: host, in: range) { socket, port in
+      TCPSocket.giveBack(socket)
+      found.append(port)
+    }
+    return found
+  }
+
+  /// A socket that has a port of a range to itself, and the port.
+  package static func take(
+    at host: String = "127.0.0.1", in range: Range<UInt16> = usual
+  ) throws(SystemError) -> (socket: Int32, port: UInt16) {
+    var found: (socket: Int32, port: UInt16) = (-1, 0)
+    try bind(1, at: host, in: range) { found = ($0, $1) }
+    return found
+  }
+
+  /// Hands over sockets at as many different ports as asked for, one after the other.
+  private static func bind(
+    _ count: Int, at host: String, in range: Range<UInt16>, _ take: (_ socket: Int32, _ port: UInt16) -> Void
+  ) throws(SystemError) {
+    var found = 0
     var port = UInt16.random(in: range)
     var reason = EADDRINUSE
-    for _ in range where found.count < count {
+    for _ in range where found < count {
       do throws(SystemError) {
-        close(try TCPSocket.bound(to: host, port: port))
-        found.append(port)
+        take(try TCPSocket.bound(to: host, port: port), port)
+        found += 1
       } catch {
         reason = error.code
       }
       port = port + 1 < range.upperBound ? port + 1 : range.lowerBound
     }
-    guard found.count == count else {
-      throw SystemError("found \(found.count) free ports at \(host), expected \(count)", reason)
-    }
-    return found
+    guard found == count else { throw SystemError("found \(found) free ports at \(host), expected \(count)", reason) }
   }
 
   /// Whether nobody listens on a port.
   package static func isFree(_ port: UInt16, at host: String = "127.0.0.1") -> Bool {
     guard let descriptor = try? TCPSocket.bound(to: host, port: port) else { return false }
-    close(descriptor)
+    TCPSocket.giveBack(descriptor)
     return true
   }
 }

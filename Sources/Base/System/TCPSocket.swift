@@ -8,6 +8,14 @@ package enum TCPSocket {
     try open(host, port) { descriptor, address, length in bind(descriptor, address, length) == 0 }
   }
 
+  /// Closes a socket that never listened, so that a ``listener(at:_:)`` can have its port at once. To close it is not enough: a program
+  /// that another thread is starting has copies of all descriptors until it runs.
+  package static func giveBack(_ descriptor: Int32) {
+    var yes: Int32 = 1
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
+    close(descriptor)
+  }
+
   /// A socket to listen with, at an address that connections of an earlier listener may still have.
   package static func listener(at address: UnsafePointer<sockaddr>, _ length: socklen_t) throws(SystemError) -> Int32 {
     try open(Int32(address.pointee.sa_family), "the address") { descriptor in

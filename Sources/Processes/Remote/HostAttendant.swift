@@ -89,8 +89,7 @@ package final class HostAttendant {
   private func listen(at host: String) -> String {
     Descriptor.close(&listener)
     do throws(SystemError) {
-      let port = try FreePorts.choose(1, at: host)[0]
-      let descriptor = try TCPSocket.bound(to: host, port: port)
+      let (descriptor, port) = try FreePorts.take(at: host)
       listener = descriptor
       guard Glibc.listen(descriptor, 1_024) == 0 else { throw SystemError(host) }
       return "port \(port)"

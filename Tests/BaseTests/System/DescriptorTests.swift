@@ -28,7 +28,7 @@ struct DescriptorTests {
     let pipe = try PipeEnds()
     defer { close(pipe.write) }
     close(pipe.read)
-    #expect(!Descriptor.send([1], over: pipe.write))
+    #expect(eventually { !Descriptor.send([1], over: pipe.write) })
   }
 
   @Test("errors of files say what could not be done and why")
@@ -52,11 +52,20 @@ struct FreePortsTests {
   /// Ports that no other test looks at meanwhile.
   private static let own: Range<UInt16> = 2_100..<2_200
 
+  private func listener(at port: UInt16) throws -> Int32 {
+    var address = sockaddr_in()
+    address.sin_family = sa_family_t(AF_INET)
+    address.sin_port = port.bigEndian
+    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+    return try withUnsafeBytes(of: &address) {
+      try TCPSocket.listener(at: $0.assumingMemoryBound(to: sockaddr.self).baseAddress!, socklen_t($0.count))
+    }
+  }
+
   @Test("none is given out twice, and none on which somebody listens")
   func choosing() throws {
     let range: Range<UInt16> = 2_000..<2_040
-    let taken = try FreePorts.choose(1, in: range)[0]
-    let listener = try TCPSocket.bound(to: "127.0.0.1", port: taken)
+    let (listener, taken) = try FreePorts.take(in: range)
     defer { close(listener) }
     #expect(listen(listener, 1) == 0)
     #expect(!FreePorts.isFree(taken))
@@ -68,32 +77,35 @@ struct FreePortsTests {
 
   @Test("programs that are started while a port is looked at do not keep it")
   func inheritance() throws {
-    let port = try FreePorts.choose(1, in: Self.own)[0]
-    let socket = try TCPSocket.bound(to: "127.0.0.1", port: port)
+    let (socket, port) = try FreePorts.take(in: Self.own)
     let program = try PipedProcess(["cat"], errors: .shared)
     close(socket)
-    #expect(FreePorts.isFree(port))
+    #expect(eventually { FreePorts.isFree(port) })
     #expect(program.finish(within: nil) == .exit(code: 0))
   }
 
   @Test("what a node listens on is its own, whichever programs are started by whatever means")
   func listeners() throws {
     let port = try FreePorts.choose(1, in: Self.own)[0]
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = port.bigEndian
-    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-    func listener() throws -> Int32 {
-      try withUnsafeBytes(of: &address) {
-        try TCPSocket.listener(at: $0.assumingMemoryBound(to: sockaddr.self).baseAddress!, socklen_t($0.count))
-      }
-    }
-    let first = try listener()
+    let first = try listener(at: port)
     #expect(fcntl(first, F_GETFD) == FD_CLOEXEC)
     #expect(listen(first, 1) == 0)
-    #expect(throws: SystemError("the address", EADDRINUSE)) { try listener() }
+    #expect(throws: SystemError("the address", EADDRINUSE)) { try listener(at: port) }
     close(first)
-    close(try listener())
+    #expect(eventually { (try? listener(at: port)).map(close) != nil })
+  }
+
+  @Test(
+    "a port that was looked at is the node's at once, though a program that is being started has a copy of the socket")
+  func lingeringCopy() throws {
+    let (socket, port) = try FreePorts.take(in: Self.own)
+    let copy = fcntl(socket, F_DUPFD_CLOEXEC, 0)
+    defer { close(copy) }
+    #expect(throws: SystemError("the address", EADDRINUSE)) { try listener(at: port) }
+    TCPSocket.giveBack(socket)
+    let node = try listener(at: port)
+    defer { close(node) }
+    #expect(listen(node, 1) == 0)
   }
 
   @Test("an address that this machine does not have is named")

@@ -62,8 +62,8 @@ struct ProcessTests {
     let process = try PipedProcess(["cat"], errors: .shared)
     close(pipe.write)
     var byte: [UInt8] = [0]
-    let progress = byte.withUnsafeMutableBytes { Descriptor.read(pipe.read, into: $0) }
-    #expect(progress == .closed, "nobody else holds the other end")
+    let isClosed = eventually { byte.withUnsafeMutableBytes { Descriptor.read(pipe.read, into: $0) } == .closed }
+    #expect(isClosed, "nobody else holds the other end")
     #expect(process.finish(within: nil) == .exit(code: 0))
   }
 
