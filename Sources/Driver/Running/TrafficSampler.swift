@@ -26,7 +26,7 @@ package struct TrafficSampler {
     for id in simulation.fleet {
       let change = advance(id, simulation)
       if change == MachineCounters(), simulation.fleetStatus(id) == .gone { continue }
-      let applied = simulation.observerState(id)?.applied
+      let applied = simulation.observedIndex(of: id)
       write(
         id, applied == nil ? .secretary : .observer, change,
         LogGauges(last: applied ?? .zero, commit: applied ?? .zero, applied: applied ?? .zero), at: now, into: traces)

@@ -21,6 +21,10 @@ package struct ObserverServer: Sendable {
 
   var reads: PendingReads
   var arriving: RestoringSnapshot?
+  /// The last entry that the copy has which the observer began with; zero when it began with nothing.
+  private var copied = LogIndex.zero
+  /// What the node wanted, while it is carried out; kept for the sake of its buffers.
+  private var taken = ObserverEffects()
   #if Mutants
     /// The known-bad variant that the observer plays; none but under the fuzzer.
     var mutant: Mutant?
@@ -43,6 +47,16 @@ package struct ObserverServer: Sendable {
     /// Plays a known-bad variant from now on; for checking the checkers only.
     package mutating func play(_ mutant: Mutant) { self.mutant = mutant }
   #endif
+
+  /// Has a new observer begin with a copy of a member's state. It is fed as if it had none, and says the same; but it restores and
+  /// applies only what the copy lacks. For simulations of thousands of observers, which would do little else.
+  package mutating func begin(with state: Store, through index: LogIndex) {
+    precondition(applied == .zero, "an observer that was fed takes no copy")
+    (store, copied) = (state, index)
+  }
+
+  /// Whether ``store`` has more than was ``applied``: the feed has not reached the end of the copy yet.
+  package var isAheadOfFeed: Bool { applied.index < copied }
 
   // MARK: Inputs
 
@@ -92,7 +106,7 @@ package struct ObserverServer: Sendable {
       if reads.isIdle, let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)) {
         node.requestReadIndex(id, at: now)
       }
-      repeat { takeNodeEffects(at: now) } while !node.effects.isEmpty
+      while !node.effects.isEmpty { takeNodeEffects(at: now) }
       answerReads()
     } while reads.isIdle && reads.unasked > 0
     nextDeadline = min(node.nextDeadline, reads.deadline)
@@ -101,7 +115,6 @@ package struct ObserverServer: Sendable {
   // MARK: From the feed to the state
 
   private mutating func takeNodeEffects(at now: Instant) {
-    var taken = ObserverEffects()
     swap(&taken, &node.effects)
     effects.messages.append(contentsOf: taken.messages)
     for run in taken.entries { apply(run) }
@@ -112,12 +125,18 @@ package struct ObserverServer: Sendable {
       #endif
     }
     for chunk in taken.snapshotChunks { stage(chunk, at: now) }
+    if !taken.messages.isEmpty { taken.messages.removeAll(keepingCapacity: true) }
+    if !taken.entries.isEmpty { taken.entries.removeAll(keepingCapacity: true) }
+    if !taken.reads.isEmpty { taken.reads.removeAll(keepingCapacity: true) }
+    if !taken.snapshotChunks.isEmpty { taken.snapshotChunks.removeAll() }
   }
 
   private mutating func apply(_ run: CommittedRun) {
     // A snapshot that was restored meanwhile covers what came before it.
     guard run.previous == applied else { return }
-    for entry in run.entries {
+    let known = run.entries.prefix(isAheadOfFeed ? copied - applied.index : 0)
+    if !known.isEmpty { pass(known) }
+    for entry in run.entries[known.endIndex...] {
       applied = LogPosition(index: applied.index.next, term: entry.term)
       if settings.reportsObserved { effects.observed.append(ObservedEntry(position: applied, entry: entry)) }
       guard case .command(let bytes) = entry.payload else { continue }
@@ -132,9 +151,24 @@ package struct ObserverServer: Sendable {
     }
   }
 
+  /// Counts entries as applied which the copy has.
+  private mutating func pass(_ entries: ArraySlice<Entry>) {
+    // By pointer, since an entry that is read from an array is retained.
+    entries.withUnsafeBufferPointer { entries in
+      for place in entries.indices {
+        if case .command = entries[place].payload { effects.operations += 1 }
+      }
+      applied = LogPosition(index: applied.index + entries.count, term: entries[entries.count - 1].term)
+    }
+  }
+
   private mutating func stage(_ chunk: FeedSnapshot, at now: Instant) {
     let description = chunk.snapshot.value
     guard node.isAwaiting(description) else { return }
+    guard description.last.index > copied else {
+      if chunk.isLast { noteInstalled(description, at: now) }
+      return
+    }
     if chunk.offset == 0 {
       if let arriving { effects.discarded.append(arriving) }
       arriving = RestoringSnapshot(
@@ -161,6 +195,10 @@ package struct ObserverServer: Sendable {
     } catch {
       return node.snapshotRefused(description, at: now)
     }
+    noteInstalled(description, at: now)
+  }
+
+  private mutating func noteInstalled(_ description: SnapshotDescription, at now: Instant) {
     applied = description.last
     node.snapshotInstalled(description, at: now)
   }

@@ -42,6 +42,9 @@ package struct SimulationSetup: Sendable {
   package var storage: StorageSettings?
   /// How these logs treat their files wrongly: for showing that checkers find it, and nothing else.
   package var storageDefect: StorageDefect?
+  /// Whether most new observers begin with a copy of a member's state, and so restore and apply only what that lacks. The run is the
+  /// same, unless clients ask for `local` reads: those would be answered from the copy.
+  package var observersCopyState = false
   /// How many pending events there is room for at first.
   package var expectedEvents = 4_096
 
@@ -142,6 +145,8 @@ package struct Simulation: ~Copyable {
   package internal(set) var machineCount = 0
   /// How many machines of the fleet there ever were at a time; they stand behind ``firstFleetNode``.
   var fleetCount = 0
+  /// How many observers were started.
+  var observerStarts = 0
   private var machineCapacity: Int
   /// Whether a violation was seen.
   var isHalted = false

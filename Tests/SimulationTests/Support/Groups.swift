@@ -12,7 +12,7 @@ func makeGroup(
   at sites: [Int] = [0, 1, 2], roundTrip: TimeSpan = .milliseconds(40), within: TimeSpan = .milliseconds(1),
   machine: MachineModel = .ideal, link: LinkModel = LinkModel(delay: .zero), seed: UInt64 = 1,
   server: ServerSettings = ServerSettings(), raft: Settings = Settings(), storage: StorageSettings? = nil,
-  prepared: PreparedKeys? = nil
+  prepared: PreparedKeys? = nil, change: (inout SimulationSetup) -> Void = { _ in }
 ) throws -> Simulation {
   let names = (0...(sites.max() ?? 0)).map { "s\($0)" }
   let matrix = try LatencyMatrix(sites: names, roundTrip: roundTrip, within: within)
@@ -23,6 +23,7 @@ func makeGroup(
     seed: seed, checksEveryStep: true)
   setup.storage = storage
   if let prepared { setup.prepare(prepared, groups: 1) }
+  change(&setup)
   return try Simulation.make(setup)
 }
 
