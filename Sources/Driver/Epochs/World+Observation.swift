@@ -64,7 +64,7 @@ extension World where Self: ~Copyable {
   }
 
   private func observedFleet(_ length: TimeSpan) -> [NodeObservation] {
-    fleet.fleetInstances.indices.compactMap { place in
+    fleet.present.compactMap { place in
       let fleetInstance = fleet.fleetInstances[place]
       let instance = fleet.markets.instances[fleetInstance.instance.slot]
       let id: NodeID

@@ -33,7 +33,7 @@ extension World where Self: ~Copyable {
 
   /// The nodes of a role of the fleet that work and are not about to go.
   package func workers(_ role: NodeRole, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
-    fleet.fleetInstances.compactMap { fleetInstance in
+    fleet.present.map { fleet.fleetInstances[$0] }.compactMap { fleetInstance in
       guard fleetInstance.role == role, fleetInstance.revokedAt == nil, case .working(let node) = fleetInstance.state,
         isFit(node, status(of: node))
       else { return nil }

@@ -36,15 +36,14 @@ package struct FleetManager {
     case working(NodeID)
     /// It is over.
     case gone(NodeID?)
-
-    /// Whether it is not over.
-    package var isThere: Bool { if case .gone = self { false } else { true } }
   }
 
   package let plan: FleetPlan
   package var markets: SpotMarkets
   /// By number of the instance.
   package var fleetInstances: [FleetInstance] = []
+  /// The places of those that are not over, in order: a long run has thousands of others.
+  package private(set) var present: [Int] = []
   /// How many nodes there ever were of each role at each site, for names.
   private var counts: [Int]
   /// How many instances were lost since the last epoch.
@@ -106,9 +105,16 @@ package struct FleetManager {
     _ reason: String
   ) throws(MarketError) -> InstanceID {
     let id = try markets.request(purchase, from: MarketID(site: site, type: type))
+    present.append(fleetInstances.count)
     fleetInstances.append(
       FleetInstance(instance: id, role: role, site: site, decidedBy: decidedBy, reason: reason, state: .starting))
     return id
+  }
+
+  /// Notes that an instance is over, and which node worked on it.
+  package mutating func end(_ place: Int, of node: NodeID?) {
+    fleetInstances[place].state = .gone(node)
+    present.removeAll { $0 == place }
   }
 
   /// The row of an instance that the provider took back.
@@ -134,15 +140,16 @@ package struct FleetManager {
 
   /// The place of the post on which a node works.
   package func place(of node: NodeID) -> Int? {
-    fleetInstances.lastIndex { fleetInstance in
-      if case .working(node) = fleetInstance.state { true } else { false }
+    present.last { place in
+      if case .working(node) = fleetInstances[place].state { true } else { false }
     }
   }
 
   /// How many nodes of a role work.
   package func working(_ role: NodeRole) -> Int {
-    fleetInstances.count { fleetInstance in
-      if case .working = fleetInstance.state { fleetInstance.wasHired && fleetInstance.role == role } else { false }
+    present.count { place in
+      guard case .working = fleetInstances[place].state else { return false }
+      return fleetInstances[place].wasHired && fleetInstances[place].role == role
     }
   }
 

@@ -133,7 +133,7 @@ extension World where Self: ~Copyable {
           break
         }
         sendAway(place, because: "\(excess)")
-      } else if let place = fleet.fleetInstances.indices.first(where: { isGoing($0) }) {
+      } else if let place = fleet.present.first(where: { isGoing($0) }) {
         // Not even the time is left in which others would take over.
         endService(of: place)
       } else {
@@ -152,9 +152,9 @@ extension World where Self: ~Copyable {
   /// The instance that saves most when it goes now, the youngest of equals, and what it saves; nil when none does.
   private func dearest(_ excess: BudgetExcess) -> (place: Int, saving: Money)? {
     var best: (place: Int, saving: Money)?
-    for (place, fleetInstance) in fleet.fleetInstances.enumerated()
-    where fleetInstance.leaves == nil && fleetInstance.revokedAt == nil {
-      guard fleetInstance.state.isThere, let staying = billedTime(ofFleetInstance: place) else { continue }
+    for place in fleet.present
+    where fleet.fleetInstances[place].leaves == nil && fleet.fleetInstances[place].revokedAt == nil {
+      guard let staying = billedTime(ofFleetInstance: place) else { continue }
       let leaving = billedTime(ofFleetInstance: place, leaving: marketNow + plan.grace)
       let saving =
         staying.cost(from: excess.start, to: excess.end)
@@ -178,7 +178,7 @@ extension World where Self: ~Copyable {
   /// When the price of an instance of the fleet changes next.
   private var nextPriceChange: Instant {
     let now = marketNow
-    return fleet.fleetInstances.filter(\.state.isThere).compactMap { fleet.prices(of: $0).change(after: now)?.at }.min()
+    return fleet.present.compactMap { fleet.prices(of: fleet.fleetInstances[$0]).change(after: now)?.at }.min()
       ?? .distantFuture
   }
 

@@ -73,7 +73,7 @@ extension World where Self: ~Copyable {
     case .rebalance: break
     case .ready: begin(place)
     case .refused(let reason):
-      fleet.fleetInstances[place].state = .gone(nil)
+      fleet.end(place, of: nil)
       failed(.isLaunched(event.instance), reason.rawValue)
     case .notice(let kill, _): notice(place, kill: kill)
     case .killed(let cause): lose(place, cause: cause.rawValue)
@@ -109,7 +109,7 @@ extension World where Self: ~Copyable {
   package mutating func withdraw(_ place: Int, because reason: String) {
     let instance = fleet.fleetInstances[place].instance
     _ = try? fleet.markets.dismiss(instance)
-    fleet.fleetInstances[place].state = .gone(nil)
+    fleet.end(place, of: nil)
     failed(.isLaunched(instance), "withdrawn: \(reason)")
     seen(.isOver(instance), at: now)
   }
@@ -141,7 +141,7 @@ extension World where Self: ~Copyable {
     let fleetInstance = fleet.fleetInstances[place]
     seen(.isOver(fleetInstance.instance), at: now)
     guard case .working(let node) = fleetInstance.state else {
-      fleet.fleetInstances[place].state = .gone(nil)
+      fleet.end(place, of: nil)
       return
     }
     traces.recorder.rows.revocations.append(
@@ -150,7 +150,7 @@ extension World where Self: ~Copyable {
         cause: cause,
         activity: activity(of: node, fleetInstance.role)))
     release(node, toldAt: fleetInstance.noticed)
-    fleet.fleetInstances[place].state = .gone(node)
+    fleet.end(place, of: node)
     fleet.lostInEpoch += 1
     if fleetInstance.wasHired { reportFleet(.revoke, place, node, cause) }
   }
@@ -220,7 +220,7 @@ extension World where Self: ~Copyable {
     let instance = fleet.fleetInstances[place].instance
     release(node, toldAt: fleet.fleetInstances[place].noticed)
     _ = try? fleet.markets.dismiss(instance)
-    fleet.fleetInstances[place].state = .gone(node)
+    fleet.end(place, of: node)
     seen(.isOver(instance), at: now)
     if fleet.fleetInstances[place].wasHired { reportFleet(.dismiss, place, node, fleet.fleetInstances[place].reason) }
   }

@@ -7,7 +7,9 @@ package struct NameTable: Sendable {
   package private(set) var sites: [String]
   /// The groups' names by number.
   package private(set) var groups: [String]
-  private var nodes: [Node?] = []
+  /// In pages, since numbers lie far apart, and a table that a writer on another thread has, too, is copied for each new name.
+  private var pages: [[Node?]] = []
+  private static let pageLength = 256
 
   private struct Node: Sendable {
     var name: String
@@ -23,10 +25,15 @@ package struct NameTable: Sendable {
   /// Adds a node, or renames it.
   package mutating func add(_ node: NodeID, name: String, site: SiteID) {
     precondition(node <= NodeID.largest, "a node's number is beyond the largest one")
-    if node.slot >= nodes.count {
-      nodes.append(contentsOf: repeatElement(nil, count: node.slot + 1 - nodes.count))
-    }
-    nodes[node.slot] = Node(name: name, site: site)
+    let (page, place) = node.slot.quotientAndRemainder(dividingBy: NameTable.pageLength)
+    while pages.count <= page { pages.append([]) }
+    while pages[page].count <= place { pages[page].append(nil) }
+    pages[page][place] = Node(name: name, site: site)
+  }
+
+  private subscript(node: NodeID) -> Node? {
+    let (page, place) = node.slot.quotientAndRemainder(dividingBy: NameTable.pageLength)
+    return page < pages.count && place < pages[page].count ? pages[page][place] : nil
   }
 
   /// Adds a node with the usual name: its site, a dot, and its number within the site.
@@ -40,15 +47,10 @@ package struct NameTable: Sendable {
   }
 
   /// A node's name; `n7` for one that has none.
-  package func node(_ node: NodeID) -> String {
-    node.slot < nodes.count ? nodes[node.slot]?.name ?? node.description : node.description
-  }
+  package func node(_ node: NodeID) -> String { self[node]?.name ?? node.description }
 
   /// The name of a node's site; `unknown` for a node that was not added.
-  package func site(of node: NodeID) -> String {
-    guard node.slot < nodes.count, let site = nodes[node.slot]?.site else { return "unknown" }
-    return self.site(site)
-  }
+  package func site(of node: NodeID) -> String { self[node].map { site($0.site) } ?? "unknown" }
 
   /// A group's name; `g7` for one that has none.
   package func group(_ group: Int) -> String {
