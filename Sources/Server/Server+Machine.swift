@@ -4,7 +4,6 @@ import RaftKeyValue
 /// Commands for the state machine of the library's user, which is called once for as many as are committed.
 extension Server {
   mutating func applyBatches(through end: LogIndex, at now: Instant) {
-    var batch = MachineBatch()
     var index = node.appliedIndex
     while index < end {
       index = index.next
@@ -13,18 +12,18 @@ extension Server {
       bytesSinceSnapshot &+= bytes.count
       if let command = try? Command(decoding: bytes) {
         if store.add(command, at: index, to: &batch) { continue }
-        apply(&batch)
+        applyBatch()
         // It was apart only since the batch had to end.
         if store.add(command, at: index, to: &batch) { continue }
       }
-      apply(&batch)
+      applyBatch()
       apply(bytes, at: LogPosition(index: index, term: entry.term))
     }
-    apply(&batch)
+    applyBatch()
     node.applied(through: end, at: now)
   }
 
-  private mutating func apply(_ batch: inout MachineBatch) {
+  private mutating func applyBatch() {
     guard batch.count > 0 else { return }
     effects.operations += batch.count
     for outcome in store.apply(batch) {
@@ -36,6 +35,6 @@ extension Server {
       answerWriters(
         at: LogPosition(index: outcome.index, term: node.entry(at: outcome.index).term), .done(outcome.result))
     }
-    batch = MachineBatch()
+    batch.removeAll()
   }
 }

@@ -27,6 +27,8 @@ package struct Server: Sendable {
 
   var writes = PendingWrites()
   var reads: PendingReads
+  /// Commands that a user's state machine is about to be given; empty between turns.
+  var batch = MachineBatch()
   /// The snapshot that members who lag are given, after older ones that are still on their way to somebody.
   var snapshots: [SnapshotSave] = []
   /// The bytes of the commands that were applied since a snapshot was taken last.

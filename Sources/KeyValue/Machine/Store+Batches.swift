@@ -26,13 +26,22 @@ package struct MachineBatch: Sendable {
   /// How many commands there are.
   package var count: Int { commands.count }
 
-  fileprivate func mayTake(_ client: ClientID) -> Bool { client == .sessionless || !clients.contains(client) }
-
-  fileprivate mutating func append(_ command: Command, _ call: [UInt8], at index: LogIndex, opensSession: Bool) {
+  /// Adds a command, unless the batch has one of its client.
+  fileprivate mutating func append(_ command: Command, _ call: [UInt8], at index: LogIndex, opensSession: Bool) -> Bool
+  {
+    guard command.client == .sessionless || clients.insert(command.client).inserted else { return false }
     if opensSession { newSessions += 1 }
-    if command.client != .sessionless { clients.insert(command.client) }
     commands.append((command.client, command.sequence, index))
     bytes.append(call)
+    return true
+  }
+
+  /// Forgets all commands and keeps the memory.
+  package mutating func removeAll() {
+    clients.removeAll(keepingCapacity: true)
+    commands.removeAll(keepingCapacity: true)
+    bytes.removeAll(keepingCapacity: true)
+    newSessions = 0
   }
 }
 
@@ -43,12 +52,11 @@ extension Store {
   /// command of a client, nothing that was executed before, and no more than there is room for without a session's expiry.
   package func add(_ command: Command, at index: LogIndex, to batch: inout MachineBatch) -> Bool {
     guard case .machine(.submit(let bytes)) = command.operation, index > appliedIndex, shard == nil,
-      batch.mayTake(command.client), case .fresh = sessions.admission(of: command.client, command.sequence)
+      case .fresh = sessions.admission(of: command.client, command.sequence)
     else { return false }
-    let opensSession = command.client != .sessionless && sessions.session(of: command.client) == nil
+    let opensSession = command.client != .sessionless && !sessions.contains(command.client)
     guard !opensSession || sessions.count + batch.newSessions < sessions.capacity else { return false }
-    batch.append(command, bytes, at: index, opensSession: opensSession)
-    return true
+    return batch.append(command, bytes, at: index, opensSession: opensSession)
   }
 
   /// Applies a batch: what each command answered, in their order.

@@ -151,6 +151,8 @@ struct SessionTable: Sendable {
     self = merged
   }
 
+  func contains(_ client: ClientID) -> Bool { slots[client] != nil }
+
   func session(of client: ClientID) -> Session? { slots[client].map { sessions[Int($0)] } }
 
   private mutating func insert(_ slot: Int32) {
