@@ -1,6 +1,7 @@
 // Calls of the system that Swift cannot make: they take a varying number of arguments, or its module of the C library lacks them.
 #pragma once
 
+#include <malloc.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/prctl.h>

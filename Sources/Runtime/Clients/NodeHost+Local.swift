@@ -37,9 +37,9 @@ extension NodeHost {
     guard due < localRequestsDue else { return }
     localRequestsDue = due
     let wait = max(0, (due - MonotonicClock.now).nanoseconds)
-    loop.scheduleTask(in: .nanoseconds(wait)) { [weak self] in
+    loop.scheduleTask(in: .nanoseconds(wait)) {
       // An earlier deadline has a timer of its own.
-      guard let self, self.localRequestsDue == due else { return }
+      guard self.localRequestsDue == due else { return }
       self.localRequestsDue = .distantFuture
       self.watchLocalRequests(until: self.localRequests.expire(at: MonotonicClock.now))
     }
@@ -61,7 +61,7 @@ extension NodeHost {
     }
     guard isSent else { return done(nil) }
     orders[number] = done
-    loop.scheduleTask(in: .seconds(2)) { [weak self] in self?.orders.removeValue(forKey: number)?(nil) }
+    loop.scheduleTask(in: .seconds(2)) { self.orders.removeValue(forKey: number)?(nil) }
   }
 
   /// Takes another node's answer to an order.

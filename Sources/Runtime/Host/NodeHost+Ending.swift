@@ -61,6 +61,7 @@ extension NodeHost {
   /// Closes all connections; nothing of the server is carried out any more.
   func closeEverything() {
     hasEnded = true
+    cancelTimer()
     for connection in openConnections { connection.close() }
     for endpoint in addresses.endpoints {
       if case .resp(let client) = endpoint { client.close() }

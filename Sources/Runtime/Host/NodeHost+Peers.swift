@@ -189,8 +189,7 @@ extension NodeHost {
   }
 
   private func careLater() {
-    loop.scheduleTask(in: .nanoseconds(NodeHost.careInterval.nanoseconds)) { [weak self] in
-      guard let self else { return }
+    loop.scheduleTask(in: .nanoseconds(NodeHost.careInterval.nanoseconds)) {
       self.care()
       self.careLater()
     }

@@ -215,13 +215,15 @@ final class NodeHost: @unchecked Sendable {
     if let shaper { due = min(due, shaper.nextDue) }
     if let groups { due = min(due, groups.nextDue) }
     guard due < timerDue || timerDue <= now else { return }
-    timer?.cancel()
-    timer = nil
+    cancelTimer()
     timerDue = due
     guard due < .distantFuture else { return }
     let wait = max(0, (due - end).nanoseconds)
-    timer = loop.scheduleTask(in: .nanoseconds(wait)) { [weak self] in self?.timerFired() }
+    // No timer refers to the host weakly: one such reference makes every count of the others slow. They end with the loop.
+    timer = loop.scheduleTask(in: .nanoseconds(wait)) { self.timerFired() }
   }
+
+  func cancelTimer() { timer.take()?.cancel() }
 
   private func timerFired() {
     timer = nil

@@ -72,7 +72,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
     guard wasOpenedHere || host.hasRoom else { return context.close(promise: nil) }
     channel = context.channel
     host.noteOpened(self)
-    timeout = context.eventLoop.scheduleTask(in: FrameConnection.timeout) { [weak self] in self?.giveUpWaiting() }
+    timeout = context.eventLoop.scheduleTask(in: FrameConnection.timeout) { self.giveUpWaiting() }
     if case .welcome(let link) = stage {
       outgoing.writeFrame(.hello(host.greeting(for: link.node)))
       flush()

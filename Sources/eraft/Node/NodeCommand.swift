@@ -51,6 +51,7 @@ struct NodeCommand: AsyncParsableCommand {
       try CommandOutcome(errors: error.problems.map(\.description), code: .unusable).deliver()
       return
     }
+    ProcessHeap.growInLargeSteps()
     var log = Logger(label: "eraft.n\(configuration.node.rawValue)") { StreamLogHandler.standardError(label: $0) }
     log.logLevel = logLevel
     if driven {
