@@ -171,7 +171,7 @@ let package = Package(
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "KeyValue", "Storage", "Server", "Wire", "Emulation", "Workload", "Experiment", "Traces",
+        "Raft", "Base", "KeyValue", "Storage", "Server", "Wire", "Emulation", "Workload", "Experiment", "Traces",
         "Verification", "Simulation", "Driver",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Benchmarks",

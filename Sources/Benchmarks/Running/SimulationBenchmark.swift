@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import RaftBase
 import RaftDriver
 import RaftExperiment
 
@@ -29,9 +30,10 @@ struct SimulationBenchmark: Benchmark {
     for _ in 0..<(effort == .full ? 5 : 1) {
       let directory = NSTemporaryDirectory() + "eraft-bench-\(UUID().uuidString)"
       defer { try? FileManager.default.removeItem(atPath: directory) }
-      let start = ThreadClock.seconds
+      // Of all threads: traces are written beside the simulation.
+      let start = MonotonicClock.ofProcess
       let outcome = try ExperimentRun(spec, directory: directory).run()
-      rates.append(Double(outcome.events) / (ThreadClock.seconds - start))
+      rates.append(Double(outcome.events) / (MonotonicClock.ofProcess - start).seconds)
       guard outcome.isComplete else { throw FailedRun() }
     }
     return [Measurement(name: name, value: rates.median, unit: "events/s", goal: .atLeast(1_500_000))]
