@@ -208,8 +208,11 @@ struct EntryBatches: Sendable {
     entries.reserveCapacity(taken)
     offset = start
     while entries.count < taken {
-      let more = ring[place(offset)].entries[(offset == start ? skipped : 0)...]
-      entries.append(contentsOf: more.prefix(taken - entries.count))
+      // By pointer: many batches have a single entry, which costs less than a slice of them.
+      ring[place(offset)].entries.withUnsafeBufferPointer { more in
+        let first = offset == start ? skipped : 0
+        for place in first..<min(more.count, first + taken - entries.count) { entries.append(more[place]) }
+      }
       offset += 1
     }
     return (entries, bytes)
