@@ -32,7 +32,7 @@ private struct Count: StateMachine {
 struct CostTests {
   private static let clients = 64
   private static let writesPerClient = 100
-  private static let rounds = 24
+  private static let rounds = 60
 
   private static let key = Key([UInt8](repeating: 7, count: 8))
   private static let value = [UInt8](repeating: 7, count: 128)
@@ -52,13 +52,15 @@ struct CostTests {
     return (MonotonicClock.ofProcess - before).seconds * 1e6 / Double(CostTests.clients * CostTests.writesPerClient)
   }
 
-  private func startKeys(in directory: String, _ log: Logger) async throws -> RunningNode {
+  private func startKeys(in directory: String, _ settings: Settings, _ log: Logger) async throws -> RunningNode {
     let address = NetworkAddress(host: "127.0.0.1", port: try TestReplicas.freePort())
     var configuration = NodeConfiguration()
     (configuration.cluster, configuration.node, configuration.listen) = (ClusterID(high: 1, low: 2), 1, address)
     configuration.data = directory
     configuration.nodes = [KnownNode(node: 1, address: address)]
     configuration.group.snapshotEvery = 0
+    // How writes are batched decides more of their cost than anything that is compared here.
+    configuration.group.raft = settings
     return try await RunningNode.start(configuration, creates: true, log: log)
   }
 
@@ -75,7 +77,7 @@ struct CostTests {
     let replica = Replica(Count(), configuration, log: log)
     let run = Task { try await replica.run() }
     _ = try await replica.submit([], within: .seconds(60))
-    let keys = try await startKeys(in: "\(directory)/keys", log)
+    let keys = try await startKeys(in: "\(directory)/keys", configuration.settings, log)
 
     var costs: (service: [Double], keys: [Double]) = ([], [])
     for round in 0..<CostTests.rounds {
