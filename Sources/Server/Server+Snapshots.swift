@@ -150,7 +150,7 @@ extension Server {
         do throws(StorageError) {
           bytes = try save.content.part(from: request.offset, limit: request.limit)
         } catch {
-          snapshotFailure = error
+          snapshotFailure = "\(error)"
           return
         }
         let isLast = bytes.count >= save.content.count - request.offset
@@ -196,7 +196,7 @@ extension Server {
         snapshot.content = nil
       }
     } catch let error as StorageError {
-      snapshotFailure = error
+      snapshotFailure = "\(error)"
       return
     } catch {
       return node.snapshotRefused(description, at: now)

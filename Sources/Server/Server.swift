@@ -38,8 +38,9 @@ package struct Server: Sendable {
   /// Whether a snapshot of the server's own is on its way to the disk.
   var isSavingSnapshot = false
   var arrival = SnapshotArrival.nothing
-  /// Why a snapshot's file could not be read or written, which stops the server for good; nil while it can.
-  var snapshotFailure: StorageError?
+  /// Why a snapshot's file could not be read or written, which stops the server for good; nil while it can. In words,
+  /// since each turn looks, and would copy an error to do so.
+  var snapshotFailure: String?
   /// The last entry that only passes the time on.
   var passing: LogPosition?
   /// Until when none such is tried again, since the log did not take the last one.
@@ -164,7 +165,7 @@ package struct Server: Sendable {
   }
 
   /// What stopped the server's state machine for good; nil for nothing.
-  package var failureReason: String? { storeFailure.map { "\($0)" } ?? snapshotFailure.map { "\($0)" } }
+  package var failureReason: String? { storeFailure.map { "\($0)" } ?? snapshotFailure }
 
   /// Takes back whatever a server whose node has stopped was about to do, save the report of why.
   private mutating func fallSilent() {
