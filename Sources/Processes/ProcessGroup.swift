@@ -33,7 +33,7 @@ struct ProcessGroup {
 }
 
 /// Keys on their way between groups, because one was added or is to be removed.
-struct KeyMove {
+struct ProcessKeyMove {
   enum Change {
     case added(GroupID)
     case removed(GroupID)

@@ -64,12 +64,12 @@ extension ProcessRun {
 
   // MARK: Moving keys
 
-  private mutating func move(_ change: KeyMove.Change, to next: KeyRouter) {
+  private mutating func move(_ change: ProcessKeyMove.Change, to next: KeyRouter) {
     var servers: [GroupID: [NodeID]] = [:]
     for (id, configuration) in groups { servers[id] = configuration.members }
     var mover = KeyMover(from: merger.router, to: next, servers: servers)
     mover.start(at: now)
-    move = KeyMove(mover: mover, change: change)
+    move = ProcessKeyMove(mover: mover, change: change)
   }
 
   /// Goes on with a move: takes answers, and sends what is to be asked next. Nobody delays that: it is no node's traffic.
@@ -89,7 +89,7 @@ extension ProcessRun {
     if current.mover.isDone { endMove(current) }
   }
 
-  private mutating func endMove(_ ended: KeyMove) {
+  private mutating func endMove(_ ended: ProcessKeyMove) {
     move = nil
     merger.router = ended.mover.new
     for load in loads { load.child.send(ended.mover.new.order) }

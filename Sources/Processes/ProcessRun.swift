@@ -53,7 +53,7 @@ package struct ProcessRun: ~Copyable {
   /// The groups that there are or were, by number.
   var memberGroups: [ProcessGroup]
   /// Keys that are being moved between groups, and the answers that came of it.
-  var move: KeyMove?
+  var move: ProcessKeyMove?
   let moverReplies = MoverReplies()
   /// Groups that are led from elsewhere and about to be brought home.
   var comingHome: Set<GroupID> = []

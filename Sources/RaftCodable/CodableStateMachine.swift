@@ -37,34 +37,34 @@ public protocol CodableStateMachine: StateMachine, Codable {
 extension CodableStateMachine {
   /// Applies an encoded command. Bytes that are none change nothing, and are answered with no bytes.
   public mutating func apply(_ command: [UInt8]) -> [UInt8] {
-    guard let command = try? JSONValue.decode(Command.self, from: command) else { return [] }
-    return JSONValue.encode(apply(command))
+    guard let command = try? JSONCoding.decode(Command.self, from: command) else { return [] }
+    return JSONCoding.encode(apply(command))
   }
 
   /// Answers an encoded question. Bytes that are none are answered with no bytes.
   public func answer(_ query: [UInt8]) -> [UInt8] {
-    guard let query = try? JSONValue.decode(Query.self, from: query) else { return [] }
-    return JSONValue.encode(answer(query))
+    guard let query = try? JSONCoding.decode(Query.self, from: query) else { return [] }
+    return JSONCoding.encode(answer(query))
   }
 
   /// The state in one part.
-  public func snapshot() -> [[UInt8]] { [JSONValue.encode(self)] }
+  public func snapshot() -> [[UInt8]] { [JSONCoding.encode(self)] }
 
   /// Takes the state of a snapshot over.
-  public mutating func restore(_ part: [UInt8]) throws { self = try JSONValue.decode(Self.self, from: part) }
+  public mutating func restore(_ part: [UInt8]) throws { self = try JSONCoding.decode(Self.self, from: part) }
 
   /// A command as the group's log has it.
-  public static func encode(_ command: Command) -> [UInt8] { JSONValue.encode(command) }
+  public static func encode(_ command: Command) -> [UInt8] { JSONCoding.encode(command) }
   /// What became of a command; nil for bytes that say that it was not understood.
-  public static func decodeReply(_ bytes: [UInt8]) -> Reply? { try? JSONValue.decode(Reply.self, from: bytes) }
+  public static func decodeReply(_ bytes: [UInt8]) -> Reply? { try? JSONCoding.decode(Reply.self, from: bytes) }
   /// A question in bytes.
-  public static func encodeQuery(_ query: Query) -> [UInt8] { JSONValue.encode(query) }
+  public static func encodeQuery(_ query: Query) -> [UInt8] { JSONCoding.encode(query) }
   /// The answer to a question; nil for bytes that say that it was not understood.
-  public static func decodeAnswer(_ bytes: [UInt8]) -> Answer? { try? JSONValue.decode(Answer.self, from: bytes) }
+  public static func decodeAnswer(_ bytes: [UInt8]) -> Answer? { try? JSONCoding.decode(Answer.self, from: bytes) }
 }
 
 /// Values as JSON, of which equal ones are equal bytes.
-private enum JSONValue {
+private enum JSONCoding {
   static func encode(_ value: some Encodable) -> [UInt8] {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]

@@ -48,7 +48,7 @@ extension ExperimentRun {
       }
     }
     if plan.spec.record.history, !seen.commands.isEmpty {
-      // The workers have the array. Its successor gets the room that was needed, not the most that ever was.
+      // Other threads have the array. Its successor gets the room that was needed, not the most that ever was.
       let count = seen.commands.count
       seen.commands = []
       seen.commands.reserveCapacity(count + count / 4)

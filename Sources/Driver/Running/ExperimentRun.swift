@@ -22,7 +22,7 @@ package struct ExperimentRun: ~Copyable {
   package var timeline: Schedule
   package var random: RandomSource
   /// Gathered beside the simulation, whose own data stay in the processor's cache then.
-  var history: Worker<History, ContiguousArray<CommandRecord>, Never>
+  var history: ThreadedFold<History, ContiguousArray<CommandRecord>, Never>
   package var audit = DurabilityAudit()
   /// By group: up to where its log was audited.
   package var lastAudited: [LogIndex] = []
@@ -71,7 +71,7 @@ package struct ExperimentRun: ~Copyable {
     self.fleet = fleet
     epochs = loop
     let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
-    history = Worker(empty, portion: RunTraces.commandsAtOnce) { history, commands in
+    history = ThreadedFold(empty, portion: RunTraces.commandsAtOnce) { history, commands in
       for place in commands.indices { history.append(commands[place]) }
     }
     timeline = Schedule(plan)

@@ -36,7 +36,7 @@ package final class RunTraces {
   private let actions: CSVWriter<ActionRow>
   private let prices: CSVWriter<PriceRow>
   private let switchOrders: CSVWriter<SwitchRow>?
-  private let history: Worker<HistoryWriter, (ContiguousArray<CommandRecord>, NameTable), TraceError>?
+  private let history: ThreadedFold<HistoryWriter, (ContiguousArray<CommandRecord>, NameTable), TraceError>?
 
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
@@ -75,7 +75,7 @@ package final class RunTraces {
       self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial, clock: clock) : nil
       self.history = writer.map { writer in
-        Worker(writer, portion: RunTraces.commandsAtOnce) { (writer, item) throws(TraceError) in
+        ThreadedFold(writer, portion: RunTraces.commandsAtOnce) { (writer, item) throws(TraceError) in
           let (commands, names) = item
           for place in commands.indices { try writer.write(commands[place], names: names) }
         }

@@ -8,7 +8,7 @@ final class RunPage {
   /// How often the run hands its rows over: readers see whole ones alone.
   private static let pause = TimeSpan.seconds(1)
   /// How long the analysis may take to start, and to let go of its readers at the end.
-  private static let patience = TimeSpan.seconds(90)
+  private static let timeout = TimeSpan.seconds(90)
   /// For how many seconds a finished page waits for its first reader where nobody can press Ctrl-C.
   private static let stay = 10
 
@@ -25,7 +25,7 @@ final class RunPage {
     address = "http://127.0.0.1:\(listener.port)/"
     server = try PipedProcess(
       analysis.command + ["watch", "--socket=3", "--", directory], errors: .shared, listener: listener.descriptor)
-    let deadline = MonotonicClock.now + Self.patience
+    let deadline = MonotonicClock.now + Self.timeout
     while server.takeLines().isEmpty {
       // It has said itself why it ended.
       guard server.output != nil, MonotonicClock.now < deadline else {
@@ -57,7 +57,7 @@ final class RunPage {
     guard traces != nil else { return server.end() }
     if isInterrupted() {
       server.send("end 0")
-      server.finish(within: Self.patience)
+      server.finish(within: Self.timeout)
       return
     }
     if isatty(STDERR_FILENO) == 1 {

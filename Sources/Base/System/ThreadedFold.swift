@@ -3,11 +3,11 @@ import Dispatch
 /// Folds items into a state on another thread, in their order, while its owner makes the next ones.
 ///
 /// One portion is worked on while the next is gathered, so that memory is bounded and the thread is seldom woken. What comes of it
-/// is what one thread would have made. A worker has one owner, who waits for the thread before it touches what that has.
-package final class Worker<State, Item, Failure: Error>: @unchecked Sendable {
+/// is what one thread would have made. A fold has one owner, who waits for the thread before it touches what that has.
+package final class ThreadedFold<State, Item, Failure: Error>: @unchecked Sendable {
   private let portion: Int
   private let work: @Sendable (inout State, Item) throws(Failure) -> Void
-  private let queue = DispatchQueue(label: "worker")
+  private let queue = DispatchQueue(label: "fold")
   private var gathered: [Item] = []
   private var gatheredSize = 0
 
@@ -16,7 +16,7 @@ package final class Worker<State, Item, Failure: Error>: @unchecked Sendable {
   private var handed: [Item] = []
   private var failure: Failure?
 
-  /// A worker that begins whenever the sizes of items add up to a `portion`.
+  /// A fold that begins whenever the sizes of items add up to a `portion`.
   package init(_ state: State, portion: Int, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void) {
     self.state = state
     self.portion = portion
