@@ -1,4 +1,5 @@
 import Glibc
+import RaftBase
 import Testing
 
 @testable import RaftWideArea
@@ -89,13 +90,19 @@ struct NamespaceNetworkTests {
   @Test func aSweepTakesWhatDeadProcessesLeftAlone() throws {
     let living = try NamespaceNetwork()
     defer { living.remove() }
-    // A process that had our number before us: surely gone.
-    let gone = ProcessIdentity(number: getpid(), start: ProcessIdentity.own.start - 1)
-    let left = ["wan", "1"].map { NamespaceName(owner: gone, network: 1, place: $0).text }
+    // Their owner lives while they are made: another test may make a network, and sweep, at any time.
+    let process = try PipedProcess(["sh", "-c", "cut -d' ' -f1,22 /proc/$$/stat; exec cat"], errors: .shared)
+    var lines: [String] = []
+    while lines.isEmpty, process.output != nil { lines += process.takeLines() }
+    let numbers = try #require(lines.first).split(separator: " ").compactMap { UInt64($0) }
+    let owner = ProcessIdentity(number: Int32(numbers[0]), start: numbers[1])
+    let left = ["wan", "1"].map { NamespaceName(owner: owner, network: 1, place: $0).text }
     let foreign = "eraft-test-\(getpid())"
     try IPTool.run(batch: (left + [foreign]).map { "netns add \($0)" })
     defer { NamespaceDirectory.remove(foreign) }
-    // Another test may make a network, and sweep, at the same time.
+    NamespaceNetwork.sweep()
+    #expect(Set(NamespaceDirectory.names()).isSuperset(of: left))
+    process.end()
     NamespaceNetwork.sweep()
     let names = NamespaceDirectory.names()
     #expect(!names.contains(left[0]) && !names.contains(left[1]))
