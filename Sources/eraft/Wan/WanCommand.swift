@@ -55,6 +55,7 @@ struct WanCommand: ParsableCommand {
       try CommandOutcome(errors: ["eraft wan: \(error)"], code: .unusable).deliver()
       return
     }
+    running.preferThisThread()
     // Orders that came together are followed one after the other, without a way to this thread and back between them.
     var orders = OrderLines()
     var input = [UInt8](repeating: 0, count: 65_536)

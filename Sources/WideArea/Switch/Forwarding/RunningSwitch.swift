@@ -52,6 +52,10 @@ package final class RunningSwitch: Sendable {
     for thread in threads { thread.join() }
   }
 
+  /// Puts this thread, which is to give the orders, before all ordinary ones if that is allowed: on a busy machine a cut would else
+  /// begin late. The threads that forward still go first.
+  package func preferThisThread() { _ = RealTimeScheduling.makePunctual(priority: 1) }
+
   /// Follows orders between packets and returns what there is to report on them, in their order.
   package func follow(_ orders: [SwitchOrder]) -> [SwitchReport] { turn.withLock { _ in mailbox.give(orders) } }
 }
