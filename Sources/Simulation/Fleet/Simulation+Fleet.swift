@@ -131,7 +131,7 @@ extension Simulation {
   }
 
   /// The member whose state the next observer begins with; nil when it begins with nothing. The first of each hundred does, so that
-  /// what snapshots and feeds make of a state is still compared with the members' own.
+  /// some reads that the history holds are answered from what snapshots and feeds made of a state.
   private var memberToCopy: NodeID? {
     guard setup.observersCopyState, !setup.checksEveryStep, groups.count == 1, observerStarts % 100 != 0 else {
       return nil
