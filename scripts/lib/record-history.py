@@ -5,12 +5,13 @@
 Writes a run directory that `eraft check` takes: manifest.json and history.jsonl. Keys change every few seconds, so that
 each has a bounded number of operations of unknown outcome. The clients end after SECONDS, or when there is a file
 DIRECTORY/stop. Values are padded to N bytes, which the history leaves out. Once a file DIRECTORY/settled is there, all
-keys are read at all nodes, which goes into the history too, and an audit of its own compares them with what was
+keys are read at all nodes, which goes into the history too, and an audit of its own compares every read with what was
 acknowledged. Figures go to standard output as JSON; exit codes: 0 nothing is lost; 1 something is, or keys could not be
 read at the end.
 """
 
 import argparse
+import bisect
 import json
 import os
 import random
@@ -163,38 +164,52 @@ class Client:
         return outcome
 
     def read_surely(self, port, key, patience=30):
-        """Reads a key at a node; None when that does not succeed in time, else a list of its value."""
+        """Reads a key at a node; whether that succeeds in time."""
         end = time.monotonic() + patience
         while time.monotonic() < end:
             if self.connection is None and not self.connect(port):
                 continue
             if self.read(key) == "ok":
-                return [self.history.entries[-1]["result"]["value"]]
+                return True
             self.drop()
             time.sleep(0.05)
-        return None
+        return False
 
 
-def audit(entries, finals):
-    """Compares the last reads with the writes: what was acknowledged and is neither there nor overwritten is lost."""
-    writes, problems = {}, []
+def loss(read, written, acknowledged):
+    """What a read shows to be lost, given the key's writes by value and those that were acknowledged before the read began."""
+    value = read["result"]["value"]
+    if value is None:
+        return f"nothing is there, {len(acknowledged)} writes were acknowledged" if acknowledged else None
+    source = written.get(value)
+    if source is None:
+        return f"found {value}, which nobody wrote or which was refused"
+    if source["outcome"] == "ok":
+        for write in reversed(acknowledged):
+            if write["returned_ns"] <= source["returned_ns"]:
+                break
+            if write["invoked_ns"] > source["returned_ns"]:
+                return f"found {value}, lost {write['value']}, acknowledged later"
+    return None
+
+
+def audit(entries):
+    """The first read of each key that misses an acknowledged write. All reads count: a later write hides a loss from the last."""
+    written, acknowledged, problems = {}, {}, {}
     for entry in entries:
-        if entry["op"] == "put":
-            writes.setdefault(entry["key"], []).append(entry)
-    for (key, port), value in finals.items():
-        own = writes.get(key, [])
-        acknowledged = [write for write in own if write["outcome"] == "ok"]
-        source = next((write for write in own if write["value"] == value and write["outcome"] != "failed"), None)
-        if value is None:
-            if acknowledged:
-                problems.append(f"{key} at {port}: nothing is there, {len(acknowledged)} writes were acknowledged")
-        elif source is None:
-            problems.append(f"{key} at {port}: found {value}, which nobody wrote or which was refused")
-        elif source["outcome"] == "ok":
-            later = [write for write in acknowledged if write["invoked_ns"] > source["returned_ns"]]
-            if later:
-                problems.append(f"{key} at {port}: found {value}, lost {later[-1]['value']}, acknowledged later")
-    return problems
+        if entry["op"] == "put" and entry["outcome"] != "failed":
+            written.setdefault(entry["key"], {})[entry["value"]] = entry
+            if entry["outcome"] == "ok":
+                acknowledged.setdefault(entry["key"], []).append(entry)
+    for read in entries:
+        key = read["key"]
+        if read["op"] != "get" or read["outcome"] != "ok" or key in problems:
+            continue
+        own = acknowledged.get(key, [])
+        before = own[: bisect.bisect_left(own, read["invoked_ns"], key=lambda write: write["returned_ns"])]
+        if found := loss(read, written.get(key, {}), before):
+            problems[key] = f"{key}, read by client {read['client']} after {read['invoked_ns'] / 1e9:.3f} s: {found}"
+    return list(problems.values())
 
 
 def save(directory, entries, name, seed, seconds):
@@ -255,25 +270,24 @@ def main():
             sys.exit("the nodes were not started again")
         time.sleep(0.05)
 
-    finals, unread = {}, []
+    final_reads, unread = 0, []
     keys = sorted({entry["key"] for entry in history.entries})
     for port in ports:
         reader = Client(clients + 1 + ports.index(port), history, options, stop)
         for key in keys:
-            found = reader.read_surely(port, key)
-            if found is None:
-                unread.append(f"{key} at {port}")
+            if reader.read_surely(port, key):
+                final_reads += 1
             else:
-                finals[key, port] = found[0]
+                unread.append(f"{key} at {port}")
         reader.drop()
     save(directory, history.entries, options.name, options.seed, options.seconds)
-    problems = audit(history.entries, finals)
+    problems = audit(history.entries)
 
     counts = {}
     for entry in history.entries:
         name = ("reads" if entry["op"] == "get" else "writes") + f"_{entry['outcome']}"
         counts[name] = counts.get(name, 0) + 1
-    print(json.dumps({**counts, "keys": len(keys), "final_reads": len(finals), "lost": problems, "unread": unread}))
+    print(json.dumps({**counts, "keys": len(keys), "final_reads": final_reads, "lost": problems, "unread": unread}))
     sys.exit(1 if problems or unread else 0)
 
 
