@@ -78,8 +78,11 @@ extension RaftNode {
   private var sharedWindow: Int { settings.maximumInflightMessages - settings.maximumInflightMessages / 4 }
 
   /// Whom a batch is for: everybody to whom it says something new and who has room.
-  private func targets(of batch: AppendEntries, through place: Int) -> [RelayTarget] {
+  private mutating func targets(of batch: AppendEntries, through place: Int) -> [RelayTarget] {
     var targets: [RelayTarget] = []
+    swap(&targets, &leadership.fleet[place].targets)
+    defer { leadership.fleet[place].targets = targets }
+    targets.removeAll(keepingCapacity: true)
     targets.reserveCapacity(leadership.fleet[place].served.count)
     for slot in leadership.fleet[place].served where relay(of: slot) == place {
       let next = progress[slot].next

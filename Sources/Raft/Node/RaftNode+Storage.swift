@@ -3,7 +3,9 @@
 /// Such a leader would go on with its heartbeats and keep everybody from writing. The host says when little room is left;
 /// that writes do not end the node sees by itself. Members tell their leader in their answers to heartbeats.
 extension RaftNode {
+  // Inlined, since a call would copy the whole node for every heartbeat.
   /// What this node's storage is good for now.
+  @inline(__always)
   public var storageCondition: StorageCondition {
     // Longer than a slow disk takes, and short beside the time in which somebody would come to help.
     if writeStandstill > settings.electionTimeout.upperBound * 2 { return .stalled }
