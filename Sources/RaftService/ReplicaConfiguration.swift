@@ -35,10 +35,11 @@ public struct ReplicaConfiguration: Sendable {
   /// Where the node serves its metrics in the format of Prometheus, on loopback; nil: nowhere.
   public var status: String?
   /// How the node takes part in the protocol: timeouts, batches, how reads are confirmed. At first as the core has them, with a
-  /// `writeBatchInterval` of 2 ms.
+  /// `writeBatchInterval` of 2 ms and a `thriftInterval` of 10 ms.
   public var settings = {
     var settings = Settings()
     settings.writeBatchInterval = .milliseconds(2)
+    settings.thriftInterval = .milliseconds(10)
     return settings
   }()
   /// A snapshot is taken whenever this many commands were applied since the last one; 0: never.

@@ -44,8 +44,13 @@ enum GroupKeys {
         "The least time between two rounds for reads alone; reads that arrive in between share the next one."),
       Field(
         "write_batch", .duration, \.raft.writeBatchInterval,
-        "How long after entries were sent the next ones may wait for those to be committed, and a commit index for entries "
-          + "to travel with: fewer and larger messages and writes."),
+        "How long after entries were sent the next ones may wait for those to be committed and for the clients that were "
+          + "answered, and a commit index for entries to travel with: fewer and larger messages and writes."),
+      Field(
+        "thrift", .duration, \.raft.thriftInterval,
+        "How long a busy leader may leave out the members that its last quorum did without: they get its entries in one "
+          + "message for each such time, and no rounds for reads. What that quorum leaves unanswered for a quarter of it goes to all."
+      ),
       Field(
         "snapshot_every", Codec<Int>.integer(1...1_000_000_000).optional("never"), \.snapshotEvery,
         "A member takes a snapshot whenever it has applied this many entries since the last one."),

@@ -13,6 +13,7 @@ struct Leadership: Sendable {
   var commitToAnnounce = false
   /// Until when the next wave may be put off, see ``Settings/writeBatchInterval``.
   var batchEnd: Instant = .zero
+  var gathering = Gathering()
   /// How many incoming voters have a match above the commit index.
   var ahead = 0
   /// Bytes appended in this term and not committed yet.
@@ -42,6 +43,8 @@ struct Leadership: Sendable {
   /// When the last round for reads alone started.
   var lastReadRound: Instant?
   var rounds = RoundTimes()
+
+  @usableFromInline var thrift = Thrift()
 
   /// The secretaries at work.
   @usableFromInline var fleet = Fleet()
@@ -83,6 +86,7 @@ struct Leadership: Sendable {
     var earliest = min(heartbeatDeadline, quorumDeadline)
     if readDeadline < earliest { earliest = readDeadline }
     if waveDeadline < earliest { earliest = waveDeadline }
+    if thrift.deadline < earliest { earliest = thrift.deadline }
     if stallDeadline < earliest { earliest = stallDeadline }
     if fleet.deadline < earliest { earliest = fleet.deadline }
     if let transfer, transfer.deadline < earliest { earliest = transfer.deadline }

@@ -75,6 +75,7 @@ extension RaftNode {
     observe(now)
     if role == .leader {
       flushProposalsIfDue()
+      if self.now >= leadership.thrift.deadline { sendOwed() }
       startReadRoundIfDue()
     }
     if hasUnfedEntries { pushFeeds() }

@@ -46,7 +46,10 @@ extension RaftNode {
   private mutating func takeRead(_ id: ReadID, from: NodeID) {
     let read = Leadership.PendingRead(id: id, from: from, index: commitIndex, round: .zero)
     // Whoever asks will wait until it has applied this index.
-    if from != self.id, leadership.commitToAnnounce { leadership.batchEnd = now }
+    if from != self.id {
+      if leadership.commitToAnnounce { leadership.batchEnd = now }
+      interruptThrift()
+    }
     // Until an entry of its term is committed, a leader's commit index may lag what was acknowledged.
     if commitIndex < leadership.termStart, !plays(.readBeforeFirstCommit) {
       counters.readsHeldForTerm += 1
@@ -81,6 +84,7 @@ extension RaftNode {
     leadership.readDeadline = .distantFuture
     guard leadership.assignedReads < leadership.reads.count, mayAssignReads else { return }
     leadership.lastReadRound = now
+    if settings.thriftInterval > .zero, sendThriftyRound() { return }
     sendHeartbeatRound()
   }
 
@@ -108,12 +112,14 @@ extension RaftNode {
     guard leadership.assignedReads > 0 else { return }
     progress[id.slot].acknowledgedRound = leadership.round
     let confirmed = Round(reached { $0[$1].acknowledgedRound.rawValue })
+    guard leadership.reads[0].round <= confirmed else { return }
     while leadership.assignedReads > 0, leadership.reads[0].round <= confirmed {
       leadership.assignedReads -= 1
       counters.roundReads += 1
       let read = leadership.reads.removeFirst()
       answer(read, index: read.index)
     }
+    if settings.thriftInterval > .zero { noteSpares(of: confirmed) }
   }
 
   /// The first commit of the term: the reads that came before it now have a sound index.

@@ -51,25 +51,17 @@ extension RaftNode {
     return log.last
   }
 
-  /// Lets the next wave leave, or says when it will at the latest.
-  @inline(__always)
-  mutating func flushProposalsIfDue() {
-    if now < leadership.batchEnd, mayPutOffWave {
-      leadership.waveDeadline = leadership.batchEnd
-    } else {
-      flushProposals()
-    }
-  }
-
   /// Writes what proposals appended and sends it: the disk and the followers work at the same time.
   mutating func flushProposals() {
     guard leadership.unsent || leadership.commitToAnnounce else { return }
     leadership.waveDeadline = .distantFuture
     if leadership.unsent { leadership.batchEnd = now + settings.writeBatchInterval }
+    let first = leadership.unwritten ?? log.lastIndex.next
     writeUnwritten()
     leadership.unsent = false
     leadership.commitToAnnounce = false
     nextRound()
+    if settings.thriftInterval > .zero, sendThriftyWave(from: first) { return }
     if leadership.fleet.isEmpty, leadership.sliceLogEnd == log.lastIndex, !leadership.slice.isEmpty {
       sendSlice()
     } else {
@@ -77,17 +69,6 @@ extension RaftNode {
         sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
       }
       if !leadership.fleet.isEmpty { relayAll() }
-    }
-  }
-
-  /// Whether the wave is worth less than a larger one later: it has only a commit index to tell, or less than a message holds
-  /// behind entries that are still under way. Changes of the members or of the leader never wait.
-  private var mayPutOffWave: Bool {
-    mutating get {
-      guard pendingConfigurations.isEmpty, leadership.transfer == nil, leadership.departure == nil else { return false }
-      guard let first = leadership.unwritten else { return leadership.commitToAnnounce && !leadership.unsent }
-      return commitIndex < first.previous && log.lastIndex.next - first < settings.maximumEntriesPerMessage
-        && leadership.uncommittedBytes < settings.maximumBytesPerMessage
     }
   }
 
@@ -223,11 +204,14 @@ extension RaftNode {
   mutating func sendHeartbeatRound() {
     nextRound()
     assignReadsToRound()
-    for slot in peers {
-      let commit = min(progress[slot].match, commitIndex)
-      send(Heartbeat(term: term, round: leadership.round, commit: commit), to: NodeID(UInt32(slot)))
-    }
+    for slot in peers { sendHeartbeat(to: slot) }
     if isAloneInQuorum { confirmReads() }
+  }
+
+  @inline(__always)
+  mutating func sendHeartbeat(to slot: Int) {
+    let commit = min(progress[slot].match, commitIndex)
+    send(Heartbeat(term: term, round: leadership.round, commit: commit), to: NodeID(UInt32(slot)))
   }
 
   // MARK: Answers
@@ -317,7 +301,7 @@ extension RaftNode {
     }
     if leadership.transfer != nil { continueTransfer(to: from) }
     if leadership.departure != nil { continueDeparture(from: slot, match: message.match, round: message.round) }
-    if role == .leader, progress[slot].next <= log.lastIndex { sendBacklog(to: slot) }
+    if role == .leader, progress[slot].next <= log.lastIndex, !isLeftOut(slot) { sendBacklog(to: slot) }
   }
 
   mutating func onAppendRejected(_ message: AppendRejected, from: NodeID) {
@@ -367,6 +351,8 @@ extension RaftNode {
     if first <= reached { leadership.uncommittedBytes -= log.cost(from: first, through: reached) }
     leadership.commitToAnnounce = true
     recountAhead()
+    if settings.thriftInterval > .zero { noteSparesOfCommit() }
+    if now < leadership.batchEnd { expectProposals(answered: reached - before) }
     noteCommitProgress()
     if before < leadership.termStart { releaseReadsHeldForTerm() }
   }

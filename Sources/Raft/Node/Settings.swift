@@ -29,10 +29,14 @@ public struct Settings: Sendable, Hashable {
   public var promotionLag = 1_024
   /// The least time between two rounds started for reads alone; reads that arrive in between share the next one.
   public var readBatchInterval: TimeSpan = .milliseconds(1)
-  /// How long after entries were sent the next ones may wait for those to be committed, so that they share a message and a
-  /// write. For as long a new commit index waits for entries to travel with, unless a member reads. Nothing waits with zero, nor
-  /// does a proposal that finds everything before it committed.
+  /// How long after entries were sent the next ones may wait, so that they share a message and a write: for those to be committed, and
+  /// then for the clients that were answered, as long as those do come back at once. For as long a new commit index waits for entries to
+  /// travel with, unless a member reads. Nothing waits with zero, nor do the proposals of a single client.
   public var writeBatchInterval: TimeSpan = .zero
+  /// How long a busy leader may leave out the members that its last quorum did without: they get its entries in one message for each
+  /// interval, and no rounds for reads. What that quorum leaves unanswered for a quarter of the interval goes to everybody. Nobody is
+  /// left out with zero, nor after a pause of an interval.
+  public var thriftInterval: TimeSpan = .zero
   /// How the leader makes sure that it still leads before it serves a read.
   public var readConfirmation: ReadConfirmation = .round
   /// A leader whose commit index stands still for this long while entries wait steps down, since its disk or a quorum's

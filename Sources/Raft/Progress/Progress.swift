@@ -49,6 +49,9 @@ struct Progress: Sendable {
   var isMember = false
   /// Whether the member votes in the configuration; in a joint one, in the new half.
   var votes = false
+  /// Whether the last commit, and the last confirmation of reads, did without the member. They differ where its disk is slow.
+  var isSpareForWrites = false
+  var isSpareForReads = false
 
   var isPaused: Bool {
     switch state {
@@ -62,6 +65,12 @@ struct Progress: Sendable {
   func awaits(_ first: LogIndex, inflightLimit: Int, byteLimit: Int) -> Bool {
     guard case .replicate(isPaused: false) = state else { return false }
     return isMember && next == first && !inflights.isFull(limit: inflightLimit, bytes: byteLimit)
+  }
+
+  /// Whether a thrifty leader may keep entries from `first` on back: who lacks earlier ones is to catch up at full speed.
+  func mayWait(forEntriesFrom first: LogIndex) -> Bool {
+    guard isSpareForWrites, case .replicate = state else { return false }
+    return next >= first
   }
 
   mutating func becomeProbe() {

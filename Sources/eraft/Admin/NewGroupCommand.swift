@@ -110,6 +110,8 @@ struct NewGroupCommand: ParsableCommand {
     configuration.group.raft.readBatchInterval = .microseconds(50)
     // More than a commit takes within a site: there one batch is under way at a time.
     configuration.group.raft.writeBatchInterval = .milliseconds(2)
+    // A quarter of it is more than a commit takes there, too.
+    configuration.group.raft.thriftInterval = .milliseconds(10)
     configuration.group.snapshotEvery = snapshotEvery
     return configuration
   }

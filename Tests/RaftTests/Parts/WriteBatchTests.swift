@@ -32,6 +32,53 @@ import Testing
     #expect(leader.disk.entries.count == 5)
   }
 
+  /// Such a leader, which has just committed entry 2 after 100 µs while three more entries wait.
+  private func gatheringLeader() throws -> Solo {
+    var leader = try busyLeader()
+    for _ in 1...3 { _ = try propose(to: &leader) }
+    leader.wait(.microseconds(100))
+    try #require(leader.receive(accepted(1, 2)).isEmpty)
+    return leader
+  }
+
+  @Test func theyWaitForWhoWasJustAnswered() throws {
+    var leader = try gatheringLeader()
+    #expect(try propose(to: &leader) == [4, 4])
+    leader.wait(.microseconds(100))
+    leader.receive(accepted(1, 6))
+    for _ in 1...3 { #expect(try propose(to: &leader) == []) }
+    #expect(try propose(to: &leader) == [4, 4])
+  }
+
+  @Test func butNoLongerThanTwiceWhatTheCommitTook() throws {
+    var leader = try gatheringLeader()
+    #expect(leader.node.nextDeadline == leader.now + .microseconds(200))
+    #expect(leader.timeOut().appends.map(\.entries.count) == [3, 3])
+  }
+
+  @Test func aSingleClientNeverWaits() throws {
+    var leader = try busyLeader()
+    for index in UInt64(2)...9 {
+      leader.wait(.microseconds(100))
+      leader.receive(accepted(1, index))
+      #expect(try propose(to: &leader) == [1, 1])
+    }
+  }
+
+  @Test func whereOthersComeThanWereAnsweredTheLeaderSoonWaitsHardlyEver() {
+    var gathering = Gathering()
+    func tries(in commits: Int, answered: Int, waiting: Int) -> Int {
+      (0..<commits).count { _ in
+        gathering.noteCommit(of: answered, waiting: waiting, logEnd: LogIndex(100), gatherUntil: .distantFuture)
+        return gathering.awaitsMore(than: LogIndex(100), at: .zero)
+      }
+    }
+    #expect(tries(in: 1_000, answered: 4, waiting: 4) <= 11)
+    #expect(tries(in: 10 * Gathering.longestPause, answered: 4, waiting: 4) <= 10)
+    _ = tries(in: Gathering.longestPause, answered: 8, waiting: 0)
+    #expect(tries(in: 100, answered: 8, waiting: 0) == 100)
+  }
+
   @Test func theyWaitNoLongerThanTheInterval() throws {
     var leader = try busyLeader()
     let end = leader.now + WriteBatchTests.interval

@@ -52,7 +52,7 @@ import Testing
         "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "isLeaseForfeited", "fleet",
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
-        "assignedReads",
+        "assignedReads", "gathering", "thrift",
         "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor", "nextHandover",
       ])
     #expect(
@@ -61,7 +61,7 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "storage",
+        "storage", "isSpareForWrites", "isSpareForReads",
         // Nothing is in them without secretaries.
         "via", "relayedSince", "relaySnooze", "relayBackoff",
       ])

@@ -1,0 +1,37 @@
+/// When a wave is put off, so that more proposals share it; see ``Settings/writeBatchInterval``.
+extension RaftNode {
+  /// Lets the next wave leave, or says when it will at the latest.
+  @inline(__always)
+  mutating func flushProposalsIfDue() {
+    if now < leadership.batchEnd, let end = endOfWait {
+      leadership.waveDeadline = end
+    } else {
+      flushProposals()
+    }
+  }
+
+  /// Until when the wave is worth less than a larger one later: it has only a commit index to tell, or less than a message holds
+  /// behind entries that are still under way or before more that are expected. Changes of the members or of the leader never wait.
+  private var endOfWait: Instant? {
+    mutating get {
+      guard pendingConfigurations.isEmpty, leadership.transfer == nil, leadership.departure == nil else { return nil }
+      guard let first = leadership.unwritten else {
+        return leadership.commitToAnnounce && !leadership.unsent ? leadership.batchEnd : nil
+      }
+      guard log.lastIndex.next - first < settings.maximumEntriesPerMessage,
+        leadership.uncommittedBytes < settings.maximumBytesPerMessage
+      else { return nil }
+      if commitIndex < first.previous { return leadership.batchEnd }
+      return leadership.gathering.awaitsMore(than: log.lastIndex, at: now) ? leadership.gathering.end : nil
+    }
+  }
+
+  /// Takes note of a commit of so many entries that came within the interval.
+  mutating func expectProposals(answered: Int) {
+    let took = settings.writeBatchInterval - (leadership.batchEnd - now)
+    // Twice that, since many clients are answered one after the other.
+    leadership.gathering.noteCommit(
+      of: answered, waiting: log.lastIndex - commitIndex, logEnd: log.lastIndex,
+      gatherUntil: min(now + took * 2, leadership.batchEnd))
+  }
+}

@@ -1,0 +1,20 @@
+/// What a leader keeps of the members that it leaves out, see ``Settings/thriftInterval``.
+@usableFromInline
+struct Thrift: Sendable {
+  /// Until when the next wave of entries, and the next round for reads, follow closely enough on the last to be thrifty.
+  var wavesEnd: Instant = .zero
+  var roundsEnd: Instant = .zero
+  /// The first entry that somebody was not sent; nil when nobody is owed entries or a commit index.
+  var firstOwed: LogIndex?
+
+  /// When what is owed leaves at the latest.
+  var owedDeadline: Instant = .distantFuture { didSet { noteDeadlines() } }
+  /// When it leaves unless a commit has come by then.
+  var commitDeadline: Instant = .distantFuture { didSet { noteDeadlines() } }
+  /// When a round goes to the others, too, unless it is confirmed by then.
+  var roundDeadline: Instant = .distantFuture { didSet { noteDeadlines() } }
+  /// The first of the three, which every turn asks for.
+  @usableFromInline private(set) var deadline: Instant = .distantFuture
+
+  private mutating func noteDeadlines() { deadline = min(owedDeadline, commitDeadline, roundDeadline) }
+}
