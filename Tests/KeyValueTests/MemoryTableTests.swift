@@ -14,6 +14,20 @@ import Testing
     }
   }
 
+  @Test("Keys are in order however much of them agrees, and with zeros at their ends")
+  func order() {
+    var random = RandomSource(seed: 1)
+    var (table, keys) = (MemoryTable(), Set<Key>())
+    for _ in 0..<5_000 {
+      let stem = [UInt8](repeating: random.nextBool(probability: 0.5) ? 0 : 255, count: Int(random.next(below: 24)))
+      let key = Key(stem + random.bytes(upTo: 4).map { $0 % 3 })
+      keys.insert(key)
+      _ = table.set(key, [], hash: 0)
+    }
+    #expect(table.sortedKeys { _ in true } == keys.sorted())
+    #expect(MemoryTable().sortedKeys { _ in true } == [])
+  }
+
   @Test("A table of many parts does what a dictionary does, and its copies stay as they were", arguments: 1...4)
   func model(seed: Int) {
     var random = RandomSource(seed: UInt64(seed))

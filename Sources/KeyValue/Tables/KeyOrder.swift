@@ -1,7 +1,7 @@
 /// Where the entries of a ``MemoryTable`` are, in the order of their keys.
 ///
-/// Keys lie all over memory, so that comparing two of them is slow. Most are told apart by a word with the first eight bytes
-/// behind what all keys begin with.
+/// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with their first seven bytes, those
+/// that agree in it by the next seven, and so on (a radix sort from the most significant digit): a key is fetched once for each word.
 struct KeyOrder: Sendable {
   /// Where an entry is.
   struct Position: Sendable {
@@ -10,34 +10,57 @@ struct KeyOrder: Sendable {
     var slot: UInt32
   }
 
+  private static let bytesInWord = 7
+
+  private let parts: ContiguousArray<TablePart>
   private(set) var positions: ContiguousArray<Position> = []
 
+  // Inlined, so that no key is fetched for who wants them all.
+  @inline(__always)
   init(_ parts: ContiguousArray<TablePart>, where isWanted: (Key) -> Bool) {
-    var prefix: [UInt8]?
+    self.parts = parts
     for part in parts.indices {
-      for slot in parts[part].slots.indices {
-        guard let key = parts[part].slots[slot]?.key, isWanted(key) else { continue }
+      for slot in parts[part].slots.indices where parts[part].slots[slot] != nil {
+        guard isWanted(parts[part].slots[slot]!.key) else { continue }
         positions.append(Position(word: 0, part: UInt32(part), slot: UInt32(slot)))
-        prefix = prefix.map { KeyOrder.common($0, key.bytes) } ?? key.bytes
       }
     }
-    func key(_ position: Position) -> Key { parts[Int(position.part)].slots[Int(position.slot)]!.key }
-    let start = prefix?.count ?? 0
-    for place in positions.indices { positions[place].word = KeyOrder.word(key(positions[place]).bytes, from: start) }
-    positions.sort { left, right in
-      left.word != right.word ? left.word < right.word : key(left) < key(right)
+    sort()
+  }
+
+  private mutating func sort() {
+    // Ranges of keys that agree in so many bytes.
+    var unsorted = [(range: positions.indices, depth: 0)]
+    while let (range, depth) = unsorted.popLast() {
+      for place in range {
+        positions[place].word = withEntry(at: place) { KeyOrder.word($0.pointee!.key.bytes, from: depth) }
+      }
+      positions.withUnsafeMutableBufferPointer { positions in
+        var part = UnsafeMutableBufferPointer(rebasing: positions[range])
+        part.sort { $0.word < $1.word }
+      }
+      var start = range.lowerBound
+      while start < range.upperBound {
+        var end = start + 1
+        while end < range.upperBound, positions[end].word == positions[start].word { end += 1 }
+        if end - start > 1 { unsorted.append((start..<end, depth + KeyOrder.bytesInWord)) }
+        start = end
+      }
     }
   }
 
-  private static func common(_ prefix: [UInt8], _ bytes: [UInt8]) -> [UInt8] {
-    if bytes.starts(with: prefix) { return prefix }
-    return zip(prefix, bytes).prefix { $0 == $1 }.map(\.0)
+  /// Lets a closure look at the entry with a place in the order, without counting references.
+  @inline(__always)
+  func withEntry<Result>(at place: Int, _ look: (UnsafePointer<TablePart.Entry?>) -> Result) -> Result {
+    let position = positions[place]
+    return parts[Int(position.part)].slots.withUnsafeBufferPointer { look($0.baseAddress! + Int(position.slot)) }
   }
 
-  /// Eight bytes as a number that is ordered as they are. What is not there counts as zeros: then the keys decide.
+  /// Seven bytes and how many there are from `start` on, up to eight, as a number that is ordered as the keys are. Two keys with one
+  /// word go on behind it.
   private static func word(_ bytes: [UInt8], from start: Int) -> UInt64 {
     var word: UInt64 = 0
-    for place in start..<start + 8 { word = word << 8 | (place < bytes.count ? UInt64(bytes[place]) : 0) }
-    return word
+    for place in start..<start + bytesInWord { word = word << 8 | (place < bytes.count ? UInt64(bytes[place]) : 0) }
+    return word << 8 | UInt64(min(bytes.count - start, bytesInWord + 1))
   }
 }

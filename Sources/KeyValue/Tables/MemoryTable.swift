@@ -69,28 +69,23 @@ struct MemoryTable: KeyTable {
   }
 
   func sortedKeys(where isWanted: (Key) -> Bool) -> [Key] {
-    KeyOrder(parts, where: isWanted).positions.map { parts[Int($0.part)].slots[Int($0.slot)]!.key }
+    let order = KeyOrder(parts, where: isWanted)
+    return order.positions.indices.map { order.withEntry(at: $0) { $0.pointee!.key } }
   }
 
   func inOrder() -> Entries { Entries(parts) }
 
   /// The entries of one moment.
   struct Entries: IteratorProtocol, Sendable {
-    private let parts: ContiguousArray<TablePart>
     private let order: KeyOrder
     private var taken = 0
 
-    fileprivate init(_ parts: ContiguousArray<TablePart>) {
-      self.parts = parts
-      order = KeyOrder(parts) { _ in true }
-    }
+    fileprivate init(_ parts: ContiguousArray<TablePart>) { order = KeyOrder(parts) { _ in true } }
 
     mutating func next() -> (key: Key, value: Value)? {
       guard taken < order.positions.count else { return nil }
-      let position = order.positions[taken]
-      taken += 1
-      let entry = parts[Int(position.part)].slots[Int(position.slot)]!
-      return (entry.key, entry.value)
+      defer { taken += 1 }
+      return order.withEntry(at: taken) { ($0.pointee!.key, $0.pointee!.value) }
     }
   }
 }
