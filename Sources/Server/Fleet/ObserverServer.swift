@@ -23,6 +23,8 @@ package struct ObserverServer: Sendable {
   var arriving: RestoringSnapshot?
   /// The last entry that the copy has which the observer began with; zero when it began with nothing.
   private var copied = LogIndex.zero
+  /// Whether a read was answered while ``isAheadOfFeed``: without the copy the answer would have been too old.
+  package private(set) var hasAnsweredAheadOfFeed = false
   /// What the node wanted, while it is carried out; kept for the sake of its buffers.
   private var taken = ObserverEffects()
   #if Mutants
@@ -81,10 +83,7 @@ package struct ObserverServer: Sendable {
     if store.isSharded, let refusal = store.refusal(of: query) {
       return reply(refusal, to: address, request.client, request.sequence)
     }
-    if mayServeAtOnce(request, at: now) {
-      effects.operations += 1
-      return reply(.done(store.answer(query)), to: address, request.client, request.sequence)
-    }
+    if mayServeAtOnce(request, at: now) { return serve(query, to: address, request.client, request.sequence) }
     guard reads.count < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
@@ -166,6 +165,9 @@ package struct ObserverServer: Sendable {
     let description = chunk.snapshot.value
     guard node.isAwaiting(description) else { return }
     guard description.last.index > copied else {
+      guard chunk.offset <= settings.maximumSnapshotBytes - chunk.bytes.count else {
+        return node.snapshotRefused(description, at: now)
+      }
       if chunk.isLast { noteInstalled(description, at: now) }
       return
     }
@@ -205,6 +207,13 @@ package struct ObserverServer: Sendable {
 
   // MARK: Answers
 
+  private mutating func serve(_ query: Query, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber)
+  {
+    if isAheadOfFeed { hasAnsweredAheadOfFeed = true }
+    effects.operations += 1
+    reply(.done(store.answer(query)), to: address, client, sequence)
+  }
+
   private mutating func answerReads() {
     var readable = applied.index
     #if Mutants
@@ -214,8 +223,7 @@ package struct ObserverServer: Sendable {
       if isServed, store.isSharded, let refusal = store.refusal(of: read.query) {
         reply(refusal, to: read.address, read.client, read.sequence)
       } else if isServed {
-        effects.operations += 1
-        reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence)
+        serve(read.query, to: read.address, read.client, read.sequence)
       } else {
         reply(.redirect(to: node.leader), to: read.address, read.client, read.sequence)
       }

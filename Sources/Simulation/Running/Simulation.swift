@@ -43,7 +43,7 @@ package struct SimulationSetup: Sendable {
   /// How these logs treat their files wrongly: for showing that checkers find it, and nothing else.
   package var storageDefect: StorageDefect?
   /// Whether most new observers begin with a copy of a member's state, and so restore and apply only what that lacks. The run is the
-  /// same, unless clients ask for `local` reads: those would be answered from the copy.
+  /// same, unless clients ask for `local` reads: one that is answered from the copy is a ``Simulation/violation``.
   package var observersCopyState = false
   /// How many pending events there is room for at first.
   package var expectedEvents = 4_096

@@ -33,12 +33,36 @@ import Testing
       wereAhead.append(simulation.observerState(observer) == nil)
     }
     simulation.drain()
+    #expect(simulation.violation == nil)
     var digests: [UInt64?] = [simulation.digest(leader)]
     for observer in simulation.fleet { digests.append(simulation.observerState(observer)?.digest) }
     return Seen(
       fingerprint: simulation.fingerprint, commands: simulation.observations.commands, digests: digests,
       wereAhead: wereAhead)
   }
+
+  #if Mutants
+    @Test("A read that is answered too early is found, though the copy makes its answer right")
+    func earlyRead() throws {
+      var simulation = try makeGroup(machine: FaultTests.machine) { setup in
+        (setup.checksEveryStep, setup.observersCopyState, setup.mutant) = (false, true, .observerReadsEarly)
+      }
+      let elected = simulation.electLeader()
+      let leader = try #require(elected)
+      // The first of each hundred has no copy.
+      _ = try simulation.hire(1, .observer(ObserverSettings()), at: 1, machine: FaultTests.machine)[0]
+      // Large values, whose feed takes long enough for reads to come meanwhile.
+      try simulation.addClients(
+        makeClients(
+          servers: [leader], arrival: .poisson(rate: 400), mix: [(.update, 1), (.read, 1)], value: 64 << 10,
+          stop: .seconds(4)))
+      simulation.run(until: simulation.now + .seconds(2))
+      try #require(simulation.violation == nil)
+      let copied = try simulation.hire(1, .observer(ObserverSettings()), at: 0, machine: FaultTests.machine)[0]
+      simulation.run(until: simulation.now + .seconds(2))
+      #expect(simulation.violation?.text.hasPrefix("\(copied) answered a read before") == true)
+    }
+  #endif
 
   @Test(
     "Events, answers and states are the same, whether observers are fed from the log or a snapshot", arguments: [0, 90])
