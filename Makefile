@@ -154,6 +154,8 @@ ifeq ($(AGAINST),)
 else
 	@swift build $(SWIFT_FLAGS)
 	@python3 scripts/compare_benchmarks.py '$(AGAINST)' $(ARGS)
+	$(call say,The core beside that of etcd)
+	@python3 scripts/compare_benchmarks.py etcd
 	$(call say,Real groups beside etcd and Redis)
 	@scripts/compare-etcd --json runs/compare-etcd.json --seconds 2
 endif

@@ -1,10 +1,11 @@
-"""Runs the benchmarks of this checkout and those of a commit in turns, and prints their figures with ratios.
+"""Runs the benchmarks of this checkout and those of a commit, or of etcd's core, in turns, and prints ratios.
 
-The commit is built once, below .build-against/. Exit code 2: it is unknown, or a program failed.
+The other side is built below .build-against/. Exit code 2: the commit is unknown, or a program failed.
 """
 
 import argparse
 import json
+import os
 import subprocess
 import sys
 import tempfile
@@ -31,11 +32,20 @@ def built(revision: str) -> Path:
     return tree / PROGRAM
 
 
+def built_etcd() -> Path:
+    """The core's benchmarks for the raft of etcd, as Debian packs it."""
+    subprocess.check_call([ROOT / "scripts/setup-system.sh", "etcd-core"])
+    program = ROOT / ".build-against" / "etcd-core"
+    environment = os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
+    subprocess.check_call(["go", "build", "-o", program, ROOT / "scripts/lib/etcd_core.go"], env=environment)
+    return program
+
+
 def measure(program: Path, options: list[str]) -> Figures:
     """One round of one side."""
     with tempfile.TemporaryDirectory() as directory:
         output = Path(directory) / "bench.json"
-        subprocess.check_call([str(program), "--quick", "--output", str(output), *options], stdout=subprocess.DEVNULL)
+        subprocess.check_call([str(program), "--output", str(output), *options], stdout=subprocess.DEVNULL)
         return {(row["name"], row["unit"]): row["value"] for row in json.loads(output.read_text())}
 
 
@@ -55,19 +65,21 @@ def table(revision: str, rounds: list[tuple[Figures, Figures]]) -> str:
 def main() -> int:
     """Compare; returns the exit code."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("revision", help="the commit to compare with")
+    parser.add_argument("revision", help="the commit to compare with, or etcd")
     parser.add_argument("--rounds", type=int, default=5, help="how often each side is measured (default: 5)")
     parser.add_argument("--only", help="measure only what has a name that begins with this")
     arguments = parser.parse_args()
     if arguments.rounds < 1:
         parser.error(f"--rounds: found {arguments.rounds}, expected a whole number from 1")
-    options = ["--only", arguments.only] if arguments.only else []
+    is_etcd = arguments.revision == "etcd"
+    only = arguments.only or ("core.s" if is_etcd else None)
+    options = ["--quick", "--only", only] if only else ["--quick"]
     rounds = []
     try:
-        theirs = built(arguments.revision)
+        theirs = built_etcd() if is_etcd else built(arguments.revision)
         for number in range(1, arguments.rounds + 1):
             print(f"round {number} of {arguments.rounds}", file=sys.stderr)
-            rounds.append((measure(theirs, options), measure(ROOT / PROGRAM, options)))
+            rounds.append((measure(theirs, [] if is_etcd else options), measure(ROOT / PROGRAM, options)))
     except (OSError, subprocess.CalledProcessError) as error:
         print(f"error: {error}", file=sys.stderr)
         return 2

@@ -5,7 +5,8 @@
 #
 # With an argument it sees to what one purpose needs, and only that: `lint` (what checks the scripts), `model` (checking the
 # models), `rocksdb` (a build with the trait RocksDB), `clients` (those that scripts/check-clients drives), `browser` (without
-# one the tests of reports in a browser are skipped), `package` (installing and packaging).
+# one the tests of reports in a browser are skipped), `package` (installing and packaging), `etcd-core` (the peer of the
+# core's benchmarks).
 set -euo pipefail
 
 readonly swift_major=6 swift_minor=1
@@ -73,6 +74,12 @@ missing_package_packages() {
   has strip || printf '%s\n' binutils
 }
 
+# The same of the peer of the core's benchmarks.
+missing_etcd_core_packages() {
+  has go || printf '%s\n' golang-go
+  [[ -d /usr/share/gocode/src/go.etcd.io/etcd/raft ]] || printf '%s\n' golang-etcd-server-dev
+}
+
 install_packages() {
   if ! has apt-get; then
     fail "missing: $*. This system has no apt-get; install them with its own package manager and run this again."
@@ -111,6 +118,7 @@ main() {
     clients) mapfile -t packages < <(missing_client_packages) ;;
     browser) mapfile -t packages < <(missing_browser_packages) ;;
     package) mapfile -t packages < <(missing_package_packages) ;;
+    etcd-core) mapfile -t packages < <(missing_etcd_core_packages) ;;
     *) fail "unknown argument $target" ;;
   esac
   if ((${#packages[@]} > 0)); then
