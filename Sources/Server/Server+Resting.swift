@@ -20,6 +20,8 @@ extension Server {
     node.wake(at: now, hearsLeader: hearsLeader)
   }
 
+  /// Whether clients wait for the next deadline, which must not be put off then.
+  package var holdsBackRequests: Bool { mutating get { node.holdsBackRequests } }
   /// Who leads, as far as the server knows.
   package var leader: NodeID? { mutating get { node.leader } }
   /// The server's term.

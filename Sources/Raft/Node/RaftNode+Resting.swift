@@ -14,6 +14,11 @@ extension RaftNode {
     }
   }
 
+  /// Whether proposals or reads wait for the next deadline, which must not be put off then.
+  package var holdsBackRequests: Bool {
+    mutating get { role == .leader && (leadership.unsent || leadership.readDeadline != .distantFuture) }
+  }
+
   /// Whether the node has all that a leader at rest has, and knows that it is committed.
   package mutating func rests(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
     fault == nil && role == .follower && self.leader == leader && self.term == term && log.lastIndex == last

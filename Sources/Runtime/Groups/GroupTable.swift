@@ -34,7 +34,7 @@ final class GroupTable: @unchecked Sendable {
 
   /// How long a leader goes on with its heartbeats when there is nothing else to do.
   static let restDelay = TimeSpan.seconds(1)
-  /// Groups whose time comes within one tick share a turn, and what they say to a node leaves together.
+  /// Groups whose time comes within one tick share a turn, and what they say to a node leaves together; unless clients wait for it.
   private static let tick = TimeSpan.milliseconds(10)
 
   private unowned let host: NodeHost
@@ -282,7 +282,8 @@ final class GroupTable: @unchecked Sendable {
     let deadline = groups[place].server.pointee.nextDeadline
     guard deadline < groups[place].due else { return }
     let ticks = deadline.nanoseconds / GroupTable.tick.nanoseconds + 1
-    let due = Instant(nanoseconds: ticks * GroupTable.tick.nanoseconds)
+    let isAwaited = groups[place].server.pointee.holdsBackRequests
+    let due = isAwaited ? deadline : Instant(nanoseconds: ticks * GroupTable.tick.nanoseconds)
     guard due < groups[place].due else { return }
     groups[place].due = due
     timers.insert(Timer(due: due, place: place))

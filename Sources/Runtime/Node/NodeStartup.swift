@@ -97,6 +97,9 @@ final class NodeStartup: @unchecked Sendable {
     var servers: [Server] = []
     var random = random
     let log = try sharedLog(recovered)
+    // Thrift would save no message and no write: all these groups share both.
+    var raft = configuration.group.settings
+    raft.thriftInterval = .zero
     for number in 1..<configuration.groupCount {
       let state: RecoveredStorage
       do throws(StorageError) {
@@ -104,7 +107,7 @@ final class NodeStartup: @unchecked Sendable {
       } catch {
         throw .storage(error)
       }
-      servers.append(try server(state, serverSettings(.memory), RandomSource(seed: random.next())))
+      servers.append(try server(state, serverSettings(.memory), RandomSource(seed: random.next()), raft: raft))
     }
     let disk = OpenedLog.write(opened) { report in host.loop.execute { host.groups?.take(report) } }
     return (GroupTable(host: host, disk: disk, log: log, servers: servers), disk)
@@ -151,12 +154,12 @@ final class NodeStartup: @unchecked Sendable {
 
   /// The server of a member.
   private func server(
-    _ recovered: RecoveredStorage, _ settings: ServerSettings, _ random: RandomSource
+    _ recovered: RecoveredStorage, _ settings: ServerSettings, _ random: RandomSource, raft: Settings? = nil
   ) throws(NodeRefusal) -> Server {
     do throws(ServerRefusal) {
       return try Server(
         id: configuration.node, state: recovered.state, snapshot: recovered.snapshot,
-        raft: configuration.group.settings, settings: settings, random: random, incarnation: start,
+        raft: raft ?? configuration.group.settings, settings: settings, random: random, incarnation: start,
         now: MonotonicClock.now)
     } catch {
       throw .server(error)

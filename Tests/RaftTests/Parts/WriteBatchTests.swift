@@ -56,6 +56,19 @@ import Testing
     #expect(leader.timeOut().appends.map(\.entries.count) == [3, 3])
   }
 
+  @Test func aHostIsToldWhenClientsWaitForTheDeadline() throws {
+    var leader = try gatheringLeader()
+    var held = [leader.node.holdsBackRequests]
+    leader.timeOut()
+    held.append(leader.node.holdsBackRequests)
+    leader = try busyLeader { $0.readBatchInterval = .milliseconds(1) }
+    for id in UInt64(1)...2 {
+      leader.turn { $0.requestReadIndex(ReadID(id), at: $1) }
+      held.append(leader.node.holdsBackRequests)
+    }
+    #expect(held == [true, false, false, true])
+  }
+
   @Test func aSingleClientNeverWaits() throws {
     var leader = try busyLeader()
     for index in UInt64(2)...9 {
