@@ -51,14 +51,14 @@ def measure(program: Path, options: list[str]) -> Figures:
 
 def table(revision: str, rounds: list[tuple[Figures, Figures]]) -> str:
     """What both sides measure. Ratios are taken within a round, since the machine's pace changes between rounds."""
-    lines = [f"{'':36}{revision:>14}{'checkout':>14}  {'ratio (range)':22}unit"]
+    lines = [f"{'':36}{revision:>14}{'checkout':>14}  {'ratio (range)':24}unit"]
     for key in (key for key in rounds[0][1] if key in rounds[0][0]):
         name, unit = key
         medians = [median(figures[key] for figures in side) for side in zip(*rounds, strict=True)]
         values = "".join(f"{value:14,.{0 if value >= 100 else 2}f}" for value in medians)
         ratios = [ours[key] / theirs[key] for theirs, ours in rounds if theirs[key]]
         ratio = f"{median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})" if ratios else "-"
-        lines.append(f"{name:36}{values}  {ratio:22}{unit}")
+        lines.append(f"{name:36}{values}  {ratio:24}{unit}")
     return "\n".join(lines)
 
 

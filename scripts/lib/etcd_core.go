@@ -1,7 +1,8 @@
 // The work of eraft-bench's core.steps.N and core.single.N, done by RawNode of etcd's raft, for compare_benchmarks.py.
 //
 // One thread passes messages through a queue; disks finish at once; the leader acts on all answers to a wave together; logs are
-// cut at 1,024 entries. Time is the whole process's, so that the collector of garbage counts.
+// cut at 1,024 entries. Time is the whole process's, so that the collector of garbage counts. Etcd tells a commit index in messages
+// of their own, so that a batch takes twice as many as in eraft: equal messages/s are half as many commands.
 package main
 
 import (

@@ -36,6 +36,7 @@ extension RaftNode {
   /// Says what this voter knows. It does not count in a configuration that is about to change: the change may be
   /// committed by others, and so may entries under it that nobody here has heard of.
   mutating func onQuorumReadRequest(_ message: QuorumReadRequest, from: NodeID) {
+    if role == .leader { hurryForReader() }
     let isSettled = pendingConfigurations.isEmpty && !configuration.isJoint && configuration.isVoter(id)
     send(
       QuorumReadResponse(
@@ -46,10 +47,7 @@ extension RaftNode {
   private mutating func takeRead(_ id: ReadID, from: NodeID) {
     let read = Leadership.PendingRead(id: id, from: from, index: commitIndex, round: .zero)
     // Whoever asks will wait until it has applied this index.
-    if from != self.id {
-      if leadership.commitToAnnounce { leadership.batchEnd = now }
-      interruptThrift()
-    }
+    if from != self.id { hurryForReader() }
     // Until an entry of its term is committed, a leader's commit index may lag what was acknowledged.
     if commitIndex < leadership.termStart, !plays(.readBeforeFirstCommit) {
       counters.readsHeldForTerm += 1

@@ -1,4 +1,4 @@
-/// Thrift, as EPaxos calls it: a busy leader turns at once only to the members that made its last quorum.
+/// Thrift, as implementations of Paxos call it: a busy leader turns at once only to the members that made its last quorum.
 ///
 /// The others are spare. They get all entries of an interval in one message, and sooner what the quorum leaves unanswered. Who then
 /// makes the quorum is not spare any more. What counts as a quorum is not touched: only messages leave later.
@@ -17,8 +17,12 @@ extension RaftNode {
 
   /// Sends a wave, whose new entries begin at `first`, to the last quorum; false when it is for everybody, and nothing was sent.
   mutating func sendThriftyWave(from first: LogIndex) -> Bool {
-    defer { leadership.thrift.wavesEnd = now + settings.thriftInterval }
-    guard now < leadership.thrift.wavesEnd, mayBeThrifty else { return false }
+    let hasEntries = first <= log.lastIndex
+    defer { if hasEntries { leadership.thrift.wavesEnd = now + settings.thriftInterval } }
+    // A commit index alone is kept only from those who are owed entries.
+    guard now < leadership.thrift.wavesEnd, hasEntries || leadership.thrift.firstOwed != nil, mayBeThrifty else {
+      return false
+    }
     let owed = leadership.thrift.firstOwed ?? first
     var leavesOut = false
     for slot in peers {
@@ -46,15 +50,17 @@ extension RaftNode {
 
   /// Takes note of who had no part in the commit that was just made.
   mutating func noteSparesOfCommit() {
-    for slot in peers { progress[slot].isSpareForWrites = progress[slot].match < commitIndex }
+    // No learner is: it is promoted by how little it lags.
+    for slot in peers { progress[slot].isSpareForWrites = progress[slot].votes && progress[slot].match < commitIndex }
     // While later entries are under way the deadline stays: it is not later than theirs would be.
     if commitIndex.next == leadership.unwritten ?? log.lastIndex.next {
       leadership.thrift.commitDeadline = .distantFuture
     }
   }
 
-  /// Has everybody sent what is owed at the end of this turn, and the next wave as well.
-  mutating func interruptThrift() {
+  /// Has everybody sent all entries and the commit index at the end of this turn: somebody is about to wait for them to read.
+  mutating func hurryForReader() {
+    if leadership.commitToAnnounce { leadership.batchEnd = now }
     leadership.thrift.wavesEnd = now
     if leadership.thrift.firstOwed != nil { leadership.thrift.owedDeadline = now }
   }
@@ -80,16 +86,22 @@ extension RaftNode {
 
   // MARK: Deadlines
 
+  private mutating func announceCommit() {
+    for slot in peers where relay(of: slot) == nil && progress[slot].sentCommit < commitIndex {
+      sendAppend(to: slot, evenIfEmpty: true)
+    }
+    if !leadership.fleet.isEmpty { relayAll() }
+  }
+
   /// Sends those who were left out what is due.
   mutating func sendOwed() {
     if now >= min(leadership.thrift.owedDeadline, leadership.thrift.commitDeadline) {
       leadership.thrift.owedDeadline = .distantFuture
       leadership.thrift.commitDeadline = .distantFuture
       leadership.thrift.firstOwed = nil
-      for slot in peers {
-        sendBacklog(to: slot)
-        if relay(of: slot) == nil, progress[slot].sentCommit < commitIndex { sendAppend(to: slot, evenIfEmpty: true) }
-      }
+      for slot in peers { sendBacklog(to: slot) }
+      // A wave that waits brings the commit index, and is not to leave in pieces.
+      if !leadership.commitToAnnounce, !leadership.unsent { announceCommit() }
     }
     guard now >= leadership.thrift.roundDeadline else { return }
     leadership.thrift.roundDeadline = .distantFuture

@@ -85,9 +85,28 @@ import Testing
   }
 
   @Test func whatFollowsOnAPauseGoesToAll() throws {
-    var leader = busyLeader()
+    var leader = busyLeader { $0.writeBatchInterval = .milliseconds(2) }
     leader.wait(ThriftTests.interval)
     #expect(try propose(to: &leader) == [1: 1, 2: 1])
+    leader.receive(accepted(1, 2))
+    #expect(leader.wait(.milliseconds(2)).appends.map(\.commit.rawValue) == [2, 2])
+  }
+
+  @Test func aLearnerIsNeverLeftOut() throws {
+    var leader = Solo(learners: 1, settings: { $0.thriftInterval = ThriftTests.interval })
+    leader.lead()
+    for follower in 1...3 { leader.receive(accepted(1, 1), from: follower) }
+    #expect(try propose(to: &leader) == [1: 1, 3: 1])
+  }
+
+  @Test func whatIsOwedDoesNotCutAWaveThatWaitsInTwo() throws {
+    var leader = busyLeader()
+    for _ in 1...2 { _ = try propose(to: &leader) }
+    leader.wait(.milliseconds(1))
+    leader.receive(accepted(1, 2))
+    leader.node.leadership.thrift.owedDeadline = leader.now
+    #expect(entries(leader.wait(.zero))[1] == nil)
+    #expect(try propose(to: &leader)[1] == 2)
   }
 
   @Test func anAnswerOfTheSpareDoesNotBringWhatIsOwedForward() throws {
@@ -109,11 +128,15 @@ import Testing
     for index in UInt64(2)...3 { #expect(entries(leader.receive(accepted(1, index), from: 2)) == [2: 1]) }
   }
 
-  @Test func aSpareThatReadsIsSentWhatItLacksAtOnce() throws {
+  @Test(arguments: [
+    Message.readIndexRequest(ReadIndexRequest(term: Term(1), id: ReadID(1))),
+    .quorumReadRequest(QuorumReadRequest(id: ReadID(1))),
+  ])
+  func forWhoReadsTheSpareIsSentWhatItLacksAtOnce(question: Message) throws {
     var leader = busyLeader()
     _ = try propose(to: &leader)
     leader.receive(accepted(1, 2))
-    let sent = leader.receive(.readIndexRequest(ReadIndexRequest(term: Term(1), id: ReadID(1))), from: 2)
+    let sent = leader.receive(question, from: 2)
     #expect(entries(sent)[2] == 1)
     #expect(sent.filter { $0.to == n(2) }.appends.last?.commit == LogIndex(2))
   }
@@ -127,10 +150,10 @@ import Testing
   @Test func aGroupDoesNotRestWhileSomethingIsOwed() throws {
     var leader = busyLeader { $0.writeBatchInterval = .zero }
     _ = try propose(to: &leader)
-    leader.timeOut()
-    for follower in 1...2 { leader.receive(accepted(1, 2), from: follower) }
+    leader.receive(accepted(1, 2))
     let restsBefore = leader.node.isAtRest
     #expect(leader.timeOut().appends.map(\.commit.rawValue) == [2])
+    leader.receive(accepted(1, 2), from: 2)
     let restsAfter = leader.node.isAtRest
     #expect(!restsBefore && restsAfter)
   }
