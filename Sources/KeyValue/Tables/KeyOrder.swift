@@ -1,6 +1,6 @@
 /// Where the entries of a ``MemoryTable`` are, in the order of their keys.
 ///
-/// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with their first seven bytes, those
+/// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with the first seven bytes in which they differ, those
 /// that agree in it by the next seven, and so on (a radix sort from the most significant digit): a key is fetched once for each word.
 struct KeyOrder: Sendable {
   /// Where an entry is.
@@ -30,7 +30,7 @@ struct KeyOrder: Sendable {
 
   private mutating func sort() {
     // Ranges of keys that agree in so many bytes.
-    var unsorted = [(range: positions.indices, depth: 0)]
+    var unsorted = [(range: positions.indices, depth: commonPrefixLength)]
     while let (range, depth) = unsorted.popLast() {
       for place in range {
         positions[place].word = withEntry(at: place) { KeyOrder.word($0.pointee!.key.bytes, from: depth) }
@@ -47,6 +47,20 @@ struct KeyOrder: Sendable {
         start = end
       }
     }
+  }
+
+  /// How many bytes all keys begin with alike: they tell none apart.
+  private var commonPrefixLength: Int {
+    guard !positions.isEmpty else { return 0 }
+    let first = withEntry(at: 0) { $0.pointee!.key.bytes }
+    var length = first.count
+    for place in positions.indices where length > 0 {
+      withEntry(at: place) { entry in
+        length = min(length, entry.pointee!.key.bytes.count)
+        length = (0..<length).first { entry.pointee!.key.bytes[$0] != first[$0] } ?? length
+      }
+    }
+    return length
   }
 
   /// Lets a closure look at the entry with a place in the order, without counting references.
