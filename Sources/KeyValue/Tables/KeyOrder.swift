@@ -1,7 +1,8 @@
 /// Where the entries of a ``MemoryTable`` are, in the order of their keys.
 ///
-/// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with the first seven bytes in which they differ, those
-/// that agree in it by the next seven, and so on (a radix sort from the most significant digit): a key is fetched once for each word.
+/// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with seven bytes behind what all of
+/// them begin with, those that agree in it by the next seven, and so on (a radix sort from the most significant digit): a key is fetched
+/// once for each word.
 struct KeyOrder: Sendable {
   /// Where an entry is.
   struct Position: Sendable {
