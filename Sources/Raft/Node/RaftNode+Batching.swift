@@ -10,11 +10,16 @@ extension RaftNode {
     }
   }
 
+  /// Whether the members or the leader are about to change: no message is kept back meanwhile.
+  var isChangeUnderWay: Bool {
+    mutating get { !pendingConfigurations.isEmpty || leadership.transfer != nil || leadership.departure != nil }
+  }
+
   /// Until when the wave is worth less than a larger one later: it has only a commit index to tell, or less than a message holds
-  /// behind entries that are still under way or before more that are expected. Changes of the members or of the leader never wait.
+  /// behind entries that are still under way or before more that are expected.
   private var endOfWait: Instant? {
     mutating get {
-      guard pendingConfigurations.isEmpty, leadership.transfer == nil, leadership.departure == nil else { return nil }
+      guard !isChangeUnderWay else { return nil }
       guard let first = leadership.unwritten else {
         return leadership.commitToAnnounce && !leadership.unsent ? leadership.batchEnd : nil
       }

@@ -65,11 +65,16 @@ extension RaftNode {
     if leadership.fleet.isEmpty, leadership.sliceLogEnd == log.lastIndex, !leadership.slice.isEmpty {
       sendSlice()
     } else {
-      for slot in peers where relay(of: slot) == nil {
-        sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
-      }
-      if !leadership.fleet.isEmpty { relayAll() }
+      sendWhatEachLacks()
     }
+  }
+
+  /// Sends every member the next entries that it lacks, or else the commit index, directly or by its secretary.
+  mutating func sendWhatEachLacks() {
+    for slot in peers where relay(of: slot) == nil {
+      sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
+    }
+    if !leadership.fleet.isEmpty { relayAll() }
   }
 
   /// Sends the entries cut last to all members that have what is before them, and others what they lack.

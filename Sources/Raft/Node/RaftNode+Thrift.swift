@@ -7,10 +7,7 @@ extension RaftNode {
   private var quorumTimeout: TimeSpan { settings.thriftInterval / 4 }
 
   private var mayBeThrifty: Bool {
-    mutating get {
-      pendingConfigurations.isEmpty && leadership.transfer == nil && leadership.departure == nil
-        && leadership.fleet.isEmpty
-    }
+    mutating get { !isChangeUnderWay && leadership.fleet.isEmpty }
   }
 
   // MARK: Entries
@@ -58,7 +55,7 @@ extension RaftNode {
     }
   }
 
-  /// Has everybody sent all entries and the commit index at the end of this turn: somebody is about to wait for them to read.
+  /// Has everybody sent what is committed, and the commit index, at the end of this turn: somebody is about to wait for them to read.
   mutating func hurryForReader() {
     if leadership.commitToAnnounce { leadership.batchEnd = now }
     leadership.thrift.wavesEnd = now
@@ -86,13 +83,6 @@ extension RaftNode {
 
   // MARK: Deadlines
 
-  private mutating func announceCommit() {
-    for slot in peers where relay(of: slot) == nil && progress[slot].sentCommit < commitIndex {
-      sendAppend(to: slot, evenIfEmpty: true)
-    }
-    if !leadership.fleet.isEmpty { relayAll() }
-  }
-
   /// Sends those who were left out what is due.
   mutating func sendOwed() {
     if now >= min(leadership.thrift.owedDeadline, leadership.thrift.commitDeadline) {
@@ -101,7 +91,7 @@ extension RaftNode {
       leadership.thrift.firstOwed = nil
       for slot in peers { sendBacklog(to: slot) }
       // A wave that waits brings the commit index, and is not to leave in pieces.
-      if !leadership.commitToAnnounce, !leadership.unsent { announceCommit() }
+      if !leadership.commitToAnnounce, !leadership.unsent { sendWhatEachLacks() }
     }
     guard now >= leadership.thrift.roundDeadline else { return }
     leadership.thrift.roundDeadline = .distantFuture
