@@ -125,6 +125,8 @@ import Testing
       leader.receive(accepted(1, index))
     }
     #expect(entries(leader.timeOut())[2] == 1)
+    _ = try propose(to: &leader)
+    #expect(leader.node.leadership.thrift.firstOwed == nil, "who is behind is not left out")
     for index in UInt64(2)...3 { #expect(entries(leader.receive(accepted(1, index), from: 2)) == [2: 1]) }
   }
 
@@ -156,6 +158,17 @@ import Testing
     leader.receive(accepted(1, 2), from: 2)
     let restsAfter = leader.node.isAtRest
     #expect(!restsBefore && restsAfter)
+    // All have all entries: a deadline alone keeps the group awake, since a commit index may be owed.
+    leader.node.leadership.thrift.owedDeadline = leader.now + ThriftTests.interval
+    let restsWithDeadline = leader.node.isAtRest
+    #expect(!restsWithDeadline)
+  }
+
+  @Test func aChangeOfTheMembersGoesToAll() throws {
+    var leader = busyLeader()
+    let sent = try leader.turn { node, _ in _ = try node.propose(ConfigurationChange([.addLearner(n(3))])) }
+    #expect(entries(sent) == [1: 1, 2: 1])
+    #expect(try propose(to: &leader) == [1: 1, 2: 1])
   }
 
   @Test func roundsGoToWhoConfirmedTheLastOne() {
