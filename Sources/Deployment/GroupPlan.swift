@@ -22,6 +22,11 @@ package struct GroupPlan: Hashable, Sendable {
   package var leaderHomeAfter: TimeSpan? = .seconds(5)
   /// How old the state may be that answers a bounded read.
   package var boundedAge = TimeSpan.seconds(1)
+  /// For how long after a turn a real node looks for input instead of sleeping, while input comes that soon; zero: never.
+  package var busyPoll = TimeSpan.zero
+
+  /// Beside a wait that is longer, the time to wake a thread is nothing.
+  package static let longestBusyPoll = TimeSpan.milliseconds(10)
 
   /// The documented defaults.
   package init() {}

@@ -48,6 +48,9 @@ public struct ReplicaConfiguration: Sendable {
   public var keepEntries = 5_000
   /// How old the state may be that answers a read with ``Freshness/bounded``.
   public var boundedAge = Duration.seconds(1)
+  /// For how long the node looks for more input instead of sleeping, while input comes that soon: at most 10 ms. Few callers
+  /// get their answers sooner, and the node takes up to a whole processor meanwhile.
+  public var busyPoll = Duration.zero
 
   /// Makes a configuration; everything else has a default.
   public init(group: String, node: NodeID, members: [NodeID: String], directory: String, isFirstStart: Bool = false) {
@@ -175,6 +178,10 @@ extension ReplicaConfiguration {
       throw .configuration(
         "settings: found heartbeats every \(settings.heartbeatInterval), expected less than the election timeout, "
           + "\(settings.electionTimeout.lowerBound)")
+    }
+    result.group.busyPoll = TimeSpan(busyPoll)
+    guard (.zero...GroupPlan.longestBusyPoll).contains(result.group.busyPoll) else {
+      throw .configuration("busyPoll: found \(result.group.busyPoll), expected 0 to \(GroupPlan.longestBusyPoll)")
     }
     result.group.raft = settings
     result.group.snapshotEvery = snapshotEvery

@@ -55,6 +55,7 @@ struct NodeFileTests {
     #expect(
       refusal("role: voter", "role: observer\nunsynced: lost").contains("found lost for a node without a log"))
     #expect(refusal("role: voter", "role: voter\nunsynced: memory").contains("expected one of kept, lost, torn"))
+    #expect(refusal("heartbeat: 50ms", "busy_poll: 1s").contains("expected a duration of at most 10ms"))
     #expect(refusal("node: 2\nrole", "nod: 2\nrole").contains("did you mean node?"))
   }
 

@@ -164,6 +164,8 @@ struct ReplicaTests {
     #expect(await refusal { $0.node = 2 }.hasPrefix("listen: found none"))
     #expect(await refusal { $0.settings.heartbeatInterval = .seconds(9) }.hasPrefix("settings: found heartbeats"))
     #expect(await refusal { $0.keepEntries = -1 }.hasPrefix("keepEntries: found -1"))
+    #expect(await refusal { $0.busyPoll = .seconds(1) }.hasPrefix("busyPoll: found 1"))
+    #expect(await refusal { $0.busyPoll = .milliseconds(-1) }.hasPrefix("busyPoll: found -1"))
     #expect(await refusal { _ in }.hasPrefix("directory: found no log in /nonexistent/eraft"))
     #expect(await refusal { $0.isFirstStart = true }.hasPrefix("the node cannot start: "))
   }

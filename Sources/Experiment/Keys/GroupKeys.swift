@@ -52,6 +52,11 @@ enum GroupKeys {
           + "message for each such time, and no rounds for reads. What that quorum leaves unanswered for a quarter of it goes to all."
       ),
       Field(
+        "busy_poll", busyPoll, \.busyPoll,
+        "For how long a real node looks for more input instead of sleeping, while input comes that soon. Few clients "
+          + "get their answers sooner, and the node takes up to a whole processor meanwhile. Simulated machines wake at once."
+      ),
+      Field(
         "snapshot_every", Codec<Int>.integer(1...1_000_000_000).optional("never"), \.snapshotEvery,
         "A member takes a snapshot whenever it has applied this many entries since the last one."),
       Field(
@@ -77,6 +82,12 @@ enum GroupKeys {
   }
 
   static let codec = Codec<GroupPlan>.section({ section }, initial: { GroupPlan() })
+
+  private static let busyPoll = Codec<TimeSpan>.duration.filtered(
+    "a duration of at most \(DurationText.format(GroupPlan.longestBusyPoll))"
+  ) {
+    $0 <= GroupPlan.longestBusyPoll
+  }
 
   private static let relay = Codec<RelayPlan>.section(
     {

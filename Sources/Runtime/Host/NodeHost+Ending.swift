@@ -62,6 +62,7 @@ extension NodeHost {
   func closeEverything() {
     hasEnded = true
     cancelTimer()
+    busyPoller?.stop()
     for connection in openConnections { connection.close() }
     for endpoint in addresses.endpoints {
       if case .resp(let client) = endpoint { client.close() }

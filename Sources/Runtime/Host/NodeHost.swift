@@ -75,7 +75,9 @@ final class NodeHost: @unchecked Sendable {
   var groups: GroupTable?
   /// Where snapshots are encoded.
   let sideThread = BackgroundThread()
-  private var isTurnScheduled = false
+  /// Keeps the loop awake between turns; nil: it sleeps.
+  var busyPoller: BusyPoller?
+  private(set) var isTurnScheduled = false
   /// Whether a turn is ending: what is written meanwhile is flushed by it.
   private var isEndingTurn = false
   /// What the server wanted at the end of the turn, taken out before it is carried out: what is carried out may give the
@@ -135,7 +137,7 @@ final class NodeHost: @unchecked Sendable {
   private func endTurn() {
     isTurnScheduled = false
     guard !hasEnded else { return }
-    let began = turnBegan
+    let (began, operationsBefore) = (turnBegan, metrics.operations)
     now = MonotonicClock.now
     if now >= process.deadline { process.advance(to: now) }
     process.endTurn(at: now)
@@ -152,6 +154,7 @@ final class NodeHost: @unchecked Sendable {
     let end = MonotonicClock.now
     metrics.longestTurn.note(end - began, at: end)
     rearm(at: end)
+    busyPoller?.noteTurn(from: began, to: end, operations: Int(metrics.operations - operationsBefore))
   }
 
   private func carryOutEffects() {

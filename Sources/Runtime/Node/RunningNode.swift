@@ -206,7 +206,7 @@ package final class RunningNode: Sendable {
         .init(
           leave: { host.leave($0, at: MonotonicClock.now) }, isHandingOver: { host.isHandingOver }, note: host.note))
     }
-    return Listeners.open(for: host, group: loop).map { listeners in
+    return BusyPoller.start(for: host).flatMap { Listeners.open(for: host, group: loop) }.map { listeners in
       host.listenAddress = listeners.nodes
       poller?.start()
       host.startCare()

@@ -32,6 +32,8 @@ extension NodeHost {
       text.sample("eraft_member_behind_entries", [("member", "\(member.node.rawValue)")], behind)
     }
     text.single("eraft_turns_total", .counter, "Turns of the server.", metrics.turns)
+    text.single(
+      "eraft_busy_polls_total", .counter, "Looks for input that were taken instead of sleeping.", metrics.polls)
     text.begin(
       "eraft_loop_longest_turn_seconds", .gauge,
       "The longest that the node was busy and heard nobody, in the last one to two minutes.")

@@ -2,6 +2,8 @@
 struct NodeMetrics {
   /// Turns of the server.
   var turns: UInt64 = 0
+  /// How often the loop looked for input instead of sleeping.
+  var polls: UInt64 = 0
   /// How long the loop was busy with a turn, from its first input to the last thing sent.
   var longestTurn = LongestTurn()
   /// Operations of clients that were executed: commands applied and reads served.

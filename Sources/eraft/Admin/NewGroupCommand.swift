@@ -112,6 +112,8 @@ struct NewGroupCommand: ParsableCommand {
     configuration.group.raft.writeBatchInterval = .milliseconds(2)
     // A quarter of it is more than a commit takes there, too.
     configuration.group.raft.thriftInterval = .milliseconds(10)
+    // More than a fast disk takes to synchronise.
+    configuration.group.busyPoll = .microseconds(500)
     configuration.group.snapshotEvery = snapshotEvery
     return configuration
   }

@@ -1,0 +1,80 @@
+import Raft
+import Testing
+
+@testable import RaftRuntime
+
+@Suite("When a loop looks for input instead of sleeping") struct PollingWindowTests {
+  /// A loop whose turns take 20 µs and whose windows are 500 µs long.
+  private struct Loop {
+    var window = PollingWindow(length: .microseconds(500))
+    var now = Instant.zero + .seconds(1)
+
+    /// Takes a turn after a wait; whether it looks for input then.
+    @discardableResult
+    mutating func turn(after wait: TimeSpan = .microseconds(100), operations: Int = 1) -> Bool {
+      let began = now + wait
+      now = began + .microseconds(20)
+      window.noteTurn(from: began, to: now, operations: operations)
+      return window.isOpen(at: now)
+    }
+
+    mutating func yield(for span: TimeSpan) {
+      window.noteYield(from: now, to: now + span)
+      now = now + span
+    }
+
+    /// Takes turns until it looks for input again; how many milliseconds that took.
+    mutating func pause() -> Int64 {
+      let began = now
+      while !turn(), now < began + .seconds(10) {}
+      return (now - began).nanoseconds / 1_000_000
+    }
+  }
+
+  private var busy: Loop {
+    var loop = Loop()
+    loop.turn()
+    loop.turn()
+    return loop
+  }
+
+  @Test func aWindowFollowsOnAShortWaitAndEnds() {
+    var loop = Loop()
+    let opened = [100, 499, 500, 100].map { loop.turn(after: .microseconds($0)) }
+    #expect(opened == [false, true, false, true])
+    #expect(loop.window.isOpen(at: loop.now + .microseconds(499)))
+    #expect(!loop.window.isOpen(at: loop.now + .microseconds(500)))
+  }
+
+  @Test func thereIsNoneBetweenBatches() {
+    var loop = busy
+    let opened = [4, 5].map { loop.turn(operations: $0) }
+    #expect(opened == [true, false])
+    #expect(loop.pause() == 10)
+  }
+
+  @Test func othersWhoGiveTheProcessorBackSoonChangeNothing() {
+    var loop = busy
+    loop.yield(for: .microseconds(300))
+    #expect(loop.pause() == 0)
+  }
+
+  @Test func besideWorkThatKeepsTheProcessorPausesGrowToASecond() {
+    var loop = busy
+    let pauses = (0..<10).map { _ in
+      loop.yield(for: .milliseconds(3))
+      return loop.pause()
+    }
+    #expect(pauses == [3, 9, 21, 45, 93, 189, 381, 765, 1_000, 1_000])
+  }
+
+  @Test func lossesThatAreRareLeaveThePauseShort() {
+    var loop = busy
+    let pauses = (0..<10).map { _ in
+      for _ in 0..<50 { loop.turn() }
+      loop.yield(for: .milliseconds(3))
+      return loop.pause()
+    }
+    #expect(pauses.allSatisfy { $0 == 3 })
+  }
+}
