@@ -24,11 +24,13 @@ struct Quorum: Sendable {
 
   /// The largest value that a quorum has reached, given every voter's value: the commit index of match indices, the
   /// confirmed round of acknowledged rounds, the last contact of times of contact.
+  @inline(__always)
   func reached(_ value: (Int) -> UInt64) -> UInt64 {
     let first = reached(incoming, value)
     return isJoint ? min(first, reached(outgoing, value)) : first
   }
 
+  @inline(__always)
   private func reached(_ voters: ContiguousArray<Int>, _ value: (Int) -> UInt64) -> UInt64 {
     // An empty half agrees with everything; only a node that knows no configuration at all sees one.
     guard !voters.isEmpty else { return .max }

@@ -49,14 +49,26 @@ extension [Entry] {
     }
   }
 
-  /// Whether an entry from `offset` on changes the configuration.
-  func hasConfiguration(from offset: Int) -> Bool {
+  /// What a single look at each entry tells; nil unless the terms never decrease and lie between the two.
+  @inline(__always)
+  func scan(from lowest: Term, to highest: Term) -> EntryScan? {
     // By pointer, since an entry that is read from an array is retained.
     withUnsafeBufferPointer { entries in
-      for place in offset..<entries.count where entries[place].isConfiguration { return true }
-      return false
+      var (earlier, scan) = (lowest, EntryScan())
+      for place in entries.indices {
+        guard entries[place].term >= earlier else { return nil }
+        earlier = entries[place].term
+        if entries[place].isConfiguration { scan.hasConfiguration = true }
+      }
+      return earlier <= highest ? scan : nil
     }
   }
+}
+
+/// What is known of entries whose terms are in order.
+struct EntryScan {
+  /// Whether one of them changes the configuration.
+  var hasConfiguration = false
 }
 
 extension ArraySlice<Entry> {

@@ -32,6 +32,7 @@ struct EntryBatches: Sendable {
   // MARK: Adding
 
   /// Adds the entries of a message, beginning with index `first`.
+  @inline(__always)
   mutating func append(_ entries: consuming [Entry], from first: LogIndex) {
     push(Batch(first: first, entries: entries))
   }
@@ -90,6 +91,7 @@ struct EntryBatches: Sendable {
     count += 1
   }
 
+  @inline(never)
   private mutating func makeRoom() {
     if spares > 0 { return forgetSpare() }
     var larger = ContiguousArray(repeating: Batch(), count: max(8, ring.count * 2))
@@ -103,6 +105,7 @@ struct EntryBatches: Sendable {
   /// Drops the entries up to `last`. Of a batch that is dropped in part, what is dropped stays in memory as long as it is
   /// less than what remains.
   mutating func removeFirst(through last: LogIndex) {
+    if spares == 0 { dropReceived(through: last) }
     while count > 0, ring[head].first + ring[head].entries.count <= last.next { dropFirst() }
     guard count > 0 else { return }
     let dropped = last.next - ring[head].first
@@ -110,6 +113,18 @@ struct EntryBatches: Sendable {
     ring[head].entries = Array(ring[head].entries[dropped...])
     ring[head].first = last.next
     if ring[head].bytes > 0 { ring[head].bytes = ring[head].entries[...].cost }
+  }
+
+  /// Drops whole batches that came in messages, of which nothing is kept.
+  private mutating func dropReceived(through last: LogIndex) {
+    var (head, count) = (head, count)
+    ring.withUnsafeMutableBufferPointer { ring in
+      while count > 0, ring[head].bytes == 0, ring[head].first + ring[head].entries.count <= last.next {
+        ring[head].entries = []
+        (head, count) = ((head &+ 1) & (ring.count &- 1), count &- 1)
+      }
+    }
+    (self.head, self.count) = (head, count)
   }
 
   private mutating func dropFirst() {

@@ -50,8 +50,12 @@ extension Message {
 
 extension AppendEntries {
   /// Whether the numbers are small enough and the terms never decrease nor exceed the message's.
-  var isPlausible: Bool {
-    Message.isPlausible(term, previous.index) && entries.haveOrderedTerms(from: previous.term, to: term)
+  var isPlausible: Bool { scan != nil }
+
+  /// What the entries are like; nil when the message is not plausible.
+  @inline(__always)
+  var scan: EntryScan? {
+    Message.isPlausible(term, previous.index) ? entries.scan(from: previous.term, to: term) : nil
   }
 }
 
@@ -68,21 +72,6 @@ extension Heartbeat {
 extension HeartbeatResponse {
   /// Whether the number is small enough.
   var isPlausible: Bool { Message.isPlausible(term) }
-}
-
-extension [Entry] {
-  /// Whether the entries' terms never decrease, begin at `lowest` or above and end at `highest` or below.
-  fileprivate func haveOrderedTerms(from lowest: Term, to highest: Term) -> Bool {
-    // By pointer, since an entry that is read from an array is retained.
-    withUnsafeBufferPointer { entries in
-      var earlier = lowest
-      for place in entries.indices {
-        guard entries[place].term >= earlier else { return false }
-        earlier = entries[place].term
-      }
-      return earlier <= highest
-    }
-  }
 }
 
 extension CarriedResponses {
@@ -120,7 +109,7 @@ extension FeedRequest.Want {
 
 extension FeedEntries {
   fileprivate var isPlausible: Bool {
-    Message.isPlausible(term, previous.index) && entries.haveOrderedTerms(from: previous.term, to: term)
+    Message.isPlausible(term, previous.index) && entries.scan(from: previous.term, to: term) != nil
   }
 }
 

@@ -46,12 +46,24 @@ extension RaftNode {
   }
 
   /// Takes entries, and answers the leader whichever way they came (rules F1 to F3).
-  mutating func onAppendEntries(_ message: AppendEntries, from: NodeID, via secretary: NodeID? = nil) {
+  mutating func onAppendEntries(_ message: AppendEntries, _ scan: EntryScan, from: NodeID, via secretary: NodeID?) {
     let secretary = settings.acknowledgements == .carried ? secretary : nil
     guard acceptLeader(from, term: message.term, round: message.round) else {
       if fault == nil { reject(message, from: from, via: secretary) }
       return
     }
+    // Nearly always they are commands that continue the log.
+    guard message.previous == log.last, !message.entries.isEmpty, !scan.hasConfiguration, !writes.isHardStateDirty,
+      arriving == nil, !isBlank
+    else { return fitIn(message, from: from, via: secretary) }
+    log.append(contentsOf: message.entries)
+    write(from: message.previous.index.next, entries: message.entries[...])
+    accept(message, from: from, via: secretary)
+  }
+
+  /// Finds out where the leader's entries belong, if anywhere, and what they replace.
+  @inline(never)
+  private mutating func fitIn(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
     // Entries cannot be placed while a snapshot is being put in the log's stead.
     if case .installing = arriving?.state { return }
 
@@ -66,7 +78,7 @@ extension RaftNode {
     if message.previous.index < log.base.index {
       skipped = min(message.entries.count, log.base.index - message.previous.index)
       if message.previous.index + skipped < log.base.index {
-        accept(message, from: from, via: secretary)
+        acknowledge(message, from: from, via: secretary)
         return
       }
     } else if !log.contains(message.previous),
@@ -78,8 +90,6 @@ extension RaftNode {
     if let first = firstConflict(in: message, skipping: skipped) {
       guard place(message, from: first) else { return }
     }
-    let beyond = plays(.commitsOneBeyond) ? 1 : 0
-    advanceCommit(to: min(message.commit + beyond, beyond == 0 ? message.lastIndex : log.lastIndex))
     accept(message, from: from, via: secretary)
   }
 
@@ -104,7 +114,7 @@ extension RaftNode {
   /// had.
   private mutating func place(_ message: AppendEntries, from offset: Int) -> Bool {
     let first = message.previous.index + offset + 1
-    let hasConfiguration = message.entries.hasConfiguration(from: offset)
+    let hasConfiguration = message.entries[offset...].contains { $0.isConfiguration }
     if hasConfiguration, !plays(.entriesWithoutCommit),
       !configurationsAreCovered(in: message, from: offset, first: first)
     {
@@ -147,11 +157,21 @@ extension RaftNode {
     return true
   }
 
+  /// The log has all entries of the message.
+  @inline(__always)
   private mutating func accept(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
+    let beyond = plays(.commitsOneBeyond) ? 1 : 0
+    advanceCommit(to: min(message.commit + beyond, beyond == 0 ? message.lastIndex : log.lastIndex))
+    acknowledge(message, from: from, via: secretary)
+  }
+
+  @inline(__always)
+  private mutating func acknowledge(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
     let match = plays(.acknowledgesLocalLast) ? log.lastIndex : message.lastIndex
     send(AppendAccepted(term: term, round: message.round, match: match), to: from, via: secretary)
   }
 
+  @inline(never)
   private mutating func reject(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
     counters.appendsRejected += 1
     let hint = log.latestPossibleMatch(at: message.previous.index, term: message.previous.term)

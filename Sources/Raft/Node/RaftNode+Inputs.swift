@@ -13,9 +13,9 @@ extension RaftNode {
     // What there is most of is looked at once.
     switch envelope.message {
     case .appendEntries(let message):
-      guard message.isPlausible else { return }
+      guard let scan = message.scan else { return }
       observe(now)
-      onAppendEntries(message, from: envelope.from, via: envelope.via)
+      onAppendEntries(message, scan, from: envelope.from, via: envelope.via)
     case .appendAccepted(let message):
       guard message.isPlausible else { return }
       observe(now)
@@ -35,6 +35,7 @@ extension RaftNode {
     }
   }
 
+  @inline(never)
   private mutating func takeRare(_ envelope: Envelope) {
     let from = envelope.from
     switch envelope.message {
@@ -73,13 +74,16 @@ extension RaftNode {
   public mutating func endTurn(at now: Instant) {
     guard fault == nil else { return }
     observe(now)
-    if role == .leader {
-      flushProposalsIfDue()
-      if self.now >= leadership.thrift.deadline { sendOwed() }
-      startReadRoundIfDue()
-    }
+    if role == .leader { endLeadersTurn() }
     if hasUnfedEntries { pushFeeds() }
     flushHardState()
+  }
+
+  @inline(never)
+  private mutating func endLeadersTurn() {
+    flushProposalsIfDue()
+    if now >= leadership.thrift.deadline { sendOwed() }
+    startReadRoundIfDue()
   }
 
   /// Reports that all writes up to `sequence` are durable.
@@ -133,6 +137,7 @@ extension RaftNode {
   }
 
   /// Sends what rests on durable state, once it is.
+  @inline(__always)
   mutating func send(_ promise: some DurablePromise, to target: NodeID, via secretary: NodeID? = nil) {
     flushHardState()
     let message = promise.wrapped
@@ -149,14 +154,20 @@ extension RaftNode {
   ///
   /// Entries that a leader appended in this turn go first, in the same record: a write that names the log's end must
   /// not be taken for the write of entries that no write holds yet.
+  @inline(__always)
   mutating func flushHardState() {
-    guard writes.isHardStateDirty else { return }
+    if writes.isHardStateDirty { writeHardState() }
+  }
+
+  @inline(never)
+  private mutating func writeHardState() {
     writeUnwritten()
     guard writes.isHardStateDirty else { return }
     write(from: log.lastIndex.next, entries: [])
   }
 
   /// Writes the end of the log, and the hard state with it when it changed: one record, in order.
+  @inline(__always)
   mutating func write(from first: LogIndex, entries: consuming ArraySlice<Entry>) {
     var hardState: HardState?
     var commit = LogIndex.zero

@@ -25,13 +25,18 @@ extension RaftNode {
     let limit = applicableIndex
     precondition(index <= limit, "applied \(index) beyond the applicable index \(limit)")
     guard index > appliedIndex else { return }
+    if !pendingConfigurations.isEmpty { takeConfigurations(through: index) }
+    appliedIndex = index
+    if configuration.isJoint { leaveJointIfDue() }
+  }
+
+  @inline(never)
+  private mutating func takeConfigurations(through index: LogIndex) {
     while let first = pendingConfigurations.first, first <= index {
       pendingConfigurations.removeFirst()
       appliedIndex = first
       if case .configuration(let change) = log[first].payload { take(change, at: first) }
     }
-    appliedIndex = index
-    leaveJointIfDue()
   }
 
   private mutating func take(_ change: ConfigurationChange, at index: LogIndex) {

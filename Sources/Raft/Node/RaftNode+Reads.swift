@@ -66,7 +66,7 @@ extension RaftNode {
 
   @inline(__always)
   var isAloneInQuorum: Bool {
-    configuration.voters == [id] && (configuration.outgoing.isEmpty || configuration.outgoing == [id])
+    configuration.voters.count == 1 && configuration.voters[0] == id && configuration.outgoing.allSatisfy { $0 == id }
   }
 
   // MARK: Rounds

@@ -118,7 +118,7 @@ extension RaftNode {
   /// Numbers a new wave.
   mutating func nextRound() {
     leadership.round = leadership.round.next
-    leadership.rounds.note(leadership.round, at: now)
+    if case .lease = settings.readConfirmation { leadership.rounds.note(leadership.round, at: now) }
   }
 
   /// Keeps the entries from `first` on for every follower that needs the same ones.

@@ -131,13 +131,15 @@ struct Progress: Sendable {
     switch state {
     case .probe:
       if count > 0 { state = .probe(awaiting: next.previous + count) }
-    case .replicate:
+    case .replicate(let wasPaused):
       if count > 0 {
         next = next + count
         inflights.add(next.previous, bytes: bytes)
         via = secretary
       }
-      state = .replicate(isPaused: inflights.isFull(limit: inflightLimit, bytes: byteLimit))
+      if wasPaused != inflights.isFull(limit: inflightLimit, bytes: byteLimit) {
+        state = .replicate(isPaused: !wasPaused)
+      }
     case .snapshot:
       preconditionFailure("entries sent to a member that is being given a snapshot")
     }
