@@ -62,7 +62,9 @@ let modules: [Target] = [
   module("Raft", fixtures: ["Transcripts/README.md", "Transcripts/Scenarios"]),
   module("RaftCodable", uses: ["Raft"]),
   module("Base", uses: ["Raft"], and: ["ProcessIntrinsics"]),
-  module("KeyValue", uses: ["Raft"], and: [.target(name: "CRocksDB", condition: .when(traits: ["RocksDB"]))]),
+  module(
+    "KeyValue", uses: ["Raft"],
+    and: ["ProcessIntrinsics", .target(name: "CRocksDB", condition: .when(traits: ["RocksDB"]))]),
   module(
     "Storage", uses: ["Raft", "Base"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques], fixtures: ["Released"]),
   module("RaftFiles", uses: ["Storage"]),
@@ -179,7 +181,7 @@ let package = Package(
     ),
     // Counts allocations for the benchmarks, which alone link it.
     .target(name: "AllocationCounter"),
-    // Headers without sources: the processor's checksum instruction, calls of the system that Swift cannot make, libpcap with
+    // Headers without sources: the processor's checksum instruction, calls of the system that Swift cannot make and prefetching, libpcap with
     // calls of Linux for network namespaces, OpenSSL, and RocksDB's C interface, which only its trait needs.
     .systemLibrary(name: "CRC32CIntrinsics"),
     .systemLibrary(name: "ProcessIntrinsics"),

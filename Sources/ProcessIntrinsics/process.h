@@ -22,6 +22,9 @@ static inline int file_write_begin(int file, off_t offset, off_t count) {
   return (int)syscall(SYS_sync_file_range, file, offset, count, 2U);
 }
 
+// Not a call of the system, but as far out of reach: has the processor fetch the memory at an address.
+static inline void memory_prefetch(const void *address) { __builtin_prefetch(address); }
+
 int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *actions, int first);
 
 // Has a program that is started get none of this process's descriptors from `first` on; 0 when that is noted.

@@ -3,7 +3,7 @@ import Raft
 /// Builds a store from the chunks of a snapshot, cut anywhere. It believes nothing that it has not checked.
 ///
 /// The store it builds is a new one: the caller's own state stays as it is until ``finish()`` has succeeded. After
-/// an error the restorer repeats that error. It holds at most one frame and one chunk beside the new store.
+/// an error the restorer repeats that error. It holds at most a few frames and one chunk beside the new store.
 package struct SnapshotRestorer: Sendable {
   private enum Stage: Sendable {
     case preamble
@@ -11,6 +11,8 @@ package struct SnapshotRestorer: Sendable {
     case contents
     case finished
   }
+
+  private static let entriesAtOnce = 8
 
   private let limits: StoreLimits
   private let tables: TableSource
@@ -25,6 +27,8 @@ package struct SnapshotRestorer: Sendable {
   private var lastRecord: RecordName?
   private var sessionsLeft: UInt64 = 0
   private var lastKey: Key?
+  /// Entries that are about to be set.
+  private var entries: ContiguousArray<(key: Key, value: Value)> = []
   private var lastUse = LogIndex.zero
   private var shardBytes: [UInt8] = []
   /// What came of a part of the state machine's snapshot; nil before the first piece of one.
@@ -155,6 +159,15 @@ package struct SnapshotRestorer: Sendable {
     }
   }
 
+  /// Sets entries a few at a time: their places lie all over a large table, and are fetched meanwhile.
+  private mutating func add(_ key: Key, _ value: Value) {
+    store.table.prefetch(key)
+    entries.append((key, value))
+    guard entries.count == SnapshotRestorer.entriesAtOnce || keysLeft == 0 else { return }
+    for (key, value) in entries { store.set(key, value) }
+    entries.removeAll(keepingCapacity: true)
+  }
+
   private mutating func take(_ frame: SnapshotFrame, at position: Int) throws(SnapshotError) {
     switch (stage, frame) {
     case (.header, .header(let header)):
@@ -182,7 +195,7 @@ package struct SnapshotRestorer: Sendable {
         throw .frameTooLong(UInt64(key.bytes.count + value.count), offset: position)
       }
       lastKey = key
-      store.set(key, value)
+      add(key, value)
     case (.contents, .record(let name, let value)):
       guard keysLeft == 0, recordsLeft > 0 else { throw .wrongCount(offset: position) }
       recordsLeft -= 1

@@ -1,3 +1,5 @@
+import ProcessIntrinsics
+
 /// Where the entries of a ``MemoryTable`` are, in the order of their keys.
 ///
 /// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with seven bytes behind what all of
@@ -34,6 +36,7 @@ struct KeyOrder: Sendable {
     var unsorted = [(range: positions.indices, depth: commonPrefixLength)]
     while let (range, depth) = unsorted.popLast() {
       for place in range {
+        prefetch(ahead: place, values: false)
         positions[place].word = withEntry(at: place) { KeyOrder.word($0.pointee!.key.bytes, from: depth) }
       }
       positions.withUnsafeMutableBufferPointer { positions in
@@ -56,6 +59,7 @@ struct KeyOrder: Sendable {
     let first = withEntry(at: 0) { $0.pointee!.key.bytes }
     var length = first.count
     for place in positions.indices where length > 0 {
+      prefetch(ahead: place, values: false)
       withEntry(at: place) { entry in
         length = min(length, entry.pointee!.key.bytes.count)
         length = (0..<length).first { entry.pointee!.key.bytes[$0] != first[$0] } ?? length
@@ -69,6 +73,28 @@ struct KeyOrder: Sendable {
   func withEntry<Result>(at place: Int, _ look: (UnsafePointer<TablePart.Entry?>) -> Result) -> Result {
     let position = positions[place]
     return parts[Int(position.part)].slots.withUnsafeBufferPointer { look($0.baseAddress! + Int(position.slot)) }
+  }
+
+  /// Has the processor fetch what follows on a place, each step of the way to it a few places before the next. It would wait for them one
+  /// after the other.
+  @inline(__always)
+  func prefetch(ahead place: Int, values: Bool) {
+    let step = 6
+    guard place + 3 * step < positions.count else { return }
+    parts.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + Int(positions[place + 3 * step].part)) }
+    withEntry(at: place + 2 * step) { memory_prefetch($0) }
+    withEntry(at: place + step) { entry in
+      KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.key)!, in: entry, lines: 2)
+      if values { KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.value)!, in: entry, lines: 6) }
+    }
+  }
+
+  /// Fetches the beginning of an array of an entry. Its address is read as a number: to read the array would count a reference, and so wait
+  /// for it.
+  @inline(__always)
+  private static func prefetch(arrayAt offset: Int, in entry: UnsafeRawPointer, lines: Int) {
+    let address = entry.load(fromByteOffset: offset, as: Int.self)
+    for line in 0..<lines { memory_prefetch(UnsafeRawPointer(bitPattern: address &+ 64 * line)) }
   }
 
   /// Seven bytes and how many there are from `start` on, up to eight, as a number that is ordered as the keys are. Two keys with one

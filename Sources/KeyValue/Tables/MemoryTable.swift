@@ -32,6 +32,12 @@ struct MemoryTable: KeyTable {
     return parts[part(of: place)].withSlot(of: key, at: place) { $1.pointee!.value.count }
   }
 
+  /// Has the processor fetch what it needs to set a key, while it goes on.
+  func prefetch(_ key: Key) {
+    let place = key.place
+    parts[part(of: place)].prefetch(place)
+  }
+
   mutating func set(_ key: Key, _ value: Value, hash: UInt64) -> UInt64? {
     let place = key.place
     let part = part(of: place)
@@ -85,6 +91,7 @@ struct MemoryTable: KeyTable {
     mutating func next() -> (key: Key, value: Value)? {
       guard taken < order.positions.count else { return nil }
       defer { taken += 1 }
+      order.prefetch(ahead: taken, values: true)
       return order.withEntry(at: taken) { ($0.pointee!.key, $0.pointee!.value) }
     }
   }

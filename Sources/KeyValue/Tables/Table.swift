@@ -24,6 +24,8 @@
       if let rocks { rocks.length(of: key) } else { memory.length(of: key) }
     }
 
+    func prefetch(_ key: Key) { if rocks == nil { memory.prefetch(key) } }
+
     mutating func set(_ key: Key, _ value: Value, hash: UInt64) -> UInt64? {
       rocks == nil ? memory.set(key, value, hash: hash) : rocks!.set(key, value, hash: hash)
     }

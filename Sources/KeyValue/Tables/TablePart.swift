@@ -1,3 +1,5 @@
+import ProcessIntrinsics
+
 /// A part of a ``MemoryTable``: a small hash table of its own, in which a key is looked for from its place on until a free
 /// slot ends the search.
 struct TablePart: Sendable {
@@ -51,6 +53,18 @@ struct TablePart: Sendable {
         slot = self.slot(after: slot)
       }
       return nil
+    }
+  }
+
+  /// Has the processor fetch the slots at which the search for a place begins.
+  @inline(__always)
+  func prefetch(_ place: UInt64) {
+    guard count > 0 else { return }
+    slots.withUnsafeBufferPointer { slots in
+      let first = UnsafeRawPointer(slots.baseAddress! + home(place))
+      for line in 0..<2 { memory_prefetch(first + 64 * line) }
+      // Their count and that of their references, which a change looks at.
+      memory_prefetch(UnsafeRawPointer(slots.baseAddress!) - 24)
     }
   }
 
