@@ -61,6 +61,25 @@ import Testing
     }
   }
 
+  @Test func aSingleByteThatNeedsCareIsFoundAnywhereInALongValue() throws {
+    let scratch = try Scratch()
+    let entries = (UInt8.min...UInt8.max).flatMap { byte in
+      [0, 15, 16, 40, 70].map { place in
+        var value = Value(repeating: UInt8(ascii: "x"), count: 71)
+        value[place] = byte
+        var record = command(started: 1, ended: 2)
+        record.outcome = .ok(.value(value))
+        return HistoryEntry(record, names: NameTable(sites: ["s"]))
+      }
+    }
+    let writer = try HistoryWriter(path: scratch.file("history.jsonl"))
+    for entry in entries { try writer.write(entry) }
+    _ = try writer.close()
+    #expect(try HistoryReader.readAll(path: scratch.file("history.jsonl")).entries == entries)
+    let lines = try Data(contentsOf: URL(filePath: scratch.file("history.jsonl"))).split(separator: UInt8(ascii: "\n"))
+    #expect(lines.count { (try? JSONSerialization.jsonObject(with: $0)) != nil } == entries.count)
+  }
+
   private let line = """
     {"client":1,"sequence":2,"site":"s","op":"get","key":"k","invoked_ns":1,"returned_ns":2,\
     "consistency":"local","outcome":"ok","result":{"value":null}}

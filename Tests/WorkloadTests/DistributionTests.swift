@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 import Testing
 
 @testable import RaftWorkload
@@ -115,5 +116,10 @@ struct DistributionTests {
       for _ in 0..<25 { numbers.append(space.number(ofInsert: space.insert())) }
     }
     #expect(Set(numbers) == Set(10..<110))
+  }
+
+  @Test(arguments: [0, 9, 10, 99, 100, 1_234_567, Int.max]) func keysHaveTheirNumbersInDecimal(number: Int) {
+    #expect(WorkloadKey.key(number) == Key("user\(number)"))
+    #expect(WorkloadKey.key(number, family: .counter) == Key("count\(number)"))
   }
 }

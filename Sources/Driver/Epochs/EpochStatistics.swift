@@ -45,10 +45,9 @@ package struct EpochStatistics {
   }
 
   package mutating func record(_ record: OperationRecord) {
-    let record = record.inMicroseconds
     let isRead = record.kind.isRead
     let objective = isRead ? objectives.read : objectives.write
-    let latency = record.ended - record.intended
+    let latency = record.ended.inMicroseconds - record.intended.inMicroseconds
     let isOK = record.outcome == .ok
     let isGood = isOK && objective.map { latency <= $0 } ?? true
     func note(_ cell: inout Cell) {

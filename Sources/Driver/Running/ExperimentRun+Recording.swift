@@ -27,34 +27,44 @@ extension ExperimentRun {
       audit.applied(
         client: observation.command.client, sequence: observation.command.sequence, at: observation.command.index)
     }
-    let isChecked = plan.spec.record.history && plan.spec.record.checks != .none
+    try takeCommands()
     // They are looked at where they are: to take them out would copy each.
     var seen = Observations()
     swap(&seen, &simulation.observations)
-    if !seen.commands.isEmpty {
-      try traces.record(seen.commands)
-      if isChecked { history.add(seen.commands, size: seen.commands.count) }
-    }
-    seen.commands.withUnsafeBufferPointer { commands in
-      for place in commands.indices {
-        epochs?.statistics.record(commands[place])
-        if plan.spec.record.checks != .none { audit.acknowledged(commands[place]) }
-      }
-    }
+    let router = simulation.router
     try seen.records.withUnsafeBufferPointer { records in
       for place in records.indices {
-        try traces.record(records[place], group: simulation.router.group(of: records[place].key).place)
+        try traces.record(records[place], group: router.group(of: records[place].key).place)
         epochs?.statistics.record(records[place])
       }
     }
-    if plan.spec.record.history, !seen.commands.isEmpty {
-      // Other threads have the array. Its successor gets the room that was needed, not the most that ever was.
-      let count = seen.commands.count
-      seen.commands = []
-      seen.commands.reserveCapacity(count + count / 4)
-    }
     seen.removeAll()
     swap(&seen, &simulation.observations)
+  }
+
+  /// Takes the commands that ended, which need not be in order with anything else.
+  mutating func takeCommands() throws {
+    var commands: ContiguousArray<CommandRecord> = []
+    swap(&commands, &simulation.observations.commands)
+    let (awaitsValues, isChecked) = (traces.awaitsValues, plan.spec.record.checks != .none)
+    commands.withUnsafeBufferPointer { commands in
+      for place in commands.indices {
+        if awaitsValues { traces.noteAnswer(of: commands[place]) }
+        epochs?.statistics.record(commands[place])
+        if isChecked { audit.acknowledged(commands[place]) }
+      }
+    }
+    if plan.spec.record.history { packed.append(contentsOf: commands) }
+    commands.removeAll(keepingCapacity: true)
+    swap(&commands, &simulation.observations.commands)
+    if packed.size >= RunTraces.bytesAtOnce { try handOverCommands() }
+  }
+
+  /// Gives the commands that were packed to the threads that write and gather the history.
+  mutating func handOverCommands() throws {
+    try traces.addToHistory(packed)
+    if plan.spec.record.checks != .none { history.add(packed, size: packed.size) }
+    packed = PackedCommands(roomFor: packed)
   }
 
   /// Campaigns and changes of leadership, merged in the order of time; a campaign comes before what it leads to.

@@ -14,6 +14,9 @@ package struct ExperimentRun: ~Copyable {
   /// How often progress is reported and an interruption is noticed at least, on the run's own clock.
   package static let slice = TimeSpan.milliseconds(100)
 
+  /// How many commands are taken from the simulation together: so few that their keys and values are still in the processor's cache.
+  static let commandsAtOnce = 16
+
   package let plan: RunPlan
   package var simulation: Simulation
   /// Never replaced; a variable because Swift 6.3 crashes when, for the thread sanitizer, it compiles a change of an object
@@ -22,7 +25,9 @@ package struct ExperimentRun: ~Copyable {
   package var timeline: Schedule
   package var random: RandomSource
   /// Gathered beside the simulation, whose own data stay in the processor's cache then.
-  var history: ThreadedFold<History, ContiguousArray<CommandRecord>, Never>
+  var history: ThreadedFold<History, PackedCommands, Never>
+  /// Commands that neither it nor the traces have yet.
+  var packed = PackedCommands()
   package var audit = DurabilityAudit()
   /// By group: up to where its log was audited.
   package var lastAudited: [LogIndex] = []
@@ -71,8 +76,8 @@ package struct ExperimentRun: ~Copyable {
     self.fleet = fleet
     epochs = loop
     let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
-    history = ThreadedFold(empty, portion: RunTraces.commandsAtOnce) { history, commands in
-      for place in commands.indices { history.append(commands[place]) }
+    history = ThreadedFold(empty, portion: RunTraces.bytesAtOnce) { history, commands in
+      for command in commands { history.append(command) }
     }
     timeline = Schedule(plan)
     random = RandomSource(seed: spec.seed, stream: 0xFA17)
@@ -113,7 +118,7 @@ package struct ExperimentRun: ~Copyable {
       // No epoch ends after the last one, however long operations take to end.
       if simulation.now < end { next = min(next, end, epochEnd) }
       next = max(simulation.now, next)
-      simulation.run(until: next)
+      while !simulation.run(until: next, orCommands: Self.commandsAtOnce) { try takeCommands() }
       try takeObservations()
       // Nothing takes place any more; what was recorded until then shows how it came about.
       if simulation.violation != nil { break }
@@ -135,6 +140,7 @@ package struct ExperimentRun: ~Copyable {
     // Others may have seen what was still under way.
     simulation.abandonClients()
     try takeObservations()
+    try handOverCommands()
     traffic.sample(simulation, into: traces)
     // What ends after the end of the run belongs to no epoch.
     if simulation.now <= .zero + plan.simulated(plan.spec.duration) { endEpoch(at: simulation.now, isLast: true) }

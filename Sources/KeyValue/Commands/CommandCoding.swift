@@ -14,7 +14,47 @@ extension Command {
     writer.byte(operation.kind.rawValue)
     writer.varint(client.rawValue)
     writer.varint(sequence.rawValue)
-    switch operation {
+    operation.write(to: &writer)
+    return writer.result
+  }
+
+  /// The number of bytes that ``encoded()`` gives.
+  package var encodedSize: Int {
+    2 + ByteWriter.size(ofVarint: client.rawValue) + ByteWriter.size(ofVarint: sequence.rawValue)
+      + operation.encodedSize
+  }
+
+  /// Whether the bytes of an entry are a command that versions without transactions do not know, and would leave out.
+  package static func isTransaction(_ bytes: [UInt8]) -> Bool {
+    bytes.count > 1 && bytes[0] == encodingVersion && bytes[1] == Operation.Kind.transaction.rawValue
+  }
+
+  /// Reads a command from exactly the bytes that ``encoded()`` gives; distrusts every byte and throws a
+  /// ``CodingError`` for any others.
+  package init(decoding bytes: [UInt8]) throws(CodingError) {
+    var reader = ByteReader(bytes)
+    let version = try reader.byte()
+    guard version == Command.encodingVersion else { throw .unknownVersion(version) }
+    let kind = try Operation.Kind(from: &reader)
+    client = ClientID(try reader.varint())
+    sequence = SequenceNumber(try reader.varint())
+    operation = try Operation(kind, from: &reader)
+    try reader.expectEnd()
+  }
+}
+
+extension Operation.Kind {
+  init(from reader: inout ByteReader) throws(CodingError) {
+    let tag = try reader.byte()
+    guard let kind = Operation.Kind(rawValue: tag) else { throw .unknownKind(tag) }
+    self = kind
+  }
+}
+
+extension Operation {
+  /// Writes the key, or the keys, and what the kind needs.
+  func write(to writer: inout ByteWriter) {
+    switch self {
     case .get(let key), .delete(let key), .length(let key):
       writer.bytes(key.bytes)
     case .put(let key, let value), .append(let key, let value):
@@ -45,37 +85,9 @@ extension Command {
       writer.byte(call.tag)
       writer.bytes(call.bytes)
     }
-    return writer.result
   }
 
-  /// The number of bytes that ``encoded()`` gives.
-  package var encodedSize: Int {
-    2 + ByteWriter.size(ofVarint: client.rawValue) + ByteWriter.size(ofVarint: sequence.rawValue)
-      + operation.encodedSize
-  }
-
-  /// Whether the bytes of an entry are a command that versions without transactions do not know, and would leave out.
-  package static func isTransaction(_ bytes: [UInt8]) -> Bool {
-    bytes.count > 1 && bytes[0] == encodingVersion && bytes[1] == Operation.Kind.transaction.rawValue
-  }
-
-  /// Reads a command from exactly the bytes that ``encoded()`` gives; distrusts every byte and throws a
-  /// ``CodingError`` for any others.
-  package init(decoding bytes: [UInt8]) throws(CodingError) {
-    var reader = ByteReader(bytes)
-    let version = try reader.byte()
-    guard version == Command.encodingVersion else { throw .unknownVersion(version) }
-    let tag = try reader.byte()
-    guard let kind = Operation.Kind(rawValue: tag) else { throw .unknownKind(tag) }
-    client = ClientID(try reader.varint())
-    sequence = SequenceNumber(try reader.varint())
-    operation = try Operation(kind, from: &reader)
-    try reader.expectEnd()
-  }
-}
-
-extension Operation {
-  fileprivate init(_ kind: Kind, from reader: inout ByteReader) throws(CodingError) {
+  init(_ kind: Kind, from reader: inout ByteReader) throws(CodingError) {
     switch kind {
     case .get: self = .get(Key(try reader.bytes()))
     case .put:

@@ -29,12 +29,7 @@ package final class PreparedKeys: Hashable, Sendable {
       self.content = content
     }
 
-    fileprivate func key(_ number: Int) -> Key {
-      var bytes = prefix
-      bytes.reserveCapacity(prefix.count + 10)
-      appendDecimal(UInt64(number), to: &bytes)
-      return Key(bytes)
-    }
+    fileprivate func key(_ number: Int) -> Key { prefix.withUnsafeBufferPointer { Key($0, UInt64(number)) } }
 
     fileprivate func length(_ number: Int) -> Int {
       switch content {
@@ -50,8 +45,10 @@ package final class PreparedKeys: Hashable, Sendable {
       let size = length(number)
       let mark = min(key.bytes.count, size)
       var value = Value(repeating: UInt8(ascii: "."), count: size)
-      for place in 0..<mark { value[place] = key.bytes[place] }
-      if size > mark { value[mark] = UInt8(ascii: ";") }
+      value.withUnsafeMutableBufferPointer { value in
+        for place in 0..<mark { value[place] = key.bytes[place] }
+        if size > mark { value[mark] = UInt8(ascii: ";") }
+      }
       return value
     }
   }
@@ -137,7 +134,8 @@ package final class PreparedKeys: Hashable, Sendable {
   /// The number that follows the prefix of a run, written as the run's keys have it.
   private func number(of key: Key, in run: Run) -> Int? {
     let digits = key.bytes.count - run.prefix.count
-    guard (1...18).contains(digits), key.bytes.starts(with: run.prefix) else { return nil }
+    guard (1...18).contains(digits) else { return nil }
+    for place in run.prefix.indices where key.bytes[place] != run.prefix[place] { return nil }
     if digits > 1, key.bytes[run.prefix.count] == UInt8(ascii: "0") { return nil }
     var number = 0
     for place in run.prefix.count..<key.bytes.count {
@@ -155,18 +153,4 @@ package final class PreparedKeys: Hashable, Sendable {
 
   /// Hashes the runs.
   package func hash(into hasher: inout Hasher) { hasher.combine(runs) }
-}
-
-/// Appends a number in decimal digits.
-package func appendDecimal(_ number: UInt64, to bytes: inout [UInt8]) {
-  var (rest, first) = (number, bytes.count)
-  repeat {
-    bytes.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10))
-    rest /= 10
-  } while rest > 0
-  var last = bytes.count - 1
-  while first < last {
-    bytes.swapAt(first, last)
-    (first, last) = (first + 1, last - 1)
-  }
 }

@@ -124,7 +124,7 @@ extension Simulation {
       let bytes = MessageSizes.bytes(envelope)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
       let message = SimulatedEvent.deliver(
-        envelope, bytes: UInt32(truncatingIfNeeded: bytes), incarnation: machines[target].incarnation)
+        consume envelope, bytes: UInt32(truncatingIfNeeded: bytes), incarnation: machines[target].incarnation)
       send(message, slot, to: machines[target].endpoint, bytes, ready: ready)
     }
     effects.pointee.replies.turnRound()

@@ -286,13 +286,18 @@ package struct Simulation: ~Copyable {
   // MARK: Running
 
   /// Runs to `end`; everything that is due by then has taken place, up to the first ``violation``.
-  package mutating func run(until end: Instant) {
+  package mutating func run(until end: Instant) { _ = run(until: end, orCommands: .max) }
+
+  /// The same, but it stops when ``observations`` has so many commands; whether it has come to the end.
+  package mutating func run(until end: Instant, orCommands limit: Int) -> Bool {
     while !isHalted, let (time, slot) = queue.next(notAfter: end) {
       now = time
       eventCount &+= 1
       happen(slot)
+      if observations.commands.count >= limit { return false }
     }
     now = max(now, end)
+    return true
   }
 
   /// Lets the next event take place if it is due at `end` or before; otherwise time passes to `end`. Whether there was

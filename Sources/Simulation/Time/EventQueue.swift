@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 /// The events still to come, earliest first and, at one instant, in the order they were scheduled.
 ///
@@ -173,11 +174,24 @@ struct EventQueue<Payload>: ~Copyable {
     days[place] = Self.none
     busyDays[place >> 6] &= ~(1 << UInt64(place & 63))
     if busyDays[place >> 6] == 0 { busyWords &= ~(1 << UInt64(place >> 6)) }
+    // What was scheduled long ago has left the processor's cache.
+    prefetchEvent(days[(place + 2) & (Self.dayCount - 1)])
+    prefetchEvent(days[(place + 1) & (Self.dayCount - 1)])
     while slot != Self.none {
+      prefetchEvent(slot)
       let link = links[Int(slot)]
       insertToday(link.key)
       slot = link.next
     }
+  }
+
+  @inline(__always)
+  private func prefetchEvent(_ slot: UInt32) {
+    // Without a branch, which could not be foreseen.
+    let slot = slot == Self.none ? 0 : Int(slot)
+    prefetch(links + slot)
+    prefetch(slab + slot)
+    prefetch(UnsafeRawPointer(slab + slot + 1) - 1)
   }
 
   @inline(never)

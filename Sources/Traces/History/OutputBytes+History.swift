@@ -161,10 +161,14 @@ extension OutputBytes {
 
   /// Appends a text in quotes when it is ASCII without anything to escape, as nearly all are; else does nothing.
   private mutating func appendPlain(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
-    let isPlain = text.allSatisfy {
-      $0 >= 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+    // Without a branch, so that the compiler has many bytes looked at together.
+    var others: UInt8 = 0
+    for byte in text {
+      others |= byte &- 0x20 >= 0x5F ? 1 : 0
+      others |= byte == UInt8(ascii: "\"") ? 1 : 0
+      others |= byte == UInt8(ascii: "\\") ? 1 : 0
     }
-    guard isPlain else { return false }
+    guard others == 0 else { return false }
     append(UInt8(ascii: "\""))
     append(text)
     append(UInt8(ascii: "\""))

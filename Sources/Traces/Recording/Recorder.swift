@@ -61,25 +61,26 @@ package struct Recorder: Sendable {
 
   /// Notes an operation that ended.
   package mutating func record(_ record: OperationRecord, group: Int = 0) {
-    let record = record.inMicroseconds
-    advance(to: record.ended)
+    let (intended, ended) = (record.intended.inMicroseconds, record.ended.inMicroseconds)
+    advance(to: ended)
     let cell = grid.cell(site: record.site, kind: record.kind)
     let kind = OutageKind(record.kind)
-    let latency = record.ended - record.intended
+    let latency = ended - intended
     let outcome = OutcomeWord(record.outcome)
     let bound = kind == .read ? settings.objective.read : settings.objective.write
     let isGood = outcome == .ok && bound.map { latency <= $0 } ?? true
     if outcome == .ok { latencyWindows.record(latency, cell: cell, isGood: isGood) }
-    availabilityWindows.record(outcome, intended: min(record.intended, record.ended), cell: cell, isGood: isGood)
-    summary.record(outcome, intended: record.intended, latency: latency, cell: cell, isGood: isGood)
+    availabilityWindows.record(outcome, intended: min(intended, ended), cell: cell, isGood: isGood)
+    summary.record(outcome, intended: intended, latency: latency, cell: cell, isGood: isGood)
     var found: [OutageDetector.Interval] = []
     outages[lane(group, kind)].record(
-      intended: record.intended, ended: record.ended, isSuccess: outcome == .ok, found: { found.append($0) })
+      intended: intended, ended: ended, isSuccess: outcome == .ok, found: { found.append($0) })
     if !found.isEmpty { report(found, group: group, kind: kind) }
     if selects(record) {
       rows.latency.append(
         LatencyRow(
-          intended: record.intended, started: record.started, site: names.site(record.site), client: record.client,
+          intended: intended, started: record.started.inMicroseconds, site: names.site(record.site),
+          client: record.client,
           operation: record.kind, consistency: kind == .read ? record.consistency : nil, group: names.group(group),
           server: record.server.map { names.node($0) }, role: record.role.map { NodeRole($0) }, latency: latency,
           attempts: record.attempts, outcome: outcome))

@@ -7,8 +7,8 @@ import RaftWorkload
 ///
 /// After an I/O error, such as a full disk, every later call throws that error again; what was written stays.
 package final class RunTraces {
-  /// How many commands are worth waking another thread for.
-  package static let commandsAtOnce = 4_096
+  /// How many bytes of commands are worth waking another thread for.
+  package static let bytesAtOnce = 512 << 10
 
   /// The recorder, for everything but operations; its rows reach the files with the next operation or ``flush()``.
   package var recorder: Recorder
@@ -22,7 +22,7 @@ package final class RunTraces {
 
   private var manifest: Manifest
   private var failure: TraceError?
-  private let latency: CSVWriter<LatencyRow>?
+  private let latency: ThreadedFold<CSVWriter<LatencyRow>, [LatencyRow], TraceError>?
   private let latencyWindows: CSVWriter<LatencyWindowRow>
   private let elections: CSVWriter<ElectionRow>
   private let availability: CSVWriter<AvailabilityRow>
@@ -36,7 +36,7 @@ package final class RunTraces {
   private let actions: CSVWriter<ActionRow>
   private let prices: CSVWriter<PriceRow>
   private let switchOrders: CSVWriter<SwitchRow>?
-  private let history: ThreadedFold<HistoryWriter, (ContiguousArray<CommandRecord>, NameTable), TraceError>?
+  private let history: ThreadedFold<HistoryWriter, (PackedCommands, NameTable), TraceError>?
 
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
@@ -59,7 +59,13 @@ package final class RunTraces {
     self.directory = directory
     do {
       let hasLatencies = recorder.settings.latencies != .none
-      latency = hasLatencies ? try CSVWriter(path: directory.claim(.latency), clock: clock) : nil
+      let latencies = hasLatencies ? try CSVWriter<LatencyRow>(path: directory.claim(.latency), clock: clock) : nil
+      latency = latencies.map { writer in
+        // The recorder has gathered them.
+        ThreadedFold(writer, portion: 1) { (writer, rows) throws(TraceError) in
+          try writer.write(contentsOf: rows)
+        }
+      }
       latencyWindows = try CSVWriter(path: directory.claim(.latencyWindows), clock: clock)
       elections = try CSVWriter(path: directory.claim(.elections), clock: clock)
       availability = try CSVWriter(path: directory.claim(.availability), clock: clock)
@@ -75,15 +81,21 @@ package final class RunTraces {
       self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial, clock: clock) : nil
       self.history = writer.map { writer in
-        ThreadedFold(writer, portion: RunTraces.commandsAtOnce) { (writer, item) throws(TraceError) in
+        ThreadedFold(writer, portion: RunTraces.bytesAtOnce) { (writer, item) throws(TraceError) in
           let (commands, names) = item
-          for place in commands.indices { try writer.write(commands[place], names: names) }
+          for command in commands { try writer.write(command, names: names) }
         }
       }
     } catch {
       directory.abandon()
       throw error
     }
+  }
+
+  deinit {
+    // Of a run that is given up no thread writes on.
+    _ = try? latency?.settled()
+    _ = try? history?.settled()
   }
 
   /// Records an operation that ended; see ``Recorder/record(_:group:)`` for the order.
@@ -101,7 +113,7 @@ package final class RunTraces {
   /// Records a command that ended, in the order in which commands end.
   package func record(_ command: CommandRecord) throws(TraceError) {
     if let failure { throw failure }
-    if recorder.awaitsValues { noteAnswer(of: command) }
+    noteAnswer(of: command)
     do throws(TraceError) {
       try history?.settled().write(command, names: recorder.names)
     } catch {
@@ -110,27 +122,30 @@ package final class RunTraces {
     }
   }
 
-  /// The same for many, whose lines another thread writes: that it could not is thrown by a later call.
-  package func record(_ commands: ContiguousArray<CommandRecord>) throws(TraceError) {
+  /// Has another thread write the lines of commands that ended: that it could not is thrown by a later call.
+  package func addToHistory(_ commands: PackedCommands) throws(TraceError) {
     if let failure { throw failure }
-    for place in commands.indices where recorder.awaitsValues { noteAnswer(of: commands[place]) }
     do throws(TraceError) {
-      try history?.add((commands, recorder.names), size: commands.count)
+      try history?.add((commands, recorder.names), size: commands.size)
     } catch {
       failure = error
       throw error
     }
   }
 
-  private func noteAnswer(of command: CommandRecord) {
-    if command.operation.isRead, case .ok(let result) = command.outcome { recorder.noteAnswer(result) }
+  /// Whether ``noteAnswer(of:)`` may still learn something.
+  package var awaitsValues: Bool { recorder.awaitsValues }
+
+  /// Notes whether a command that ended has read a value.
+  package func noteAnswer(of command: CommandRecord) {
+    if awaitsValues, command.operation.isRead, case .ok(let result) = command.outcome { recorder.noteAnswer(result) }
   }
 
   /// Hands everything recorded so far to the system: after it, the files hold whole rows up to now.
   package func flush() throws(TraceError) {
     if let failure { throw failure }
     try drain()
-    try latency?.flush()
+    try latency?.settled().flush()
     try latencyWindows.flush()
     try elections.flush()
     try availability.flush()
@@ -159,7 +174,7 @@ package final class RunTraces {
     let summary = recorder.finish(at: end)
     try drain()
     var files: [FileDigest] = []
-    if let latency { files.append(try latency.close()) }
+    if let latency { files.append(try latency.settled().close()) }
     files.append(try latencyWindows.close())
     files.append(try elections.close())
     files.append(try availability.close())
@@ -188,7 +203,7 @@ package final class RunTraces {
   private func drain() throws(TraceError) {
     defer { recorder.rows.removeAll() }
     totals.add(recorder.rows, warmup: .zero + recorder.settings.warmup, clock: clock)
-    try latency?.write(contentsOf: recorder.rows.latency)
+    if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency, size: 1) }
     try latencyWindows.write(contentsOf: recorder.rows.latencyWindows)
     try elections.write(contentsOf: recorder.rows.elections)
     try availability.write(contentsOf: recorder.rows.availability)

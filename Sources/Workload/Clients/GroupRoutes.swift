@@ -24,12 +24,12 @@ struct GroupRoutes: Sendable {
     return place < tables.count && !tables[place].isEmpty ? place : 0
   }
 
-  /// The group to ask for a key. While the servers of the group that has it are not known, the first group is asked:
+  /// The group to ask for an operation. While the servers of the group that has its key are not known, the first group is asked:
   /// it turns the client away until they are.
   @inline(__always)
-  func group(of key: Key) -> GroupID {
+  func group(of operation: Operation) -> GroupID {
     if tables.count == 1 { return .first }
-    return GroupID(UInt16(place(of: router.group(of: key))))
+    return GroupID(UInt16(place(of: router.group(of: operation.key))))
   }
 
   mutating func learn(_ router: KeyRouter) {

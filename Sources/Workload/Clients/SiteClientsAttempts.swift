@@ -45,7 +45,7 @@ extension SiteClients {
   /// Finds the group that has the key by now; what was found out about servers of another one says nothing any more.
   @inline(__always)
   private mutating func routeAnew(_ slot: Int) {
-    let group = routes.group(of: slots[slot].operation.key)
+    let group = routes.group(of: slots[slot].operation)
     if group == slots[slot].group { return }
     slots[slot].group = group
     slots[slot].skipped = 0
@@ -83,7 +83,7 @@ extension SiteClients {
 
   /// Asks the group that has the key by a routing that was just learnt; pauses when that is the one just asked.
   mutating func followRouting(_ slot: Int, at now: Instant) {
-    guard routes.group(of: slots[slot].operation.key) != slots[slot].group,
+    guard routes.group(of: slots[slot].operation) != slots[slot].group,
       slots[slot].redirects < SiteClients.redirectsWithoutPause
     else { return pause(slot, at: now) }
     guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }

@@ -64,10 +64,7 @@ package enum WorkloadKey {
 
   /// The key with a number, which is not negative.
   package static func key(_ number: Int, family: Family = .record) -> Key {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(16)
-    bytes.append(contentsOf: family.rawValue.utf8)
-    appendDecimal(UInt64(number), to: &bytes)
-    return Key(bytes)
+    var prefix = family.rawValue
+    return prefix.withUTF8 { Key($0, UInt64(number)) }
   }
 }
