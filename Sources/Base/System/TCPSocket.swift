@@ -11,23 +11,25 @@ package enum TCPSocket {
   /// Closes a socket that never listened, so that a ``listener(at:_:)`` can have its port at once. To close it is not enough: a program
   /// that another thread is starting has copies of all descriptors until it runs.
   package static func giveBack(_ descriptor: Int32) {
-    var yes: Int32 = 1
-    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
+    set(SO_REUSEADDR, at: SOL_SOCKET, of: descriptor, to: true)
     close(descriptor)
   }
 
   /// A socket to listen with, at an address that connections of an earlier listener may still have.
   package static func listener(at address: UnsafePointer<sockaddr>, _ length: socklen_t) throws(SystemError) -> Int32 {
     try open(Int32(address.pointee.sa_family), "the address") { descriptor in
-      var yes: Int32 = 1, no: Int32 = 0
-      let size = socklen_t(MemoryLayout<Int32>.size)
-      setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, size)
+      set(SO_REUSEADDR, at: SOL_SOCKET, of: descriptor, to: true)
       // An address of version 6 that stands for all takes callers of version 4, too.
       if address.pointee.sa_family == AF_INET6 {
-        setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &no, size)
+        set(IPV6_V6ONLY, at: Int32(IPPROTO_IPV6), of: descriptor, to: false)
       }
       return bind(descriptor, address, length) == 0
     }
+  }
+
+  private static func set(_ option: Int32, at level: Int32, of descriptor: Int32, to isOn: Bool) {
+    var value: Int32 = isOn ? 1 : 0
+    setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
   }
 
   /// How long connections to somebody who listens took: a round trip each. The first that fails is the last one, since where

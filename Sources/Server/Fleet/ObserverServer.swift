@@ -164,10 +164,11 @@ package struct ObserverServer: Sendable {
   private mutating func stage(_ chunk: FeedSnapshot, at now: Instant) {
     let description = chunk.snapshot.value
     guard node.isAwaiting(description) else { return }
+    guard chunk.offset <= settings.maximumSnapshotBytes - chunk.bytes.count else {
+      if let arriving = arriving.take() { effects.discarded.append(arriving) }
+      return node.snapshotRefused(description, at: now)
+    }
     guard description.last.index > copied else {
-      guard chunk.offset <= settings.maximumSnapshotBytes - chunk.bytes.count else {
-        return node.snapshotRefused(description, at: now)
-      }
       if chunk.isLast { noteInstalled(description, at: now) }
       return
     }
@@ -184,9 +185,6 @@ package struct ObserverServer: Sendable {
     do throws(SnapshotError) {
       try snapshot.restorer.consume(chunk.bytes)
       snapshot.received += chunk.bytes.count
-      guard snapshot.received <= settings.maximumSnapshotBytes else {
-        return node.snapshotRefused(description, at: now)
-      }
       if !chunk.isLast {
         arriving = snapshot
         return

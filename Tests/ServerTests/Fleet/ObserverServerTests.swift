@@ -142,6 +142,26 @@ import Testing
     }
   }
 
+  @Test("A snapshot with a byte too many is not taken", arguments: [0, 1]) func snapshotTooLarge(excess: Int) {
+    var store = Store()
+    _ = store.apply(
+      Command(client: ClientID(9), sequence: SequenceNumber(3), operation: .put(key, [3])), at: LogIndex(3))
+    let bytes = store.snapshot().flatMap { $0 }
+    var settings = ServerSettings()
+    settings.maximumSnapshotBytes = bytes.count - excess
+    var fed = Fed(settings, fed: [1])
+    let description = SnapshotDescription(
+      last: LogPosition(index: LogIndex(3), term: Term(1)), configuration: Configuration(voters: [Self.source]))
+    let stream = fed.stream
+    for part in [0..<10, 10..<bytes.count] {
+      let chunk = FeedSnapshot(
+        stream: stream, snapshot: description, offset: part.lowerBound, bytes: Array(bytes[part]),
+        isLast: part.upperBound == bytes.count)
+      fed.hear(.feedSnapshot(chunk))
+    }
+    #expect(fed.server.applied.index == LogIndex(excess == 0 ? 3 : 1))
+  }
+
   @Test("Local reads are served at once and ask nobody") func local() {
     var fed = Fed(fed: [1, 2])
     fed.ask(1, .local)
