@@ -181,8 +181,8 @@ let package = Package(
     ),
     // Counts allocations for the benchmarks, which alone link it.
     .target(name: "AllocationCounter"),
-    // Headers without sources: the processor's checksum instruction, calls of the system that Swift cannot make and prefetching, libpcap with
-    // calls of Linux for network namespaces, OpenSSL, and RocksDB's C interface, which only its trait needs.
+    // Headers without sources: the processor's checksum instruction, prefetching and calls of the system that Swift cannot make, libpcap
+    // with calls of Linux for network namespaces, OpenSSL, and RocksDB's C interface, which only its trait needs.
     .systemLibrary(name: "CRC32CIntrinsics"),
     .systemLibrary(name: "ProcessIntrinsics"),
     .systemLibrary(name: "PacketIntrinsics", providers: [.apt(["libpcap-dev"])]),
