@@ -76,7 +76,8 @@ let modules: [Target] = [
   module("Verification", uses: ["Raft", "KeyValue", "Server", "Emulation", "Workload"]),
   module(
     "Simulation",
-    uses: ["Raft", "Base", "KeyValue", "Storage", "Server", "Emulation", "Workload", "Verification"], and: [deques]),
+    uses: ["Raft", "Base", "KeyValue", "Storage", "Server", "Emulation", "Workload", "Verification"],
+    and: ["ProcessIntrinsics", deques]),
   module(
     "RaftTesting",
     uses: [

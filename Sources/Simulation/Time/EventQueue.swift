@@ -1,5 +1,5 @@
+import ProcessIntrinsics
 import Raft
-import RaftBase
 
 /// The events still to come, earliest first and, at one instant, in the order they were scheduled.
 ///
@@ -189,9 +189,9 @@ struct EventQueue<Payload>: ~Copyable {
   private func prefetchEvent(_ slot: UInt32) {
     // Without a branch, which could not be foreseen.
     let slot = slot == Self.none ? 0 : Int(slot)
-    prefetch(links + slot)
-    prefetch(slab + slot)
-    prefetch(UnsafeRawPointer(slab + slot + 1) - 1)
+    memory_prefetch(links + slot)
+    memory_prefetch(slab + slot)
+    memory_prefetch(UnsafeRawPointer(slab + slot + 1) - 1)
   }
 
   @inline(never)

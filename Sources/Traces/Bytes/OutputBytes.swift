@@ -1,3 +1,5 @@
+import RaftKeyValue
+
 /// Bytes on their way to a file: a buffer that is written at its end and emptied as a whole.
 ///
 /// Rows are formatted here byte by byte, so it is memory of its own instead of an array: that saves a check of
@@ -72,8 +74,8 @@ struct OutputBytes: ~Copyable, @unchecked Sendable {
   @inline(__always)
   mutating func append(decimal value: UInt64) {
     reserve(20)
-    let digits = Decimal.digits(value)
-    Decimal.write(value, digits: digits, to: base + count)
+    let digits = DecimalDigits.count(of: value)
+    DecimalDigits.write(value, digits: digits, to: base + count)
     count += digits
   }
 
@@ -93,46 +95,7 @@ struct OutputBytes: ~Copyable, @unchecked Sendable {
     append(decimal: whole)
     reserve(10)
     base[count] = UInt8(ascii: ".")
-    Decimal.write(fraction, digits: decimals, to: base + count + 1)
+    DecimalDigits.write(fraction, digits: decimals, to: base + count + 1)
     count += decimals + 1
-  }
-}
-
-/// Decimal digits, two at a time.
-enum Decimal {
-  /// How many digits a number has.
-  @inline(__always)
-  static func digits(_ value: UInt64) -> Int {
-    if value < 10 { return 1 }
-    if value < 100 { return 2 }
-    var count = 2
-    var limit: UInt64 = 100
-    while value >= limit {
-      count += 1
-      let (next, overflow) = limit.multipliedReportingOverflow(by: 10)
-      if overflow { break }
-      limit = next
-    }
-    return count
-  }
-
-  /// Writes the last `digits` digits of a number, with leading zeros when it has fewer.
-  @inline(__always)
-  static func write(_ value: UInt64, digits: Int, to target: UnsafeMutablePointer<UInt8>) {
-    let pairs: StaticString = """
-      0001020304050607080910111213141516171819202122232425262728293031323334353637383940414243444546474849\
-      5051525354555657585960616263646566676869707172737475767778798081828384858687888990919293949596979899
-      """
-    let table = pairs.utf8Start
-    var rest = value
-    var end = digits
-    while end >= 2 {
-      let (quotient, remainder) = rest.quotientAndRemainder(dividingBy: 100)
-      rest = quotient
-      end -= 2
-      target[end] = table[Int(remainder) * 2]
-      target[end + 1] = table[Int(remainder) * 2 + 1]
-    }
-    if end == 1 { target[0] = UInt8(ascii: "0") + UInt8(rest % 10) }
   }
 }

@@ -1,0 +1,57 @@
+/// Decimal digits, two at a time.
+package enum DecimalDigits {
+  /// How many digits a number has.
+  @inlinable @inline(__always)
+  package static func count(of value: UInt64) -> Int {
+    if value < 10 { return 1 }
+    if value < 100 { return 2 }
+    var count = 2
+    var limit: UInt64 = 100
+    while value >= limit {
+      count += 1
+      let (next, overflow) = limit.multipliedReportingOverflow(by: 10)
+      if overflow { break }
+      limit = next
+    }
+    return count
+  }
+
+  /// Writes the last `digits` digits of a number, with leading zeros when it has fewer.
+  @inlinable @inline(__always)
+  package static func write(_ value: UInt64, digits: Int, to target: UnsafeMutablePointer<UInt8>) {
+    let pairs: StaticString = """
+      0001020304050607080910111213141516171819202122232425262728293031323334353637383940414243444546474849\
+      5051525354555657585960616263646566676869707172737475767778798081828384858687888990919293949596979899
+      """
+    let table = pairs.utf8Start
+    var rest = value
+    var end = digits
+    while end >= 2 {
+      let (quotient, remainder) = rest.quotientAndRemainder(dividingBy: 100)
+      rest = quotient
+      end -= 2
+      target[end] = table[Int(remainder) * 2]
+      target[end + 1] = table[Int(remainder) * 2 + 1]
+    }
+    if end == 1 { target[0] = UInt8(ascii: "0") + UInt8(rest % 10) }
+  }
+}
+
+extension Key {
+  /// Makes a key of a prefix and a number in decimal digits.
+  package init(_ prefix: UnsafeBufferPointer<UInt8>, _ number: UInt64) {
+    let digits = DecimalDigits.count(of: number)
+    bytes = [UInt8](repeating: 0, count: prefix.count + digits)
+    bytes.withUnsafeMutableBufferPointer { bytes in
+      for place in prefix.indices { bytes[place] = prefix[place] }
+      DecimalDigits.write(number, digits: digits, to: bytes.baseAddress! + prefix.count)
+    }
+  }
+}
+
+/// Appends a number in decimal digits.
+package func appendDecimal(_ number: UInt64, to bytes: inout [UInt8]) {
+  let (first, digits) = (bytes.count, DecimalDigits.count(of: number))
+  bytes.append(contentsOf: repeatElement(0, count: digits))
+  bytes.withUnsafeMutableBufferPointer { DecimalDigits.write(number, digits: digits, to: $0.baseAddress! + first) }
+}
