@@ -26,7 +26,8 @@ struct FleetBenchmark: Benchmark {
     precondition(secretaries == 0 || group.batchesRelayed > batches, "nothing went over secretaries")
     return [
       Measurement(name: name, value: rates.median, unit: "messages/s", goal: nil),
-      Measurement(name: "\(name).allocations", value: allocations, unit: "allocations/message", goal: nil),
+      // Batches allocate nothing; a secretary's enlistment, which it renews now and then, does.
+      Measurement(name: "\(name).allocations", value: allocations, unit: "allocations/message", goal: .atMost(0.01)),
     ]
   }
 }

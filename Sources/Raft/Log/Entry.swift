@@ -27,6 +27,10 @@ public struct Entry: Hashable, Sendable {
     if case .configuration = payload { true } else { false }
   }
 
+  fileprivate var isCommand: Bool {
+    if case .command = payload { true } else { false }
+  }
+
   /// The bytes that the entry takes of message and log budgets: its payload and a fixed overhead.
   public var cost: Int {
     switch payload {
@@ -54,6 +58,10 @@ extension [Entry] {
   func scan(from lowest: Term, to highest: Term) -> EntryScan? {
     // By pointer, since an entry that is read from an array is retained.
     withUnsafeBufferPointer { entries in
+      // Nearly always they are commands of the leader's own term.
+      var same = 0
+      while same < entries.count, entries[same].term == highest, entries[same].isCommand { same &+= 1 }
+      if same == entries.count { return lowest <= highest ? EntryScan() : nil }
       var (earlier, scan) = (lowest, EntryScan())
       for place in entries.indices {
         guard entries[place].term >= earlier else { return nil }

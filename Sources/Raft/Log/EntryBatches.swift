@@ -39,20 +39,24 @@ struct EntryBatches: Sendable {
 
   /// Begins a batch of this node's own with an entry, which takes so many bytes.
   mutating func start(at first: LogIndex, with entry: consuming Entry, bytes: Int) {
-    var entries = emptyArray()
-    entries.append(entry)
+    var entries = spareArray(atMost: 1)
+    if entries.isEmpty { entries.append(entry) } else { entries[0] = entry }
     push(Batch(first: first, entries: entries, bytes: bytes))
   }
 
   /// The same with commands, which take so many bytes as entries.
   mutating func start(at first: LogIndex, with commands: [[UInt8]], in term: Term, bytes: Int) {
-    var entries = emptyArray()
-    EntryBatches.add(commands, in: term, to: &entries)
+    var entries = spareArray(atMost: commands.count)
+    entries.withUnsafeMutableBufferPointer { entries in
+      for place in entries.indices { entries[place] = Entry(term: term, payload: .command(commands[place])) }
+    }
+    EntryBatches.add(commands, from: entries.count, in: term, to: &entries)
     push(Batch(first: first, entries: entries, bytes: bytes))
   }
 
-  /// An array with the memory of one that was dropped, if there is one.
-  private mutating func emptyArray() -> [Entry] {
+  /// The array of a batch that was dropped, if there is one. Its entries are to be overwritten, which costs less than to remove them.
+  @inline(__always)
+  private mutating func spareArray(atMost count: Int) -> [Entry] {
     var entries: [Entry] = []
     // What was dropped last may still be in others' hands, and its memory with it.
     if spares > 1 {
@@ -60,7 +64,7 @@ struct EntryBatches: Sendable {
       swap(&entries, &ring[oldest].entries)
       spareBytes -= ring[oldest].bytes
       spares -= 1
-      entries.removeAll(keepingCapacity: true)
+      if entries.count > count { entries.removeLast(entries.count - count) }
     }
     return entries
   }
@@ -75,13 +79,13 @@ struct EntryBatches: Sendable {
   /// Adds commands, which take so many bytes as entries, to the last batch.
   mutating func append(_ commands: [[UInt8]], in term: Term, bytes: Int) {
     let last = place(count &- 1)
-    EntryBatches.add(commands, in: term, to: &ring[last].entries)
+    EntryBatches.add(commands, from: 0, in: term, to: &ring[last].entries)
     ring[last].bytes += bytes
   }
 
   @inline(__always)
-  private static func add(_ commands: [[UInt8]], in term: Term, to entries: inout [Entry]) {
-    for place in commands.indices { entries.append(Entry(term: term, payload: .command(commands[place]))) }
+  private static func add(_ commands: [[UInt8]], from first: Int, in term: Term, to entries: inout [Entry]) {
+    for place in first..<commands.count { entries.append(Entry(term: term, payload: .command(commands[place]))) }
   }
 
   @inline(__always)

@@ -17,8 +17,8 @@ struct Fleet: Sendable {
     var sentThrough: LogIndex
     var sentCommit: LogIndex = .zero
     var lastSent: Instant
-    /// The targets of the last batch, for the sake of their memory.
-    var targets: [RelayTarget] = []
+    /// The last batch, for the sake of its memory.
+    var lastBatch: RelayAppend?
 
     /// Its paths to members, by slot, and how far it is from the leader, as it says.
     private var paths: ContiguousArray<Path> = []

@@ -19,18 +19,20 @@ import Testing
       var model: [Entry] = []
       var base = 0
       var term = 1 as UInt64
-      for step in 0..<40 {
+      for step in 0..<80 {
         switch random.next(below: 5) {
         case 0...2:
           term += random.next(below: 2)
-          let more = (0..<random.next(below: 4)).map {
-            Entry(term: Term(term), payload: .command([UInt8(step), UInt8($0)]))
-          }
-          switch random.next(below: 3) {
+          let commands = (0..<random.next(below: 4)).map { [UInt8(step), UInt8($0)] }
+          let more = commands.map { Entry(term: Term(term), payload: .command($0)) }
+          switch random.next(below: 5) {
           case 0: log.append(contentsOf: more)
           case 1:
             // A turn of a leader.
             for (place, entry) in more.enumerated() { log.append(entry, startsBatch: place == 0) }
+          case 2...3 where !more.isEmpty:
+            let startsBatch = random.nextBool(probability: 0.75)
+            log.append(commands, in: Term(term), bytes: more[...].cost, startsBatch: startsBatch)
           default:
             for entry in more { log.append(entry) }
           }
