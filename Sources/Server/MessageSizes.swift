@@ -55,19 +55,19 @@ package enum MessageSizes {
 
   /// The bytes of a client's request.
   package static func bytes(_ request: ClientRequest) -> Int {
-    let argument =
+    let operation =
       switch request.operation {
-      case .get, .delete, .increment, .length: 8
-      case .put(_, let value), .append(_, let value), .exchange(_, let value, _): value.count
-      case .compareAndSwap(_, let expected, let new): (expected?.count ?? 0) + new.count
+      case .get(let key), .delete(let key), .increment(let key, _), .length(let key): key.count + 8
+      case .put(let key, let value), .append(let key, let value), .exchange(let key, let value, _):
+        key.count + value.count
+      case .compareAndSwap(let key, let expected, let new): key.count + (expected?.count ?? 0) + new.count
       case .getMany(let keys), .countPresent(let keys), .deleteMany(let keys):
-        keys.elements.reduce(8 - keys.first.bytes.count) { $0 + 4 + $1.bytes.count }
-      case .putMany(let pairs):
-        pairs.elements.reduce(8 - pairs.first.key.bytes.count) { $0 + 8 + $1.key.bytes.count + $1.value.count }
-      case .transaction(let transaction): transaction.encodedSize - request.operation.key.bytes.count
+        keys.elements.reduce(8) { $0 + 4 + $1.count }
+      case .putMany(let pairs): pairs.elements.reduce(8) { $0 + 8 + $1.key.count + $1.value.count }
+      case .transaction(let transaction): transaction.encodedSize
       case .machine(let call): call.bytes.count
       }
-    return frame + 24 + request.operation.key.bytes.count + argument
+    return frame + 24 + operation
   }
 
   /// The bytes of a request of whoever moves keys.

@@ -46,6 +46,10 @@ struct ByteReader {
 
   mutating func bytes() throws(CodingError) -> [UInt8] { Array(try slice(of: try varint())) }
 
+  mutating func key() throws(CodingError) -> Key {
+    try slice(of: try varint()).withUnsafeBufferPointer { Key(copying: $0) }
+  }
+
   /// So many bytes, which are not copied.
   mutating func slice(of count: UInt64) throws(CodingError) -> ArraySlice<UInt8> {
     guard count <= UInt64(remaining) else { throw .truncated(at: offset) }

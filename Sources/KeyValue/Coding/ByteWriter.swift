@@ -21,6 +21,12 @@ struct ByteWriter {
     result.append(contentsOf: value)
   }
 
+  /// A key, as its bytes.
+  mutating func key(_ key: Key) {
+    varint(UInt64(key.count))
+    key.withBytes { result.append(contentsOf: $0) }
+  }
+
   /// A byte that tells whether there are bytes, and the bytes.
   mutating func optionalBytes(_ value: [UInt8]?) {
     byte(value == nil ? 0 : 1)
@@ -39,6 +45,8 @@ struct ByteWriter {
   static func size(ofSignedVarint value: Int64) -> Int { size(ofVarint: zigzag(value)) }
 
   static func size(ofBytes value: [UInt8]) -> Int { size(ofVarint: UInt64(value.count)) + value.count }
+
+  static func size(ofKey key: Key) -> Int { size(ofVarint: UInt64(key.count)) + key.count }
 
   static func size(ofOptionalBytes value: [UInt8]?) -> Int { 1 + (value.map(size(ofBytes:)) ?? 0) }
 }

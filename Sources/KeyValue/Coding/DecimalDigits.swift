@@ -41,10 +41,10 @@ extension Key {
   /// Makes a key of a prefix and a number in decimal digits.
   package init(_ prefix: UnsafeBufferPointer<UInt8>, _ number: UInt64) {
     let digits = DecimalDigits.count(of: number)
-    bytes = [UInt8](repeating: 0, count: prefix.count + digits)
-    bytes.withUnsafeMutableBufferPointer { bytes in
-      for place in prefix.indices { bytes[place] = prefix[place] }
+    self = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: prefix.count + digits) { bytes in
+      _ = bytes.initialize(fromContentsOf: prefix)
       DecimalDigits.write(number, digits: digits, to: bytes.baseAddress! + prefix.count)
+      return Key(copying: UnsafeBufferPointer(rebasing: bytes[..<(prefix.count + digits)]))
     }
   }
 }

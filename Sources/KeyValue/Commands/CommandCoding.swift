@@ -56,28 +56,28 @@ extension Operation {
   func write(to writer: inout ByteWriter) {
     switch self {
     case .get(let key), .delete(let key), .length(let key):
-      writer.bytes(key.bytes)
+      writer.key(key)
     case .put(let key, let value), .append(let key, let value):
-      writer.bytes(key.bytes)
+      writer.key(key)
       writer.bytes(value)
     case .compareAndSwap(let key, let expected, let new):
-      writer.bytes(key.bytes)
+      writer.key(key)
       writer.optionalBytes(expected)
       writer.bytes(new)
     case .increment(let key, let amount):
-      writer.bytes(key.bytes)
+      writer.key(key)
       writer.signedVarint(amount)
     case .exchange(let key, let value, let condition):
-      writer.bytes(key.bytes)
+      writer.key(key)
       writer.byte(condition.rawValue)
       writer.bytes(value)
     case .getMany(let keys), .countPresent(let keys), .deleteMany(let keys):
       writer.varint(UInt64(keys.count))
-      for key in keys.elements { writer.bytes(key.bytes) }
+      for key in keys.elements { writer.key(key) }
     case .putMany(let pairs):
       writer.varint(UInt64(pairs.count))
       for pair in pairs.elements {
-        writer.bytes(pair.key.bytes)
+        writer.key(pair.key)
         writer.bytes(pair.value)
       }
     case .transaction(let transaction): transaction.write(to: &writer)
@@ -89,27 +89,27 @@ extension Operation {
 
   init(_ kind: Kind, from reader: inout ByteReader) throws(CodingError) {
     switch kind {
-    case .get: self = .get(Key(try reader.bytes()))
+    case .get: self = .get(try reader.key())
     case .put:
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       self = .put(key, try reader.bytes())
-    case .delete: self = .delete(Key(try reader.bytes()))
+    case .delete: self = .delete(try reader.key())
     case .compareAndSwap:
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       let expected = try reader.optionalBytes()
       self = .compareAndSwap(key, expected: expected, new: try reader.bytes())
     case .increment:
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       self = .increment(key, by: try reader.signedVarint())
     case .append:
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       self = .append(key, try reader.bytes())
     case .exchange:
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       let tag = try reader.byte()
       guard let condition = PutCondition(rawValue: tag) else { throw .unknownKind(tag) }
       self = .exchange(key, try reader.bytes(), condition)
-    case .length: self = .length(Key(try reader.bytes()))
+    case .length: self = .length(try reader.key())
     case .getMany: self = .getMany(try Operation.keys(from: &reader))
     case .countPresent: self = .countPresent(try Operation.keys(from: &reader))
     case .deleteMany: self = .deleteMany(try Operation.keys(from: &reader))
@@ -121,14 +121,14 @@ extension Operation {
     case .putMany:
       self = .putMany(
         try Operation.list(from: &reader) { (reader) throws(CodingError) in
-          let key = Key(try reader.bytes())
+          let key = try reader.key()
           return KeyedValue(key, try reader.bytes())
         })
     }
   }
 
   private static func keys(from reader: inout ByteReader) throws(CodingError) -> NonEmpty<Key> {
-    try list(from: &reader) { (reader) throws(CodingError) in Key(try reader.bytes()) }
+    try list(from: &reader) { (reader) throws(CodingError) in try reader.key() }
   }
 
   /// A number of things and the things. Every one takes a byte at least, so that no room is made for a number alone.
@@ -147,24 +147,24 @@ extension Operation {
   /// The bytes of the key, or the keys, and of what the kind needs.
   fileprivate var encodedSize: Int {
     switch self {
-    case .get(let key), .delete(let key), .length(let key): return ByteWriter.size(ofBytes: key.bytes)
+    case .get(let key), .delete(let key), .length(let key): return ByteWriter.size(ofKey: key)
     case .put(let key, let value), .append(let key, let value):
-      return ByteWriter.size(ofBytes: key.bytes) + ByteWriter.size(ofBytes: value)
+      return ByteWriter.size(ofKey: key) + ByteWriter.size(ofBytes: value)
     case .exchange(let key, let value, _):
-      return ByteWriter.size(ofBytes: key.bytes) + 1 + ByteWriter.size(ofBytes: value)
+      return ByteWriter.size(ofKey: key) + 1 + ByteWriter.size(ofBytes: value)
     case .compareAndSwap(let key, let expected, let new):
-      return ByteWriter.size(ofBytes: key.bytes) + ByteWriter.size(ofOptionalBytes: expected)
+      return ByteWriter.size(ofKey: key) + ByteWriter.size(ofOptionalBytes: expected)
         + ByteWriter.size(ofBytes: new)
     case .increment(let key, let amount):
-      return ByteWriter.size(ofBytes: key.bytes) + ByteWriter.size(ofSignedVarint: amount)
+      return ByteWriter.size(ofKey: key) + ByteWriter.size(ofSignedVarint: amount)
     case .getMany(let keys), .countPresent(let keys), .deleteMany(let keys):
       var size = ByteWriter.size(ofVarint: UInt64(keys.count))
-      for key in keys.elements { size += ByteWriter.size(ofBytes: key.bytes) }
+      for key in keys.elements { size += ByteWriter.size(ofKey: key) }
       return size
     case .putMany(let pairs):
       var size = ByteWriter.size(ofVarint: UInt64(pairs.count))
       for pair in pairs.elements {
-        size += ByteWriter.size(ofBytes: pair.key.bytes) + ByteWriter.size(ofBytes: pair.value)
+        size += ByteWriter.size(ofKey: pair.key) + ByteWriter.size(ofBytes: pair.value)
       }
       return size
     case .transaction(let transaction): return transaction.encodedSize

@@ -1,19 +1,104 @@
 /// A key: a short string of bytes.
-package struct Key: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The bytes.
-  package var bytes: [UInt8]
+///
+/// Most keys lie in the value itself, as short strings do: then a key takes no allocation, a copy counts no reference, and a table
+/// compares it without fetching more memory.
+package struct Key: Sendable {
+  /// The most bytes that lie in the key itself.
+  @inlinable
+  package static var inlineCapacity: Int { MemoryLayout<Words>.size }
+
+  /// Bytes in the order of memory, and zeros behind them.
+  @usableFromInline
+  typealias Words = (UInt64, UInt64, UInt32)
+
+  /// A key has one representation: its length decides.
+  @usableFromInline
+  enum Storage: Sendable {
+    case inline(Words, count: UInt8)
+    case array([UInt8])
+  }
+
+  @usableFromInline
+  let storage: Storage
 
   /// Makes a key from bytes.
-  package init(_ bytes: [UInt8]) { self.bytes = bytes }
+  package init(_ bytes: [UInt8]) {
+    storage = bytes.count > Key.inlineCapacity ? .array(bytes) : bytes.withUnsafeBufferPointer(Key.inline)
+  }
+
+  /// Makes a key from a copy of bytes.
+  package init(copying bytes: UnsafeBufferPointer<UInt8>) {
+    storage = bytes.count > Key.inlineCapacity ? .array(Array(bytes)) : Key.inline(bytes)
+  }
 
   /// Makes a key from a string's UTF-8 bytes.
-  package init(_ string: String) { bytes = Array(string.utf8) }
+  package init(_ string: String) { self.init(Array(string.utf8)) }
+
+  @inline(__always)
+  private static func inline(_ bytes: UnsafeBufferPointer<UInt8>) -> Storage {
+    var words: Words = (0, 0, 0)
+    withUnsafeMutableBytes(of: &words) { $0.copyMemory(from: UnsafeRawBufferPointer(bytes)) }
+    return .inline(words, count: UInt8(truncatingIfNeeded: bytes.count))
+  }
+
+  /// Whether the bytes lie in the key itself; else it begins with the address of their array.
+  var isInline: Bool { if case .inline = storage { true } else { false } }
+
+  /// How many bytes it has.
+  @inlinable @inline(__always)
+  package var count: Int {
+    switch storage {
+    case .inline(_, let count): Int(count)
+    case .array(let bytes): bytes.count
+    }
+  }
+
+  /// The bytes, for which an array is allocated as a rule; ``withBytes(_:)`` needs none.
+  package var bytes: [UInt8] {
+    if case .array(let bytes) = storage { bytes } else { withBytes { Array($0) } }
+  }
+
+  /// Lets a closure look at the bytes.
+  @inlinable @inline(__always)
+  package func withBytes<Result>(_ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
+    switch storage {
+    case .inline(let words, let count):
+      withUnsafePointer(to: words) { words in
+        let start = UnsafeRawPointer(words).assumingMemoryBound(to: UInt8.self)
+        return look(UnsafeBufferPointer(start: start, count: Int(count)))
+      }
+    case .array(let bytes): bytes.withUnsafeBufferPointer(look)
+    }
+  }
+}
+
+extension Key: Hashable, Comparable {
+  /// Whether two keys have the same bytes.
+  @inlinable @inline(__always)
+  package static func == (left: Key, right: Key) -> Bool {
+    switch (left.storage, right.storage) {
+    case (.inline(let left, let leftCount), .inline(let right, let rightCount)):
+      left == right && leftCount == rightCount
+    case (.array(let left), .array(let right)): left == right
+    case (.inline, .array), (.array, .inline): false
+    }
+  }
+
+  /// Hashes the length and the bytes.
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(count)
+    withBytes { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+  }
 
   /// Compares byte by byte.
-  package static func < (left: Key, right: Key) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
+  package static func < (left: Key, right: Key) -> Bool {
+    left.withBytes { left in right.withBytes { left.lexicographicallyPrecedes($0) } }
+  }
+}
 
+extension Key: CustomStringConvertible {
   /// The key as text; bytes that are not UTF-8 are replaced.
-  package var description: String { String(decoding: bytes, as: UTF8.self) }
+  package var description: String { withBytes { String(decoding: $0, as: UTF8.self) } }
 }
 
 /// A value: any bytes.

@@ -6,8 +6,8 @@ package enum Operation: Hashable, Sendable {
   case put(Key, Value)
   /// Removes a key.
   case delete(Key)
-  /// Stores `new` when the key holds `expected` (nil: is absent).
-  case compareAndSwap(Key, expected: Value?, new: Value)
+  /// Stores `new` when the key holds `expected` (nil: is absent). Behind one word, so that it does not widen the others.
+  indirect case compareAndSwap(Key, expected: Value?, new: Value)
   /// Adds to a decimal integer; an absent key counts as 0.
   case increment(Key, by: Int64)
   /// Appends bytes to the value; an absent key counts as empty.

@@ -99,7 +99,7 @@ extension Store {
   private mutating func change(
     _ call: Transaction.Call, _ random: inout RandomSource, _ reply: inout Reply
   ) throws(DataError) {
-    guard call.keys.allSatisfy({ $0.bytes.count <= limits.keyBytes }) else { throw .tooLarge }
+    guard call.keys.allSatisfy({ $0.count <= limits.keyBytes }) else { throw .tooLarge }
     let arguments = Arguments(call.arguments)
     switch call.command.family {
     case .strings: try changeString(call.command, arguments, &reply)

@@ -4,7 +4,7 @@ extension Transaction {
   /// The number of bytes that ``encoded()`` gives.
   package var encodedSize: Int {
     var size = ByteWriter.size(ofSignedVarint: time) + 8 + 1 + ByteWriter.size(ofVarint: UInt64(watched.count))
-    for key in watched { size += ByteWriter.size(ofBytes: key.key.bytes) + 8 }
+    for key in watched { size += ByteWriter.size(ofKey: key.key) + 8 }
     size += ByteWriter.size(ofVarint: UInt64(calls.count))
     for call in calls {
       size += 1 + ByteWriter.size(ofVarint: UInt64(call.arguments.count))
@@ -33,7 +33,7 @@ extension Transaction {
     writer.byte(isQueued ? 1 : 0)
     writer.varint(UInt64(watched.count))
     for key in watched {
-      writer.bytes(key.key.bytes)
+      writer.key(key.key)
       writer.word(UInt64(bitPattern: key.token))
     }
     writer.varint(UInt64(calls.count))
@@ -50,7 +50,7 @@ extension Transaction {
     let isQueued = try reader.flag()
     var watched: [Watched] = []
     for _ in 0..<(try reader.count()) {
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       watched.append(Watched(key, token: Int64(bitPattern: try reader.word())))
     }
     var calls: [Call] = []

@@ -24,19 +24,23 @@ struct StableHash {
 
   /// Takes in the length and the bytes from an offset on.
   mutating func combine(_ bytes: [UInt8], from start: Int) {
-    bytes.withUnsafeBytes { buffer in
-      let count = buffer.count - start
-      combine(UInt64(count))
-      var offset = start
-      while offset + 8 <= buffer.count {
-        combine(UInt64(littleEndian: buffer.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
-        offset += 8
-      }
-      if offset < buffer.count {
-        var last: UInt64 = 0
-        for index in (offset..<buffer.count).reversed() { last = last << 8 | UInt64(buffer[index]) }
-        combine(last)
-      }
+    bytes.withUnsafeBytes { combine(UnsafeRawBufferPointer(rebasing: $0[start...])) }
+  }
+
+  /// Takes in the length and the bytes of a key.
+  mutating func combine(_ key: Key) { key.withBytes { combine(UnsafeRawBufferPointer($0)) } }
+
+  private mutating func combine(_ buffer: UnsafeRawBufferPointer) {
+    combine(UInt64(buffer.count))
+    var offset = 0
+    while offset + 8 <= buffer.count {
+      combine(UInt64(littleEndian: buffer.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
+      offset += 8
+    }
+    if offset < buffer.count {
+      var last: UInt64 = 0
+      for index in (offset..<buffer.count).reversed() { last = last << 8 | UInt64(buffer[index]) }
+      combine(last)
     }
   }
 

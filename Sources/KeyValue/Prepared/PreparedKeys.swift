@@ -31,6 +31,22 @@ package final class PreparedKeys: Hashable, Sendable {
 
     fileprivate func key(_ number: Int) -> Key { prefix.withUnsafeBufferPointer { Key($0, UInt64(number)) } }
 
+    /// The number of one of its keys; nil for other bytes.
+    @inline(__always)
+    fileprivate func number(of key: UnsafeBufferPointer<UInt8>) -> Int? {
+      let digits = key.count - prefix.count
+      guard (1...18).contains(digits) else { return nil }
+      for place in prefix.indices where key[place] != prefix[place] { return nil }
+      if digits > 1, key[prefix.count] == UInt8(ascii: "0") { return nil }
+      var number = 0
+      for place in prefix.count..<key.count {
+        let digit = key[place] &- UInt8(ascii: "0")
+        guard digit < 10 else { return nil }
+        number = number * 10 + Int(digit)
+      }
+      return numbers.contains(number) ? number : nil
+    }
+
     fileprivate func length(_ number: Int) -> Int {
       switch content {
       case .zero: 1
@@ -43,10 +59,11 @@ package final class PreparedKeys: Hashable, Sendable {
     fileprivate func value(_ number: Int, of key: Key) -> Value {
       if case .zero = content { return [UInt8(ascii: "0")] }
       let size = length(number)
-      let mark = min(key.bytes.count, size)
-      var value = Value(repeating: UInt8(ascii: "."), count: size)
+      let mark = min(key.count, size)
+      // `Value(repeating:count:)` asks the runtime for the array's type each time, which costs more than all the rest.
+      var value = Value(repeatElement(UInt8(ascii: "."), count: size))
       value.withUnsafeMutableBufferPointer { value in
-        for place in 0..<mark { value[place] = key.bytes[place] }
+        key.withBytes { _ = value.update(fromContentsOf: UnsafeBufferPointer(rebasing: $0[..<mark])) }
         if size > mark { value[mark] = UInt8(ascii: ";") }
       }
       return value
@@ -124,26 +141,11 @@ package final class PreparedKeys: Hashable, Sendable {
 
   private func find(_ key: Key) -> (run: Int, number: Int)? {
     for place in runs.indices {
-      guard let number = number(of: key, in: runs[place]), runs[place].numbers.contains(number) else { continue }
+      guard let number = key.withBytes({ runs[place].number(of: $0) }) else { continue }
       if let share, share.router.group(of: key) != share.group { return nil }
       return (place, number)
     }
     return nil
-  }
-
-  /// The number that follows the prefix of a run, written as the run's keys have it.
-  private func number(of key: Key, in run: Run) -> Int? {
-    let digits = key.bytes.count - run.prefix.count
-    guard (1...18).contains(digits) else { return nil }
-    for place in run.prefix.indices where key.bytes[place] != run.prefix[place] { return nil }
-    if digits > 1, key.bytes[run.prefix.count] == UInt8(ascii: "0") { return nil }
-    var number = 0
-    for place in run.prefix.count..<key.bytes.count {
-      let digit = key.bytes[place] &- UInt8(ascii: "0")
-      guard digit < 10 else { return nil }
-      number = number * 10 + Int(digit)
-    }
-    return number
   }
 
   /// Two sets of keys are equal when they have the same keys with the same values, made of the same runs.

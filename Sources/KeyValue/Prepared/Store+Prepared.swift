@@ -58,7 +58,7 @@ extension Store {
   /// What stands in the sum of the entries' hashes for a prepared key that is absent.
   private static func absenceHash(_ key: Key) -> UInt64 {
     var hash = StableHash(seed: 0xAB5E)
-    hash.combine(key.bytes)
+    hash.combine(key)
     return hash.value
   }
 

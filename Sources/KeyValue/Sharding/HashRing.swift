@@ -29,7 +29,7 @@ final class HashRing: Sendable {
 
   func group(of key: Key) -> GroupID {
     var hasher = StableHash(seed: 0x4E7)
-    hasher.combine(key.bytes)
+    hasher.combine(key)
     let hash = hasher.value
     var (low, high) = (0, points.count)
     while low < high {

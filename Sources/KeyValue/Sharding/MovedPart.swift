@@ -74,7 +74,7 @@ package struct MovedPart: Hashable, Sendable {
         cuts.append(start..<place)
         (start, size) = (place, 0)
       }
-      size += entries[place].key.bytes.count + entries[place].value.count
+      size += entries[place].key.count + entries[place].value.count
     }
     cuts.append(start..<entries.count)
     return cuts

@@ -26,7 +26,7 @@ extension MovedPart {
   private static func write(_ entries: [Entry], to writer: inout ByteWriter) {
     writer.varint(UInt64(entries.count))
     for entry in entries {
-      writer.bytes(entry.key.bytes)
+      writer.key(entry.key)
       writer.bytes(entry.value)
     }
   }
@@ -34,7 +34,7 @@ extension MovedPart {
   /// About as many bytes as ``write(to:)`` gives.
   package var estimatedSize: Int {
     let sessionBytes = (sessions?.sessions.count ?? 0) * 24
-    return (entries + records).reduce(24 + sessionBytes) { $0 + $1.key.bytes.count + $1.value.count + 4 }
+    return (entries + records).reduce(24 + sessionBytes) { $0 + $1.key.count + $1.value.count + 4 }
   }
 
   init(from reader: inout ByteReader) throws(CodingError) {
@@ -53,7 +53,7 @@ extension MovedPart {
   private static func entries(from reader: inout ByteReader) throws(CodingError) -> [Entry] {
     var entries: [Entry] = []
     for _ in 0..<(try reader.count()) {
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       entries.append(Entry(key: key, value: try reader.bytes()))
     }
     return entries

@@ -64,15 +64,15 @@ enum SnapshotFrame {
       SnapshotFrame.writeEntry(key, value, to: &writer)
       return writer.result
     case .record(let name, let value):
-      var writer = ByteWriter(capacity: SnapshotFrame.entrySize(Key(name.bytes), value))
+      var writer = ByteWriter(capacity: 1 + ByteWriter.size(ofBytes: name.bytes) + ByteWriter.size(ofBytes: value))
       writer.byte(Kind.record.rawValue)
       writer.bytes(name.bytes)
       writer.bytes(value)
       return writer.result
     case .removed(let key):
-      var writer = ByteWriter(capacity: 1 + ByteWriter.size(ofBytes: key.bytes))
+      var writer = ByteWriter(capacity: 1 + ByteWriter.size(ofKey: key))
       writer.byte(Kind.removed.rawValue)
-      writer.bytes(key.bytes)
+      writer.key(key)
       return writer.result
     case .session(let session):
       var writer = ByteWriter(capacity: 64)
@@ -103,12 +103,12 @@ enum SnapshotFrame {
 
   /// The size of an entry's frame in bytes.
   static func entrySize(_ key: Key, _ value: Value) -> Int {
-    1 + ByteWriter.size(ofBytes: key.bytes) + ByteWriter.size(ofBytes: value)
+    1 + ByteWriter.size(ofKey: key) + ByteWriter.size(ofBytes: value)
   }
 
   static func writeEntry(_ key: Key, _ value: Value, to writer: inout ByteWriter) {
     writer.byte(Kind.entry.rawValue)
-    writer.bytes(key.bytes)
+    writer.key(key)
     writer.bytes(value)
   }
 
@@ -128,13 +128,13 @@ enum SnapshotFrame {
           records: reader.remaining == 0
             ? nil : RecordCount(count: try reader.varint(), clock: try reader.signedVarint())))
     case .entry:
-      let key = Key(try reader.bytes())
+      let key = try reader.key()
       self = .entry(key, try reader.bytes())
     case .record:
       let name = RecordName(try reader.bytes())
       self = .record(name, try reader.bytes())
     case .removed:
-      self = .removed(Key(try reader.bytes()))
+      self = .removed(try reader.key())
     case .session:
       self = .session(
         SessionTable.Session(

@@ -191,8 +191,8 @@ package struct SnapshotRestorer: Sendable {
       guard keysLeft > 0 else { throw .wrongCount(offset: position) }
       keysLeft -= 1
       if let lastKey, key <= lastKey { throw .wrongOrder(offset: position) }
-      guard key.bytes.count <= limits.keyBytes, value.count <= limits.valueBytes else {
-        throw .frameTooLong(UInt64(key.bytes.count + value.count), offset: position)
+      guard key.count <= limits.keyBytes, value.count <= limits.valueBytes else {
+        throw .frameTooLong(UInt64(key.count + value.count), offset: position)
       }
       lastKey = key
       add(key, value)

@@ -27,7 +27,7 @@ extension Store {
 
   static func entryHash(_ key: Key, _ value: Value) -> UInt64 {
     var hash = StableHash(seed: 0xE27)
-    hash.combine(key.bytes)
+    hash.combine(key)
     hash.combine(value)
     return hash.value
   }

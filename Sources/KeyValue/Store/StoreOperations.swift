@@ -48,6 +48,11 @@ extension Store {
     }
   }
 
+  /// Has the processor fetch what an answer needs, while the question waits for its turn.
+  package func prefetch(_ query: Query) {
+    if case .value(let key) = query { table.prefetch(key) }
+  }
+
   /// What this state answers to a question.
   package func answer(_ query: Query) -> OperationResult {
     switch query {
@@ -65,7 +70,7 @@ extension Store {
   }
 
   func fits(_ key: Key, _ valueBytes: Int) -> Bool {
-    key.bytes.count <= limits.keyBytes && valueBytes <= limits.valueBytes
+    key.count <= limits.keyBytes && valueBytes <= limits.valueBytes
   }
 
   private mutating func increment(_ key: Key, by amount: Int64) -> OperationResult {
@@ -89,7 +94,7 @@ extension Store {
   }
 
   mutating func append(_ bytes: [UInt8], to key: Key) -> OperationResult {
-    guard key.bytes.count <= limits.keyBytes else { return .refused(.tooLarge) }
+    guard key.count <= limits.keyBytes else { return .refused(.tooLarge) }
     switch table.append(bytes, to: key, upTo: limits.valueBytes) {
     case .absent:
       let value = prepared == nil ? bytes : (preparedValue(of: key) ?? []) + bytes

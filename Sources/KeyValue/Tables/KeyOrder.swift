@@ -37,7 +37,7 @@ struct KeyOrder: Sendable {
     while let (range, depth) = unsorted.popLast() {
       for place in range {
         prefetch(ahead: place, values: false)
-        positions[place].word = withEntry(at: place) { KeyOrder.word($0.pointee!.key.bytes, from: depth) }
+        positions[place].word = withKey(at: place) { KeyOrder.word($0, from: depth) }
       }
       positions.withUnsafeMutableBufferPointer { positions in
         var part = UnsafeMutableBufferPointer(rebasing: positions[range])
@@ -60,9 +60,9 @@ struct KeyOrder: Sendable {
     var length = first.count
     for place in positions.indices where length > 0 {
       prefetch(ahead: place, values: false)
-      withEntry(at: place) { entry in
-        length = min(length, entry.pointee!.key.bytes.count)
-        length = (0..<length).first { entry.pointee!.key.bytes[$0] != first[$0] } ?? length
+      withKey(at: place) { key in
+        length = min(length, key.count)
+        length = (0..<length).first { key[$0] != first[$0] } ?? length
       }
     }
     return length
@@ -75,6 +75,11 @@ struct KeyOrder: Sendable {
     return parts[Int(position.part)].slots.withUnsafeBufferPointer { look($0.baseAddress! + Int(position.slot)) }
   }
 
+  @inline(__always)
+  private func withKey<Result>(at place: Int, _ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
+    withEntry(at: place) { $0.pointee!.key.withBytes(look) }
+  }
+
   /// Has the processor fetch what follows on a place, each step of the way to it a few places before the next. It would wait for them one
   /// after the other.
   @inline(__always)
@@ -82,9 +87,14 @@ struct KeyOrder: Sendable {
     let step = 6
     guard place + 3 * step < positions.count else { return }
     parts.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + Int(positions[place + 3 * step].part)) }
-    withEntry(at: place + 2 * step) { memory_prefetch($0) }
+    withEntry(at: place + 2 * step) { entry in
+      memory_prefetch(entry)
+      memory_prefetch(UnsafeRawPointer(entry + 1) - 1)
+    }
     withEntry(at: place + step) { entry in
-      KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.key)!, in: entry, lines: 2)
+      if !entry.pointee!.key.isInline {
+        KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.key)!, in: entry, lines: 2)
+      }
       if values { KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.value)!, in: entry, lines: 6) }
     }
   }
@@ -99,7 +109,7 @@ struct KeyOrder: Sendable {
 
   /// Seven bytes and how many there are from `start` on, up to eight, as a number that is ordered as the keys are. Two keys with one
   /// word go on behind it.
-  private static func word(_ bytes: [UInt8], from start: Int) -> UInt64 {
+  private static func word(_ bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> UInt64 {
     var word: UInt64 = 0
     for place in start..<start + bytesInWord { word = word << 8 | (place < bytes.count ? UInt64(bytes[place]) : 0) }
     return word << 8 | UInt64(min(bytes.count - start, bytesInWord + 1))

@@ -84,7 +84,7 @@
     ) -> Result? {
       guard let handle, failure == nil else { return nil }
       var error: UnsafeMutablePointer<CChar>?
-      let found = key.bytes.withUnsafeBytes {
+      let found = key.withBytes {
         rocksdb_get_pinned(handle, snapshot?.reading ?? live, $0.baseAddress, $0.count, &error)
       }
       guard note(error), let found else { return nil }
@@ -97,7 +97,7 @@
     func put(_ key: Key, _ bytes: [UInt8]) {
       guard let handle, failure == nil else { return }
       var error: UnsafeMutablePointer<CChar>?
-      key.bytes.withUnsafeBytes { key in
+      key.withBytes { key in
         bytes.withUnsafeBytes {
           rocksdb_put(handle, writing, key.baseAddress, key.count, $0.baseAddress, $0.count, &error)
         }
@@ -108,7 +108,7 @@
     func delete(_ key: Key) {
       guard let handle, failure == nil else { return }
       var error: UnsafeMutablePointer<CChar>?
-      key.bytes.withUnsafeBytes { rocksdb_delete(handle, writing, $0.baseAddress, $0.count, &error) }
+      key.withBytes { rocksdb_delete(handle, writing, $0.baseAddress, $0.count, &error) }
       note(error)
     }
 

@@ -140,7 +140,7 @@ extension Key {
   /// place, and no order may depend on it.
   var place: UInt64 {
     var hasher = Hasher()
-    bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+    withBytes { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
     return UInt64(truncatingIfNeeded: hasher.finalize())
   }
 }

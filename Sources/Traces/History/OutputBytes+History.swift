@@ -59,7 +59,7 @@ extension OutputBytes {
       append("\"machine\",\"call\":")
       return append(jsonBytes: call.bytes)
     }
-    append(jsonBytes: operation.key.bytes)
+    operation.key.withBytes { append(jsonBytes: $0) }
     switch operation {
     case .get, .delete, .length, .getMany, .countPresent, .deleteMany, .putMany, .transaction, .machine: break
     case .exchange(_, let value, let condition):
@@ -143,11 +143,13 @@ extension OutputBytes {
   }
 
   /// Appends bytes as a JSON string when they are UTF-8, else as an object `{"hex":"00ff"}`.
-  private mutating func append(jsonBytes bytes: [UInt8]) {
-    if bytes.withUnsafeBufferPointer({ appendPlain($0) }) { return }
+  private mutating func append(jsonBytes bytes: [UInt8]) { bytes.withUnsafeBufferPointer { append(jsonBytes: $0) } }
+
+  private mutating func append(jsonBytes bytes: UnsafeBufferPointer<UInt8>) {
+    if appendPlain(bytes) { return }
     if let text = String(validating: bytes, as: UTF8.self) { return append(jsonString: text) }
     var digits: [UInt8] = []
-    Hexadecimal.append(bytes, to: &digits)
+    Hexadecimal.append(Array(bytes), to: &digits)
     append("{\"hex\":\"")
     digits.withUnsafeBufferPointer { append($0) }
     append("\"}")

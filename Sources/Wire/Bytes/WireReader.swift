@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 
 /// Takes the body of a frame apart; no byte of it is believed.
 ///
@@ -80,13 +81,27 @@ struct WireReader {
   /// A size of four bytes that is at most `limit`, and as many bytes, copied.
   @inline(__always)
   mutating func bytes(_ field: WireField, limit: Int) throws(WireError) -> [UInt8] {
+    raw(try size(field, limit: limit))
+  }
+
+  /// A key, as its bytes.
+  @inline(__always)
+  mutating func key() throws(WireError) -> Key {
+    let count = try size(.key, limit: limits.keyBytes)
+    defer { offset += count }
+    return Key(copying: UnsafeBufferPointer(start: (base + offset).assumingMemoryBound(to: UInt8.self), count: count))
+  }
+
+  /// A size of four bytes that is at most `limit`, behind which there are as many bytes.
+  @inline(__always)
+  private mutating func size(_ field: WireField, limit: Int) throws(WireError) -> Int {
     try need(4, field)
     let count = number(UInt32.self)
     guard count <= limit else {
       throw error(.tooLarge(field, found: UInt64(count), limit: UInt64(limit)), back: 4)
     }
     try need(Int(count), field)
-    return raw(Int(count))
+    return Int(count)
   }
 
   /// A number of things of which each takes at least `minimumSize` bytes: refused when they cannot all be there.

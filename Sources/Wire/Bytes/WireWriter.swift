@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 
 /// Writes fields into a buffer whose size was computed before; numbers are little-endian and unaligned.
 ///
@@ -34,11 +35,12 @@ struct WireWriter {
   mutating func flag(_ value: Bool) { byte(value ? 1 : 0) }
 
   @inline(__always)
-  mutating func raw(_ bytes: [UInt8]) {
-    bytes.withUnsafeBytes { source in
-      guard let address = source.baseAddress, !source.isEmpty else { return }
-      claim(source.count).copyMemory(from: address, byteCount: source.count)
-    }
+  mutating func raw(_ bytes: [UInt8]) { bytes.withUnsafeBytes { raw($0) } }
+
+  @inline(__always)
+  private mutating func raw(_ source: UnsafeRawBufferPointer) {
+    guard let address = source.baseAddress, !source.isEmpty else { return }
+    claim(source.count).copyMemory(from: address, byteCount: source.count)
   }
 
   /// A size of four bytes and as many bytes.
@@ -46,6 +48,13 @@ struct WireWriter {
   mutating func bytes(_ bytes: [UInt8]) {
     number(UInt32(bytes.count))
     raw(bytes)
+  }
+
+  /// A key, as its bytes.
+  @inline(__always)
+  mutating func key(_ key: Key) {
+    number(UInt32(key.count))
+    key.withBytes { raw(UnsafeRawBufferPointer($0)) }
   }
 
   mutating func text(_ text: String) {

@@ -6,15 +6,15 @@ extension Operation {
   @inline(__always)
   var encodedSize: Int {
     switch self {
-    case .get(let key), .delete(let key), .length(let key): 5 + key.bytes.count
-    case .put(let key, let value), .append(let key, let value): 9 + key.bytes.count + value.count
+    case .get(let key), .delete(let key), .length(let key): 5 + key.count
+    case .put(let key, let value), .append(let key, let value): 9 + key.count + value.count
     case .compareAndSwap(let key, let expected, let new):
-      10 + key.bytes.count + (expected.map { 4 + $0.count } ?? 0) + new.count
-    case .increment(let key, _): 13 + key.bytes.count
-    case .exchange(let key, let value, _): 10 + key.bytes.count + value.count
+      10 + key.count + (expected.map { 4 + $0.count } ?? 0) + new.count
+    case .increment(let key, _): 13 + key.count
+    case .exchange(let key, let value, _): 10 + key.count + value.count
     case .getMany(let keys), .countPresent(let keys), .deleteMany(let keys):
       keys.elements.reduce(5) { $0 + 4 + $1.bytes.count }
-    case .putMany(let pairs): pairs.elements.reduce(5) { $0 + 8 + $1.key.bytes.count + $1.value.count }
+    case .putMany(let pairs): pairs.elements.reduce(5) { $0 + 8 + $1.key.count + $1.value.count }
     case .transaction(let transaction): 5 + transaction.encodedSize
     case .machine(let call): 6 + call.bytes.count
     }
@@ -50,7 +50,7 @@ extension Operation {
       writer.byte(Kind.putMany.rawValue)
       writer.number(UInt32(pairs.count))
       for pair in pairs.elements {
-        writer.bytes(pair.key.bytes)
+        writer.key(pair.key)
         writer.bytes(pair.value)
       }
     case .transaction(let transaction):
@@ -66,13 +66,13 @@ extension Operation {
   private static func write(_ kind: Kind, _ keys: NonEmpty<Key>, to writer: inout WireWriter) {
     writer.byte(kind.rawValue)
     writer.number(UInt32(keys.count))
-    for key in keys.elements { writer.bytes(key.bytes) }
+    for key in keys.elements { writer.key(key) }
   }
 
   @inline(__always)
   private static func write(_ kind: Kind, _ key: Key, to writer: inout WireWriter) {
     writer.byte(kind.rawValue)
-    writer.bytes(key.bytes)
+    writer.key(key)
   }
 
   @inline(__always)
@@ -82,7 +82,6 @@ extension Operation {
     guard let kind = Kind(rawValue: tag) else {
       throw reader.error(.unknownValue(.operation, found: UInt64(tag)), back: 1)
     }
-    let limits = reader.limits
     switch kind {
     case .getMany: self = .getMany(try Self.keys(from: &reader))
     case .countPresent: self = .countPresent(try Self.keys(from: &reader))
@@ -91,7 +90,7 @@ extension Operation {
     case .transaction: self = .transaction(try Transaction(from: &reader))
     case .machine: self = .machine(try MachineCall(from: &reader))
     case .get, .put, .delete, .compareAndSwap, .increment, .append, .exchange, .length:
-      self = try Self.single(kind, Key(try reader.bytes(.key, limit: limits.keyBytes)), from: &reader)
+      self = try Self.single(kind, try reader.key(), from: &reader)
     }
   }
 
@@ -126,7 +125,7 @@ extension Operation {
     let count = try reader.count(.keys, limit: reader.limits.listLength, minimumSize: 4)
     var keys: [Key] = []
     keys.reserveCapacity(count)
-    for _ in 0..<count { keys.append(Key(try reader.bytes(.key, limit: reader.limits.keyBytes))) }
+    for _ in 0..<count { keys.append(try reader.key()) }
     guard let list = NonEmpty(keys) else { throw reader.error(.unknownValue(.keys, found: 0), back: 4) }
     return list
   }
@@ -136,7 +135,7 @@ extension Operation {
     var pairs: [KeyedValue] = []
     pairs.reserveCapacity(count)
     for _ in 0..<count {
-      let key = Key(try reader.bytes(.key, limit: reader.limits.keyBytes))
+      let key = try reader.key()
       pairs.append(KeyedValue(key, try reader.bytes(.value, limit: reader.limits.valueBytes)))
     }
     guard let list = NonEmpty(pairs) else { throw reader.error(.unknownValue(.keys, found: 0), back: 4) }

@@ -107,7 +107,7 @@ extension Configuration {
 extension CommandRecord {
   fileprivate var words: String {
     func text(_ value: Value?) -> String { value.map { "\"\(String(decoding: $0, as: UTF8.self))\"" } ?? "nothing" }
-    func key(_ key: Key) -> String { String(decoding: key.bytes, as: UTF8.self) }
+    func key(_ key: Key) -> String { key.description }
     let what =
       switch operation {
       case .get(let name): "get \(key(name))"

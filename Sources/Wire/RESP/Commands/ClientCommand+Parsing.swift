@@ -68,7 +68,9 @@ struct ArgumentReader {
   }
 
   @inline(__always)
-  func key(_ place: Int, _ request: inout RequestParser) -> Key { Key(request.take(place, in: chunk)) }
+  func key(_ place: Int, _ request: inout RequestParser) -> Key {
+    request.withArgument(place, in: chunk) { Key(copying: $0.assumingMemoryBound(to: UInt8.self)) }
+  }
 
   func lowercased(_ place: Int, _ request: inout RequestParser) -> String {
     String(decoding: request.take(place, in: chunk), as: UTF8.self).lowercased()

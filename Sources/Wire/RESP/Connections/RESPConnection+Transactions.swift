@@ -32,7 +32,7 @@ struct WatchedKeys: Sendable {
   mutating func add(_ key: Key, token: Int64) {
     guard names.insert(key).inserted else { return }
     list.append(Transaction.Watched(key, token: token))
-    bytes += key.bytes.count + 16
+    bytes += key.count + 16
   }
 
   func contains(_ key: Key) -> Bool { names.contains(key) }
