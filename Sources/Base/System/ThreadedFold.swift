@@ -1,59 +1,57 @@
 import Dispatch
+import Synchronization
 
 /// Folds items into a state on another thread, in their order, while its owner makes the next ones.
 ///
-/// One portion is worked on while the next is gathered, so that memory is bounded and the thread is seldom woken. What comes of it
-/// is what one thread would have made. A fold has one owner, who waits for the thread before it touches what that has.
-package final class ThreadedFold<State, Item, Failure: Error>: @unchecked Sendable {
-  private let portion: Int
+/// A few items wait at most, so that memory is bounded; each should be worth waking a thread for. What comes of it is what one thread
+/// would have made. A fold has one owner, who waits for the thread before it touches what that has.
+package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchecked Sendable {
+  /// How many items may wait, or be worked on, before the owner waits, too.
+  package static var backlog: Int { 4 }
+
+  private let queue: DispatchQueue
   private let work: @Sendable (inout State, Item) throws(Failure) -> Void
-  private let queue = DispatchQueue(label: "fold")
-  private var gathered: [Item] = []
-  private var gatheredSize = 0
-
-  // The thread's, while it works.
+  private let room = DispatchSemaphore(value: backlog)
+  private let failure = Mutex<Failure?>(nil)
+  /// The queue's, while it works.
   private var state: State
-  private var handed: [Item] = []
-  private var failure: Failure?
 
-  /// A fold that begins whenever the sizes of items add up to a `portion`.
-  package init(_ state: State, portion: Int, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void) {
+  /// A fold that works on a serial queue. Folds that share one take no more than one processor from their owner.
+  package init(
+    _ state: State, on queue: DispatchQueue, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void
+  ) {
     self.state = state
-    self.portion = portion
+    self.queue = queue
     self.work = work
   }
 
   /// Takes an item. It may throw what an earlier one failed with, after which none is worked on.
-  package func add(_ item: Item, size: Int) throws(Failure) {
-    gathered.append(item)
-    gatheredSize += size
-    guard gatheredSize >= portion else { return }
-    try handOver()
-    queue.async { self.workOff() }
+  package func add(_ item: Item) throws(Failure) {
+    try throwFailure()
+    room.wait()
+    queue.async {
+      self.take(item)
+      self.room.signal()
+    }
   }
 
   /// The state after all items so far.
   package func settled() throws(Failure) -> State {
-    try handOver()
-    workOff()
-    if let failure { throw failure }
+    queue.sync {}
+    try throwFailure()
     return state
   }
 
-  private func handOver() throws(Failure) {
-    queue.sync {}
-    handed.removeAll(keepingCapacity: true)
-    swap(&gathered, &handed)
-    gatheredSize = 0
-    if let failure { throw failure }
+  private func throwFailure() throws(Failure) {
+    if let failure = failure.withLock({ $0 }) { throw failure }
   }
 
-  private func workOff() {
+  private func take(_ item: Item) {
     do {
-      for item in handed { try work(&state, item) }
+      try throwFailure()
+      try work(&state, item)
     } catch {
-      failure = error
+      failure.withLock { $0 = error }
     }
-    handed.removeAll(keepingCapacity: true)
   }
 }

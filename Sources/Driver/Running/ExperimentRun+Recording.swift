@@ -63,7 +63,7 @@ extension ExperimentRun {
   /// Gives the commands that were packed to the threads that write and gather the history.
   mutating func handOverCommands() throws {
     try traces.addToHistory(packed)
-    if plan.spec.record.checks != .none { history.add(packed, size: packed.size) }
+    if plan.spec.record.checks != .none { history.add(packed) }
     packed = PackedCommands(roomFor: packed)
   }
 

@@ -76,7 +76,7 @@ package struct ExperimentRun: ~Copyable {
     self.fleet = fleet
     epochs = loop
     let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
-    history = ThreadedFold(empty, portion: RunTraces.bytesAtOnce) { history, commands in
+    history = ThreadedFold(empty, on: traces.queue) { history, commands in
       for command in commands { history.append(command) }
     }
     timeline = Schedule(plan)

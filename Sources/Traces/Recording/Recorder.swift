@@ -76,7 +76,7 @@ package struct Recorder: Sendable {
     outages[lane(group, kind)].record(
       intended: intended, ended: ended, isSuccess: outcome == .ok, found: { found.append($0) })
     if !found.isEmpty { report(found, group: group, kind: kind) }
-    if selects(record) {
+    if settings.latencies.includes(record) {
       rows.latency.append(
         LatencyRow(
           intended: intended, started: record.started.inMicroseconds, site: names.site(record.site),
@@ -130,16 +130,6 @@ package struct Recorder: Sendable {
     return summary.summary(
       loadEnd: settings.load.map { min(.zero + $0, end) } ?? end, end: end, grid: grid, late: availabilityWindows.late,
       stragglers: catchingUp.stragglers(names: names))
-  }
-
-  private func selects(_ record: OperationRecord) -> Bool {
-    switch settings.latencies {
-    case .all: return true
-    case .none: return false
-    case .share(let ratio):
-      let hash = RandomSource.mix(RandomSource.mix(record.client.rawValue) &+ record.sequence.rawValue)
-      return hash.multipliedFullWidth(by: 1_000_000).high < UInt64(max(ratio.millionths, 0))
-    }
   }
 
   private func lane(_ group: Int, _ kind: OutageKind) -> Int {

@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 import RaftWorkload
 
 /// How long an operation may take to count as good.
@@ -23,6 +24,16 @@ package enum LatencySelection: Hashable, Sendable {
   case share(Ratio)
   /// None.
   case none
+
+  func includes(_ record: OperationRecord) -> Bool {
+    switch self {
+    case .all: return true
+    case .none: return false
+    case .share(let ratio):
+      let hash = RandomSource.mix(RandomSource.mix(record.client.rawValue) &+ record.sequence.rawValue)
+      return hash.multipliedFullWidth(by: 1_000_000).high < UInt64(max(ratio.millionths, 0))
+    }
+  }
 }
 
 /// What a recorder needs to know beside the names.

@@ -1,3 +1,4 @@
+import Dispatch
 import Raft
 import RaftBase
 import RaftKeyValue
@@ -8,7 +9,7 @@ import RaftWorkload
 /// After an I/O error, such as a full disk, every later call throws that error again; what was written stays.
 package final class RunTraces {
   /// How many bytes of commands are worth waking another thread for.
-  package static let bytesAtOnce = 512 << 10
+  package static let bytesAtOnce = 256 << 10
 
   /// The recorder, for everything but operations; its rows reach the files with the next operation or ``flush()``.
   package var recorder: Recorder
@@ -16,6 +17,9 @@ package final class RunTraces {
   package let directory: RunDirectory
   /// The clock that the files tell; the recorder goes by simulated time.
   package let clock: RunClock
+
+  /// Where the large files are written. Other work beside a run belongs there, too: more threads would take the run's own processor.
+  package let queue = DispatchQueue(label: "traces")
 
   /// What the rows written so far come to.
   package private(set) var totals = RunTotals()
@@ -60,9 +64,8 @@ package final class RunTraces {
     do {
       let hasLatencies = recorder.settings.latencies != .none
       let latencies = hasLatencies ? try CSVWriter<LatencyRow>(path: directory.claim(.latency), clock: clock) : nil
-      latency = latencies.map { writer in
-        // The recorder has gathered them.
-        ThreadedFold(writer, portion: 1) { (writer, rows) throws(TraceError) in
+      latency = latencies.map { [queue] writer in
+        ThreadedFold(writer, on: queue) { (writer, rows) throws(TraceError) in
           try writer.write(contentsOf: rows)
         }
       }
@@ -80,8 +83,8 @@ package final class RunTraces {
       prices = try CSVWriter(path: directory.claim(.prices), clock: clock)
       self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial, clock: clock) : nil
-      self.history = writer.map { writer in
-        ThreadedFold(writer, portion: RunTraces.bytesAtOnce) { (writer, item) throws(TraceError) in
+      self.history = writer.map { [queue] writer in
+        ThreadedFold(writer, on: queue) { (writer, item) throws(TraceError) in
           let (commands, names) = item
           for command in commands { try writer.write(command, names: names) }
         }
@@ -126,7 +129,7 @@ package final class RunTraces {
   package func addToHistory(_ commands: PackedCommands) throws(TraceError) {
     if let failure { throw failure }
     do throws(TraceError) {
-      try history?.add((commands, recorder.names), size: commands.size)
+      try history?.add((commands, recorder.names))
     } catch {
       failure = error
       throw error
@@ -203,7 +206,7 @@ package final class RunTraces {
   private func drain() throws(TraceError) {
     defer { recorder.rows.removeAll() }
     totals.add(recorder.rows, warmup: .zero + recorder.settings.warmup, clock: clock)
-    if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency, size: 1) }
+    if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency) }
     try latencyWindows.write(contentsOf: recorder.rows.latencyWindows)
     try elections.write(contentsOf: recorder.rows.elections)
     try availability.write(contentsOf: recorder.rows.availability)
