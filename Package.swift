@@ -72,7 +72,7 @@ let modules: [Target] = [
   module("Server", uses: ["Raft", "KeyValue", "Storage"], and: [deques]),
   module("Emulation", uses: ["Raft", "Base"]),
   module("Wire", uses: ["Raft", "KeyValue", "Server", "Emulation"]),
-  module("Workload", uses: ["Raft", "Base", "KeyValue", "Server", "Emulation"]),
+  module("Workload", uses: ["Raft", "Base", "KeyValue", "Server", "Emulation"], and: ["ProcessIntrinsics"]),
   module("Verification", uses: ["Raft", "KeyValue", "Server", "Emulation", "Workload"]),
   module(
     "Simulation",
@@ -151,7 +151,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-collections", from: "1.3.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
     .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
-    .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
+    .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.0"),
   ],

@@ -42,7 +42,6 @@ struct PendingReads: Sendable {
   }
 
   struct Batch: Sendable {
-    var id: ReadID
     var count: Int
     var asked: Instant
     var deadline: Instant
@@ -75,17 +74,18 @@ struct PendingReads: Sendable {
     guard unasked > 0 else { return nil }
     let id = ReadID(nextID)
     nextID += 1
-    batches.append(Batch(id: id, count: unasked, asked: now, deadline: deadline, state: .asked))
+    batches.append(Batch(count: unasked, asked: now, deadline: deadline, state: .asked))
     unasked = 0
     return id
   }
 
   mutating func take(_ outcome: ReadOutcome) {
-    for place in batches.indices where batches[place].id == outcome.id {
-      guard case .asked = batches[place].state else { return }
-      batches[place].state = outcome.index.map { .confirmed($0) } ?? .refused
-      return
-    }
+    // The batches have the last names that were given, in their order.
+    let age = nextID &- outcome.id.rawValue
+    guard age >= 1, age <= batches.count else { return }
+    let place = batches.count - Int(age)
+    guard case .asked = batches[place].state else { return }
+    batches[place].state = outcome.index.map { .confirmed($0) } ?? .refused
   }
 
   /// Gives up the batches that waited too long, be it for an answer or for their index to be applied; whether there were any.
@@ -120,6 +120,15 @@ struct PendingReads: Sendable {
   mutating func refuseAll() {
     for place in batches.indices {
       if case .asked = batches[place].state { batches[place].state = .refused }
+    }
+  }
+
+  /// Whether ``popReady(applied:)`` may have a read; most turns have none, and ask no more than this.
+  @inline(__always)
+  var mayHaveReady: Bool {
+    switch batches.first?.state {
+    case .asked, nil: false
+    case .confirmed, .refused: true
     }
   }
 

@@ -42,9 +42,8 @@ extension Server {
     }
   }
 
-  mutating func applyCommitted(at now: Instant) {
-    let end = node.applicableIndex
-    guard end > node.appliedIndex else { return }
+  /// Applies the entries that follow on those applied, up to a later one.
+  mutating func applyCommitted(through end: LogIndex, at now: Instant) {
     if store.hostsMachine { return applyBatches(through: end, at: now) }
     var index = node.appliedIndex
     while index < end {

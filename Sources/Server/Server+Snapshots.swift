@@ -50,12 +50,15 @@ extension Server {
     }
   }
 
+  @inline(__always)
   mutating func takeSnapshotIfDue() {
     guard settings.snapshotEvery > 0, node.appliedIndex >= nextSnapshot else { return }
     if node.appliedIndex - node.snapshot.last.index >= settings.snapshotEvery || isLogLarge { _ = takeSnapshot() }
   }
 
   /// Whether the log takes much memory, and more than the last snapshot would.
+  /// Inlined, since a call would copy the whole server in every turn.
+  @inline(__always)
   private var isLogLarge: Bool {
     bytesSinceSnapshot >= settings.snapshotAfterBytes && bytesSinceSnapshot >= snapshots.last?.content.count ?? 0
   }

@@ -140,9 +140,9 @@ package struct Server: Sendable {
     node.endTurn(at: now)
     while true {
       takeNodeEffects(at: now)
-      let before = node.appliedIndex
-      applyCommitted(at: now)
-      answerReads()
+      let (before, applicable) = (node.appliedIndex, node.applicableIndex)
+      if applicable > before { applyCommitted(through: applicable, at: now) }
+      if reads.mayHaveReady { answerReads() }
       if node.appliedIndex == before && !node.hasOwnEffects { break }
       node.endTurn(at: now)
     }
@@ -196,6 +196,7 @@ package struct Server: Sendable {
     guard reads.count < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
+    store.prefetch(query)
     reads.append(
       PendingReads.Waiting(address: address, client: request.client, sequence: request.sequence, query: query))
   }

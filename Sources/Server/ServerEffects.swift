@@ -84,6 +84,7 @@ package struct ServerEffects: Sendable {
   }
 
   /// Forgets everything and keeps the buffers.
+  @inlinable
   package mutating func removeAll() {
     if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
     if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }

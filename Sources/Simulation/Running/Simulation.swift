@@ -98,6 +98,12 @@ enum SimulatedEvent: Sendable {
     var incarnation: UInt32
   }
 
+  /// The client that the event brings a reply, and the place of its site's clients.
+  @inline(__always)
+  var answered: (site: Int, client: ClientID)? {
+    if case .reply(let reply, _, let to) = self { (Int(to), reply.client) } else { nil }
+  }
+
   /// What arrives with the event, without a copy of it; nil for whatever waits for no CPU.
   @inline(__always)
   var arrival: Arrival? {
@@ -293,6 +299,7 @@ package struct Simulation: ~Copyable {
     while !isHalted, let (time, slot) = queue.next(notAfter: end) {
       now = time
       eventCount &+= 1
+      if let upcoming = queue.upcoming { prefetch(for: upcoming) }
       happen(slot)
       if observations.commands.count >= limit { return false }
     }
@@ -333,6 +340,12 @@ package struct Simulation: ~Copyable {
   package var clientsAreDrained: Bool {
     for slot in clients.indices where !clients[slot].isDrained { return false }
     return true
+  }
+
+  @inline(__always)
+  private mutating func prefetch(for place: Int) {
+    guard let (site, client) = queue.payload(place).pointee.answered else { return }
+    clients[site].prefetch(client)
   }
 
   /// Lets the event with a place in the queue's slab take place. What arrives at a machine stays there until its CPU takes

@@ -206,7 +206,15 @@ struct EventQueue<Payload>: ~Copyable {
     return (time, Self.slot(of: first))
   }
 
-  /// Where the payload of an event lies that was taken out of the order; good until the next one is scheduled.
+  /// The slot of an event that is likely to be next, for whoever wants to fetch ahead what it concerns.
+  @inline(__always)
+  var upcoming: Int? {
+    if todayEnd > 0 { return Self.slot(of: today[todayEnd - 1]) }
+    let slot = days[Int(truncatingIfNeeded: day + 1) & (Self.dayCount - 1)]
+    return slot == Self.none ? nil : Int(slot)
+  }
+
+  /// Where the payload of an event lies that is pending or was taken out of the order; good until the next one is scheduled.
   @inline(__always)
   func payload(_ slot: Int) -> UnsafePointer<Payload> { UnsafePointer(slab + slot) }
 

@@ -1,3 +1,4 @@
+import ProcessIntrinsics
 import Raft
 import RaftEmulation
 import RaftKeyValue
@@ -41,6 +42,11 @@ package struct PackedCommands: Sendable {
   package mutating func append(contentsOf records: ContiguousArray<CommandRecord>) {
     // By pointer and part by part, since a record that is read as a whole is copied.
     records.withUnsafeBufferPointer { records in
+      // Nobody has looked at the values that were read: they are fetched all at once, and not one after the other.
+      for place in records.indices {
+        guard case .ok(.value(let value?)) = records[place].outcome else { continue }
+        value.withUnsafeBytes { for line in 0..<3 { memory_prefetch($0.baseAddress?.advanced(by: 64 * line)) } }
+      }
       for place in records.indices {
         headers.append(
           Header(

@@ -1,3 +1,4 @@
+import ProcessIntrinsics
 import Raft
 import RaftKeyValue
 import RaftServer
@@ -66,6 +67,17 @@ extension SiteClients {
         arrive(at: now)
       } else {
         dropFirstOfQueue(at: now)
+      }
+    }
+  }
+
+  /// Has the processor fetch the session that an answer is about to reach: it has left the cache while the answer was under way.
+  package mutating func prefetch(_ client: ClientID) {
+    guard let slot = slot(of: client) else { return }
+    slots.withUnsafeBufferPointer { slots in
+      let session = UnsafeRawPointer(slots.baseAddress! + slot)
+      for offset in stride(from: 0, to: MemoryLayout<ClientSlot>.size + 63, by: 64) {
+        memory_prefetch(session + offset)
       }
     }
   }
