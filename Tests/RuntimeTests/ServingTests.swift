@@ -94,6 +94,23 @@ import Testing
     for _ in 0..<200 { #expect(try silent.reply() == .bulk(value)) }
     await group.stopAll()
   }
+
+  @Test func noReplyOvertakesThoseThatTheSocketHadNoRoomFor() async throws {
+    let group = try await TestGroup.voters(1)
+    _ = try await group.leader()
+    let client = try RESPClient(group.clients(of: NodeID(1)))
+    let texts = (0..<600).map { String(repeating: "\($0),", count: 10_000) }
+    for place in texts.indices { try #require(try client.ask("SET", "k\(place)", texts[place]) == .status("OK")) }
+    // The socket stays full, and each question comes just when it has a little room again.
+    let ahead = 300
+    try client.send((0..<ahead).map { ["GET", "k\($0)"] })
+    for place in texts.indices {
+      let isRight = try client.reply() == .bulk(texts[place])
+      try #require(isRight, "reply \(place)")
+      if place + ahead < texts.count { try client.send([["GET", "k\(place + ahead)"]]) }
+    }
+    await group.stopAll()
+  }
 }
 
 extension RESPClient.Reply {

@@ -4,6 +4,14 @@ import RaftKeyValue
 import RaftServer
 import RaftWire
 
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#elseif canImport(Darwin)
+  import Darwin
+#endif
+
 /// One client that speaks RESP: carries bytes between the socket and the connection's own state, and requests between that
 /// and the server.
 ///
@@ -20,7 +28,12 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   private var context: ChannelHandlerContext?
   /// What the channel said last: to ask it takes longer than to make a reply.
   private var isWritable = true
-  /// Small replies leave in this, whose memory is free again as soon as the system has taken them.
+  /// The channel's socket while that is open, unless TLS is spoken. Replies go to it directly: the way through the channel visits a
+  /// dozen objects, none of which is in the processor's cache when there are hundreds of connections.
+  private var socket: CInt?
+  /// How many writes the channel has that have not left; nothing goes to the socket before them.
+  private var queuedWrites = 0
+  /// Small replies go through the channel in this, whose memory is free again as soon as the system has taken them.
   private var replies = ByteBuffer()
   private var connection = RESPConnection(id: 0)
   /// The connection's place in the host's book, once it has one.
@@ -46,6 +59,9 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
     self.context = context
     self.slot = slot
     connection = RESPConnection(id: host.addresses.number(of: slot))
+    if host.security == nil {
+      socket = try? context.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) { $0 }
+    }
     context.fireChannelActive()
   }
 
@@ -53,6 +69,8 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
     if let slot { host.addresses.remove(slot) }
     slot = nil
     self.context = nil
+    // The channel has just closed it, and its number may be the next connection's.
+    socket = nil
     unread = nil
     context.fireChannelInactive()
   }
@@ -140,17 +158,35 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
     context.fireChannelWritabilityChanged()
   }
 
-  /// Gives the channel the replies that there are; those that it has no room for wait, and more are made meanwhile only up
+  /// Sends the replies that there are; those that the channel has no room for wait, and more are made meanwhile only up
   /// to the connection's bound.
   private func writeReplies(to context: ChannelHandlerContext) -> Bool {
     let count = connection.output.count
     guard count > 0, isWritable else { return false }
-    replies.clear(minimumCapacity: count)
-    replies.writeBytes(connection.output.bytes)
+    let sent = sendDirectly()
+    if sent == count {
+      connection.written(count)
+      return true
+    }
+    replies.clear(minimumCapacity: count - sent)
+    replies.writeBytes(connection.output.bytes[sent...])
     connection.written(count)
-    context.writeAndFlush(wrapOutboundOut(replies), promise: nil)
+    if socket == nil {
+      context.writeAndFlush(wrapOutboundOut(replies), promise: nil)
+    } else {
+      queuedWrites += 1
+      context.writeAndFlush(wrapOutboundOut(replies)).whenComplete { _ in self.queuedWrites -= 1 }
+    }
     if count > RESPHandler.keptBytes { replies = ByteBuffer() }
     return true
+  }
+
+  /// How many bytes of the replies the socket takes at once. What goes wrong is left to the channel to find out.
+  private func sendDirectly() -> Int {
+    guard let socket, queuedWrites == 0 else { return 0 }
+    return connection.output.bytes.withUnsafeBytes {
+      max(0, send(socket, $0.baseAddress, $0.count, CInt(MSG_NOSIGNAL)))
+    }
   }
 
   private func takeUnread() -> Bool {

@@ -56,8 +56,9 @@ struct RequestQueue: Sendable {
   mutating func removeFirst() {
     ring[start].state = .issued
     ring[start].key = nil
-    start = (start + 1) & (ring.count - 1)
     count -= 1
+    // A client that waits for each answer keeps to one slot, which may still be in the processor's cache.
+    start = count == 0 ? 0 : (start + 1) & (ring.count - 1)
     first = RequestID(first.rawValue &+ 1)
   }
 
