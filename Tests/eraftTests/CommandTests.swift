@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Raft
 import RaftExperiment
 import RaftKeyValue
 import Testing
@@ -107,6 +108,7 @@ struct CommandTests {
     #expect(outcome.code == .success)
     #expect(try NodeFile.load(path: "\(directory)/node-1.yaml").store == kind)
     #expect(try NodeFile.load(path: "\(directory)/node-4.yaml").store == .memory)
+    #expect(try NodeFile.load(path: "\(directory)/node-1.yaml").group.busyPoll == .microseconds(500))
   }
 
   @Test("Help is no error", arguments: [["--help"], ["validate", "--help"], ["help", "check"]])

@@ -53,7 +53,8 @@ enum GroupKeys {
       ),
       Field(
         "busy_poll", busyPoll, \.busyPoll,
-        "For how long a real node looks for more input instead of sleeping, while input comes that soon. Few clients "
+        "For how long a real node looks for more input instead of sleeping, while input comes that soon; at most "
+          + "\(DurationText.format(GroupPlan.longestBusyPoll)). Few clients "
           + "get their answers sooner, and the node takes up to a whole processor meanwhile. Simulated machines wake at once."
       ),
       Field(
