@@ -709,6 +709,8 @@ private func relayAppend() {
   let _: WritableKeyPath<RelayAppend, Incarnation> = \.incarnation
   let _: WritableKeyPath<RelayAppend, UInt32> = \.assignment
   let _: WritableKeyPath<RelayAppend, [RelayTarget]> = \.targets
+  // Only of stored properties may one be read while another one is changed.
+  func dropServed(_ batch: inout RelayAppend) { batch.targets.removeAll { $0.next > batch.append.previous.index } }
   let _: (AppendEntries, Incarnation, UInt32, [RelayTarget]) -> RelayAppend = RelayAppend.init(
     append:incarnation:assignment:targets:)
 }

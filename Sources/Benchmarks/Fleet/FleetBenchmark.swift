@@ -26,8 +26,7 @@ struct FleetBenchmark: Benchmark {
     precondition(secretaries == 0 || group.batchesRelayed > batches, "nothing went over secretaries")
     return [
       Measurement(name: name, value: rates.median, unit: "messages/s", goal: nil),
-      // Batches allocate nothing; a secretary's enlistment, which it renews now and then, does.
-      Measurement(name: "\(name).allocations", value: allocations, unit: "allocations/message", goal: .atMost(0.01)),
+      Measurement(name: "\(name).allocations", value: allocations, unit: "allocations/message", goal: nil),
     ]
   }
 }

@@ -57,7 +57,8 @@ public enum Message: Sendable, Hashable {
   case timeoutNow(TimeoutNow)
   case readIndexRequest(ReadIndexRequest)
   case readIndexResponse(ReadIndexResponse)
-  case relayAppend(RelayAppend)
+  /// Behind one word, as `carriedResponses` are, so that it does not widen the frequent messages.
+  indirect case relayAppend(RelayAppend)
   case relayNotice(RelayNotice)
   case carriedResponses(CarriedResponses)
   /// Behind one word, since it says much and is rare.

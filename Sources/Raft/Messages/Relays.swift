@@ -3,71 +3,21 @@
 ///
 /// Everything in it is the leader's. From it the secretary cuts one ordinary ``AppendEntries`` per target.
 public struct RelayAppend: Sendable, Hashable {
-  private struct Contents: Sendable, Hashable {
-    var append: AppendEntries
-    var incarnation: Incarnation
-    var assignment: UInt32
-    var targets: [RelayTarget]
-  }
-
-  /// Changed only by whoever has the one reference to it.
-  private final class Storage: @unchecked Sendable {
-    @exclusivity(unchecked) var contents: Contents
-
-    init(_ contents: Contents) { self.contents = contents }
-  }
-
-  /// Behind one word, so that it does not widen the frequent messages; copied on write, so that a leader can use it again.
-  private var storage: Storage
-
-  private var contents: Contents {
-    _read { yield storage.contents }
-    _modify {
-      if !isKnownUniquelyReferenced(&storage) { storage = Storage(storage.contents) }
-      yield &storage.contents
-    }
-  }
-
   /// The batch as the leader would send it to the target that lags most: the secretary derives, it never originates.
-  public var append: AppendEntries {
-    get { contents.append }
-    _modify { yield &contents.append }
-  }
-
+  public var append: AppendEntries
   /// The incarnation of the secretary that the batch is for: another one drops it.
-  public var incarnation: Incarnation {
-    get { contents.incarnation }
-    set { contents.incarnation = newValue }
-  }
-
+  public var incarnation: Incarnation
   /// Counts the leader's assignments: a batch with a lower number than one seen before is about targets of the past.
-  public var assignment: UInt32 {
-    get { contents.assignment }
-    set { contents.assignment = newValue }
-  }
-
+  public var assignment: UInt32
   /// Whom to send a cut, and from which index on.
-  public var targets: [RelayTarget] {
-    get { contents.targets }
-    _modify { yield &contents.targets }
-  }
+  public var targets: [RelayTarget]
 
   /// Makes the message.
   public init(append: AppendEntries, incarnation: Incarnation, assignment: UInt32, targets: [RelayTarget]) {
-    storage = Storage(Contents(append: append, incarnation: incarnation, assignment: assignment, targets: targets))
-  }
-
-  /// Whether two batches say the same.
-  public static func == (left: RelayAppend, right: RelayAppend) -> Bool { left.contents == right.contents }
-
-  /// Hashes what the batch says.
-  public func hash(into hasher: inout Hasher) { hasher.combine(contents) }
-}
-
-extension RelayAppend: CustomReflectable {
-  /// Shows what the batch says, and not where that lies.
-  public var customMirror: Mirror {
-    Mirror(self, children: Mirror(reflecting: contents).children, displayStyle: .struct)
+    self.append = append
+    self.incarnation = incarnation
+    self.assignment = assignment
+    self.targets = targets
   }
 }
 

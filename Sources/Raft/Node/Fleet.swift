@@ -17,8 +17,8 @@ struct Fleet: Sendable {
     var sentThrough: LogIndex
     var sentCommit: LogIndex = .zero
     var lastSent: Instant
-    /// The last batch, for the sake of its memory.
-    var lastBatch: RelayAppend?
+    /// The targets of the last batch, for the sake of their memory.
+    var targets: [RelayTarget] = []
 
     /// Its paths to members, by slot, and how far it is from the leader, as it says.
     private var paths: ContiguousArray<Path> = []

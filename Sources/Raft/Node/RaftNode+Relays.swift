@@ -25,12 +25,11 @@ extension RaftNode {
         }
         return feedThrough(place)
       }
-      var message = relayAppend(of: batch, for: place)
-      addTargets(of: batch, through: place, to: &message.targets)
-      for target in message.targets {
+      let targets = targets(of: batch, through: place)
+      for target in targets {
         noteRelayed(target.node.slot, count: batch.lastIndex.next - target.next, via: leadership.fleet[place].node)
       }
-      hand(message, to: place)
+      hand(batch, to: place, targets)
     }
     feedThrough(place)
   }
@@ -79,7 +78,11 @@ extension RaftNode {
   private var sharedWindow: Int { settings.maximumInflightMessages - settings.maximumInflightMessages / 4 }
 
   /// Whom a batch is for: everybody to whom it says something new and who has room.
-  private mutating func addTargets(of batch: AppendEntries, through place: Int, to targets: inout [RelayTarget]) {
+  private mutating func targets(of batch: AppendEntries, through place: Int) -> [RelayTarget] {
+    var targets: [RelayTarget] = []
+    swap(&targets, &leadership.fleet[place].targets)
+    defer { leadership.fleet[place].targets = targets }
+    targets.removeAll(keepingCapacity: true)
     targets.reserveCapacity(leadership.fleet[place].served.count)
     for slot in leadership.fleet[place].served where relay(of: slot) == place {
       let next = progress[slot].next
@@ -90,6 +93,7 @@ extension RaftNode {
         : next == batch.lastIndex.next && wantsRelay(slot) && progress[slot].sentCommit < commitIndex
       if isNews { targets.append(RelayTarget(node: NodeID(UInt32(slot)), next: next)) }
     }
+    return targets
   }
 
   /// What the leader would send to a follower that lacks everything from `next` on; nil when it no longer can.
@@ -110,26 +114,16 @@ extension RaftNode {
     leadership.fleet.deadline = min(leadership.fleet.deadline, now + settings.relayTimeout)
   }
 
-  /// A batch for a secretary, without targets so far; in the memory of the last one if nobody holds that any more.
-  private mutating func relayAppend(of batch: AppendEntries, for place: Int) -> RelayAppend {
-    let (incarnation, assignment) = (leadership.fleet[place].incarnation, leadership.fleet.assignment)
-    guard var message = leadership.fleet[place].lastBatch.take() else {
-      return RelayAppend(append: batch, incarnation: incarnation, assignment: assignment, targets: [])
-    }
-    message.append = batch
-    message.incarnation = incarnation
-    message.assignment = assignment
-    message.targets.removeAll(keepingCapacity: true)
-    return message
-  }
-
-  private mutating func hand(_ message: RelayAppend, to place: Int) {
+  private mutating func hand(_ batch: AppendEntries, to place: Int, _ targets: [RelayTarget]) {
     counters.batchesRelayed += 1
-    leadership.fleet[place].sentThrough = max(leadership.fleet[place].sentThrough, message.append.lastIndex)
+    leadership.fleet[place].sentThrough = max(leadership.fleet[place].sentThrough, batch.lastIndex)
     leadership.fleet[place].sentCommit = commitIndex
     leadership.fleet[place].lastSent = now
-    leadership.fleet[place].lastBatch = message
-    send(message, to: leadership.fleet[place].node)
+    send(
+      RelayAppend(
+        append: batch, incarnation: leadership.fleet[place].incarnation, assignment: leadership.fleet.assignment,
+        targets: targets),
+      to: leadership.fleet[place].node)
   }
 
   /// Sends a secretary that observers are fed by what no follower of it needed.
@@ -141,7 +135,7 @@ extension RaftNode {
         leadership.fleet[place].sentThrough = log.lastIndex
       }
       guard let batch = batch(from: leadership.fleet[place].sentThrough.next) else { return }
-      hand(relayAppend(of: batch, for: place), to: place)
+      hand(batch, to: place, [])
     }
   }
 

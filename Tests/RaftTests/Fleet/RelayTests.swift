@@ -26,21 +26,6 @@ import Testing
     #expect(elastic.group.violations.isEmpty)
   }
 
-  @Test("A batch that somebody holds stays as it was, though the leader makes the next one of it")
-  func heldBatch() throws {
-    var elastic = group()
-    try elastic.propose("a")
-    elastic.run(for: .milliseconds(1))
-    let held = elastic.batches[0].batch
-    let copy = RelayAppend(
-      append: held.append, incarnation: held.incarnation, assignment: held.assignment, targets: held.targets)
-    try elastic.propose("b")
-    elastic.run(for: .milliseconds(1))
-    #expect(held == copy && held.hashValue == copy.hashValue)
-    #expect(elastic.batches.last?.batch.append.previous.index == held.append.lastIndex)
-    #expect(Mirror(reflecting: held).children.map(\.label) == ["append", "incarnation", "assignment", "targets"])
-  }
-
   @Test("Followers at another place are served directly, unless secretaries reach the whole group")
   func reach() throws {
     for reach in Settings.RelayReach.allCases {
