@@ -28,6 +28,15 @@ import Testing
     #expect(MemoryTable().sortedKeys { _ in true } == [])
   }
 
+  @Test("A table that has grown has no more than three slots for each of its keys")
+  func room() {
+    var table = MemoryTable()
+    for number in 1...40_000 {
+      _ = table.set(Key("key:\(number)"), [], hash: 0)
+      if number % 5_000 == 0 { #expect(table.parts.reduce(0) { $0 + $1.slots.count } <= 3 * number) }
+    }
+  }
+
   @Test("A table of many parts does what a dictionary does, and its copies stay as they were", arguments: 1...4)
   func model(seed: Int) {
     var random = RandomSource(seed: UInt64(seed))

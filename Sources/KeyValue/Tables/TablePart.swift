@@ -22,7 +22,10 @@ struct TablePart: Sendable {
 
   init() {}
 
-  private init(slots: Int) {
+  /// A part with as few slots as so many entries need.
+  private init(roomFor entries: Int) {
+    var slots = 4
+    while 4 * entries > 3 * slots { slots *= 2 }
     self.slots = ContiguousArray(repeating: nil, count: slots)
     mask = Int32(slots - 1)
   }
@@ -87,7 +90,7 @@ struct TablePart: Sendable {
 
   /// Adds a key that is not there.
   mutating func insert(_ entry: consuming Entry) {
-    if 4 * (Int(count) + 1) > 3 * slots.count { resize(to: max(4, 2 * slots.count)) }
+    if 4 * (Int(count) + 1) > 3 * slots.count { grow() }
     put(entry)
   }
 
@@ -98,8 +101,8 @@ struct TablePart: Sendable {
     count += 1
   }
 
-  private mutating func resize(to size: Int) {
-    var larger = TablePart(slots: size)
+  private mutating func grow() {
+    var larger = TablePart(roomFor: Int(count) + 1)
     for slot in slots.indices {
       if let entry = slots[slot].take() { larger.put(entry) }
     }
@@ -125,7 +128,8 @@ struct TablePart: Sendable {
 
   /// Gives the entries whose place a condition holds for to a new part.
   mutating func split(_ leaves: (UInt64) -> Bool) -> TablePart {
-    var (staying, leaving) = (TablePart(slots: slots.count), TablePart(slots: slots.count))
+    let leavers = slots.indices.count { slots[$0].map { leaves($0.place) } ?? false }
+    var (staying, leaving) = (TablePart(roomFor: Int(count) - leavers), TablePart(roomFor: leavers))
     for slot in slots.indices {
       guard let entry = slots[slot].take() else { continue }
       if leaves(entry.place) { leaving.put(entry) } else { staying.put(entry) }
