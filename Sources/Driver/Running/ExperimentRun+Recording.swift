@@ -60,7 +60,7 @@ extension ExperimentRun {
     if packed.size >= RunTraces.bytesAtOnce { try handOverCommands() }
   }
 
-  /// Gives the commands that were packed to the threads that write and gather the history.
+  /// Gives the commands that were packed to the thread that writes and gathers the history.
   mutating func handOverCommands() throws {
     try traces.addToHistory(packed)
     if plan.spec.record.checks != .none { history.add(packed) }

@@ -58,7 +58,12 @@ package struct GlobPattern: Sendable {
   }
 
   /// Whether a text fits. Takes time in proportion to the product of their lengths at most.
-  package func matches(_ text: [UInt8]) -> Bool {
+  package func matches(_ text: [UInt8]) -> Bool { text.withUnsafeBufferPointer(matches) }
+
+  /// Whether a key fits.
+  func matches(_ key: Key) -> Bool { key.withBytes(matches) }
+
+  private func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
     var (place, position) = (0, 0)
     // Where to go on when what follows the last star does not fit.
     var retry: (place: Int, position: Int)?

@@ -27,11 +27,11 @@ extension Store {
     return collection(key)?.kind.name ?? "none"
   }
 
-  private func sortedNames(where isWanted: ([UInt8]) -> Bool) -> [[UInt8]] {
-    var keys = sortedKeys { isWanted($0.bytes) }.map(\.bytes)
+  private func sortedNames(where isWanted: (Key) -> Bool) -> [[UInt8]] {
+    var keys = sortedKeys(where: isWanted).map(\.bytes)
     guard let records, records.collectionCount > 0 else { return keys }
     records.walk(RecordRange(.collection)) { name, _ in
-      if isWanted(name.key.bytes) { keys.append(name.key.bytes) }
+      if isWanted(name.key) { keys.append(name.key.bytes) }
       return true
     }
     return keys.sorted { $0.lexicographicallyPrecedes($1) }
@@ -67,10 +67,10 @@ extension Store {
     let options = try ScanOptions(arguments, from: 1, allowsType: true)
     var (keys, next): ([[UInt8]], UInt64) = ([], 0)
     func isWanted(_ key: Key) -> Bool {
-      options.matches(key.bytes) && (options.type == nil || options.type == "\(typeName(of: key))")
+      options.pattern?.matches(key) != false && (options.type == nil || options.type == "\(typeName(of: key))")
     }
     if isLogged || prepared != nil {
-      keys = sortedNames { isWanted(Key($0)) }
+      keys = sortedNames(where: isWanted)
     } else {
       var seen = 0
       func visit(_ key: Key) {

@@ -37,15 +37,13 @@ struct RecordName: Hashable, Comparable, Sendable {
 
   var kind: Kind? { bytes.first.flatMap(Kind.init) }
 
-  static func collection(_ key: Key) -> RecordName {
-    .init(.collection, [order(of: key.bytes)], key.bytes)
-  }
+  static func collection(_ key: Key) -> RecordName { .init(.collection, order(of: key), key) }
 
-  static func deadline(_ key: Key) -> RecordName { .init(.deadline, [], key.bytes) }
+  static func deadline(_ key: Key) -> RecordName { .init(.deadline, nil, key) }
 
-  static func due(_ deadline: Int64, _ key: Key) -> RecordName { .init(.due, [ascending(deadline)], key.bytes) }
+  static func due(_ deadline: Int64, _ key: Key) -> RecordName { .init(.due, ascending(deadline), key) }
 
-  static func abandoned(_ number: UInt64) -> RecordName { .init(.abandoned, [number], []) }
+  static func abandoned(_ number: UInt64) -> RecordName { .init(.abandoned, number, Key([])) }
 
   static func member(_ name: [UInt8], of number: UInt64) -> RecordName {
     element(.member, of: number, order(of: name), name)
@@ -68,19 +66,19 @@ struct RecordName: Hashable, Comparable, Sendable {
     return RecordName(bytes)
   }
 
-  private init(_ kind: Kind, _ numbers: [UInt64], _ rest: [UInt8]) {
+  private init(_ kind: Kind, _ number: UInt64?, _ key: Key) {
     var bytes: [UInt8] = []
-    bytes.reserveCapacity(1 + 8 * numbers.count + rest.count)
+    bytes.reserveCapacity(9 + key.count)
     bytes.append(kind.rawValue)
-    for number in numbers { bytes.append(bigEndian: number) }
-    bytes.append(contentsOf: rest)
+    if let number { bytes.append(bigEndian: number) }
+    key.withBytes { bytes.append(contentsOf: $0) }
     self.bytes = bytes
   }
 
   // MARK: Reading
 
   /// The key of a collection's or a due key's record.
-  var key: Key { Key(Array(bytes.dropFirst(9))) }
+  var key: Key { bytes.dropFirst(9).withUnsafeBufferPointer { Key(copying: $0) } }
   /// The number in a record's name: when a key is due, or which elements are abandoned.
   var number: UInt64 { bytes.bigEndian(at: 1) }
   /// The hash, the place or the score of an element.
@@ -98,7 +96,10 @@ struct RecordName: Hashable, Comparable, Sendable {
   // MARK: Order
 
   /// Where a name is among others: its hash.
-  static func order(of name: [UInt8]) -> UInt64 {
+  static func order(of name: [UInt8]) -> UInt64 { order(of: Key(name)) }
+
+  /// The same of a key.
+  static func order(of name: Key) -> UInt64 {
     var hash = StableHash(seed: 0x5CA)
     hash.combine(name)
     return hash.value

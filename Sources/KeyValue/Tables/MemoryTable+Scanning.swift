@@ -80,7 +80,7 @@ extension UInt32 {
     private static let pages: UInt64 = 16
 
     func page(from cursor: UInt64, _ visit: (Key) -> Void) -> UInt64 {
-      for key in sortedKeys(where: { RecordName.order(of: $0.bytes) % RocksTable.pages == cursor }) { visit(key) }
+      for key in sortedKeys(where: { RecordName.order(of: $0) % RocksTable.pages == cursor }) { visit(key) }
       return cursor + 1 < RocksTable.pages ? cursor + 1 : 0
     }
   }

@@ -13,7 +13,7 @@ extension Operation {
     case .increment(let key, _): 13 + key.count
     case .exchange(let key, let value, _): 10 + key.count + value.count
     case .getMany(let keys), .countPresent(let keys), .deleteMany(let keys):
-      keys.elements.reduce(5) { $0 + 4 + $1.bytes.count }
+      keys.elements.reduce(5) { $0 + 4 + $1.count }
     case .putMany(let pairs): pairs.elements.reduce(5) { $0 + 8 + $1.key.count + $1.value.count }
     case .transaction(let transaction): 5 + transaction.encodedSize
     case .machine(let call): 6 + call.bytes.count
