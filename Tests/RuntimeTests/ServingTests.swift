@@ -1,3 +1,4 @@
+import NIOCore
 import Raft
 import RaftExperiment
 import RaftWire
@@ -101,6 +102,11 @@ import Testing
     let client = try RESPClient(group.clients(of: NodeID(1)))
     let texts = (0..<600).map { String(repeating: "\($0),", count: 10_000) }
     for place in texts.indices { try #require(try client.ask("SET", "k\(place)", texts[place]) == .status("OK")) }
+    let host = try #require(group.nodes[NodeID(1)]).host
+    let areDirect = try await host.loop.submit {
+      host.addresses.endpoints.compactMap { if case .resp(let client) = $0 { client.socket != nil } else { nil } }
+    }.get()
+    #expect(areDirect == [true])
     // The socket stays full, and each question comes just when it has a little room again.
     let ahead = 300
     try client.send((0..<ahead).map { ["GET", "k\($0)"] })

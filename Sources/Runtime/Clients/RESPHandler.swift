@@ -30,7 +30,7 @@ final class RESPHandler: ChannelInboundHandler, @unchecked Sendable {
   private var isWritable = true
   /// The channel's socket while that is open, unless TLS is spoken. Replies go to it directly: the way through the channel visits a
   /// dozen objects, none of which is in the processor's cache when there are hundreds of connections.
-  private var socket: CInt?
+  private(set) var socket: CInt?
   /// How many writes the channel has that have not left; nothing goes to the socket before them.
   private var queuedWrites = 0
   /// Small replies go through the channel in this, whose memory is free again as soon as the system has taken them.
