@@ -5,7 +5,7 @@ extension Entry {
   var payloadDigest: UInt64 {
     switch payload {
     case .empty: return 1
-    case .command(let bytes): return bytes.withUnsafeBytes(ByteInterner.hash)
+    case .command(let bytes): return bytes.quickHash
     case .configuration(let change):
       var digest = RandomSource.mix(2)
       func add(_ word: UInt64) { digest = RandomSource.mix(digest ^ word &* 0x9E37_79B9_7F4A_7C15) }

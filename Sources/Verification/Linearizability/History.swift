@@ -40,8 +40,8 @@ package struct History: Sendable {
   /// How many operations there are of each sort.
   package private(set) var counts = Counts()
   private(set) var operations: ContiguousArray<HistoryOperation> = []
-  private(set) var keys = ByteInterner()
-  private(set) var values = ByteInterner()
+  private(set) var keys = ByteInterner<Key>()
+  private(set) var values = ByteInterner<Value>()
   /// The values that keys hold before the first operation, by key number; 0 or beyond the end: absent.
   private(set) var initial: ContiguousArray<ValueNumber> = []
 
@@ -57,7 +57,7 @@ package struct History: Sendable {
   }
 
   /// How many different keys the operations concern.
-  package var keyCount: Int { keys.count }
+  package var keyCount: Int { keys.strings.count }
 
   /// Says that a key holds a value before the first operation.
   package mutating func assume(_ key: Key, holds value: Value) {
@@ -69,7 +69,7 @@ package struct History: Sendable {
   /// The number of a key; when it is new, what it holds at first is noted.
   @inline(__always)
   private mutating func number(of key: Key) -> Int32 {
-    let number = key.withBytes { keys.number(of: $0) }
+    let number = keys.number(of: key)
     guard let prepared, Int(number) == initial.count else { return number }
     initial.append(self.number(of: prepared.value(of: key)))
     return number
@@ -141,11 +141,9 @@ package struct History: Sendable {
   }
 
   /// The bytes of a value; nil for an absent key.
-  func bytes(of value: ValueNumber) -> [UInt8]? { value == 0 ? nil : values[Int(value) - 1] }
+  func bytes(of value: ValueNumber) -> [UInt8]? { value == 0 ? nil : values.strings[Int(value) - 1] }
 
-  private mutating func number(of value: Value?) -> ValueNumber {
-    value?.withUnsafeBufferPointer { values.number(of: $0) + 1 } ?? 0
-  }
+  private mutating func number(of value: Value?) -> ValueNumber { value.map { values.number(of: $0) + 1 } ?? 0 }
 
   /// What the operation and its result say together.
   private mutating func step(_ operation: Operation, _ result: OperationResult) -> HistoryStep {

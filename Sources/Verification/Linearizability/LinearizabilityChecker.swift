@@ -38,11 +38,11 @@ package struct LinearizabilityChecker: Sendable {
   /// appearance, and the first violation is reported.
   package func check(_ history: borrowing History) -> LinearizabilityReport {
     let (places, starts) = partition(history)
-    var search = KeySearch(valueCount: history.values.count)
+    var search = KeySearch(valueCount: history.values.strings.count)
     var reason: LinearizabilityVerdict.UnknownReason?
     for key in 0..<history.keyCount where starts[key] < starts[key + 1] {
       let slice = places[starts[key]..<starts[key + 1]]
-      let name = Key(history.keys[key])
+      let name = history.keys.strings[key]
       search.key.load(slice, key: key, of: history)
       let left = min(limits.steps, Limits.most) - search.steps
       let limit = min(left, min(limits.stepsPerKey, Limits.most) + 8 * slice.count)

@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 import Testing
 
 @testable import RaftVerification
@@ -6,7 +7,7 @@ import Testing
 @Suite struct ByteInternerTests {
   @Test func equalStringsHaveOneNumberAndOthersTheNextOne() {
     var random = RandomSource(seed: 1)
-    var (interner, model) = (ByteInterner(), [[UInt8]: Int32]())
+    var (interner, model) = (ByteInterner<Key>(), [[UInt8]: Int32]())
     for _ in 0..<5_000 {
       let bytes =
         [UInt8](repeating: 0, count: Int(random.next(below: 70)))
@@ -14,9 +15,9 @@ import Testing
           UInt8(random.next(below: 4))
         }
       if model[bytes] == nil { model[bytes] = Int32(model.count) }
-      #expect(bytes.withUnsafeBufferPointer { interner.number(of: $0) } == model[bytes])
+      #expect(interner.number(of: Key(bytes)) == model[bytes])
     }
-    #expect(interner.count == model.count)
-    #expect(model.allSatisfy { interner[Int($0.value)] == $0.key })
+    #expect(interner.strings.count == model.count)
+    #expect(model.allSatisfy { interner.strings[Int($0.value)].bytes == $0.key })
   }
 }
