@@ -67,7 +67,7 @@ extension Store {
     let options = try ScanOptions(arguments, from: 1, allowsType: true)
     var (keys, next): ([[UInt8]], UInt64) = ([], 0)
     func isWanted(_ key: Key) -> Bool {
-      options.pattern?.matches(key) != false && (options.type == nil || options.type == "\(typeName(of: key))")
+      options.matches(key) && (options.type == nil || options.type == "\(typeName(of: key))")
     }
     if isLogged || prepared != nil {
       keys = sortedNames(where: isWanted)

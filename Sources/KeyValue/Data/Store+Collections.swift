@@ -122,7 +122,9 @@ struct ScanOptions {
     }
   }
 
-  func matches(_ name: [UInt8]) -> Bool { pattern?.matches(name) ?? true }
+  func matches(_ name: [UInt8]) -> Bool { matches(Key(name)) }
+
+  func matches(_ key: Key) -> Bool { pattern?.matches(key) ?? true }
 }
 
 extension Records {
