@@ -48,7 +48,7 @@ public struct ReplicaConfiguration: Sendable {
   public var keepEntries = 5_000
   /// How old the state may be that answers a read with ``Freshness/bounded``.
   public var boundedAge = Duration.seconds(1)
-  /// For how long the node looks for more input instead of sleeping, while input comes that soon: at most 10 ms. Few callers
+  /// For how long the node looks for more input instead of sleeping, while input comes that soon: at most 10 ms. Callers
   /// get their answers sooner, and the node takes up to a whole processor meanwhile.
   public var busyPoll = Duration.zero
 

@@ -93,6 +93,15 @@ package struct Server: Sendable {
     withUnsafePointer(to: &node) { look($0) }
   }
 
+  /// Whether entries wait for the disk or, on a leader, for their commit, or reads for their index.
+  var awaitsAnswer: Bool {
+    // Mutating, since the server would be copied otherwise.
+    mutating get {
+      let last = node.lastPosition.index
+      return node.durableIndex < last || (node.role == .leader && node.commitIndex < last) || reads.count > 0
+    }
+  }
+
   // MARK: Inputs
 
   /// Takes a message from another member.

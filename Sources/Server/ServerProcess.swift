@@ -96,8 +96,17 @@ extension ServerProcess {
     }
   }
 
+  /// Whether requests cannot go on until a disk or another node answers.
+  package var awaitsAnswer: Bool {
+    switch self {
+    case .member(let server): server.pointee.awaitsAnswer
+    case .secretary: false
+    case .observer(let server): server.pointee.reads.count > 0
+    }
+  }
+
   /// Takes a message of another node.
-  @inlinable @inline(__always)
+  @inline(__always)
   package func take(_ envelope: Envelope, at local: Instant) {
     switch self {
     case .member(let server): server.pointee.receive(envelope, at: local)

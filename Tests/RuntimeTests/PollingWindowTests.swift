@@ -11,10 +11,12 @@ import Testing
 
     /// Takes a turn after a wait; whether it looks for input then.
     @discardableResult
-    mutating func turn(after wait: TimeSpan = .microseconds(100), operations: Int = 1) -> Bool {
+    mutating func turn(after wait: TimeSpan = .microseconds(100), operations: Int = 1, awaitsAnswer: Bool = false)
+      -> Bool
+    {
       let began = now + wait
       now = began + .microseconds(20)
-      window.noteTurn(from: began, to: now, operations: operations)
+      window.noteTurn(from: began, to: now, operations: operations, awaitsAnswer: awaitsAnswer)
       return window.isOpen(at: now)
     }
 
@@ -51,6 +53,20 @@ import Testing
     let opened = [4, 5].map { loop.turn(operations: $0) }
     #expect(opened == [true, false])
     #expect(loop.pause() == 10)
+  }
+
+  @Test func betweenBatchesThereIsOneWhileAnAnswerIsAwaited() {
+    var loop = busy
+    let opened = [true, false, true].map { loop.turn(operations: 50, awaitsAnswer: $0) }
+    #expect(opened == [true, false, true])
+  }
+
+  @Test func anAnswerIsNotLookedForAfterALongWaitNorBesideOtherWork() {
+    var loop = busy
+    let afterLongWait = loop.turn(after: .milliseconds(5), awaitsAnswer: true)
+    loop.yield(for: .milliseconds(3))
+    let besideOtherWork = loop.turn(awaitsAnswer: true)
+    #expect(!afterLongWait && !besideOtherWork)
   }
 
   @Test func othersWhoGiveTheProcessorBackSoonChangeNothing() {

@@ -54,8 +54,8 @@ enum GroupKeys {
       Field(
         "busy_poll", busyPoll, \.busyPoll,
         "For how long a real node looks for more input instead of sleeping, while input comes that soon; at most "
-          + "\(DurationText.format(GroupPlan.longestBusyPoll)). Few clients "
-          + "get their answers sooner, and the node takes up to a whole processor meanwhile. Simulated machines wake at once."
+          + "\(DurationText.format(GroupPlan.longestBusyPoll)). Clients get their answers sooner, and the node takes up to a "
+          + "whole processor meanwhile. Simulated machines wake at once."
       ),
       Field(
         "snapshot_every", Codec<Int>.integer(1...1_000_000_000).optional("never"), \.snapshotEvery,

@@ -4,6 +4,7 @@ import NIOPosix
 import Raft
 import RaftBase
 import RaftDeployment
+import RaftServer
 
 /// Keeps a node's loop from sleeping while a ``PollingWindow`` is open.
 ///
@@ -40,7 +41,7 @@ final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
   }
 
   func noteTurn(from began: Instant, to now: Instant, operations: Int) {
-    window.noteTurn(from: began, to: now, operations: operations)
+    window.noteTurn(from: began, to: now, operations: operations, awaitsAnswer: host.process.awaitsAnswer)
     if !isByteUnderWay { poll(at: now) }
   }
 

@@ -2,18 +2,20 @@ import Raft
 
 /// Until when a loop that has nothing to do looks for input instead of sleeping; see `GroupPlan.busyPoll`.
 ///
-/// A thread that sleeps takes longer to wake than a turn takes. Looking pays where the next input comes soon, somebody waits for each
-/// single one, and nobody else wants the processor.
+/// A thread that sleeps takes longer to wake than a turn takes. Looking pays where the next input comes soon, nobody else wants the
+/// processor, and somebody waits for that very input: a single client, or a whole batch that lacks only a disk's or a member's answer.
 struct PollingWindow {
   /// Turns with more operations are batches, which share the time that it takes to wake.
   static let mostOperations = 4
-  /// How long nothing is looked for after a batch: the turns between two of them are small.
+  /// How long only answers are looked for after a batch: the turns between two of them are small.
   static let pauseAfterBatch = TimeSpan.milliseconds(10)
   static let longestPause = TimeSpan.seconds(1)
 
   private let length: TimeSpan
   private var end = Instant.zero
   private var lastTurnEnd: Instant?
+  /// Before this a window opens only for an answer.
+  private var batchesEnd = Instant.zero
   /// No window opens before this.
   private var pauseEnd = Instant.zero
   /// The pause that followed when the processor was lost last, less what has gone well since.
@@ -24,11 +26,11 @@ struct PollingWindow {
   func isOpen(at now: Instant) -> Bool { now < end }
 
   /// Takes note of a turn: the window opens if the wait for it was shorter than a window.
-  mutating func noteTurn(from began: Instant, to now: Instant, operations: Int) {
+  mutating func noteTurn(from began: Instant, to now: Instant, operations: Int, awaitsAnswer: Bool) {
     if isOpen(at: began) { pause = pause - pause / 8 }
-    if operations > PollingWindow.mostOperations { pauseEnd = max(pauseEnd, now + PollingWindow.pauseAfterBatch) }
+    if operations > PollingWindow.mostOperations { batchesEnd = now + PollingWindow.pauseAfterBatch }
     let cameSoon = lastTurnEnd.map { began - $0 < length } ?? false
-    end = cameSoon && now >= pauseEnd ? now + length : now
+    end = cameSoon && now >= pauseEnd && (awaitsAnswer || now >= batchesEnd) ? now + length : now
     lastTurnEnd = now
   }
 
