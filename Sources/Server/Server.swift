@@ -7,18 +7,19 @@ import RaftStorage
 /// The same code runs under the simulation and on real sockets. The host calls inputs, then ``endTurn(at:)``, then
 /// drains ``effects``: sends messages and replies, makes writes and snapshots durable in order and reports them.
 /// A command is answered once it is applied, a linearizable read once its read index is (thesis, 6.3 and 6.4).
+@usableFromInline
 package struct Server: Sendable {
   /// The member of the group that the server is.
   package internal(set) var node: RaftNode
   /// The replicated state.
   package internal(set) var store: Store
   /// What the host is to do.
-  package var effects = ServerEffects()
+  @usableFromInline package var effects = ServerEffects()
   /// How the server behaves.
   package let settings: ServerSettings
   /// When ``advance(to:)`` is to be called next, as of the end of the last turn. Stored, since hosts look at it all the
   /// time.
-  package private(set) var nextDeadline: Instant
+  @usableFromInline package private(set) var nextDeadline: Instant
   /// The time since 1970 at ``Instant/zero`` by this machine's calendar; the host sets it, again and again.
   package var calendar = TimeSpan.zero
   /// Why transactions may not enter the log: a node that gets the log does not know them, or may not. The host sets it; it

@@ -50,6 +50,7 @@ package struct ObservedEntry: Sendable {
 }
 
 /// What a server wants its host to do. Buffers keep their capacity between turns.
+@usableFromInline
 package struct ServerEffects: Sendable {
   /// Messages to other members, which may leave now.
   package var messages: ContiguousArray<Envelope> = []
@@ -84,7 +85,6 @@ package struct ServerEffects: Sendable {
   }
 
   /// Forgets everything and keeps the buffers.
-  @inlinable
   package mutating func removeAll() {
     if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
     if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }

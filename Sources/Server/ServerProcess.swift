@@ -5,7 +5,7 @@ import Raft
 ///
 /// It is changed where it is: a value as large as a server is not to be moved for every message. Whoever makes one owns
 /// it and ends it with ``deallocate()``.
-@frozen
+@frozen @usableFromInline
 package enum ServerProcess: @unchecked Sendable {
   /// A member of the group.
   case member(UnsafeMutablePointer<Server>)
@@ -116,7 +116,7 @@ extension ServerProcess {
   }
 
   /// Takes a client's request; the answer goes to `address`.
-  @inlinable @inline(__always)
+  @inline(__always)
   package func take(_ request: ClientRequest, from address: ClientAddress, at local: Instant) {
     switch self {
     case .member(let server): server.pointee.receive(request, from: address, at: local)
@@ -126,13 +126,12 @@ extension ServerProcess {
   }
 
   /// Takes a request of whoever moves keys, which members alone know what to do with.
-  @inlinable
   package func take(_ request: ShardRequest, from address: ClientAddress, at local: Instant) {
     if case .member(let server) = self { server.pointee.receive(request, from: address, at: local) }
   }
 
   /// Tells the process that time has passed its ``deadline``.
-  @inlinable @inline(__always)
+  @inline(__always)
   package func advance(to local: Instant) {
     switch self {
     case .member(let server): server.pointee.advance(to: local)
@@ -142,7 +141,7 @@ extension ServerProcess {
   }
 
   /// Ends a turn: what the inputs since the last one lead to stands in ``effects``.
-  @inlinable @inline(__always)
+  @inline(__always)
   package func endTurn(at local: Instant) {
     switch self {
     case .member(let server): server.pointee.endTurn(at: local)

@@ -1,4 +1,5 @@
 /// Decimal digits, two at a time.
+@usableFromInline
 package enum DecimalDigits {
   /// How many digits a number has.
   @inlinable @inline(__always)

@@ -13,6 +13,7 @@ extension Store {
 
   /// Whether the store ever applied a transaction. From then on its snapshots are of the format that older versions do not
   /// read.
+  @inlinable
   package var hasTransactions: Bool { records != nil }
 
   /// The time from which on the log needs an entry that passes it on: keys expire then. Nil while none is needed.

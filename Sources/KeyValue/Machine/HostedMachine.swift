@@ -4,6 +4,7 @@ import Raft
 ///
 /// It is a value, and lies in a box of its own all the same: a store that held a value of unknown size would be moved more slowly,
 /// also where it hosts nothing.
+@usableFromInline
 struct HostedMachine: Sendable {
   /// Never changed while two values share it, hence the promise to the compiler.
   private final class Box: @unchecked Sendable {

@@ -4,6 +4,7 @@ import Raft
 /// operations on keys have.
 extension Store {
   /// Whether the store hosts a state machine.
+  @inlinable
   package var hostsMachine: Bool { machine != nil }
 
   /// The state machine in this state; nil where the store hosts none.

@@ -4,6 +4,7 @@ import Raft
 ///
 /// A store has none until the first transaction is applied (``Store/execute(_:)-transaction``); until then it is, to the
 /// byte of its snapshots, a store of the versions that knew no transactions.
+@usableFromInline
 struct Records: Sendable {
   /// The log's time in milliseconds since 1970: the highest that an entry brought. It never goes back.
   private(set) var clock: Int64 = 0

@@ -3,6 +3,7 @@ import Raft
 /// What a group's state says of its share of the keys: part of the replicated state, equal on all replicas.
 ///
 /// A store without a shard has never moved keys and takes every key for its own.
+@usableFromInline
 struct Shard: Sendable {
   /// Keys that are to come from a group, and which part of them comes next.
   struct Incoming: Sendable {

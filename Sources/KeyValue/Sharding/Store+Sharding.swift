@@ -8,6 +8,7 @@ import Raft
 /// two groups serve a key, and what one group acknowledged the next one has.
 extension Store {
   /// Whether keys were ever moved to or from this group.
+  @inlinable
   package var isSharded: Bool { shard != nil }
 
   /// The version of the routing in force here; nil when keys were never moved.

@@ -10,6 +10,7 @@ import Raft
 /// A client's first command opens its session. Clients send commands with rising numbers, one at a time, and repeat
 /// a command with its number until they have its result or give up on it. Commands of ``ClientID/sessionless`` open no
 /// session and are executed as often as they are applied.
+@usableFromInline
 package struct Store: Sendable {
   /// The bounds, equal on all replicas.
   package let limits: StoreLimits
@@ -19,14 +20,14 @@ package struct Store: Sendable {
   /// Where further tables come from.
   let tables: TableSource
   /// Collections, and when keys expire; nil until the first transaction.
-  var records: Records?
+  @usableFromInline var records: Records?
   var sessions: SessionTable
   /// The group's share of the keys; nil while it has all that it is asked for.
-  var shard: Shard?
+  @usableFromInline var shard: Shard?
   /// The keys that were there before the first command; nil when there were none.
   var prepared: PreparedState?
   /// The state machine of the library's user; nil in a group that replicates keys alone.
-  var machine: HostedMachine?
+  @usableFromInline var machine: HostedMachine?
   /// The sum of the entries' hashes.
   var hashSum: UInt64 = 0
 

@@ -5,19 +5,20 @@ import RaftKeyValue
 ///
 /// The host treats it as it treats ``Server``. Nothing of it is durable. Reads that arrive while a batch waits for its
 /// index form the next one: the leader's cost grows with observers, not with reads.
+@usableFromInline
 package struct ObserverServer: Sendable {
   /// The observer's side of the protocol.
   package internal(set) var node: ObserverNode
   /// The copy of the state.
   package internal(set) var store: Store
   /// What the host is to do.
-  package var effects = ServerEffects()
+  @usableFromInline package var effects = ServerEffects()
   /// How the server answers.
   package let settings: ServerSettings
   /// The last entry that was applied.
   package private(set) var applied: LogPosition = .zero
   /// When ``advance(to:)`` is to be called next.
-  package private(set) var nextDeadline: Instant
+  @usableFromInline package private(set) var nextDeadline: Instant
 
   var reads: PendingReads
   var arriving: RestoringSnapshot?

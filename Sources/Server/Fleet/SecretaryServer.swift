@@ -1,13 +1,14 @@
 import Raft
 
 /// A secretary as a host runs it: the same inputs and effects as ``Server``, without clients and without a disk.
+@usableFromInline
 package struct SecretaryServer: Sendable {
   /// The secretary.
   package internal(set) var node: SecretaryNode
   /// What the host is to do; messages only.
-  package var effects = ServerEffects()
+  @usableFromInline package var effects = ServerEffects()
   /// When ``advance(to:)`` is to be called next.
-  package private(set) var nextDeadline: Instant
+  @usableFromInline package private(set) var nextDeadline: Instant
 
   /// Starts a secretary that knows whom it may ask for the leader.
   package init(id: NodeID, incarnation: Incarnation, settings: SecretarySettings, contacts: [NodeID], now: Instant) {
