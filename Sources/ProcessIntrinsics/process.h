@@ -22,8 +22,12 @@ static inline int file_write_begin(int file, off_t offset, off_t count) {
   return (int)syscall(SYS_sync_file_range, file, offset, count, 2U);
 }
 
-// Not a call of the system, but as far out of reach: has the processor fetch the memory at an address.
-static inline void memory_prefetch(const void *address) { __builtin_prefetch(address); }
+// Not a call of the system, but as far out of reach: has the processor fetch so many bytes from an address on, which need not be valid.
+static inline void memory_prefetch(const void *address, long count) {
+  const char *first = (const char *)address;
+  for (long offset = 0; offset < count - 1; offset += 64) __builtin_prefetch(first + offset);
+  __builtin_prefetch(first + count - 1);
+}
 
 int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *actions, int first);
 

@@ -94,4 +94,16 @@ struct SnapshotTests {
     #expect(throws: SnapshotError.notASnapshot) { try restorer.consume(good) }
     #expect(throws: SnapshotError.notASnapshot) { try restorer.finish() }
   }
+
+  @Test("A part that cannot be read is named alike, wherever the chunks are cut", arguments: [1, 3, 100])
+  func malformed(chunkBytes: Int) {
+    let preamble = bytes("eRKV") + [1]
+    // A header of two bytes, which ends behind its first number; a length with a superfluous byte.
+    #expect(throws: SnapshotError.malformed(.truncated(at: 2), offset: 5)) {
+      try restore(chunks(preamble + [2, 1, 7, 7, 7], of: chunkBytes))
+    }
+    #expect(throws: SnapshotError.malformed(.malformedNumber(at: 0), offset: 5)) {
+      try restore(chunks(preamble + [0x80, 0], of: chunkBytes))
+    }
+  }
 }

@@ -1,29 +1,30 @@
 /// Takes an encoding apart; no byte of it is believed.
 struct ByteReader {
   private let source: [UInt8]
-  private let end: Int
+  private let range: Range<Int>
   private(set) var offset: Int
 
   init(_ source: [UInt8]) { self.init(source, in: 0..<source.count) }
 
-  /// Reads a part of `source`, which must contain `range`.
+  /// Reads a part of `source`, which must contain `range`. Errors count bytes from its beginning.
   init(_ source: [UInt8], in range: Range<Int>) {
     precondition(range.upperBound <= source.count, "a reader was made for bytes that are not there")
     self.source = source
     offset = range.lowerBound
-    end = range.upperBound
+    self.range = range
   }
 
-  var remaining: Int { end - offset }
+  var remaining: Int { range.upperBound - offset }
+  private var taken: Int { offset &- range.lowerBound }
 
   mutating func byte() throws(CodingError) -> UInt8 {
-    guard offset < end else { throw .truncated(at: offset) }
+    guard offset < range.upperBound else { throw .truncated(at: taken) }
     defer { offset += 1 }
     return source[offset]
   }
 
   mutating func varint() throws(CodingError) -> UInt64 {
-    let start = offset
+    let start = taken
     var value: UInt64 = 0
     var shift: UInt64 = 0
     while true {
@@ -52,7 +53,7 @@ struct ByteReader {
 
   /// So many bytes, which are not copied.
   mutating func slice(of count: UInt64) throws(CodingError) -> ArraySlice<UInt8> {
-    guard count <= UInt64(remaining) else { throw .truncated(at: offset) }
+    guard count <= UInt64(remaining) else { throw .truncated(at: taken) }
     defer { offset += Int(count) }
     return source[offset..<offset + Int(count)]
   }

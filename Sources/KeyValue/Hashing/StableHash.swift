@@ -20,11 +20,14 @@ struct StableHash {
   }
 
   /// Takes in the length and the bytes.
-  mutating func combine(_ bytes: [UInt8]) { combine(bytes, from: 0) }
+  mutating func combine(_ bytes: [UInt8]) { combine(bytes, in: bytes.indices) }
 
   /// Takes in the length and the bytes from an offset on.
-  mutating func combine(_ bytes: [UInt8], from start: Int) {
-    bytes.withUnsafeBytes { combine(UnsafeRawBufferPointer(rebasing: $0[start...])) }
+  mutating func combine(_ bytes: [UInt8], from start: Int) { combine(bytes, in: start..<bytes.count) }
+
+  /// Takes in the length and the bytes of a part.
+  mutating func combine(_ bytes: [UInt8], in range: Range<Int>) {
+    bytes.withUnsafeBytes { combine(UnsafeRawBufferPointer(rebasing: $0[range])) }
   }
 
   /// Takes in the length and the bytes of a key.

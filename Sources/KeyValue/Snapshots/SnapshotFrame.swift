@@ -112,8 +112,9 @@ enum SnapshotFrame {
     writer.bytes(value)
   }
 
-  init(decoding bytes: [UInt8]) throws(CodingError) {
-    var reader = ByteReader(bytes)
+  /// Reads the frame that a part of the bytes is.
+  init(decoding bytes: [UInt8], in range: Range<Int>) throws(CodingError) {
+    var reader = ByteReader(bytes, in: range)
     let tag = try reader.byte()
     guard let kind = Kind(rawValue: tag) else { throw .unknownKind(tag) }
     switch kind {

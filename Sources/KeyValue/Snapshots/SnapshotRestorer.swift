@@ -12,7 +12,7 @@ package struct SnapshotRestorer: Sendable {
     case finished
   }
 
-  private static let entriesAtOnce = 8
+  private static let entriesAtOnce = 64
 
   private let limits: StoreLimits
   private let tables: TableSource
@@ -28,7 +28,7 @@ package struct SnapshotRestorer: Sendable {
   private var sessionsLeft: UInt64 = 0
   private var lastKey: Key?
   /// Entries that are about to be set.
-  private var entries: ContiguousArray<(key: Key, value: Value)> = []
+  private var entries: ContiguousArray<KeyedValue> = []
   private var lastUse = LogIndex.zero
   private var shardBytes: [UInt8] = []
   /// What came of a part of the state machine's snapshot; nil before the first piece of one.
@@ -88,15 +88,14 @@ package struct SnapshotRestorer: Sendable {
     case .header, .contents:
       guard let range = try nextFrame() else { return false }
       let position = offset + start
-      let bytes = Array(pending[range])
       let frame: SnapshotFrame
       do {
-        frame = try SnapshotFrame(decoding: bytes)
+        frame = try SnapshotFrame(decoding: pending, in: range)
       } catch {
         throw .malformed(error, offset: position)
       }
       try take(frame, at: position)
-      checksum.combine(SnapshotFormat.frameHash(bytes))
+      checksum.combine(SnapshotFormat.frameHash(pending, in: range))
       start = range.upperBound
       return true
     }
@@ -161,10 +160,10 @@ package struct SnapshotRestorer: Sendable {
 
   /// Sets entries a few at a time: their places lie all over a large table, and are fetched meanwhile.
   private mutating func add(_ key: Key, _ value: Value) {
-    store.table.prefetch(key)
-    entries.append((key, value))
+    entries.append(KeyedValue(key, value))
     guard entries.count == SnapshotRestorer.entriesAtOnce || keysLeft == 0 else { return }
-    for (key, value) in entries { store.set(key, value) }
+    store.table.prefetch(entries)
+    for entry in entries { store.set(entry.key, entry.value) }
     entries.removeAll(keepingCapacity: true)
   }
 

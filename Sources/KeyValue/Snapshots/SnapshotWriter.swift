@@ -110,7 +110,7 @@ package struct SnapshotWriter: Sequence, IteratorProtocol, Sendable {
 
   private mutating func add(_ frame: SnapshotFrame) {
     let bytes = frame.encoded()
-    checksum.combine(SnapshotFormat.frameHash(bytes))
+    checksum.combine(SnapshotFormat.frameHash(bytes, in: bytes.indices))
     pending.bytes(bytes)
   }
 
@@ -119,7 +119,7 @@ package struct SnapshotWriter: Sequence, IteratorProtocol, Sendable {
     pending.varint(UInt64(SnapshotFrame.entrySize(key, value)))
     let start = pending.result.count
     SnapshotFrame.writeEntry(key, value, to: &pending)
-    checksum.combine(SnapshotFormat.frameHash(pending.result, from: start))
+    checksum.combine(SnapshotFormat.frameHash(pending.result, in: start..<pending.result.count))
   }
 }
 

@@ -14,6 +14,9 @@ struct KeyOrder: Sendable {
   }
 
   private static let bytesInWord = 7
+  private static let prefetchedAtOnce = 32
+  private static var keyOffset: Int { MemoryLayout<TablePart.Entry>.offset(of: \.key)! }
+  private static var valueOffset: Int { MemoryLayout<TablePart.Entry>.offset(of: \.value)! }
 
   private let parts: ContiguousArray<TablePart>
   private(set) var positions: ContiguousArray<Position> = []
@@ -39,9 +42,8 @@ struct KeyOrder: Sendable {
         prefetch(ahead: place, values: false)
         positions[place].word = withKey(at: place) { KeyOrder.word($0, from: depth) }
       }
-      positions.withUnsafeMutableBufferPointer { positions in
-        var part = UnsafeMutableBufferPointer(rebasing: positions[range])
-        part.sort { $0.word < $1.word }
+      positions.withUnsafeMutableBufferPointer {
+        UnsafeMutableBufferPointer(rebasing: $0[range]).sort(byWord: { $0.word })
       }
       var start = range.lowerBound
       while start < range.upperBound {
@@ -80,31 +82,31 @@ struct KeyOrder: Sendable {
     withEntry(at: place) { $0.pointee!.key.withBytes(look) }
   }
 
-  /// Has the processor fetch what follows on a place, each step of the way to it a few places before the next. It would wait for them one
-  /// after the other.
+  /// Has the processor fetch what follows on a place, each step of the way to it a stretch before the next. A whole stretch is asked for at
+  /// once: in a large table it has to look each address up first, which it does side by side only for those that it is given together.
   @inline(__always)
   func prefetch(ahead place: Int, values: Bool) {
-    let step = 6
-    guard place + 3 * step < positions.count else { return }
-    parts.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + Int(positions[place + 3 * step].part)) }
-    withEntry(at: place + 2 * step) { entry in
-      memory_prefetch(entry)
-      memory_prefetch(UnsafeRawPointer(entry + 1) - 1)
+    let stretch = KeyOrder.prefetchedAtOnce
+    guard place % stretch == 0, place + 4 * stretch <= positions.count else { return }
+    for place in place + 3 * stretch..<place + 4 * stretch {
+      parts.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + Int(positions[place].part), 1) }
     }
-    withEntry(at: place + step) { entry in
-      if !entry.pointee!.key.isInline {
-        KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.key)!, in: entry, lines: 2)
+    for place in place + 2 * stretch..<place + 3 * stretch {
+      withEntry(at: place) { memory_prefetch($0, MemoryLayout<TablePart.Entry>.size) }
+    }
+    for place in place + stretch..<place + 2 * stretch {
+      withEntry(at: place) { entry in
+        if !entry.pointee!.key.isInline { KeyOrder.prefetch(arrayAt: KeyOrder.keyOffset, in: entry, bytes: 64) }
+        if values { KeyOrder.prefetch(arrayAt: KeyOrder.valueOffset, in: entry, bytes: 320) }
       }
-      if values { KeyOrder.prefetch(arrayAt: MemoryLayout<TablePart.Entry>.offset(of: \.value)!, in: entry, lines: 6) }
     }
   }
 
   /// Fetches the beginning of an array of an entry. Its address is read as a number: to read the array would count a reference, and so wait
   /// for it.
   @inline(__always)
-  private static func prefetch(arrayAt offset: Int, in entry: UnsafeRawPointer, lines: Int) {
-    let address = entry.load(fromByteOffset: offset, as: Int.self)
-    for line in 0..<lines { memory_prefetch(UnsafeRawPointer(bitPattern: address &+ 64 * line)) }
+  private static func prefetch(arrayAt offset: Int, in entry: UnsafeRawPointer, bytes: Int) {
+    memory_prefetch(UnsafeRawPointer(bitPattern: entry.load(fromByteOffset: offset, as: Int.self)), bytes)
   }
 
   /// Seven bytes and how many there are from `start` on, up to eight, as a number that is ordered as the keys are. Two keys with one

@@ -1,3 +1,5 @@
+import ProcessIntrinsics
+
 /// Keys in memory, in a hash table of many small parts.
 ///
 /// A copy costs a reference for each part, once one of the two is written to; each part is copied when it is first
@@ -36,6 +38,17 @@ struct MemoryTable: KeyTable {
   func prefetch(_ key: Key) {
     let place = key.place
     parts[part(of: place)].prefetch(place)
+  }
+
+  /// The same for many keys. Each step of the way is asked for for all of them at once, see ``KeyOrder/prefetch(ahead:values:)``.
+  func prefetch(_ entries: ContiguousArray<KeyedValue>) {
+    withUnsafeTemporaryAllocation(of: UInt64.self, capacity: entries.count) { places in
+      for entry in entries.indices { places.initializeElement(at: entry, to: entries[entry].key.place) }
+      parts.withUnsafeBufferPointer { parts in
+        for place in places { memory_prefetch(parts.baseAddress! + part(of: place), 1) }
+      }
+      for place in places { parts[part(of: place)].prefetch(place) }
+    }
   }
 
   mutating func set(_ key: Key, _ value: Value, hash: UInt64) -> UInt64? {

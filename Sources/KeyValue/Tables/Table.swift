@@ -25,6 +25,7 @@
     }
 
     func prefetch(_ key: Key) { if rocks == nil { memory.prefetch(key) } }
+    func prefetch(_ entries: ContiguousArray<KeyedValue>) { if rocks == nil { memory.prefetch(entries) } }
 
     mutating func set(_ key: Key, _ value: Value, hash: UInt64) -> UInt64? {
       rocks == nil ? memory.set(key, value, hash: hash) : rocks!.set(key, value, hash: hash)

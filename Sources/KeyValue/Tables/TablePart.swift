@@ -64,10 +64,9 @@ struct TablePart: Sendable {
   func prefetch(_ place: UInt64) {
     guard count > 0 else { return }
     slots.withUnsafeBufferPointer { slots in
-      let first = UnsafeRawPointer(slots.baseAddress! + home(place))
-      for line in 0..<2 { memory_prefetch(first + 64 * line) }
+      memory_prefetch(slots.baseAddress! + home(place), 64)
       // Their count and that of their references, which a change looks at.
-      memory_prefetch(UnsafeRawPointer(slots.baseAddress!) - 24)
+      memory_prefetch(UnsafeRawPointer(slots.baseAddress!) - 24, 1)
     }
   }
 

@@ -189,9 +189,8 @@ struct EventQueue<Payload>: ~Copyable {
   private func prefetchEvent(_ slot: UInt32) {
     // Without a branch, which could not be foreseen.
     let slot = slot == Self.none ? 0 : Int(slot)
-    memory_prefetch(links + slot)
-    memory_prefetch(slab + slot)
-    memory_prefetch(UnsafeRawPointer(slab + slot + 1) - 1)
+    memory_prefetch(links + slot, 1)
+    memory_prefetch(slab + slot, MemoryLayout<Payload>.size)
   }
 
   @inline(never)

@@ -45,7 +45,7 @@ package struct PackedCommands: Sendable {
       // Nobody has looked at the values that were read: they are fetched all at once, and not one after the other.
       for place in records.indices {
         guard case .ok(.value(let value?)) = records[place].outcome else { continue }
-        value.withUnsafeBytes { for line in 0..<3 { memory_prefetch($0.baseAddress?.advanced(by: 64 * line)) } }
+        value.withUnsafeBytes { memory_prefetch($0.baseAddress, 128) }
       }
       for place in records.indices {
         headers.append(

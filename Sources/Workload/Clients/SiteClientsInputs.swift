@@ -74,12 +74,7 @@ extension SiteClients {
   /// Has the processor fetch the session that an answer is about to reach: it has left the cache while the answer was under way.
   package mutating func prefetch(_ client: ClientID) {
     guard let slot = slot(of: client) else { return }
-    slots.withUnsafeBufferPointer { slots in
-      let session = UnsafeRawPointer(slots.baseAddress! + slot)
-      for offset in stride(from: 0, to: MemoryLayout<ClientSlot>.size + 63, by: 64) {
-        memory_prefetch(session + offset)
-      }
-    }
+    slots.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + slot, MemoryLayout<ClientSlot>.size) }
   }
 
   /// Takes a server's answer.
