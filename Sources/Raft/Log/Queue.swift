@@ -20,9 +20,9 @@ struct Queue<Element: Sendable>: Sendable {
       return offset == 0 ? first! : others[head + offset - 1]
     }
     @inline(__always)
-    _modify {
-      precondition(offset >= 0, "queue offset \(offset) is negative")
-      if offset == 0 { yield &first! } else { yield &others[head + offset - 1] }
+    set {
+      precondition(offset >= 0 && first != nil, "a queue has no element at \(offset)")
+      if offset == 0 { first = newValue } else { others[head + offset - 1] = newValue }
     }
   }
 

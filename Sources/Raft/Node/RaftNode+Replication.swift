@@ -353,7 +353,11 @@ extension RaftNode {
     let before = commitIndex
     advanceCommit(to: reached)
     let first = max(before.next, leadership.termStart)
-    if first <= reached { leadership.uncommittedBytes -= log.cost(from: first, through: reached) }
+    if reached == log.lastIndex {
+      leadership.uncommittedBytes = 0
+    } else if first <= reached {
+      leadership.uncommittedBytes -= log.cost(from: first, through: reached)
+    }
     leadership.commitToAnnounce = true
     recountAhead()
     if settings.thriftInterval > .zero { noteSparesOfCommit() }
