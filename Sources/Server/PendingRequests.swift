@@ -132,8 +132,9 @@ struct PendingReads: Sendable {
     }
   }
 
-  /// The next read that can be answered, and whether it may be served.
-  mutating func popReady(applied: LogIndex) -> (read: Waiting, isServed: Bool)? {
+  /// Ends the next batch that can be answered: how many reads it has, each of which is to be taken by ``removeFirst()``, and whether
+  /// they may be served.
+  mutating func popReady(applied: LogIndex) -> (count: Int, isServed: Bool)? {
     guard let first = batches.first else { return nil }
     let isServed: Bool
     switch first.state {
@@ -144,7 +145,11 @@ struct PendingReads: Sendable {
       isServed = true
       freshAsOf = max(freshAsOf ?? first.asked, first.asked)
     }
-    if first.count == 1 { batches.removeFirst() } else { batches[0].count -= 1 }
-    return (reads.removeFirst(), isServed)
+    batches.removeFirst()
+    return (first.count, isServed)
   }
+
+  /// The read that has waited longest.
+  @inline(__always)
+  mutating func removeFirst() -> Waiting { reads.removeFirst() }
 }

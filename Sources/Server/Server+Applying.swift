@@ -99,15 +99,20 @@ extension Server {
   }
 
   mutating func answerReads() {
-    while let (read, isServed) = reads.popReady(applied: readableIndex) {
-      if isServed, store.isSharded, let refusal = store.refusal(of: read.query) {
-        reply(refusal, to: read.address, read.client, read.sequence)
-      } else if isServed {
-        effects.operations += 1
-        reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence)
-      } else {
-        reply(.redirect(to: node.role == .leader ? nil : node.leader), to: read.address, read.client, read.sequence)
-      }
+    while let (count, isServed) = reads.popReady(applied: readableIndex) {
+      for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
+    }
+  }
+
+  @inline(__always)
+  private mutating func answer(_ read: PendingReads.Waiting, isServed: Bool) {
+    if isServed, store.isSharded, let refusal = store.refusal(of: read.query) {
+      reply(refusal, to: read.address, read.client, read.sequence)
+    } else if isServed {
+      effects.operations += 1
+      reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence)
+    } else {
+      reply(.redirect(to: node.role == .leader ? nil : node.leader), to: read.address, read.client, read.sequence)
     }
   }
 }

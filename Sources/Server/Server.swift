@@ -259,7 +259,7 @@ package struct Server: Sendable {
   }
 
   mutating func reply(
-    _ outcome: ClientReply.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
+    _ outcome: consuming ClientReply.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
   ) {
     effects.replies.append(
       AddressedReply(

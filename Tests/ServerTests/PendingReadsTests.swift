@@ -17,8 +17,9 @@ import Testing
 
   private mutating func served() -> [UInt64] {
     var numbers: [UInt64] = []
-    while reads.mayHaveReady, let (read, isServed) = reads.popReady(applied: LogIndex(9)) {
-      if isServed { numbers.append(read.sequence.rawValue) }
+    while reads.mayHaveReady, let (count, isServed) = reads.popReady(applied: LogIndex(9)) {
+      let batch = (0..<count).map { _ in reads.removeFirst().sequence.rawValue }
+      if isServed { numbers += batch }
     }
     return numbers
   }

@@ -44,8 +44,9 @@ package enum Jitter: Hashable, Sendable {
     }
     // Written so that "not a number" becomes zero.
     guard nanoseconds > 0 else { return .zero }
+    // Not `rounded()`, which is a call of the C library.
     return nanoseconds < Double(Self.longest.nanoseconds)
-      ? TimeSpan(nanoseconds: Int64(nanoseconds.rounded())) : Self.longest
+      ? TimeSpan(nanoseconds: Int64(nanoseconds + 0.5)) : Self.longest
   }
 
   /// What is wrong with the parameters, or nil.

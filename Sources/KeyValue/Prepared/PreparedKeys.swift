@@ -61,12 +61,12 @@ package final class PreparedKeys: Hashable, Sendable {
       let size = length(number)
       let mark = min(key.count, size)
       // `Value(repeating:count:)` asks the runtime for the array's type each time, which costs more than all the rest.
-      var value = Value(repeatElement(UInt8(ascii: "."), count: size))
-      value.withUnsafeMutableBufferPointer { value in
+      return Value(unsafeUninitializedCapacity: size) { value, count in
+        UnsafeMutableBufferPointer(rebasing: value[..<size]).initialize(repeating: UInt8(ascii: "."))
+        count = size
         key.withBytes { _ = value.update(fromContentsOf: UnsafeBufferPointer(rebasing: $0[..<mark])) }
         if size > mark { value[mark] = UInt8(ascii: ";") }
       }
-      return value
     }
   }
 

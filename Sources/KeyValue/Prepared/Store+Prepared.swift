@@ -22,14 +22,12 @@ extension Store {
   /// The value of a prepared key that the table does not have; nil when it was removed or never was.
   @inline(never)
   func preparedValue(of key: Key) -> Value? {
-    guard let prepared, !isRemoved(key) else { return nil }
-    return prepared.keys.value(of: key)
+    isRemoved(key) ? nil : prepared?.keys.value(of: key)
   }
 
   @inline(never)
   func preparedLength(of key: Key) -> Int? {
-    guard let prepared, !isRemoved(key) else { return nil }
-    return prepared.keys.length(of: key)
+    isRemoved(key) ? nil : prepared?.keys.length(of: key)
   }
 
   private func isRemoved(_ key: Key) -> Bool {

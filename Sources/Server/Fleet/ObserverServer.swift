@@ -218,14 +218,18 @@ package struct ObserverServer: Sendable {
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while let (read, isServed) = reads.popReady(applied: readable) {
-      if isServed, store.isSharded, let refusal = store.refusal(of: read.query) {
-        reply(refusal, to: read.address, read.client, read.sequence)
-      } else if isServed {
-        serve(read.query, to: read.address, read.client, read.sequence)
-      } else {
-        reply(.redirect(to: node.leader), to: read.address, read.client, read.sequence)
-      }
+    while let (count, isServed) = reads.popReady(applied: readable) {
+      for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
+    }
+  }
+
+  private mutating func answer(_ read: PendingReads.Waiting, isServed: Bool) {
+    if isServed, store.isSharded, let refusal = store.refusal(of: read.query) {
+      reply(refusal, to: read.address, read.client, read.sequence)
+    } else if isServed {
+      serve(read.query, to: read.address, read.client, read.sequence)
+    } else {
+      reply(.redirect(to: node.leader), to: read.address, read.client, read.sequence)
     }
   }
 

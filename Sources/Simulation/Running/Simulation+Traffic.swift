@@ -130,12 +130,14 @@ extension Simulation {
   private mutating func sendRequests(_ slot: Int) {
     clients[slot].sends.turnRound()
     while let send = clients[slot].sends.popLast() {
-      guard exists(send.to) else { continue }
-      let bytes = MessageSizes.bytes(send.request)
+      let server = send.to
+      let request = (consume send).request
+      guard exists(server) else { continue }
+      let bytes = MessageSizes.bytes(request)
       let message = SimulatedEvent.request(
-        send.request, to: send.to, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
-        incarnation: machines[send.to.slot].incarnation)
-      transmit(message, from: clientEndpoints[slot], to: machines[send.to.slot].endpoint, bytes, at: now)
+        consume request, to: server, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
+        incarnation: machines[server.slot].incarnation)
+      transmit(message, from: clientEndpoints[slot], to: machines[server.slot].endpoint, bytes, at: now)
     }
   }
 }

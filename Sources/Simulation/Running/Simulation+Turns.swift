@@ -131,12 +131,14 @@ extension Simulation {
     while let addressed = effects.pointee.replies.popLast() {
       let bytes = MessageSizes.bytes(addressed)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
-      if addressed.to == Simulation.moverAddress {
-        sendToMover(addressed.reply, slot, bytes, ready: ready)
+      let address = addressed.to
+      let reply = (consume addressed).reply
+      if address == Simulation.moverAddress {
+        sendToMover(consume reply, slot, bytes, ready: ready)
         continue
       }
-      let target = UInt32(truncatingIfNeeded: addressed.to.rawValue)
-      let message = SimulatedEvent.reply(addressed.reply, from: machine.pointee.id, to: target)
+      let target = UInt32(truncatingIfNeeded: address.rawValue)
+      let message = SimulatedEvent.reply(consume reply, from: machine.pointee.id, to: target)
       send(message, slot, to: clientEndpoints[Int(target)], bytes, ready: ready)
     }
     machine.pointee.counters.cpuBusy = machine.pointee.counters.cpuBusy + (ready - began)

@@ -65,8 +65,7 @@ struct OutputBytes: ~Copyable, @unchecked Sendable {
   }
 
   @inline(__always)
-  mutating func append(text: String) {
-    var text = text
+  mutating func append(text: consuming String) {
     text.withUTF8 { append($0) }
   }
 

@@ -35,8 +35,7 @@ package struct RowEncoder: ~Copyable {
   mutating func none() { endField() }
 
   /// A text, quoted when it has to be.
-  mutating func text(_ value: String) {
-    var value = value
+  mutating func text(_ value: consuming String) {
     value.withUTF8 { bytes in
       if RowEncoder.needsQuotes(bytes) { quoted(bytes) } else { output.append(bytes) }
     }

@@ -88,7 +88,8 @@ struct OutageDetector: Sendable {
     open.add(from: intended, to: end, threshold: threshold)
     if isSuccess {
       if end - open.start > threshold { closed.append(ClosedGap(gap: open, end: end)) }
-      open = Gap(start: max(open.start, end))
+      open.start = max(open.start, end)
+      open.waits.removeAll(keepingCapacity: true)
     }
     settle(since: end - horizon, found: found)
     isQuiet = closed.isEmpty && open.waits.isEmpty

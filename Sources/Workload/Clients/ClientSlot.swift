@@ -81,24 +81,23 @@ struct ClientSlot: Sendable {
   var server: NodeID?
   var role: Responder?
 
-  /// Begins an operation, whose first command follows.
+  /// Begins an operation with the command that was just taken.
   mutating func begin(
-    _ kind: OperationKind, of key: Key, phase: Int, consistency: ReadConsistency, number: SequenceNumber,
-    intended: Instant, at now: Instant
+    _ kind: OperationKind, phase: Int, consistency: ReadConsistency, intended: Instant
   ) {
     self.phase = phase
     self.kind = kind
-    self.key = key
+    key = operation.key
     self.consistency = consistency
     self.intended = intended
-    first = number
-    began = now
+    first = sequence
+    began = started
     repetitions = 0
   }
 
   /// Begins a command, of which nothing was sent so far.
   mutating func take(
-    _ operation: Operation, _ continuation: Continuation, sequence: SequenceNumber, at now: Instant
+    _ operation: consuming Operation, _ continuation: Continuation, sequence: SequenceNumber, at now: Instant
   ) {
     self.sequence = sequence
     self.continuation = continuation

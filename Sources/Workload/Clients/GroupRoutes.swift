@@ -28,9 +28,12 @@ struct GroupRoutes: Sendable {
   /// it turns the client away until they are.
   @inline(__always)
   func group(of operation: Operation) -> GroupID {
-    if tables.count == 1 { return .first }
+    if isSingle { return .first }
     return GroupID(UInt16(place(of: router.group(of: operation.key))))
   }
+
+  /// Whether there is one group alone. Who asks first need not copy an operation to ask for its group.
+  var isSingle: Bool { tables.count == 1 }
 
   mutating func learn(_ router: KeyRouter) {
     if router.version > self.router.version { self.router = router }

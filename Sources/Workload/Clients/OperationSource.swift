@@ -61,21 +61,29 @@ struct OperationSource: Sendable {
     }
     let position = choosers[phase].position(in: space, &random)
     let key = key(at: position, phase: phase, kind: kind)
-    var draft = Draft(kind: kind, operation: .get(key), continuation: .none)
+    let operation: Operation =
+      switch kind {
+      case .read, .insert, .readModifyWrite, .compareAndSwap, .scan: .get(key)
+      case .update: .put(key, ValueMaker.value(client, sequence, size: values[phase].draw(&random)))
+      case .delete: .delete(key)
+      case .increment: .increment(key, by: 1)
+      case .append: .append(key, ValueMaker.mark(client, sequence))
+      }
+    return Draft(kind: kind, operation: operation, continuation: drawContinuation(of: kind, at: position, phase: phase))
+  }
+
+  /// What follows on the first step of an operation on a key that exists.
+  private mutating func drawContinuation(
+    of kind: OperationKind, at position: Int, phase: Int
+  ) -> ClientSlot.Continuation {
     switch kind {
-    case .read, .insert: break
-    case .update:
-      draft.operation = .put(key, ValueMaker.value(client, sequence, size: values[phase].draw(&random)))
-    case .readModifyWrite: draft.continuation = .put(size: values[phase].draw(&random))
-    case .compareAndSwap: draft.continuation = .swap(size: values[phase].draw(&random))
+    case .readModifyWrite: return .put(size: values[phase].draw(&random))
+    case .compareAndSwap: return .swap(size: values[phase].draw(&random))
     case .scan:
-      let length = 1 + Int(random.next(below: UInt64(longestScan)))
-      if length > 1 { draft.continuation = .scan(position: position, left: length - 1) }
-    case .delete: draft.operation = .delete(key)
-    case .increment: draft.operation = .increment(key, by: 1)
-    case .append: draft.operation = .append(key, ValueMaker.mark(client, sequence))
+      let left = Int(random.next(below: UInt64(longestScan)))
+      return left > 0 ? .scan(position: position, left: left) : .none
+    case .read, .insert, .update, .delete, .increment, .append: return .none
     }
-    return draft
   }
 
   /// The step after one that ended well; nil when the operation is complete.

@@ -8,21 +8,12 @@ extension SiteClients {
   mutating func begin(_ slot: Int, phase: Int, intended: Instant, at now: Instant) {
     let sequence = nextSequence(slot)
     let draft = source.draw(phase: phase, client: client(slot), sequence: sequence)
-    slots[slot].begin(
-      draft.kind, of: draft.operation.key, phase: phase, consistency: phases[phase].consistency, number: sequence,
-      intended: intended, at: now)
+    let (kind, continuation) = (draft.kind, draft.continuation)
+    slots[slot].take((consume draft).operation, continuation, sequence: sequence, at: now)
+    slots[slot].begin(kind, phase: phase, consistency: phases[phase].consistency, intended: intended)
     busyCount += 1
-    take(slot, draft.operation, draft.continuation, sequence: sequence, at: now)
-    if source.isExhausted { stop(at: now) }
-  }
-
-  /// Takes a step of the operation that a session is busy with.
-  private mutating func take(
-    _ slot: Int, _ operation: Operation, _ continuation: ClientSlot.Continuation, sequence: SequenceNumber,
-    at now: Instant
-  ) {
-    slots[slot].take(operation, continuation, sequence: sequence, at: now)
     attempt(slot, at: now)
+    if source.isExhausted { stop(at: now) }
   }
 
   private func nextSequence(_ slot: Int) -> SequenceNumber { SequenceNumber(slots[slot].sequence.rawValue + 1) }
@@ -45,7 +36,7 @@ extension SiteClients {
   /// Finds the group that has the key by now; what was found out about servers of another one says nothing any more.
   @inline(__always)
   private mutating func routeAnew(_ slot: Int) {
-    let group = routes.group(of: slots[slot].operation)
+    let group = routes.isSingle ? .first : routes.group(of: slots[slot].operation)
     if group == slots[slot].group { return }
     slots[slot].group = group
     slots[slot].skipped = 0
@@ -177,7 +168,8 @@ extension SiteClients {
       {
         guard hasTime(slot, at: now) else { return conclude(slot, .failed, at: now) }
         slots[slot].repetitions += slots[slot].attempts - 1
-        return take(slot, step.operation, step.continuation, sequence: sequence, at: now)
+        slots[slot].take(step.operation, step.continuation, sequence: sequence, at: now)
+        return attempt(slot, at: now)
       }
     }
     conclude(slot, OperationRecord.Outcome(outcome), at: now)
