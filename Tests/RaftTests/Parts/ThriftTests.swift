@@ -99,6 +99,15 @@ import Testing
     #expect(try propose(to: &leader) == [1: 1, 3: 1])
   }
 
+  @Test func nobodyIsLeftOutWhileThereIsASecretary() throws {
+    var leader = busyLeader()
+    // It has room for nobody, so that all are sent their entries directly.
+    let enlistment = Enlistment(
+      incarnation: Incarnation(1), locality: Locality(0), capacity: 0, isRetiring: false, feed: nil)
+    leader.receive(.enlistment(enlistment), from: 100)
+    #expect(try propose(to: &leader) == [1: 1, 2: 1])
+  }
+
   @Test func whatIsOwedDoesNotCutAWaveThatWaitsInTwo() throws {
     var leader = busyLeader()
     for _ in 1...2 { _ = try propose(to: &leader) }
