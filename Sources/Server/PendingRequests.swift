@@ -123,7 +123,7 @@ struct PendingReads: Sendable {
     }
   }
 
-  /// Whether ``popReady(applied:)`` may have a read; most turns have none, and ask no more than this.
+  /// Whether ``endReadyBatch(applied:)`` may have a batch; most turns have none, and ask no more than this.
   @inline(__always)
   var mayHaveReady: Bool {
     switch batches.first?.state {
@@ -134,7 +134,7 @@ struct PendingReads: Sendable {
 
   /// Ends the next batch that can be answered: how many reads it has, each of which is to be taken by ``removeFirst()``, and whether
   /// they may be served.
-  mutating func popReady(applied: LogIndex) -> (count: Int, isServed: Bool)? {
+  mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
     guard let first = batches.first else { return nil }
     let isServed: Bool
     switch first.state {

@@ -99,7 +99,7 @@ extension Server {
   }
 
   mutating func answerReads() {
-    while let (count, isServed) = reads.popReady(applied: readableIndex) {
+    while let (count, isServed) = reads.endReadyBatch(applied: readableIndex) {
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

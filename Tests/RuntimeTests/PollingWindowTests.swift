@@ -65,6 +65,8 @@ import Testing
     var loop = busy
     let afterLongWait = loop.turn(after: .milliseconds(5), awaitsAnswer: true)
     loop.yield(for: .milliseconds(3))
+    // So that the next wait is short again.
+    loop.turn()
     let besideOtherWork = loop.turn(awaitsAnswer: true)
     #expect(!afterLongWait && !besideOtherWork)
   }

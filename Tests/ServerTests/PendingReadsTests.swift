@@ -17,7 +17,7 @@ import Testing
 
   private mutating func served() -> [UInt64] {
     var numbers: [UInt64] = []
-    while reads.mayHaveReady, let (count, isServed) = reads.popReady(applied: LogIndex(9)) {
+    while reads.mayHaveReady, let (count, isServed) = reads.endReadyBatch(applied: LogIndex(9)) {
       let batch = (0..<count).map { _ in reads.removeFirst().sequence.rawValue }
       if isServed { numbers += batch }
     }

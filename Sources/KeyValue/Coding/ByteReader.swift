@@ -15,7 +15,8 @@ struct ByteReader {
   }
 
   var remaining: Int { range.upperBound - offset }
-  private var taken: Int { offset &- range.lowerBound }
+  /// How many bytes were read, which is where an error says that it is.
+  var taken: Int { offset &- range.lowerBound }
 
   mutating func byte() throws(CodingError) -> UInt8 {
     guard offset < range.upperBound else { throw .truncated(at: taken) }

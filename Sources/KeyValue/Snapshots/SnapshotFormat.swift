@@ -38,7 +38,7 @@ enum SnapshotFormat {
   /// The longest piece of a shard's encoding, and of a part of a state machine's snapshot, in bytes: it fits into a frame whatever the limits are.
   static func pieceBytes(_ limits: StoreLimits) -> Int { min(limits.valueBytes, 1 << 20) }
 
-  /// The hash of the frame that a part of the bytes is.
+  /// The hash of the frame in `range`.
   static func frameHash(_ bytes: [UInt8], in range: Range<Int>) -> UInt64 {
     var hash = StableHash(seed: checksumSeed)
     hash.combine(bytes, in: range)

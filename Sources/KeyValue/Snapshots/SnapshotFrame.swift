@@ -112,7 +112,7 @@ enum SnapshotFrame {
     writer.bytes(value)
   }
 
-  /// Reads the frame that a part of the bytes is.
+  /// Reads the frame in `range`.
   init(decoding bytes: [UInt8], in range: Range<Int>) throws(CodingError) {
     var reader = ByteReader(bytes, in: range)
     let tag = try reader.byte()

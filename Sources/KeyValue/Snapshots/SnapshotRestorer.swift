@@ -3,7 +3,7 @@ import Raft
 /// Builds a store from the chunks of a snapshot, cut anywhere. It believes nothing that it has not checked.
 ///
 /// The store it builds is a new one: the caller's own state stays as it is until ``finish()`` has succeeded. After
-/// an error the restorer repeats that error. It holds at most a few frames and one chunk beside the new store.
+/// an error the restorer repeats that error. It holds at most a few frames, one chunk and a MiB of values beside the new store.
 package struct SnapshotRestorer: Sendable {
   private enum Stage: Sendable {
     case preamble
@@ -13,6 +13,8 @@ package struct SnapshotRestorer: Sendable {
   }
 
   private static let entriesAtOnce = 64
+  /// An entry with a longer value is set at once, so that those that wait take little memory.
+  private static let longestWaitingValue = 16 << 10
 
   private let limits: StoreLimits
   private let tables: TableSource
@@ -158,10 +160,11 @@ package struct SnapshotRestorer: Sendable {
     }
   }
 
-  /// Sets entries a few at a time: their places lie all over a large table, and are fetched meanwhile.
+  /// Sets many entries together: their places lie all over a large table, and are fetched side by side.
   private mutating func add(_ key: Key, _ value: Value) {
     entries.append(KeyedValue(key, value))
-    guard entries.count == SnapshotRestorer.entriesAtOnce || keysLeft == 0 else { return }
+    let isLong = value.count > SnapshotRestorer.longestWaitingValue
+    guard isLong || entries.count == SnapshotRestorer.entriesAtOnce || keysLeft == 0 else { return }
     store.table.prefetch(entries)
     for entry in entries { store.set(entry.key, entry.value) }
     entries.removeAll(keepingCapacity: true)

@@ -40,7 +40,7 @@ struct MemoryTable: KeyTable {
     parts[part(of: place)].prefetch(place)
   }
 
-  /// The same for many keys. Each step of the way is asked for for all of them at once, see ``KeyOrder/prefetch(ahead:values:)``.
+  /// The same for many keys. Each step of the way is fetched for all of them at once, see ``KeyOrder/prefetch(ahead:values:)``.
   func prefetch(_ entries: ContiguousArray<KeyedValue>) {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: entries.count) { places in
       for entry in entries.indices { places.initializeElement(at: entry, to: entries[entry].key.place) }

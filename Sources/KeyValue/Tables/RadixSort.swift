@@ -4,7 +4,7 @@ extension UnsafeMutableBufferPointer where Element: BitwiseCopyable {
   @inline(__always)
   func sort(byWord word: (Element) -> UInt64) {
     var source = self
-    // Below some hundred, to count for every byte takes longer than to compare.
+    // Below a few hundred, to count for every byte takes longer than to compare.
     guard count > 256 else { return source.sort { word($0) < word($1) } }
     let spare = UnsafeMutableBufferPointer.allocate(capacity: count)
     defer { spare.deallocate() }

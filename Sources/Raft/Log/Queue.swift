@@ -19,6 +19,7 @@ struct Queue<Element: Sendable>: Sendable {
       precondition(offset >= 0, "queue offset \(offset) is negative")
       return offset == 0 ? first! : others[head + offset - 1]
     }
+    // Not `_modify`, which allocates where it yields in two places.
     @inline(__always)
     set {
       precondition(offset >= 0 && first != nil, "a queue has no element at \(offset)")

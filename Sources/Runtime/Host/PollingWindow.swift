@@ -8,14 +8,14 @@ struct PollingWindow {
   /// Turns with more operations are batches, which share the time that it takes to wake.
   static let mostOperations = 4
   /// How long only answers are looked for after a batch: the turns between two of them are small.
-  static let pauseAfterBatch = TimeSpan.milliseconds(10)
+  static let restraintAfterBatch = TimeSpan.milliseconds(10)
   static let longestPause = TimeSpan.seconds(1)
 
   private let length: TimeSpan
   private var end = Instant.zero
   private var lastTurnEnd: Instant?
   /// Before this a window opens only for an answer.
-  private var batchesEnd = Instant.zero
+  private var restraintEnd = Instant.zero
   /// No window opens before this.
   private var pauseEnd = Instant.zero
   /// The pause that followed when the processor was lost last, less what has gone well since.
@@ -28,9 +28,9 @@ struct PollingWindow {
   /// Takes note of a turn: the window opens if the wait for it was shorter than a window.
   mutating func noteTurn(from began: Instant, to now: Instant, operations: Int, awaitsAnswer: Bool) {
     if isOpen(at: began) { pause = pause - pause / 8 }
-    if operations > PollingWindow.mostOperations { batchesEnd = now + PollingWindow.pauseAfterBatch }
+    if operations > PollingWindow.mostOperations { restraintEnd = now + PollingWindow.restraintAfterBatch }
     let cameSoon = lastTurnEnd.map { began - $0 < length } ?? false
-    end = cameSoon && now >= pauseEnd && (awaitsAnswer || now >= batchesEnd) ? now + length : now
+    end = cameSoon && now >= pauseEnd && (awaitsAnswer || now >= restraintEnd) ? now + length : now
     lastTurnEnd = now
   }
 

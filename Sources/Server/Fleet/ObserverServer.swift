@@ -218,7 +218,7 @@ package struct ObserverServer: Sendable {
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while let (count, isServed) = reads.popReady(applied: readable) {
+    while let (count, isServed) = reads.endReadyBatch(applied: readable) {
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

@@ -32,7 +32,7 @@ struct GroupRoutes: Sendable {
     return GroupID(UInt16(place(of: router.group(of: operation.key))))
   }
 
-  /// Whether there is one group alone. Who asks first need not copy an operation to ask for its group.
+  /// Whether there is one group alone. To ask this first spares the copy of an operation that ``group(of:)`` is given.
   var isSingle: Bool { tables.count == 1 }
 
   mutating func learn(_ router: KeyRouter) {

@@ -91,6 +91,20 @@ import Testing
     #expect(fed.replies[0].role == .observer && fed.questions.isEmpty)
   }
 
+  @Test("An answer is awaited while reads wait for their index") func awaitsAnswer() {
+    func awaits(_ fed: Fed) -> Bool {
+      let process = ServerProcess.observer(fed.server)
+      defer { process.deallocate() }
+      return process.awaitsAnswer
+    }
+    var fed = Fed()
+    fed.ask(1, .linearizable)
+    fed.settle()
+    #expect(awaits(fed))
+    fed.answer(fed.questions[0], fed.index)
+    #expect(!awaits(fed))
+  }
+
   @Test("What was applied is reported to those who ask for it, and to nobody else") func reports() {
     for reports in [false, true] {
       var settings = ServerSettings()
