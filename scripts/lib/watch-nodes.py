@@ -33,22 +33,26 @@ def metrics(port):
     return {name: float(value) for name, _, value in lines}
 
 
-def kernel_bytes():
+def connections(options):
+    """The two ends of each established TCP connection on this machine, and what `ss` says of it."""
+    text = subprocess.run(["ss", "-tnHO", options], check=True, capture_output=True, text=True).stdout
+    return {tuple(line.split()[3:5]): line for line in text.splitlines() if line.startswith("ESTAB")}
+
+
+def owners():
+    """The process that has each connection. To find that out takes long."""
+    found = {ends: re.search(r"pid=(\d+)", line) for ends, line in connections("-p").items()}
+    return {ends: int(process.group(1)) for ends, process in found.items() if process}
+
+
+def kernel_bytes(owner):
     """What was sent over each TCP connection on this machine, by the processes at its two ends."""
-    text = subprocess.run(["ss", "-tinpHO"], check=True, capture_output=True, text=True).stdout
-    ends, sent = {}, []
-    for line in text.splitlines():
-        state, _, _, local, remote = line.split()[:5]
-        process, count = re.search(r"pid=(\d+)", line), re.search(r"bytes_sent:(\d+)", line)
-        if state != "ESTAB" or process is None:
-            continue
-        ends[local, remote] = int(process.group(1))
-        sent.append((local, remote, int(count.group(1)) if count else 0))
     total = {}
-    for local, remote, count in sent:
-        if (remote, local) in ends:
-            pair = ends[local, remote], ends[remote, local]
-            total[pair] = total.get(pair, 0) + count
+    for (local, remote), line in connections("-i").items():
+        count = re.search(r"bytes_sent:(\d+)", line)
+        if count and (local, remote) in owner and (remote, local) in owner:
+            pair = owner[local, remote], owner[remote, local]
+            total[pair] = total.get(pair, 0) + int(count.group(1))
     return total
 
 
@@ -60,8 +64,11 @@ def egress(seconds, leader, others):
         return time.monotonic(), metrics(port)
 
     def look():
-        # The sockets are looked at between two looks at the page, whose mean is of the same moment.
-        (earlier, said_earlier), kernel, (later, said_later) = said(), kernel_bytes(), said()
+        # The sockets are looked at between two looks at the page, whose mean is of about the same moment: the more so, the
+        # shorter all that takes.
+        owner = owners()
+        tries = [(said(), kernel_bytes(owner), said()) for _ in range(5)]
+        (earlier, said_earlier), kernel, (later, said_later) = min(tries, key=lambda each: each[2][0] - each[0][0])
 
         def mean(name):
             return (said_earlier.get(name, 0) + said_later.get(name, 0)) / 2
