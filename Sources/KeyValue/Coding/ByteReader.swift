@@ -2,39 +2,40 @@
 struct ByteReader {
   private let source: [UInt8]
   private let range: Range<Int>
-  private(set) var offset: Int
+  /// Where in `source` the next byte is.
+  private var next: Int
 
   init(_ source: [UInt8]) { self.init(source, in: 0..<source.count) }
 
-  /// Reads a part of `source`, which must contain `range`. Errors count bytes from its beginning.
+  /// Reads a part of `source`, which must contain `range`.
   init(_ source: [UInt8], in range: Range<Int>) {
     precondition(range.upperBound <= source.count, "a reader was made for bytes that are not there")
     self.source = source
-    offset = range.lowerBound
+    next = range.lowerBound
     self.range = range
   }
 
-  var remaining: Int { range.upperBound - offset }
-  /// How many bytes were read, which is where an error says that it is.
-  var taken: Int { offset &- range.lowerBound }
+  var remaining: Int { range.upperBound - next }
+  /// How many bytes were read: errors count from the beginning of what is read, not of `source`.
+  var offset: Int { next &- range.lowerBound }
 
   mutating func byte() throws(CodingError) -> UInt8 {
-    guard offset < range.upperBound else { throw .truncated(at: taken) }
-    defer { offset += 1 }
-    return source[offset]
+    guard next < range.upperBound else { throw .truncated(at: offset) }
+    defer { next += 1 }
+    return source[next]
   }
 
   mutating func varint() throws(CodingError) -> UInt64 {
-    let start = taken
+    let start = offset
     var value: UInt64 = 0
     var shift: UInt64 = 0
     while true {
-      let next = try byte()
+      let digit = try byte()
       // The tenth byte has room for one bit, and a last byte of zero would be superfluous.
-      if shift == 63, next > 1 { throw .malformedNumber(at: start) }
-      value |= UInt64(next & 0x7F) << shift
-      if next < 0x80 {
-        if next == 0, shift > 0 { throw .malformedNumber(at: start) }
+      if shift == 63, digit > 1 { throw .malformedNumber(at: start) }
+      value |= UInt64(digit & 0x7F) << shift
+      if digit < 0x80 {
+        if digit == 0, shift > 0 { throw .malformedNumber(at: start) }
         return value
       }
       shift += 7
@@ -54,9 +55,9 @@ struct ByteReader {
 
   /// So many bytes, which are not copied.
   mutating func slice(of count: UInt64) throws(CodingError) -> ArraySlice<UInt8> {
-    guard count <= UInt64(remaining) else { throw .truncated(at: taken) }
-    defer { offset += Int(count) }
-    return source[offset..<offset + Int(count)]
+    guard count <= UInt64(remaining) else { throw .truncated(at: offset) }
+    defer { next += Int(count) }
+    return source[next..<next + Int(count)]
   }
 
   mutating func optionalBytes() throws(CodingError) -> [UInt8]? {

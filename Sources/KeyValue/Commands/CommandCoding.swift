@@ -137,7 +137,7 @@ extension Operation {
   ) throws(CodingError) -> NonEmpty<Element> {
     let start = reader.offset
     let count = try reader.varint()
-    guard count <= UInt64(reader.remaining) else { throw .truncated(at: reader.taken) }
+    guard count <= UInt64(reader.remaining) else { throw .truncated(at: reader.offset) }
     var elements: [Element] = []
     for _ in 0..<count { elements.append(try read(&reader)) }
     guard let list = NonEmpty(elements) else { throw .malformedNumber(at: start) }

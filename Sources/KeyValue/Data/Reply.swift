@@ -176,7 +176,7 @@ package struct Reply: Hashable, Sendable {
     /// A number of things, each of which takes a byte at least.
     private mutating func count() throws(CodingError) -> Int {
       let value = try reader.varint()
-      guard value <= UInt64(remaining) else { throw .truncated(at: reader.taken) }
+      guard value <= UInt64(remaining) else { throw .truncated(at: reader.offset) }
       return Int(value)
     }
 

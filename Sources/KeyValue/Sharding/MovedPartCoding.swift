@@ -77,7 +77,7 @@ extension MovedPart.Sessions {
 extension ByteReader {
   /// A number of things, each of which takes a byte at least or is one of few.
   mutating func count() throws(CodingError) -> Int {
-    let start = taken
+    let start = offset
     let value = try varint()
     guard value <= UInt64(Int32.max) else { throw .malformedNumber(at: start) }
     return Int(value)

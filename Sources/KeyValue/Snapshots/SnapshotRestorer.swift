@@ -133,7 +133,8 @@ package struct SnapshotRestorer: Sendable {
       throw .frameTooLong(length, offset: offset + start)
     }
     guard UInt64(reader.remaining) >= length else { return nil }
-    return reader.offset..<reader.offset + Int(length)
+    let first = start + reader.offset
+    return first..<first + Int(length)
   }
 
   private func restoredShard(at position: Int) throws(SnapshotError) -> Shard {

@@ -47,7 +47,7 @@ struct GroupRoutes: Sendable {
 
   /// Whether a server may be one of a group's: with one group any may, also one that was not known so far.
   func mayBelong(_ server: NodeID, to group: GroupID) -> Bool {
-    tables.count == 1 || self[group].contains(server)
+    isSingle || self[group].contains(server)
   }
 
   mutating func noteLeader(_ server: NodeID, of group: GroupID) {
