@@ -106,7 +106,9 @@ package struct Server: Sendable {
   // MARK: Inputs
 
   /// Takes a message from another member.
-  package mutating func receive(_ envelope: Envelope, at now: Instant) { node.receive(envelope, at: now) }
+  package mutating func receive(_ envelope: consuming Envelope, at now: Instant) {
+    node.receive(consuming: envelope, at: now)
+  }
 
   /// Tells the server that time has passed ``nextDeadline``.
   package mutating func advance(to now: Instant) {

@@ -107,7 +107,7 @@ extension ServerProcess {
 
   /// Takes a message of another node.
   @inline(__always)
-  package func take(_ envelope: Envelope, at local: Instant) {
+  package func take(_ envelope: consuming Envelope, at local: Instant) {
     switch self {
     case .member(let server): server.pointee.receive(envelope, at: local)
     case .secretary(let server): server.pointee.receive(envelope, at: local)

@@ -53,11 +53,10 @@ struct CoreGroup: ~Copyable {
 
   /// Runs until at least this many more messages are delivered; returns how many were.
   mutating func run(_ load: Load, messages: Int) -> Int {
-    let start = delivered
+    let (start, commands) = (delivered, load == .single ? single : batch)
     while delivered - start < messages {
       switch load {
-      case .batches: replicate(batch)
-      case .single: replicate(single)
+      case .batches, .single: replicate(commands)
       case .heartbeats: beat()
       }
     }
@@ -89,7 +88,7 @@ struct CoreGroup: ~Copyable {
       while !queue.isEmpty {
         let envelope = queue.removeFirst()
         let slot = envelope.to.slot
-        nodes[slot].receive(envelope, at: now)
+        nodes[slot].receive(consuming: consume envelope, at: now)
         delivered += 1
         if nodes[slot].role == .leader { isAnswered = true } else { endTurn(of: slot) }
       }

@@ -18,7 +18,10 @@ extension RaftNode {
   /// Does what the node wants: writes are durable at once, messages are queued, entries are applied.
   @inline(__always)
   mutating func drain(into queue: inout MessageQueue, at now: Instant) {
-    if !effects.writes.isEmpty { writesCompleted(through: effects.writes.removeLast().sequence, at: now) }
+    while !effects.writes.isEmpty {
+      writesCompleted(through: effects.writes[0].sequence, at: now)
+      effects.writes.remove(at: 0)
+    }
     queue.append(moving: &effects.messages)
     // Nothing else is wanted of a host here, save that elections are events.
     if !effects.events.isEmpty { effects.events.removeAll(keepingCapacity: true) }

@@ -90,7 +90,7 @@ struct FleetGroup: ~Copyable {
         secretaries[slot - FleetGroup.firstSecretary].receive(envelope, at: now)
         drainSecretary(slot - FleetGroup.firstSecretary)
       } else {
-        nodes[slot].receive(envelope, at: now)
+        nodes[slot].receive(consuming: consume envelope, at: now)
         if nodes[slot].role == .leader { nodes[slot].drain(into: &queue, at: now) } else { endTurn(of: slot) }
       }
     }

@@ -11,6 +11,12 @@ struct EntryBatches: Sendable {
     var entries: [Entry] = []
     /// What the entries take together, if they were appended here; zero for those of a message.
     var bytes = 0
+
+    @inline(__always)
+    mutating func take(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
+      swap(&self.entries, &entries)
+      (self.first, self.bytes) = (first, bytes)
+    }
   }
 
   /// The most bytes of dropped entries that are kept for the sake of their arrays.
@@ -34,14 +40,14 @@ struct EntryBatches: Sendable {
   /// Adds the entries of a message, beginning with index `first`.
   @inline(__always)
   mutating func append(_ entries: consuming [Entry], from first: LogIndex) {
-    push(Batch(first: first, entries: entries))
+    push(&entries, from: first, bytes: 0)
   }
 
   /// Begins a batch of this node's own with an entry, which takes so many bytes.
   mutating func start(at first: LogIndex, with entry: consuming Entry, bytes: Int) {
     var entries = spareArray(atMost: 1)
     if entries.isEmpty { entries.append(entry) } else { entries[0] = entry }
-    push(Batch(first: first, entries: entries, bytes: bytes))
+    push(&entries, from: first, bytes: bytes)
   }
 
   /// The same with commands, which take so many bytes as entries.
@@ -50,8 +56,8 @@ struct EntryBatches: Sendable {
     entries.withUnsafeMutableBufferPointer { entries in
       for place in entries.indices { entries[place] = Entry(term: term, payload: .command(commands[place])) }
     }
-    EntryBatches.add(commands, from: entries.count, in: term, to: &entries)
-    push(Batch(first: first, entries: entries, bytes: bytes))
+    if entries.count < commands.count { EntryBatches.add(commands, from: entries.count, in: term, to: &entries) }
+    push(&entries, from: first, bytes: bytes)
   }
 
   /// The array of a batch that was dropped, if there is one. Its entries are to be overwritten, which costs less than to remove them.
@@ -88,11 +94,12 @@ struct EntryBatches: Sendable {
     for place in first..<commands.count { entries.append(Entry(term: term, payload: .command(commands[place]))) }
   }
 
+  /// Exchanges the entries for the empty array of a free place: to assign them would count references to both.
   @inline(__always)
-  private mutating func push(_ batch: consuming Batch) {
-    if count + spares == ring.count { makeRoom() }
-    ring[place(count)] = batch
-    count += 1
+  private mutating func push(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
+    if count &+ spares == ring.count { makeRoom() }
+    ring[place(count)].take(&entries, from: first, bytes: bytes)
+    count &+= 1
   }
 
   @inline(never)
@@ -199,15 +206,34 @@ struct EntryBatches: Sendable {
     return ring[place].entries[index - ring[place].first].term
   }
 
+  /// The entries of the last batch; there must be one.
+  @inline(__always)
+  var last: [Entry] { ring[place(count &- 1)].entries }
+
+  /// What the last batch takes, if this node made it, it begins at `first` and is within the limits: as what a turn's proposals
+  /// appended nearly always is.
+  @inline(__always)
+  func bytes(ofLastFrom first: LogIndex, maximumCount: Int, maximumBytes: Int) -> Int? {
+    guard count > 0 else { return nil }
+    let last = place(count &- 1)
+    let bytes = ring[last].bytes
+    let fits = bytes > 0 && bytes <= maximumBytes && ring[last].entries.count <= maximumCount
+    return fits && ring[last].first == first ? bytes : nil
+  }
+
   /// The entries from `first` on, which is held: as many as the limits allow and at least one; and what they take.
+  @inline(__always)
   func cut(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
+    if let bytes = bytes(ofLastFrom: first, maximumCount: maximumCount, maximumBytes: maximumBytes) {
+      return (last, bytes)
+    }
+    return gather(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes)
+  }
+
+  @inline(never)
+  private func gather(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
     let start = offset(of: first)
     let skipped = first - ring[place(start)].first
-    if skipped == 0, start == count - 1 {
-      // What this turn's proposals appended.
-      let (length, bytes) = (ring[place(start)].entries.count, ring[place(start)].bytes)
-      if bytes > 0, length <= maximumCount, bytes <= maximumBytes { return (ring[place(start)].entries, bytes) }
-    }
     var (taken, bytes, offset, isFull) = (0, 0, start, false)
     while offset < count, !isFull {
       ring[place(offset)].entries.withUnsafeBufferPointer { entries in

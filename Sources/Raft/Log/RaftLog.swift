@@ -48,11 +48,13 @@ struct RaftLog: Sendable {
   }
 
   /// The entries from `first` on, as many as the limits allow and at least one when there is one.
+  @inline(__always)
   func entries(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> [Entry] {
     cut(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes).entries
   }
 
   /// The same, and what the entries take together.
+  @inline(__always)
   func cut(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
     guard first <= last.index else { return ([], 0) }
     return batches.cut(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes)
@@ -99,14 +101,12 @@ struct RaftLog: Sendable {
 
   /// Appends the entries of a message, whose terms never decrease.
   @inline(__always)
-  mutating func append(contentsOf more: [Entry]) {
+  mutating func append(contentsOf more: consuming [Entry]) {
     guard let terms = more.terms else { return }
-    let first = last.index.next
+    let (first, end) = (last.index.next, last.index + more.count)
+    if terms.upperBound != last.term { lastTermStart = terms.lowerBound == terms.upperBound ? first : end }
+    last = LogPosition(index: end, term: terms.upperBound)
     batches.append(more, from: first)
-    if terms.upperBound != last.term {
-      lastTermStart = terms.lowerBound == terms.upperBound ? first : last.index + more.count
-    }
-    last = LogPosition(index: last.index + more.count, term: terms.upperBound)
   }
 
   /// Cuts off the entries from `first` on.

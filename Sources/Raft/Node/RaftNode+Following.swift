@@ -46,7 +46,10 @@ extension RaftNode {
   }
 
   /// Takes entries, and answers the leader whichever way they came (rules F1 to F3).
-  mutating func onAppendEntries(_ message: AppendEntries, _ scan: EntryScan, from: NodeID, via secretary: NodeID?) {
+  @inline(__always)
+  mutating func onAppendEntries(
+    _ message: consuming AppendEntries, _ scan: EntryScan, from: NodeID, via secretary: NodeID?
+  ) {
     let secretary = settings.acknowledgements == .carried ? secretary : nil
     guard acceptLeader(from, term: message.term, round: message.round) else {
       if fault == nil { reject(message, from: from, via: secretary) }
@@ -56,9 +59,17 @@ extension RaftNode {
     guard message.previous == log.last, !message.entries.isEmpty, !scan.hasConfiguration, !writes.isHardStateDirty,
       arriving == nil, !isBlank
     else { return fitIn(message, from: from, via: secretary) }
-    log.append(contentsOf: message.entries)
-    write(from: message.previous.index.next, entries: message.entries[...])
-    accept(message, from: from, via: secretary)
+    extendLog(by: message.entries, commit: message.commit, round: message.round, from: from, via: secretary)
+  }
+
+  @inline(never)
+  private mutating func extendLog(
+    by entries: consuming [Entry], commit: LogIndex, round: Round, from: NodeID, via secretary: NodeID?
+  ) {
+    let first = log.lastIndex.next
+    log.append(contentsOf: entries)
+    write(from: first, entries: log.batches.last[...])
+    accept(through: log.lastIndex, commit: commit, round: round, from: from, via: secretary)
   }
 
   /// Finds out where the leader's entries belong, if anywhere, and what they replace.
@@ -78,7 +89,7 @@ extension RaftNode {
     if message.previous.index < log.base.index {
       skipped = min(message.entries.count, log.base.index - message.previous.index)
       if message.previous.index + skipped < log.base.index {
-        acknowledge(message, from: from, via: secretary)
+        acknowledge(through: message.lastIndex, round: message.round, from: from, via: secretary)
         return
       }
     } else if !log.contains(message.previous),
@@ -90,7 +101,7 @@ extension RaftNode {
     if let first = firstConflict(in: message, skipping: skipped) {
       guard place(message, from: first) else { return }
     }
-    accept(message, from: from, via: secretary)
+    accept(through: message.lastIndex, commit: message.commit, round: message.round, from: from, via: secretary)
   }
 
   /// How many of the message's entries the log already has: nil when all of them.
@@ -157,18 +168,20 @@ extension RaftNode {
     return true
   }
 
-  /// The log has all entries of the message.
+  /// The log has all entries of a message, which end with `last`.
   @inline(__always)
-  private mutating func accept(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
+  private mutating func accept(
+    through last: LogIndex, commit: LogIndex, round: Round, from: NodeID, via secretary: NodeID?
+  ) {
     let beyond = plays(.commitsOneBeyond) ? 1 : 0
-    advanceCommit(to: min(message.commit + beyond, beyond == 0 ? message.lastIndex : log.lastIndex))
-    acknowledge(message, from: from, via: secretary)
+    advanceCommit(to: min(commit + beyond, beyond == 0 ? last : log.lastIndex))
+    acknowledge(through: last, round: round, from: from, via: secretary)
   }
 
   @inline(__always)
-  private mutating func acknowledge(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
-    let match = plays(.acknowledgesLocalLast) ? log.lastIndex : message.lastIndex
-    send(AppendAccepted(term: term, round: message.round, match: match), to: from, via: secretary)
+  private mutating func acknowledge(through last: LogIndex, round: Round, from: NodeID, via secretary: NodeID?) {
+    let match = plays(.acknowledgesLocalLast) ? log.lastIndex : last
+    send(AppendAccepted(term: term, round: round, match: match), to: from, via: secretary)
   }
 
   @inline(never)

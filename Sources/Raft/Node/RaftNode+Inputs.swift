@@ -3,40 +3,78 @@ extension RaftNode {
   ///
   /// Messages that make no sense (to another node, from this node, with absurd numbers) are dropped.
   public mutating func receive(_ envelope: Envelope, at now: Instant) {
-    guard fault == nil, envelope.to == id, envelope.from <= NodeID.largest else { return }
-    guard envelope.from != id else {
-      #if Mutants
-        if envelope.message.isPlausible { takeForFollowersShare(envelope) }
-      #endif
-      return
-    }
-    // What there is most of is looked at once.
+    guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
-    case .appendEntries(let message):
-      guard let scan = message.scan else { return }
-      observe(now)
-      onAppendEntries(message, scan, from: envelope.from, via: envelope.via)
-    case .appendAccepted(let message):
-      guard message.isPlausible else { return }
-      observe(now)
-      onAppendAccepted(message, from: envelope.from)
-    case .heartbeat(let message):
-      guard message.isPlausible else { return }
-      observe(now)
-      onHeartbeat(message, from: envelope.from)
-    case .heartbeatResponse(let message):
-      guard message.isPlausible else { return }
-      observe(now)
-      onHeartbeatResponse(message, from: envelope.from)
-    default:
-      guard envelope.message.isPlausible else { return }
-      observe(now)
-      takeRare(envelope)
+    case .appendEntries(let message): take(message, from: envelope.from, via: envelope.via, at: now)
+    case .appendAccepted(let message): take(message, from: envelope.from, at: now)
+    case .heartbeat(let message): take(message, from: envelope.from, at: now)
+    case .heartbeatResponse(let message): take(message, from: envelope.from, at: now)
+    default: takeRare(envelope, at: now)
     }
   }
 
+  /// Does what ``receive(_:at:)`` does with a message that the host has no further use for: its entries move into the log, which
+  /// saves counting references to them.
+  public mutating func receive(consuming envelope: consuming Envelope, at now: Instant) {
+    // Written out twice: neither of the two can call the other, nor both a third, without a copy of the message.
+    guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
+    switch envelope.message {
+    case .appendEntries(let message): take(message, from: envelope.from, via: envelope.via, at: now)
+    case .appendAccepted(let message): take(message, from: envelope.from, at: now)
+    case .heartbeat(let message): take(message, from: envelope.from, at: now)
+    case .heartbeatResponse(let message): take(message, from: envelope.from, at: now)
+    default: takeRare(envelope, at: now)
+    }
+  }
+
+  @inline(__always)
+  private func admits(from: NodeID, to: NodeID) -> Bool {
+    fault == nil && to == id && from != id && from <= NodeID.largest
+  }
+
   @inline(never)
-  private mutating func takeRare(_ envelope: Envelope) {
+  private mutating func drop(_ envelope: Envelope) {
+    #if Mutants
+      if fault == nil, envelope.to == id, envelope.from == id, envelope.message.isPlausible {
+        takeForFollowersShare(envelope)
+      }
+    #endif
+  }
+
+  // Not inlined: entries are moved only by a call that is the last use of their message.
+  @inline(never)
+  private mutating func take(_ message: consuming AppendEntries, from: NodeID, via secretary: NodeID?, at now: Instant)
+  {
+    guard let scan = message.scan else { return }
+    observe(now)
+    onAppendEntries(message, scan, from: from, via: secretary)
+  }
+
+  @inline(__always)
+  private mutating func take(_ message: AppendAccepted, from: NodeID, at now: Instant) {
+    guard message.isPlausible else { return }
+    observe(now)
+    onAppendAccepted(message, from: from)
+  }
+
+  @inline(__always)
+  private mutating func take(_ message: Heartbeat, from: NodeID, at now: Instant) {
+    guard message.isPlausible else { return }
+    observe(now)
+    onHeartbeat(message, from: from)
+  }
+
+  @inline(__always)
+  private mutating func take(_ message: HeartbeatResponse, from: NodeID, at now: Instant) {
+    guard message.isPlausible else { return }
+    observe(now)
+    onHeartbeatResponse(message, from: from)
+  }
+
+  @inline(never)
+  private mutating func takeRare(_ envelope: Envelope, at now: Instant) {
+    guard envelope.message.isPlausible else { return }
+    observe(now)
     let from = envelope.from
     switch envelope.message {
     case .appendRejected(let message): onAppendRejected(message, from: from)

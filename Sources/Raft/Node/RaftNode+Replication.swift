@@ -62,8 +62,12 @@ extension RaftNode {
     leadership.commitToAnnounce = false
     nextRound()
     if settings.thriftInterval > .zero, sendThriftyWave(from: first) { return }
-    if leadership.fleet.isEmpty, leadership.sliceLogEnd == log.lastIndex, !leadership.slice.isEmpty {
-      sendSlice()
+    if leadership.fleet.isEmpty, let previousTerm = log.term(at: first.previous),
+      let bytes = log.batches.bytes(
+        ofLastFrom: first, maximumCount: settings.maximumEntriesPerMessage,
+        maximumBytes: settings.maximumBytesPerMessage)
+    {
+      sendLastBatch(after: LogPosition(index: first.previous, term: previousTerm), bytes: bytes)
     } else {
       sendWhatEachLacks()
     }
@@ -77,22 +81,20 @@ extension RaftNode {
     if !leadership.fleet.isEmpty { relayAll() }
   }
 
-  /// Sends the entries cut last to all members that have what is before them, and others what they lack.
-  private mutating func sendSlice() {
-    let first = leadership.sliceFirst
-    let previousTerm = log.term(at: first.previous)
-    // Made before the loop, in which another slice is cut for whoever lags.
-    let message = append(leadership.slice, after: LogPosition(index: first.previous, term: previousTerm ?? .zero))
-    let (count, bytes) = (message.entries.count, leadership.sliceBytes)
+  /// Sends the log's last batch, which takes so many bytes, to all members that have what is before it, and others what they lack.
+  private mutating func sendLastBatch(after previous: LogPosition, bytes: Int) {
+    let count = log.lastIndex - previous.index
     // Who has more on its way than one message may carry could have to wait for others.
     let byteLimit = min(settings.maximumBytesPerMessage, settings.maximumInflightBytes)
     // By place: a loop over the elements holds on to the array.
     for place in peers.indices {
       let slot = peers[place]
-      if previousTerm != nil,
-        progress[slot].awaits(first, inflightLimit: settings.maximumInflightMessages, byteLimit: byteLimit)
+      if progress[slot].awaits(
+        previous.index.next, inflightLimit: settings.maximumInflightMessages, byteLimit: byteLimit)
       {
-        send(message, to: NodeID(UInt32(slot)))
+        // Not by `send`, which borrows the message, and so counts a reference to its entries once more.
+        let message = Message.appendEntries(append(log.batches.last, after: previous))
+        effects.messages.append(Envelope(from: id, to: NodeID(UInt32(slot)), message: consume message))
         noteSent(to: slot, count: count, bytes: bytes)
       } else {
         sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
@@ -104,13 +106,7 @@ extension RaftNode {
     guard let first = leadership.unwritten else { return }
     leadership.unwritten = nil
     progress[id.slot].next = log.lastIndex.next
-    cutSlice(from: first)
-    let count = log.lastIndex - first + 1
-    // A slice is cut to the size of a message; what the disk gets has no such bound.
-    let entries =
-      leadership.slice.count == count
-      ? leadership.slice : log.entries(from: first, maximumCount: count, maximumBytes: .max)
-    write(from: first, entries: entries[...])
+    write(from: first, entries: log.entries(from: first, maximumCount: .max, maximumBytes: .max)[...])
   }
 
   // MARK: Sending

@@ -111,4 +111,33 @@ import Testing
     #expect(handled > 4_000)
     #expect(led > 50)
   }
+
+  @Test func aMessageThatIsGivenAwayDoesWhatOneThatIsLentDoes() {
+    var (answered, written) = (0, 0)
+    for seed in 0..<400 as Range<UInt64> {
+      var source = Source(random: RandomSource(seed: seed))
+      var solo = Solo(0, voters: 1 + Int(seed % 4), terms: [1, 1, 2], term: 2, commit: seed % 4)
+      for _ in 0..<60 {
+        if source.random.nextBool(probability: 0.1) { solo.timeOut() }
+        let from = NodeID(source.isTrue() ? 1 : UInt32(truncatingIfNeeded: source.number()))
+        let envelope = Envelope(
+          from: from, to: NodeID(source.random.nextBool(probability: 0.1) ? 2 : 0), message: source.message(solo.node),
+          via: source.isTrue() ? nil : NodeID(9))
+        _ = solo.turn { node, now in
+          var given = node
+          given.receive(consuming: envelope, at: now)
+          node.receive(envelope, at: now)
+          #expect(given.effects.messages == node.effects.messages, "\(envelope)")
+          #expect(given.effects.writes.map(\.entries) == node.effects.writes.map(\.entries), "\(envelope)")
+          #expect(given.effects.events == node.effects.events, "\(envelope)")
+          #expect(given.commitIndex == node.commitIndex && given.nextDeadline == node.nextDeadline, "\(envelope)")
+          #expect(given.progress.map(\.lastHeard) == node.progress.map(\.lastHeard), "\(envelope)")
+          answered += node.effects.messages.count
+          written += node.effects.writes.count
+        }
+      }
+    }
+    #expect(answered > 200)
+    #expect(written > 200)
+  }
 }
