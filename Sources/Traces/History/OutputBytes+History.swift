@@ -163,17 +163,28 @@ extension OutputBytes {
 
   /// Appends a text in quotes when it is ASCII without anything to escape, as nearly all are; else does nothing.
   private mutating func appendPlain(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
-    // Without a branch, so that the compiler has many bytes looked at together.
-    var others: UInt8 = 0
-    for byte in text {
-      others |= byte &- 0x20 >= 0x5F ? 1 : 0
-      others |= byte == UInt8(ascii: "\"") ? 1 : 0
-      others |= byte == UInt8(ascii: "\\") ? 1 : 0
-    }
-    guard others == 0 else { return false }
+    guard OutputBytes.isPlain(UnsafeRawBufferPointer(text)) else { return false }
     append(UInt8(ascii: "\""))
     append(text)
     append(UInt8(ascii: "\""))
     return true
+  }
+
+  /// Whether all bytes are printable ASCII, and none is a quote or a backslash.
+  private static func isPlain(_ text: UnsafeRawBufferPointer) -> Bool {
+    func isPlain(_ word: UInt64) -> Bool {
+      let ones: UInt64 = 0x0101_0101_0101_0101
+      // Of bytes below 0x80, one that is too small gets its highest bit by the subtraction, and 0x7F by the addition.
+      let (quotes, backslashes) = (word ^ (ones &* 0x22), word ^ (ones &* 0x5C))
+      let small = (word &- ones &* 0x20) | (quotes &- ones) | (backslashes &- ones)
+      return (word | (word &+ ones) | small) & (ones &* 0x80) == 0
+    }
+    var place = 0
+    while place + 8 <= text.count {
+      guard isPlain(text.loadUnaligned(fromByteOffset: place, as: UInt64.self)) else { return false }
+      place += 8
+    }
+    // The last bytes push out as many spaces.
+    return isPlain(text[place...].reduce(0x2020_2020_2020_2020) { $0 << 8 | UInt64($1) })
   }
 }

@@ -13,7 +13,7 @@ struct ByteInterner<Bytes: ByteString>: Sendable {
     var slot = Int(truncatingIfNeeded: hash) & (slots.count - 1)
     while slots[slot] != 0 {
       let number = Int32(truncatingIfNeeded: slots[slot]) - 1
-      if (slots[slot] ^ hash) >> 32 == 0, strings[Int(number)] == bytes { return number }
+      if (slots[slot] ^ hash) >> 32 == 0, strings[Int(number)].hasSameBytes(as: bytes) { return number }
       slot = (slot + 1) & (slots.count - 1)
     }
     strings.append(bytes)

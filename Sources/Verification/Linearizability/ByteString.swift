@@ -1,7 +1,7 @@
 import RaftKeyValue
 
 /// A key or a value.
-protocol ByteString: Equatable, Sendable {
+protocol ByteString: Sendable {
   /// Lets a closure look at the bytes.
   func withBytes<Result>(_ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result
 }
@@ -13,6 +13,9 @@ extension [UInt8]: ByteString {
 }
 
 extension ByteString {
+  /// What `==` tells, which for arrays takes many times as long.
+  func hasSameBytes(as other: Self) -> Bool { withBytes { own in other.withBytes(own.hasSameBytes) } }
+
   /// A 64-bit hash of the bytes: a widening multiplication per eight of them.
   var quickHash: UInt64 {
     withBytes { bytes in
