@@ -34,9 +34,10 @@ extension RaftNode {
   /// Takes note of a commit of so many entries that came within the interval.
   mutating func expectProposals(answered: Int) {
     let took = settings.writeBatchInterval - (leadership.batchEnd - now)
-    // Twice that, since many clients are answered one after the other.
+    // Longer than that, since many clients are answered one after the other.
+    let wait = took * (answered >= Gathering.largeCommit ? 3 : 2)
     leadership.gathering.noteCommit(
       of: answered, waiting: log.lastIndex - commitIndex, logEnd: log.lastIndex,
-      gatherUntil: min(now + took * 2, leadership.batchEnd))
+      gatherUntil: min(now + wait, leadership.batchEnd))
   }
 }

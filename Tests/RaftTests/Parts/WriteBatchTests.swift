@@ -92,6 +92,31 @@ import Testing
     #expect(tries(in: 100, answered: 8, waiting: 0) == 100)
   }
 
+  @Test func afterALargeCommitTheLeaderWaitsWhateverCameOfItBefore() {
+    var gathering = Gathering()
+    func tries(answered: Int) -> Int {
+      (0..<1_000).count { _ in
+        gathering.noteCommit(of: answered, waiting: answered, logEnd: LogIndex(100), gatherUntil: .distantFuture)
+        return gathering.awaitsMore(than: LogIndex(100), at: .zero)
+      }
+    }
+    #expect(tries(answered: Gathering.largeCommit - 1) <= 11)
+    #expect(tries(answered: Gathering.largeCommit) == 1_000)
+    #expect(tries(answered: Gathering.largeCommit - 1) <= 11)
+  }
+
+  @Test(arguments: [(100, 300), (700, 1_300)])
+  func andThreeTimesWhatThatTookWithinTheInterval(took: Int64, wait: Int64) throws {
+    var leader = try busyLeader()
+    for _ in 1...Gathering.largeCommit { _ = try propose(to: &leader) }
+    leader.receive(accepted(1, 2))
+    try #require(leader.timeOut().appends.map(\.entries.count) == [Gathering.largeCommit, Gathering.largeCommit])
+    leader.wait(.microseconds(took))
+    leader.receive(accepted(1, 2 + UInt64(Gathering.largeCommit)))
+    #expect(try propose(to: &leader) == [])
+    #expect(leader.node.nextDeadline == leader.now + .microseconds(wait))
+  }
+
   @Test func theyWaitNoLongerThanTheInterval() throws {
     var leader = try busyLeader()
     let end = leader.now + WriteBatchTests.interval
