@@ -23,7 +23,7 @@ const (
 	leaderID        = 1
 	commandBytes    = 128
 	compactionAt    = 1024
-	warmingMessages = 100_000
+	warmingMessages = 20_000 // for each voter
 	timedMessages   = 500_000
 )
 
@@ -133,7 +133,7 @@ func main() {
 	for load, batch := range map[string]int{"steps": 8, "single": 1} {
 		for _, size := range []uint64{3, 5, 31} {
 			c := elect(size)
-			c.replicate(batch, warmingMessages)
+			c.replicate(batch, warmingMessages*int(size))
 			figures = append(figures, figure{fmt.Sprintf("core.%s.%d", load, size), "messages/s", c.replicate(batch, timedMessages)})
 		}
 	}

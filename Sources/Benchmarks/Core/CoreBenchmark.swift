@@ -2,6 +2,9 @@ import AllocationCounter
 
 /// Messages that nodes take in per second in one thread, with nothing but the core.
 struct CoreBenchmark: Benchmark {
+  /// The values of more voters do not fit on the stack while a quorum's is looked for: each check of the quorum allocates.
+  private static let mostVotersOnStack = 128
+
   var nodes: Int
   var load: CoreGroup.Load
 
@@ -17,7 +20,7 @@ struct CoreBenchmark: Benchmark {
     let (samples, messages) = effort == .full ? (7, 2_000_000) : (3, 300_000)
     var group = try CoreGroup(nodes: nodes)
     // Buffers grow to their final size first; that takes as long as logs grow before they are compacted.
-    _ = group.run(load, messages: max(messages / 4, 1_000 * nodes))
+    _ = group.run(load, messages: max(messages / 4, (load == .heartbeats ? 1_000 : 7_000) * nodes))
     var rates: [Double] = []
     rates.reserveCapacity(samples)
     var taken = 0
@@ -33,7 +36,7 @@ struct CoreBenchmark: Benchmark {
       Measurement(name: name, value: rates.median, unit: "messages/s", goal: .atLeast(3_000_000)),
       Measurement(
         name: "\(name).allocations", value: allocations, unit: "allocations/message",
-        goal: .atMost(0)),
+        goal: .atMost(nodes <= CoreBenchmark.mostVotersOnStack ? 0 : 0.001)),
     ]
   }
 }

@@ -11,6 +11,8 @@ struct MessageQueue: ~Copyable {
   private var capacity: Int
   private var head = 0
   private var count = 0
+  /// The largest of the empty arrays, for whoever left many messages: a leader would have each of the ring's grow in turn.
+  private var largest: ContiguousArray<Envelope> = []
 
   init(capacity: Int = 16) {
     self.capacity = capacity
@@ -29,10 +31,12 @@ struct MessageQueue: ~Copyable {
   @inline(__always)
   mutating func append(moving messages: inout ContiguousArray<Envelope>) {
     guard !messages.isEmpty else { return }
-    if messages.count > 1 { MessageQueue.turnRound(&messages) }
+    let isWave = messages.count > 1
+    if isWave { MessageQueue.turnRound(&messages) }
     if count == capacity { grow() }
     swap(&arrays[(head + count) & (capacity - 1)], &messages)
     count += 1
+    if isWave { swap(&largest, &messages) }
   }
 
   /// Reverses the order by moving messages, while `reverse` copies them and so counts what they refer to.
@@ -48,6 +52,7 @@ struct MessageQueue: ~Copyable {
     precondition(count > 0, "no message is waiting")
     let envelope = arrays[head].removeLast()
     if arrays[head].isEmpty {
+      if arrays[head].capacity > largest.capacity { swap(&arrays[head], &largest) }
       head = (head + 1) & (capacity - 1)
       count -= 1
     }
