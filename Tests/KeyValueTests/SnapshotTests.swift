@@ -43,6 +43,20 @@ struct SnapshotTests {
     #expect(restored.recall(ClientID(1), SequenceNumber(2)) == test.store.recall(ClientID(1), SequenceNumber(2)))
   }
 
+  @Test("Short values wait to be set together, long ones do not", arguments: [(100, true), (20_000, false)])
+  func valuesThatWait(length: Int, waits: Bool) throws {
+    var test = TestStore(in: .memory)
+    for number in UInt64(1)...20 { test.apply(1, number, .put(Key("k\(number)"), Value(repeating: 7, count: length))) }
+    var restorer = SnapshotRestorer()
+    var mostWaiting = 0
+    for chunk in test.store.snapshot(chunkBytes: 100) {
+      try restorer.consume(chunk)
+      mostWaiting = max(mostWaiting, restorer.entries.count)
+    }
+    #expect((mostWaiting > 0) == waits)
+    #expect(try restorer.finish().digest == test.store.digest)
+  }
+
   @Test("A snapshot is of one moment while the store moves on", arguments: TableKind.available)
   func pointInTime(in kind: TableKind) throws {
     var test = randomStore(seed: 2, commands: 100, in: kind)

@@ -30,7 +30,7 @@ package struct SnapshotRestorer: Sendable {
   private var sessionsLeft: UInt64 = 0
   private var lastKey: Key?
   /// Entries that are about to be set.
-  private var entries: ContiguousArray<KeyedValue> = []
+  private(set) var entries: ContiguousArray<KeyedValue> = []
   private var lastUse = LogIndex.zero
   private var shardBytes: [UInt8] = []
   /// What came of a part of the state machine's snapshot; nil before the first piece of one.
