@@ -3,13 +3,12 @@
 /// Clients that ask again as soon as they are answered fall into two parties otherwise, of which one waits while the other is
 /// written: each write takes two synchronisations. So the leader expects as many proposals as it has just answered. That was right if
 /// nearly all of them are in the next commit and hardly any behind it. Where it is wrong, as under a load that does not depend on
-/// answers, it is tried ever more rarely. After a large commit it is always tried: the processors are the limit then, and whoever comes
-/// saves them work by sharing a wave.
+/// answers, it is tried ever more rarely. With a crowd it is always tried: whoever comes saves the processors work by sharing a wave.
 struct Gathering: Sendable {
   /// The most commits between two tries.
   static let longestPause = 1_024
-  /// So many entries take more processor time than the messages and synchronisations of their wave.
-  static let largeCommit = 24
+  /// So many entries take about as much processor time as the messages and synchronisations of their wave.
+  static let crowd = 16
 
   /// The entry with which all that is expected is there, and until when it is waited for.
   private var last: LogIndex = .zero
@@ -20,9 +19,15 @@ struct Gathering: Sendable {
   private var pause = 0
   private var nextPause = 0
 
+  /// Whether a crowd came while a commit was under way, or is in it with hardly anybody behind it. The size of a commit alone says
+  /// nothing: the wait before it makes it large under any steady load.
+  static func isCrowded(answered: Int, waiting: Int) -> Bool {
+    waiting >= crowd || (answered >= crowd && waiting <= answered / 8)
+  }
+
   /// Takes note of a commit of so many entries, behind which so many wait up to `logEnd`.
   mutating func noteCommit(of answered: Int, waiting: Int, logEnd: LogIndex, gatherUntil end: Instant) {
-    if answered >= Gathering.largeCommit {
+    if Gathering.isCrowded(answered: answered, waiting: waiting) {
       (pause, nextPause) = (0, 0)
     } else if expected > 0 {
       if answered >= expected - expected / 4, waiting <= expected / 4 {

@@ -30,8 +30,8 @@ public struct Settings: Sendable, Hashable {
   /// The least time between two rounds started for reads alone; reads that arrive in between share the next one.
   public var readBatchInterval: TimeSpan = .milliseconds(1)
   /// How long after entries were sent the next ones may wait, so that they share a message and a write: for those to be committed, and
-  /// then for the clients that were answered, as long as those do come back at once. For as long a new commit index waits for entries to
-  /// travel with, unless a member reads. Nothing waits with zero, nor do the proposals of a single client.
+  /// then for the clients that were answered, as long as those do come back at once or proposals are many. For as long a new commit index
+  /// waits for entries to travel with, unless a member reads. Nothing waits with zero, nor do the proposals of a single client.
   public var writeBatchInterval: TimeSpan = .zero
   /// How long a busy leader may leave out the members that its last quorum did without: they get its entries in one message for each
   /// interval, and no rounds for reads. What that quorum leaves unanswered for a quarter of the interval goes to everybody. Nobody is

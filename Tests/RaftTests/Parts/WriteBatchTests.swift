@@ -92,27 +92,27 @@ import Testing
     #expect(tries(in: 100, answered: 8, waiting: 0) == 100)
   }
 
-  @Test func afterALargeCommitTheLeaderWaitsWhateverCameOfItBefore() {
+  @Test func butForACrowdWhateverCameOfItBefore() {
     var gathering = Gathering()
-    func tries(answered: Int) -> Int {
+    func tries(answered: Int, waiting: Int) -> Int {
       (0..<1_000).count { _ in
-        gathering.noteCommit(of: answered, waiting: answered, logEnd: LogIndex(100), gatherUntil: .distantFuture)
+        gathering.noteCommit(of: answered, waiting: waiting, logEnd: LogIndex(100), gatherUntil: .distantFuture)
         return gathering.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
-    #expect(tries(answered: Gathering.largeCommit - 1) <= 11)
-    #expect(tries(answered: Gathering.largeCommit) == 1_000)
-    #expect(tries(answered: Gathering.largeCommit - 1) <= 11)
+    #expect(tries(answered: 15, waiting: 15) <= 11)
+    #expect(tries(answered: 15, waiting: 16) == 1_000)
+    #expect(tries(answered: 24, waiting: 12) <= 11, "a steady load that a wait has made large commits of")
+    #expect(tries(answered: 24, waiting: 3) == 1_000)
   }
 
   @Test(arguments: [(100, 300), (700, 1_300)])
-  func andThreeTimesWhatThatTookWithinTheInterval(took: Int64, wait: Int64) throws {
+  func aCrowdIsAwaitedThreeTimesWhatTheCommitTookWithinTheInterval(took: Int64, wait: Int64) throws {
     var leader = try busyLeader()
-    for _ in 1...Gathering.largeCommit { _ = try propose(to: &leader) }
-    leader.receive(accepted(1, 2))
-    try #require(leader.timeOut().appends.map(\.entries.count) == [Gathering.largeCommit, Gathering.largeCommit])
+    for _ in 1...16 { _ = try propose(to: &leader) }
+    try #require(leader.receive(accepted(1, 2)).appends.map(\.entries.count) == [16, 16])
     leader.wait(.microseconds(took))
-    leader.receive(accepted(1, 2 + UInt64(Gathering.largeCommit)))
+    leader.receive(accepted(1, 18))
     #expect(try propose(to: &leader) == [])
     #expect(leader.node.nextDeadline == leader.now + .microseconds(wait))
   }
