@@ -210,8 +210,8 @@ struct EntryBatches: Sendable {
   @inline(__always)
   var last: [Entry] { ring[place(count &- 1)].entries }
 
-  /// What the last batch takes, if this node made it, it begins at `first` and is within the limits: as what a turn's proposals
-  /// appended nearly always is.
+  /// What the last batch takes; nil unless this node made it, it begins at `first` and is within the limits. What a turn's
+  /// proposals appended nearly always is such a batch.
   @inline(__always)
   func bytes(ofLastFrom first: LogIndex, maximumCount: Int, maximumBytes: Int) -> Int? {
     guard count > 0 else { return nil }
@@ -230,6 +230,7 @@ struct EntryBatches: Sendable {
     return gather(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes)
   }
 
+  /// The same where that takes a look at each entry, and a new array unless they are one whole batch.
   @inline(never)
   private func gather(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
     let start = offset(of: first)

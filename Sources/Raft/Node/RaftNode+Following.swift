@@ -62,6 +62,7 @@ extension RaftNode {
     extendLog(by: message.entries, commit: message.commit, round: message.round, from: from, via: secretary)
   }
 
+  /// Takes entries that continue the log. Not inlined, so that they are moved out of their message.
   @inline(never)
   private mutating func extendLog(
     by entries: consuming [Entry], commit: LogIndex, round: Round, from: NodeID, via secretary: NodeID?

@@ -1,102 +1,4 @@
 extension RaftNode {
-  /// Takes a message from another member.
-  ///
-  /// Messages that make no sense (to another node, from this node, with absurd numbers) are dropped.
-  public mutating func receive(_ envelope: Envelope, at now: Instant) {
-    guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
-    switch envelope.message {
-    case .appendEntries(let message): take(message, from: envelope.from, via: envelope.via, at: now)
-    case .appendAccepted(let message): take(message, from: envelope.from, at: now)
-    case .heartbeat(let message): take(message, from: envelope.from, at: now)
-    case .heartbeatResponse(let message): take(message, from: envelope.from, at: now)
-    default: takeRare(envelope, at: now)
-    }
-  }
-
-  /// Does what ``receive(_:at:)`` does with a message that the host has no further use for: its entries move into the log, which
-  /// saves counting references to them.
-  public mutating func receive(consuming envelope: consuming Envelope, at now: Instant) {
-    // Written out twice: neither of the two can call the other, nor both a third, without a copy of the message.
-    guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
-    switch envelope.message {
-    case .appendEntries(let message): take(message, from: envelope.from, via: envelope.via, at: now)
-    case .appendAccepted(let message): take(message, from: envelope.from, at: now)
-    case .heartbeat(let message): take(message, from: envelope.from, at: now)
-    case .heartbeatResponse(let message): take(message, from: envelope.from, at: now)
-    default: takeRare(envelope, at: now)
-    }
-  }
-
-  @inline(__always)
-  private func admits(from: NodeID, to: NodeID) -> Bool {
-    fault == nil && to == id && from != id && from <= NodeID.largest
-  }
-
-  @inline(never)
-  private mutating func drop(_ envelope: Envelope) {
-    #if Mutants
-      if fault == nil, envelope.to == id, envelope.from == id, envelope.message.isPlausible {
-        takeForFollowersShare(envelope)
-      }
-    #endif
-  }
-
-  // Not inlined: entries are moved only by a call that is the last use of their message.
-  @inline(never)
-  private mutating func take(_ message: consuming AppendEntries, from: NodeID, via secretary: NodeID?, at now: Instant)
-  {
-    guard let scan = message.scan else { return }
-    observe(now)
-    onAppendEntries(message, scan, from: from, via: secretary)
-  }
-
-  @inline(__always)
-  private mutating func take(_ message: AppendAccepted, from: NodeID, at now: Instant) {
-    guard message.isPlausible else { return }
-    observe(now)
-    onAppendAccepted(message, from: from)
-  }
-
-  @inline(__always)
-  private mutating func take(_ message: Heartbeat, from: NodeID, at now: Instant) {
-    guard message.isPlausible else { return }
-    observe(now)
-    onHeartbeat(message, from: from)
-  }
-
-  @inline(__always)
-  private mutating func take(_ message: HeartbeatResponse, from: NodeID, at now: Instant) {
-    guard message.isPlausible else { return }
-    observe(now)
-    onHeartbeatResponse(message, from: from)
-  }
-
-  @inline(never)
-  private mutating func takeRare(_ envelope: Envelope, at now: Instant) {
-    guard envelope.message.isPlausible else { return }
-    observe(now)
-    let from = envelope.from
-    switch envelope.message {
-    case .appendRejected(let message): onAppendRejected(message, from: from)
-    case .preVoteRequest(let message): onPreVoteRequest(message, from: from)
-    case .preVoteResponse(let message): onPreVoteResponse(message, from: from)
-    case .voteRequest(let message): onVoteRequest(message, from: from)
-    case .voteResponse(let message): onVoteResponse(message, from: from)
-    case .installSnapshot(let message): onInstallSnapshot(message, from: from)
-    case .snapshotReceived(let message): onSnapshotReceived(message, from: from)
-    case .timeoutNow(let message): onTimeoutNow(message, from: from)
-    case .readIndexRequest(let message): onReadIndexRequest(message, from: from)
-    case .readIndexResponse(let message): onReadIndexResponse(message, from: from)
-    case .enlistment(let message): onEnlistment(message, from: from)
-    case .relayNotice(let message): onRelayNotice(message, from: from)
-    case .carriedResponses(let message): onCarriedResponses(message)
-    case .feedRequest(let message): onFeedRequest(message, from: from)
-    case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
-    case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break
-    case .relayAppend, .enlistmentAnswer, .feedEntries, .feedSnapshot, .feedRefusal, .quorumReadResponse: break
-    }
-  }
-
   /// Tells the node that time has passed ``nextDeadline``; early calls do nothing.
   public mutating func advance(to now: Instant) {
     guard fault == nil else { return }
@@ -161,7 +63,7 @@ extension RaftNode {
   }
 
   /// Time never runs backwards inside a node, whatever the host says.
-  private mutating func observe(_ now: Instant) {
+  mutating func observe(_ now: Instant) {
     if now > self.now { self.now = now }
   }
 }

@@ -85,7 +85,7 @@ final class GroupTable: @unchecked Sendable {
   // MARK: What comes
 
   /// Takes a message for a group.
-  func take(_ envelope: Envelope, for group: GroupID, at now: Instant) {
+  func take(_ envelope: consuming Envelope, for group: GroupID, at now: Instant) {
     guard let place = place(of: group) else { return host.metrics.misaddressed += 1 }
     if groups[place].isResting {
       // The answer to the last heartbeat before the rest.
