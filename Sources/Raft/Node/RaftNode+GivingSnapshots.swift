@@ -52,7 +52,7 @@ extension RaftNode {
     _ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant
   ) {
     guard fault == nil else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     if supplyFeedChunk(request, bytes: bytes, isLast: isLast) { return }
     guard role == .leader, request.to.slot < progress.count else { return }
     guard case .snapshot(var transfer) = progress[request.to.slot].state, transfer.last == request.last,

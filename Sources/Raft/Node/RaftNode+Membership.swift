@@ -21,7 +21,7 @@ extension RaftNode {
   /// Reports that the host has applied all entries up to `index`, at most ``applicableIndex``.
   public mutating func applied(through index: LogIndex, at now: Instant) {
     guard fault == nil else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     let limit = applicableIndex
     precondition(index <= limit, "applied \(index) beyond the applicable index \(limit)")
     guard index > appliedIndex else { return }

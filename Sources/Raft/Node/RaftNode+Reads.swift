@@ -9,7 +9,7 @@ extension RaftNode {
   /// no answer came.
   public mutating func requestReadIndex(_ id: ReadID, at now: Instant) {
     guard fault == nil else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     if role == .leader {
       takeRead(id, from: self.id)
     } else if let leader, leader != self.id {

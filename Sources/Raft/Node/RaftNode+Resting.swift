@@ -31,7 +31,7 @@ extension RaftNode {
   /// `hearsLeader` for as long, unless it is known that the leader's process is gone.
   package mutating func wake(at now: Instant, hearsLeader: Bool) {
     guard fault == nil else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     counters.wakes += 1
     if role == .leader {
       for slot in peers { progress[slot].lastHeard = self.now }

@@ -114,7 +114,7 @@ extension RaftNode {
   /// Reports that a received snapshot is durable and restored into the state machine, which it replaces.
   public mutating func snapshotInstalled(_ snapshot: SnapshotDescription, at now: Instant) {
     guard fault == nil, let arrived = arriving, arrived.description == snapshot else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     arriving = nil
     log.reset(to: snapshot)
     fed = max(fed, snapshot.last.index)
@@ -135,7 +135,7 @@ extension RaftNode {
   /// Reports that a received snapshot could not be restored: the node asks for it from the beginning.
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     guard fault == nil, let arrived = arriving, arrived.description == snapshot else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     arriving = nil
     // In the newest round, which tells this from late words about the first chunk.
     if leader == arrived.from {

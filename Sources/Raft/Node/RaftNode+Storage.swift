@@ -20,7 +20,7 @@ extension RaftNode {
   /// A leader hands over at once if it can. A node that does not lead goes on as before, but lets others be elected first.
   public mutating func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
     guard fault == nil, isNearlyFull != isStorageNearlyFull else { return }
-    if now > self.now { self.now = now }
+    observe(now)
     isStorageNearlyFull = isNearlyFull
     timeoutsPassed = 0
     handOverIfUnfit()

@@ -4,7 +4,7 @@ extension RaftNode {
   ///
   /// Proposals are refused meanwhile. A second call names another target instead.
   public mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
-    if now > self.now { self.now = now }
+    observe(now)
     guard role == .leader, fault == nil else { throw .notLeader(hint: leader) }
     guard target != id else { throw .alreadyLeader }
     guard configuration.voters.contains(target) else { throw .notVoter(target) }
