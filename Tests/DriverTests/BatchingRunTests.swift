@@ -45,6 +45,13 @@ import Testing
     #expect(latencies[latencies.count * 99 / 100] < .microseconds(2_850))
   }
 
+  @Test("A steady load that is taken for a crowd is later by the interval at most") func steadyCrowd() throws {
+    let load = "mix: {update: 1}, rate: 15000/s"
+    let (plain, batched) = (try run(load, "write_batch: 0s").latencies, try run(load, "write_batch: 5ms").latencies)
+    try #require(batched[batched.count / 2] > plain.last! + .microseconds(500), "it is not taken for a crowd")
+    #expect(batched.last! <= plain.last! + .milliseconds(5))
+  }
+
   @Test("A thrifty leader answers as soon with fewer messages", arguments: ["update", "read"]) func thrift(kind: String)
     throws
   {

@@ -21,13 +21,16 @@ struct Gathering: Sendable {
 
   /// Whether a crowd came while a commit was under way, or is in it with hardly anybody behind it. The size of a commit alone says
   /// nothing: the wait before it makes it large under any steady load.
-  static func isCrowded(answered: Int, waiting: Int) -> Bool {
+  private static func isCrowded(answered: Int, waiting: Int) -> Bool {
     waiting >= crowd || (answered >= crowd && waiting <= answered / 8)
   }
 
-  /// Takes note of a commit of so many entries, behind which so many wait up to `logEnd`.
-  mutating func noteCommit(of answered: Int, waiting: Int, logEnd: LogIndex, gatherUntil end: Instant) {
-    if Gathering.isCrowded(answered: answered, waiting: waiting) {
+  /// Takes note of a commit of so many entries, behind which so many wait up to `logEnd`. No wave waits beyond `limit`.
+  mutating func noteCommit(
+    of answered: Int, waiting: Int, logEnd: LogIndex, took: TimeSpan, at now: Instant, limit: Instant
+  ) {
+    let isCrowded = Gathering.isCrowded(answered: answered, waiting: waiting)
+    if isCrowded {
       (pause, nextPause) = (0, 0)
     } else if expected > 0 {
       if answered >= expected - expected / 4, waiting <= expected / 4 {
@@ -37,10 +40,12 @@ struct Gathering: Sendable {
         nextPause = min(2 * nextPause + 1, Gathering.longestPause)
       }
     }
-    (expected, self.end) = (0, .zero)
+    (expected, end) = (0, .zero)
     guard pause == 0 else { return pause -= 1 }
     guard answered + waiting > 1 else { return }
-    (expected, last, self.end) = (answered + waiting, logEnd + answered, end)
+    (expected, last) = (answered + waiting, logEnd + answered)
+    // Longer than the commit took, since many clients are answered one after the other.
+    end = min(now + took * (isCrowded ? 3 : 2), limit)
   }
 
   /// Whether a wave that ends at `logEnd` is to wait for more.

@@ -33,12 +33,8 @@ extension RaftNode {
 
   /// Takes note of a commit of so many entries that came within the interval.
   mutating func expectProposals(answered: Int) {
-    let took = settings.writeBatchInterval - (leadership.batchEnd - now)
-    let waiting = log.lastIndex - commitIndex
-    // Longer than that, since many clients are answered one after the other.
-    let wait = took * (Gathering.isCrowded(answered: answered, waiting: waiting) ? 3 : 2)
     leadership.gathering.noteCommit(
-      of: answered, waiting: waiting, logEnd: log.lastIndex,
-      gatherUntil: min(now + wait, leadership.batchEnd))
+      of: answered, waiting: log.lastIndex - commitIndex, logEnd: log.lastIndex,
+      took: settings.writeBatchInterval - (leadership.batchEnd - now), at: now, limit: leadership.batchEnd)
   }
 }

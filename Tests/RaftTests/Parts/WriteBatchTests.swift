@@ -82,7 +82,7 @@ import Testing
     var gathering = Gathering()
     func tries(in commits: Int, answered: Int, waiting: Int) -> Int {
       (0..<commits).count { _ in
-        gathering.noteCommit(of: answered, waiting: waiting, logEnd: LogIndex(100), gatherUntil: .distantFuture)
+        gathering.noteCommit(of: answered, waiting: waiting)
         return gathering.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
@@ -96,7 +96,7 @@ import Testing
     var gathering = Gathering()
     func tries(answered: Int, waiting: Int) -> Int {
       (0..<1_000).count { _ in
-        gathering.noteCommit(of: answered, waiting: waiting, logEnd: LogIndex(100), gatherUntil: .distantFuture)
+        gathering.noteCommit(of: answered, waiting: waiting)
         return gathering.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
@@ -104,6 +104,13 @@ import Testing
     #expect(tries(answered: 15, waiting: 16) == 1_000)
     #expect(tries(answered: 24, waiting: 12) <= 11, "a steady load that a wait has made large commits of")
     #expect(tries(answered: 24, waiting: 3) == 1_000)
+  }
+
+  @Test(arguments: [(15, 0, 2), (16, 0, 3), (24, 3, 3), (24, 4, 2), (1, 15, 2), (1, 16, 3)])
+  func aCrowdIsAwaitedLongerThanAFew(answered: Int, waiting: Int, milliseconds: Int64) {
+    var gathering = Gathering()
+    gathering.noteCommit(of: answered, waiting: waiting)
+    #expect(gathering.end == .zero + .milliseconds(milliseconds))
   }
 
   @Test(arguments: [(100, 300), (700, 1_300)])
@@ -163,5 +170,13 @@ import Testing
     #expect(try propose(to: &leader) == [])
     let sent = try leader.turn { try $0.transferLeadership(to: n(1), at: $1) }
     #expect(sent.appends.filter { !$0.entries.isEmpty }.count == 2)
+  }
+}
+
+extension Gathering {
+  /// A commit that took a millisecond, at the start of time and with a log that ends at 100.
+  fileprivate mutating func noteCommit(of answered: Int, waiting: Int) {
+    noteCommit(
+      of: answered, waiting: waiting, logEnd: LogIndex(100), took: .milliseconds(1), at: .zero, limit: .distantFuture)
   }
 }
