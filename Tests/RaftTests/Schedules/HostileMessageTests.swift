@@ -113,17 +113,24 @@ import Testing
   }
 
   @Test func aMessageThatIsGivenAwayDoesWhatOneThatIsLentDoes() {
-    var (answered, written) = (0, 0)
+    var (answered, written, committed) = (0, 0, 0)
     for seed in 0..<400 as Range<UInt64> {
       var source = Source(random: RandomSource(seed: seed))
       var solo = Solo(0, voters: 1 + Int(seed % 4), terms: [1, 1, 2], term: 2, commit: seed % 4)
+      // Every other group of three is led by the node, so that there are answers to take.
+      if seed % 8 == 6 { solo.lead() }
       for _ in 0..<60 {
         if source.random.nextBool(probability: 0.1) { solo.timeOut() }
         let from = NodeID(source.isTrue() ? 1 : UInt32(truncatingIfNeeded: source.number()))
+        let isAnswer = solo.node.role == .leader && source.isTrue()
+        let message =
+          isAnswer
+          ? accepted(solo.node.term.rawValue, solo.node.lastPosition.index.rawValue) : source.message(solo.node)
         let envelope = Envelope(
-          from: from, to: NodeID(source.random.nextBool(probability: 0.1) ? 2 : 0), message: source.message(solo.node),
+          from: from, to: NodeID(source.random.nextBool(probability: 0.1) ? 2 : 0), message: message,
           via: source.isTrue() ? nil : NodeID(9))
         _ = solo.turn { node, now in
+          let commitBefore = node.commitIndex
           var given = node
           given.receive(consuming: envelope, at: now)
           node.receive(envelope, at: now)
@@ -132,6 +139,8 @@ import Testing
           #expect(given.effects.events == node.effects.events, "\(envelope)")
           #expect(given.commitIndex == node.commitIndex && given.nextDeadline == node.nextDeadline, "\(envelope)")
           #expect(given.progress.map(\.lastHeard) == node.progress.map(\.lastHeard), "\(envelope)")
+          #expect(given.term == node.term && given.role == node.role && given.fault == node.fault, "\(envelope)")
+          if isAnswer, node.commitIndex > commitBefore { committed += 1 }
           answered += node.effects.messages.count
           written += node.effects.writes.count
         }
@@ -139,5 +148,6 @@ import Testing
     }
     #expect(answered > 200)
     #expect(written > 200)
+    #expect(committed > 10)
   }
 }
