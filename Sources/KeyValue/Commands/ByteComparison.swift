@@ -4,11 +4,11 @@
   import Glibc
 #endif
 
-extension UnsafeBufferPointer<UInt8> {
+extension [UInt8] {
   /// Whether the bytes are the same. The standard library's comparisons look at one byte after the other.
-  package func hasSameBytes(as other: UnsafeBufferPointer<UInt8>) -> Bool {
+  package func hasSameBytes(as other: [UInt8]) -> Bool {
     guard count == other.count else { return false }
-    guard let left = baseAddress, let right = other.baseAddress else { return true }
-    return memcmp(left, right, count) == 0
+    return isEmpty
+      || withUnsafeBytes { own in other.withUnsafeBytes { memcmp(own.baseAddress!, $0.baseAddress!, count) == 0 } }
   }
 }

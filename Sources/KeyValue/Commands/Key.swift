@@ -79,8 +79,7 @@ extension Key: Hashable, Comparable {
     switch (left.storage, right.storage) {
     case (.inline(let left, let leftCount), .inline(let right, let rightCount)):
       left == right && leftCount == rightCount
-    case (.array(let left), .array(let right)):
-      left.withUnsafeBufferPointer { left in right.withUnsafeBufferPointer(left.hasSameBytes) }
+    case (.array(let left), .array(let right)): left.hasSameBytes(as: right)
     case (.inline, .array), (.array, .inline): false
     }
   }

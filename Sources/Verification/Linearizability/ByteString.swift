@@ -4,18 +4,19 @@ import RaftKeyValue
 protocol ByteString: Sendable {
   /// Lets a closure look at the bytes.
   func withBytes<Result>(_ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result
+  /// What `==` tells, which for arrays takes many times as long.
+  func hasSameBytes(as other: Self) -> Bool
 }
 
-extension Key: ByteString {}
+extension Key: ByteString {
+  func hasSameBytes(as other: Key) -> Bool { self == other }
+}
 
 extension [UInt8]: ByteString {
   func withBytes<Result>(_ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result { withUnsafeBufferPointer(look) }
 }
 
 extension ByteString {
-  /// What `==` tells, which for arrays takes many times as long.
-  func hasSameBytes(as other: Self) -> Bool { withBytes { own in other.withBytes(own.hasSameBytes) } }
-
   /// A 64-bit hash of the bytes: a widening multiplication per eight of them.
   var quickHash: UInt64 {
     withBytes { bytes in
