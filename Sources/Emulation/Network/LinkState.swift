@@ -27,10 +27,9 @@ struct LinkState: Sendable {
   private(set) var isOrdered: Bool
   /// When the line has sent all that it was given.
   private var freeAt = Instant.zero
-  /// The delay and jitter of the route in use.
+  /// The delay of the route in use; the draws have its jitter.
   private var travel: TimeSpan
-  private var jitter: Jitter
-  private var draws: RandomSource
+  private var draws: LinkDraws
   private(set) var route: RouteState
   var counters = LinkCounters()
 
@@ -43,8 +42,7 @@ struct LinkState: Sendable {
     queueSpan = .zero
     isOrdered = true
     travel = .zero
-    jitter = .none
-    draws = RandomSource(seed: seed, stream: stream)
+    draws = LinkDraws(RandomSource(seed: seed, stream: stream))
     route = RouteState(draws: RandomSource(seed: seed, stream: stream | 1))
     route.begin(model.routes, at: start)
     adopt(model)
@@ -76,10 +74,9 @@ struct LinkState: Sendable {
 
   private mutating func takeRoute(of model: LinkModel) {
     travel = model.delay
-    jitter = model.jitter
-    guard let class_ = model.routes?.classes[route.index] else { return }
+    guard let class_ = model.routes?.classes[route.index] else { return draws.adopt(model.jitter) }
     travel = TimeSpan(nanoseconds: Int64((Double(model.delay.nanoseconds) * class_.factor).rounded())) + class_.extra
-    jitter = class_.jitter ?? model.jitter
+    draws.adopt(class_.jitter ?? model.jitter)
   }
 
   /// How long a message that is sent now waits until the line is free for it.
@@ -105,11 +102,11 @@ struct LinkState: Sendable {
       guard let sent = occupyLine(bytes: bytes, at: now) else { return .lost }
       departure = sent
     }
-    guard jitter != .none || duplication > 0 else { return .once(departure + delay) }
-    let arrival = departure + (delay + jitter.sample(&draws))
+    guard loss > 0 || duplication > 0 else { return .once(departure + (delay + draws.nextJitter())) }
+    let arrival = departure + (delay + draws.singleJitter())
     guard duplication > 0, !isOrdered, draws.nextBool(probability: duplication) else { return .once(arrival) }
     counters.duplicated &+= 1
-    let copy = departure + (delay + jitter.sample(&draws))
+    let copy = departure + (delay + draws.singleJitter())
     return .twice(min(arrival, copy), max(arrival, copy))
   }
 
