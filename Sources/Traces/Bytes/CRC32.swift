@@ -1,4 +1,4 @@
-/// The CRC-32 of zlib, gzip and PNG (IEEE 802.3, reflected, polynomial EDB88320), eight bytes at a time.
+/// The CRC-32 of zlib, gzip and PNG (IEEE 802.3, reflected, polynomial EDB88320), sixteen bytes at a time.
 ///
 /// It finds accidents, not forgeries. It was chosen because every language's standard library can repeat it
 /// (`zlib.crc32` in Python) and because it costs little beside formatting a row.
@@ -21,15 +21,22 @@ package struct CRC32: Hashable, Sendable {
   package mutating func update(_ bytes: UnsafeRawBufferPointer) {
     var crc = state
     CRC32.tables.withUnsafeBufferPointer { table in
+      /// What four bytes come to that are followed by so many others.
+      @inline(__always) func effect(_ word: UInt32, followedBy others: Int) -> UInt32 {
+        table[(others + 3) * 256 + Int(word & 0xFF)] ^ table[(others + 2) * 256 + Int(word >> 8 & 0xFF)]
+          ^ table[(others + 1) * 256 + Int(word >> 16 & 0xFF)] ^ table[others * 256 + Int(word >> 24)]
+      }
+      @inline(__always) func word(_ index: Int) -> UInt32 {
+        UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: index, as: UInt32.self))
+      }
       var index = 0
-      while index + 8 <= bytes.count {
-        let word = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: index, as: UInt64.self)) ^ UInt64(crc)
-        crc =
-          table[7 * 256 + Int(word & 0xFF)] ^ table[6 * 256 + Int(word >> 8 & 0xFF)]
-          ^ table[5 * 256 + Int(word >> 16 & 0xFF)] ^ table[4 * 256 + Int(word >> 24 & 0xFF)]
-          ^ table[3 * 256 + Int(word >> 32 & 0xFF)] ^ table[2 * 256 + Int(word >> 40 & 0xFF)]
-          ^ table[256 + Int(word >> 48 & 0xFF)] ^ table[Int(word >> 56)]
-        index += 8
+      while index + 16 <= bytes.count {
+        // These do not have to wait for the step before.
+        let rest =
+          effect(word(index + 4), followedBy: 8) ^ effect(word(index + 8), followedBy: 4)
+          ^ effect(word(index + 12), followedBy: 0)
+        crc = rest ^ effect(word(index) ^ crc, followedBy: 12)
+        index += 16
       }
       while index < bytes.count {
         crc = crc >> 8 ^ table[Int((crc ^ UInt32(bytes[index])) & 0xFF)]
@@ -42,9 +49,9 @@ package struct CRC32: Hashable, Sendable {
   /// Continues with more bytes.
   package mutating func update(_ bytes: [UInt8]) { bytes.withUnsafeBytes { update($0) } }
 
-  /// Eight tables of 256: the effect of a byte that is followed by 0 to 7 others.
+  /// Sixteen tables of 256: the effect of a byte that is followed by 0 to 15 others.
   private static let tables: [UInt32] = {
-    var tables = [UInt32](repeating: 0, count: 8 * 256)
+    var tables = [UInt32](repeating: 0, count: 16 * 256)
     for byte in 0..<256 {
       var crc = UInt32(byte)
       for _ in 0..<8 { crc = crc & 1 == 1 ? crc >> 1 ^ 0xEDB8_8320 : crc >> 1 }
