@@ -47,17 +47,28 @@ struct ByteReader {
     return Int64(bitPattern: value >> 1) ^ -Int64(value & 1)
   }
 
-  mutating func bytes() throws(CodingError) -> [UInt8] { Array(try slice(of: try varint())) }
+  // Bytes and keys are copied by pointer: a slice would count references to the source.
+  mutating func bytes() throws(CodingError) -> [UInt8] {
+    let part = try skip(try varint())
+    return source.withUnsafeBufferPointer { Array(UnsafeBufferPointer(rebasing: $0[part])) }
+  }
 
   mutating func key() throws(CodingError) -> Key {
-    try slice(of: try varint()).withUnsafeBufferPointer { Key(copying: $0) }
+    let part = try skip(try varint())
+    return source.withUnsafeBufferPointer { Key(copying: UnsafeBufferPointer(rebasing: $0[part])) }
   }
 
   /// So many bytes, which are not copied.
   mutating func slice(of count: UInt64) throws(CodingError) -> ArraySlice<UInt8> {
+    let part = try skip(count)
+    return source[part]
+  }
+
+  /// Goes past so many bytes, and tells where they are in `source`.
+  private mutating func skip(_ count: UInt64) throws(CodingError) -> Range<Int> {
     guard count <= UInt64(remaining) else { throw .truncated(at: offset) }
     defer { next += Int(count) }
-    return source[next..<next + Int(count)]
+    return next..<next + Int(count)
   }
 
   mutating func optionalBytes() throws(CodingError) -> [UInt8]? {

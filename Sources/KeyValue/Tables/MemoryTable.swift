@@ -37,7 +37,7 @@ struct MemoryTable: KeyTable {
   /// Has the processor fetch what it needs to set a key, while it goes on.
   func prefetch(_ key: Key) {
     let place = key.place
-    parts[part(of: place)].prefetch(place)
+    parts[part(of: place)].prefetch(place, bytes: 64)
   }
 
   /// The same for many keys. Each step of the way is fetched for all of them at once, see ``KeyOrder/prefetch(ahead:values:)``.
@@ -47,7 +47,8 @@ struct MemoryTable: KeyTable {
       parts.withUnsafeBufferPointer { parts in
         for place in places { memory_prefetch(parts.baseAddress! + part(of: place), 1) }
       }
-      for place in places { parts[part(of: place)].prefetch(place) }
+      // The search for a key that is not there goes on to a free slot.
+      for place in places { parts[part(of: place)].prefetch(place, bytes: 192) }
     }
   }
 

@@ -59,12 +59,12 @@ struct TablePart: Sendable {
     }
   }
 
-  /// Has the processor fetch the slots at which the search for a place begins.
+  /// Has the processor fetch so many bytes of the slots at which the search for a place begins.
   @inline(__always)
-  func prefetch(_ place: UInt64) {
+  func prefetch(_ place: UInt64, bytes: Int) {
     guard count > 0 else { return }
     slots.withUnsafeBufferPointer { slots in
-      memory_prefetch(slots.baseAddress! + home(place), 64)
+      memory_prefetch(slots.baseAddress! + home(place), bytes)
       // Their count and that of their references, which a change looks at.
       memory_prefetch(UnsafeRawPointer(slots.baseAddress!) - 24, 1)
     }
@@ -90,20 +90,38 @@ struct TablePart: Sendable {
   /// Adds a key that is not there.
   mutating func insert(_ entry: consuming Entry) {
     if 4 * (Int(count) + 1) > 3 * slots.count { grow() }
-    put(entry)
+    let slot = freeSlot(for: entry.place)
+    slots[slot] = consume entry
+    count += 1
   }
 
-  private mutating func put(_ entry: consuming Entry) {
-    var slot = home(entry.place)
-    while slots[slot] != nil { slot = self.slot(after: slot) }
-    slots[slot] = consume entry
+  // Neither this nor the next is inlined: beside a change of `slots` the compiler copies an entry to read it, and retaining its value
+  // misses the cache.
+  @inline(never)
+  private func freeSlot(for place: UInt64) -> Int {
+    slots.withUnsafeBufferPointer { buffer in
+      var slot = home(place)
+      while buffer.baseAddress![slot] != nil { slot = self.slot(after: slot) }
+      return slot
+    }
+  }
+
+  /// The place of the entry in a slot; nil when that is free.
+  @inline(never)
+  private func place(in slot: Int) -> UInt64? { slots.withUnsafeBufferPointer { $0.baseAddress![slot]?.place } }
+
+  /// Takes over the entry with a place from a slot of another part, which is to be discarded: its count is stale, and its searches end early.
+  @inline(__always)
+  private mutating func take(_ slot: Int, at place: UInt64, from other: inout TablePart) {
+    let free = freeSlot(for: place)
+    swap(&slots[free], &other.slots[slot])
     count += 1
   }
 
   private mutating func grow() {
     var larger = TablePart(roomFor: Int(count) + 1)
     for slot in slots.indices {
-      if let entry = slots[slot].take() { larger.put(entry) }
+      if let place = place(in: slot) { larger.take(slot, at: place, from: &self) }
     }
     self = larger
   }
@@ -127,11 +145,15 @@ struct TablePart: Sendable {
 
   /// Gives the entries whose place a condition holds for to a new part.
   mutating func split(_ leaves: (UInt64) -> Bool) -> TablePart {
-    let leavers = slots.indices.count { slots[$0].map { leaves($0.place) } ?? false }
+    let leavers = slots.indices.count { place(in: $0).map(leaves) ?? false }
     var (staying, leaving) = (TablePart(roomFor: Int(count) - leavers), TablePart(roomFor: leavers))
     for slot in slots.indices {
-      guard let entry = slots[slot].take() else { continue }
-      if leaves(entry.place) { leaving.put(entry) } else { staying.put(entry) }
+      guard let place = place(in: slot) else { continue }
+      if leaves(place) {
+        leaving.take(slot, at: place, from: &self)
+      } else {
+        staying.take(slot, at: place, from: &self)
+      }
     }
     self = staying
     return leaving
