@@ -58,6 +58,14 @@ end_everything() {
   [[ -z $work ]] || [[ ${KEEP:-} == 1 ]] || rm -rf "$work"
 }
 
+# Takes a process that has been waited for out of other_pids: its number may be given to another one.
+forget_pid() {
+  local place
+  for place in "${!other_pids[@]}"; do
+    if ((other_pids[place] == $1)); then unset "other_pids[place]"; fi
+  done
+}
+
 # Makes the working directory and promises to clean up.
 begin() {
   [[ -x $eraft ]] || unusable "there is no $eraft: run \`make build\`, or set ERAFT to the executable"
