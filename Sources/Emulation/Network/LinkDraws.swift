@@ -20,6 +20,7 @@ struct LinkDraws: Sendable {
   /// The jitter of a message on a link that asks for nothing else.
   @inline(__always)
   mutating func nextJitter() -> TimeSpan {
+    if case .none = jitter { return .zero }
     if taken == ahead.scalarCount { drawAhead() }
     defer { taken += 1 }
     return TimeSpan(nanoseconds: ahead[taken])
