@@ -58,12 +58,14 @@ end_everything() {
   [[ -z $work ]] || [[ ${KEEP:-} == 1 ]] || rm -rf "$work"
 }
 
-# Takes a process that has been waited for out of other_pids: its number may be given to another one.
-forget_pid() {
-  local place
+# Waits for one of other_pids, ends as it did, and takes it out of them: its number may be given to another process.
+wait_for_end() {
+  local place code=0
+  wait "$1" || code=$?
   for place in "${!other_pids[@]}"; do
     if ((other_pids[place] == $1)); then unset "other_pids[place]"; fi
   done
+  return "$code"
 }
 
 # Makes the working directory and promises to clean up.
@@ -105,18 +107,33 @@ new_group() {
   "$eraft" admin new "$work" --base-port "$base" "$@" >/dev/null
 }
 
+# wait_until_ready WHO PID FILE TEXT: waits until a process that was just started has written so into a file.
+wait_until_ready() {
+  local who=$1 pid=$2 file=$3 text=$4 give_up=$(($(milliseconds) + 1000 * start_seconds))
+  until grep -q "$text" "$file"; do
+    kill -0 "$pid" 2>/dev/null || fail "$who did not start"
+    (($(milliseconds) < give_up)) || fail "$who did not listen within $start_seconds s"
+    sleep 0.02
+  done
+}
+
+# The processor time of a process in clock ticks: outside the kernel, and inside it.
+processor_ticks() {
+  local line
+  local -a fields
+  line=$(<"/proc/$1/stat") || return 1
+  read -ra fields <<<"${line##*) }"
+  echo "${fields[11]} ${fields[12]}"
+}
+
 # Starts a node and waits until it listens; further words are options of `eraft node`.
 start_node() {
-  local node=$1 give_up=$(($(milliseconds) + 1000 * start_seconds))
+  local node=$1
   shift
   : >"$work/node-$node.ready"
   "${programs[$node]:-$eraft}" node --config "$work/node-$node.yaml" "$@" >"$work/node-$node.ready" 2>>"$work/node-$node.log" &
   node_pids[$node]=$!
-  until grep -q '"ready":true' "$work/node-$node.ready"; do
-    kill -0 "${node_pids[$node]}" 2>/dev/null || fail "node $node did not start"
-    (($(milliseconds) < give_up)) || fail "node $node did not listen within $start_seconds s"
-    sleep 0.02
-  done
+  wait_until_ready "node $node" "${node_pids[$node]}" "$work/node-$node.ready" '"ready":true'
 }
 
 # Kills nodes as a crash does, all at once: they write nothing any more and say good-bye to nobody.
