@@ -86,7 +86,7 @@ public struct Heartbeat: Sendable, Hashable {
 
 /// Answers a heartbeat; acknowledges leadership for its round and nothing about the log.
 ///
-/// With it a member tells its leader what its storage is good for: a leader whose own is worse hands over.
+/// With it a member tells its leader how fit it is to lead: a leader that is less fit transfers leadership.
 public struct HeartbeatResponse: Sendable, Hashable {
   /// The follower's term.
   public var term: Term
@@ -94,6 +94,10 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var round: Round
   /// What the follower's storage is good for.
   public var storage: StorageCondition
+  /// Whether the follower's last write, or the one in flight, took longer than an election timeout.
+  public var isStorageSlow = false
+  /// Whether the follower's machine is about to be shut down.
+  public var isLeaving = false
 
   /// Makes the message of a follower whose storage is sound.
   @inlinable

@@ -38,7 +38,9 @@ extension RaftNode {
         send(AppendAccepted(term: term, round: message.round, match: log.lastIndex), to: from)
         return
       }
-      send(HeartbeatResponse(term: term, round: message.round, storage: storageCondition), to: from)
+      var response = HeartbeatResponse(term: term, round: message.round, storage: storageCondition)
+      (response.isStorageSlow, response.isLeaving) = (mayStorageBeSlow, isLeaving)
+      send(response, to: from)
     } else if fault == nil {
       // An old leader, or one whose followers moved on while it was away, learns the term from this.
       send(HeartbeatResponse(term: term, round: .zero), to: from)

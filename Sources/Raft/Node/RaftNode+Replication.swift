@@ -235,7 +235,8 @@ extension RaftNode {
   mutating func onHeartbeatResponse(_ message: HeartbeatResponse, from: NodeID) {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
     let slot = from.slot
-    progress[slot].storage = message.storage
+    progress[slot].handicap = LeaderHandicap(
+      storage: message.storage, isStorageSlow: message.isStorageSlow, isLeaving: message.isLeaving)
     if case .snapshot = progress[slot].state {
       retrySnapshot(to: slot)
       return

@@ -1,4 +1,4 @@
-/// Who should not lead: a member whose storage is nearly full, or stands still.
+/// Storage that is nearly full, stalled or very slow: its member should not lead.
 ///
 /// Such a leader would go on with its heartbeats and keep everybody from writing. The host says when little room is left;
 /// that writes do not end the node sees by itself. Members tell their leader in their answers to heartbeats.
@@ -14,6 +14,15 @@ extension RaftNode {
 
   /// For how long no write has become durable although one is under way; zero when none is.
   public var writeStandstill: TimeSpan { writes.isSettled ? .zero : now - writes.lastProgress }
+
+  /// Whether the last two writes each took longer than an election timeout. One slow fsync is no reason for an election.
+  package var isStorageSlow: Bool {
+    min(writes.lastWriteTime, writes.previousWriteTime) > settings.electionTimeout.lowerBound
+  }
+
+  /// What a follower reports. One slow write suffices, so that leadership stays put when all disks slow down together.
+  @inline(__always)
+  var mayStorageBeSlow: Bool { max(writes.lastWriteTime, writeStandstill) > settings.electionTimeout.lowerBound }
 
   /// Tells the node that its storage has only a reserve left, or has room again.
   ///
@@ -34,51 +43,5 @@ extension RaftNode {
     guard storageCondition == .nearlyFull, timeoutsPassed < 2, !isAloneInQuorum else { return false }
     timeoutsPassed += 1
     return true
-  }
-
-  // MARK: Leading
-
-  /// Hands over if another voter's storage is better than this leader's; tried again with every heartbeat.
-  mutating func handOverIfUnfit() {
-    guard role == .leader, leadership.transfer == nil, leadership.departure == nil, now >= leadership.nextHandover
-    else {
-      return
-    }
-    let own = storageCondition
-    guard own != .sound, own != .stalled || othersAreQuorum, let successor = successor(betterThan: own) else { return }
-    // Between two attempts the configuration can be changed, which a transfer forbids.
-    leadership.nextHandover = now + settings.electionTimeout.upperBound * 2
-    leadership.lastSuccessor = successor
-    counters.storageHandovers += 1
-    beginTransfer(to: successor)
-  }
-
-  /// Whether the others can elect one of them without this node, whose vote would not become durable.
-  private var othersAreQuorum: Bool {
-    quorum.outcome { $0 != id.slot && isAnswering($0) && progress[$0].storage != .stalled ? .granted : .refused }
-      == .won
-  }
-
-  private func isAnswering(_ slot: Int) -> Bool {
-    progress[slot].lastHeard + settings.electionTimeout.lowerBound > now
-  }
-
-  /// Of the voters that keep up, the one with the best storage, and among equals the one with most of the log. Whoever was
-  /// asked last and did not take over comes last.
-  private func successor(betterThan own: StorageCondition) -> NodeID? {
-    let candidates = quorum.incoming.filter { slot in
-      // What began the term has come there: it answers this leader, and not an earlier one.
-      guard slot != id.slot, progress[slot].storage < own, progress[slot].match >= leadership.termStart,
-        case .replicate = progress[slot].state
-      else { return false }
-      return isAnswering(slot)
-    }
-    let best = candidates.min { left, right in
-      let asked = leadership.lastSuccessor?.slot
-      if (left == asked) != (right == asked) { return right == asked }
-      if progress[left].storage != progress[right].storage { return progress[left].storage < progress[right].storage }
-      return progress[left].match > progress[right].match
-    }
-    return best.map { NodeID(UInt32($0)) }
   }
 }

@@ -37,6 +37,8 @@ public struct RaftNode: Sendable {
   public internal(set) var appliedIndex: LogIndex
   /// Whether the host said that the storage has only a reserve left.
   public internal(set) var isStorageNearlyFull = false
+  /// Whether the host said that its machine is about to be shut down.
+  public internal(set) var isLeaving = false
   /// How often the rarer paths were taken.
   public internal(set) var counters = NodeCounters()
   /// Why the node stopped for good; it ignores every input from then on.

@@ -13,6 +13,9 @@ struct WriteTracker: Sendable {
   @usableFromInline private(set) var durableCommit: LogIndex
   /// When a write became durable last, or the oldest one under way was issued, whichever was later.
   private(set) var lastProgress = Instant.zero
+  /// How long the last write took, and the one before it.
+  private(set) var lastWriteTime = TimeSpan.zero
+  private(set) var previousWriteTime = TimeSpan.zero
   /// Whether term, vote or commit changed since the last write.
   var isHardStateDirty = false
 
@@ -63,6 +66,8 @@ struct WriteTracker: Sendable {
     let sequence = min(sequence, issued)
     guard sequence > completed else { return }
     completed = sequence
+    previousWriteTime = lastWriteTime
+    lastWriteTime = now - lastProgress
     lastProgress = now
     while let first = pending.first, first.sequence <= sequence {
       _ = pending.removeFirst()

@@ -32,8 +32,8 @@ struct Progress: Sendable {
   var isProbeDoubted = false
   /// When the member was last heard from.
   var lastHeard: Instant = .zero
-  /// What the member's storage is good for, as it said last.
-  var storage = StorageCondition.sound
+  /// What would make the member a bad leader, as it said last.
+  var handicap = LeaderHandicap()
   /// The secretary that was handed what is on its way to the member; nil when the leader sent it itself.
   var via: NodeID?
   /// Since when what a secretary was to pass on has been unanswered; `distantFuture` when nothing is.

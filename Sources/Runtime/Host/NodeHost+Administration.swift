@@ -85,7 +85,7 @@ extension NodeHost {
   // MARK: Leaving
 
   /// Takes the news that the machine is to go: a secretary hands its work over (rule R7), an observer takes no further
-  /// requests, so that its clients go elsewhere, and a member that leads hands leadership over; it may be elected again.
+  /// requests, so that its clients go elsewhere, and a member leads only while no voter that stays can.
   func leave(_ notice: InterruptionNoticeSource, at now: Instant) {
     guard !isLeaving else { return }
     isLeaving = true
@@ -95,21 +95,18 @@ extension NodeHost {
     switch process {
     case .secretary(let server): server.pointee.retire(at: now)
     case .observer: break
-    case .member: handLeadershipOver(at: now)
+    case .member(let server):
+      server.pointee.prepareToLeave(at: now)
+      groups?.handLeadershipOver(at: now)
     }
     scheduleTurn()
   }
 
-  /// Hands leadership to the voter that has most of the log, if this node leads and there is another one.
+  /// Transfers leadership to the fittest voter that is connected, even to one that is leaving too: this node is about to stop.
   func handLeadershipOver(at now: Instant) {
-    guard case .member(let server) = process, server.pointee.node.role == .leader else { return }
-    let voters = server.pointee.node.configuration.voters
-      .filter { $0 != introduction.node && peers[$0]?.isUp == true }
-    let best = voters.max { left, right in
-      let (first, second) = (server.pointee.node.matchIndex(of: left), server.pointee.node.matchIndex(of: right))
-      return first != second ? first < second : left > right
-    }
-    guard let best else { return }
+    guard case .member(let server) = process,
+      let best = server.pointee.node.fittestVoter(among: { peers[$0]?.isUp == true })
+    else { return }
     do {
       try server.pointee.transferLeadership(to: best, at: now)
     } catch {

@@ -41,6 +41,9 @@ extension NodeHost {
     let handovers = server.pointee.node.counters.storageHandovers
     guard handovers > diskWatch.handovers else { return }
     diskWatch.handovers = handovers
+    if server.pointee.node.isStorageSlow {
+      note("disk very slow: writes take longer than an election timeout; transferred leadership to \(leader)")
+    }
     guard diskCondition != .sound else { return }
     diskWatch.successor = leader
     if let trouble = diskTrouble { note(trouble) }

@@ -66,7 +66,7 @@ extension Message {
   var fieldsSize: Int {
     switch self {
     case .heartbeat: Heartbeat.encodedSize
-    case .heartbeatResponse: HeartbeatResponse.encodedSize
+    case .heartbeatResponse(let message): message.encodedSize
     case .appendEntries: AppendEntries.headSize
     case .appendAccepted: AppendAccepted.encodedSize
     case .appendRejected: AppendRejected.encodedSize

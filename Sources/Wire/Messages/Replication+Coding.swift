@@ -88,14 +88,22 @@ extension Heartbeat {
 
 extension HeartbeatResponse {
   private static let numbersSize = 16
-  /// With the byte on the storage, which earlier versions neither write nor read.
-  static let encodedSize = numbersSize + 1
+  private static let slowStorageBit: UInt8 = 1
+  private static let leavingBit: UInt8 = 2
+
+  /// With the byte on the storage and, unless it is zero, a byte of flags. Earlier versions neither write nor read them.
+  var encodedSize: Int { HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) }
+
+  private var flags: UInt8 {
+    (isStorageSlow ? HeartbeatResponse.slowStorageBit : 0) | (isLeaving ? HeartbeatResponse.leavingBit : 0)
+  }
 
   @inline(__always)
   func write(to writer: inout WireWriter) {
     writer.term(term)
     writer.round(round)
     writer.byte(storage.rawValue)
+    if flags != 0 { writer.byte(flags) }
   }
 
   @inline(__always)
@@ -109,5 +117,9 @@ extension HeartbeatResponse {
       throw reader.error(.unknownValue(.condition, found: UInt64(code)), back: 1)
     }
     storage = condition
+    guard reader.remaining > 0 else { return }
+    let flags = reader.byte()
+    isStorageSlow = flags & HeartbeatResponse.slowStorageBit != 0
+    isLeaving = flags & HeartbeatResponse.leavingBit != 0
   }
 }
