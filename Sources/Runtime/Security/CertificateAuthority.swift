@@ -50,7 +50,7 @@ enum CertificateHost: Hashable {
   init?(_ text: String) {
     // An interface's name behind an address means something on one machine alone.
     let address = String(text.prefix { $0 != "%" })
-    var bytes = in6_addr()
+    var bytes = [UInt8](repeating: 0, count: 16)
     if inet_pton(AF_INET, address, &bytes) == 1 || inet_pton(AF_INET6, address, &bytes) == 1 {
       self = .address(address)
       return
