@@ -74,7 +74,7 @@ public final class Replica<Machine: StateMachine>: Service {
       finish(error)
       throw error
     }
-    guard case .failed(let reason) = end else { return }
+    guard let reason = end.failure else { return }
     let error = ReplicaError(.failed(reason))
     finish(error)
     throw error

@@ -41,7 +41,7 @@ import Testing
       try await group.ownStatus(of: leader).members.allSatisfy(\.isActive)
     }
     let copy = try await start(copy(member, of: group))
-    guard case .failed(let reason) = await copy.waitForEnd() else {
+    guard case .rejected(let reason) = await copy.waitForEnd() else {
       Issue.record("the copy ended as if it had been asked to")
       return
     }
@@ -70,17 +70,73 @@ import Testing
     }
     await group.stop(member)
     let copy = try await start(old)
-    guard case .failed(let reason) = await copy.waitForEnd() else {
+    guard case .rejected(let reason) = await copy.waitForEnd() else {
       Issue.record("the copy ended as if it had been asked to")
       return
     }
     #expect(reason.contains("data directory is an old copy"), "\(reason)")
     await copy.stop()
+    // One more start would have outgrown the count that the peers remember.
+    for _ in 0..<2 {
+      let refusal = await #expect(throws: NodeRefusal.self) { try await start(old) }
+      #expect(refusal?.description.contains("permanently rejected") == true)
+      #expect(refusal?.description.contains("data directory is an old copy") == true)
+    }
     // The directory that the group knows is welcome.
     try await group.start(member, .voter)
     try await eventually("the member does not come back") {
       try await group.ownStatus(of: leader).members.allSatisfy(\.isActive)
     }
+    await group.stopAll()
+  }
+
+  @Test func anOldCopyDoesNotOutgrowThePeersByStartsThatReachNobody() async throws {
+    let group = try await TestGroup.voters(3)
+    let leader = try await group.leader()
+    let member = NodeID(leader.rawValue % 3 + 1)
+    await group.stop(member)
+    let old = try copy(member, of: group)
+    try await group.start(member, .voter)
+    try await eventually("the member does not come back") {
+      try await group.ownStatus(of: leader).members.allSatisfy(\.isActive)
+    }
+    await group.stop(member)
+    var isolated = old
+    for place in isolated.nodes.indices { isolated.nodes[place].address.port = try FreePort.next() }
+    for _ in 0..<3 { try await start(isolated).stop() }
+    let copy = try await start(old)
+    #expect(await copy.waitForEnd().failure?.contains("old copy") == true)
+    await copy.stop()
+    await group.stopAll()
+  }
+
+  @Test func aStartOfAnEarlierVersionCountsAsAnnounced() throws {
+    let group = TestGroup()
+    var first = try StartCounter(directory: group.directory)
+    try first.recordAnnouncement()
+    let counts = try (0..<2).map { _ in try StartCounter(directory: group.directory) }
+    #expect(counts.map(\.number) == [2, 3] && counts.map(\.announced) == [2, 2])
+    try "4\n".write(toFile: group.directory + "/starts", atomically: true, encoding: .utf8)
+    #expect(try StartCounter(directory: group.directory).announced == 5)
+  }
+
+  @Test(arguments: [
+    (NodeFault.acknowledgedEntriesLost(commit: LogIndex(9), last: LogIndex(3)), true),
+    (.committedEntryContradicted(at: LogIndex(3), held: Term(1), received: Term(2)), true),
+    (.twoLeaders(term: Term(2), NodeID(2), NodeID(3)), true),
+    (.durableWriteFailed(after: WriteSequence(1)), false), (.stateMachineFailed, false),
+  ])
+  func aRestartDoesNotClearAFaultThatOnlyPeersShow(fault: NodeFault, isPermanent: Bool) async throws {
+    let group = try await TestGroup.voters(1)
+    let id = try await group.leader()
+    let node = try #require(group.nodes[id])
+    node.host.loop.execute { node.host.fail("\(fault)", after: fault) }
+    let end = await node.waitForEnd()
+    #expect((end == .failed("\(fault)")) != isPermanent)
+    await group.stop(id)
+    var refusal: String?
+    do { try await group.start(id, .voter) } catch { refusal = "\(error)" }
+    #expect(refusal?.contains("\(fault)") == (isPermanent ? true : nil))
     await group.stopAll()
   }
 

@@ -53,7 +53,7 @@ package struct DrivenNode: Sendable {
 
   /// Ends the process with the node.
   private static func end(_ node: RunningNode) async {
-    if case .failed(let reason) = await node.waitForEnd() { node.report(.failed(reason)) }
+    if let reason = await node.waitForEnd().failure { node.report(.failed(reason)) }
     await node.stop()
     DriverPipe.drain()
     exit(0)

@@ -10,13 +10,13 @@ import RaftWire
 /// Both have the member's number and its storage's, and each votes and acknowledges in the name of both: nothing that the group
 /// commits is safe then. A restart looks the same at first. What tells them apart:
 ///
-/// * Every start is counted in the directory. A process whose count is not above that of one that was spoken with comes from an
+/// * Every start that reaches a peer is counted in the directory. A process whose count is not above that of one that was spoken with comes from an
 ///   older copy, whether or not the other still runs.
 /// * A restarted process is the only one. While another is connected, it is asked for a sign of life, and who calls waits.
 ///   When the answer comes both are alive; when the connection ends, or is silent for ``dead``, it was a restart.
 ///
-/// Whoever calls is refused, not who is connected: the group has counted on what that one acknowledged. Who is refused stops for
-/// good. When each of the two is known to some node first, both stop, which costs a member and no data.
+/// Whoever calls is refused, not who is connected: the group has counted on what that one acknowledged. Who is refused marks its
+/// directory as rejected and stops. When each of the two is known to some node first, both stop, which costs a member and no data.
 extension NodeHost {
   /// The process that shows that a caller's directory is an old copy; nil when none does.
   func newerRun(than run: MemberRun?, of node: NodeID) -> MemberRun? {
@@ -77,26 +77,30 @@ extension NodeHost {
       """, metadata: ["caller_start": "\(start(caller))", "known_start": "\(start(known))"])
   }
 
-  /// Stops for good, since this process runs on a copy of a data directory: it says nothing more to anybody.
+  /// Whether a peer's refusal shows that this member runs on a copy of its directory, or on a new one under its old node ID.
+  func isRejected(by refusal: HelloRefusal) -> Bool {
+    switch refusal {
+    case .copyRuns, .oldCopy: true
+    case .staleIncarnation(let known): introduction.role.isMember && known != introduction.incarnation
+    default: false
+    }
+  }
+
+  /// Stops permanently after such a refusal, and sends nothing more.
   func standDown(_ refusal: HelloRefusal, says peer: NodeID) {
     guard !hasEnded else { return }
     isStopping = true
     log.critical("this node must not take part: \(refusal)", metadata: ["says": "\(peer)"])
-    fail(
-      """
-      \(refusal), says \(peer). Two copies of one data directory must never run: keep the one that the group knows, remove the \
-      other, and add its machine as a new member if it is to stay
-      """)
-    closeEverything()
-  }
-}
-
-extension HelloRefusal {
-  /// Whether the refused process runs on a copy of a data directory.
-  var provesCopy: Bool {
-    switch self {
-    case .copyRuns, .oldCopy: true
-    default: false
+    var reason = "\(refusal), says \(peer). "
+    if case .staleIncarnation = refusal {
+      reason += "Remove this member, and add its machine under a new node ID with an empty directory"
+    } else {
+      reason += """
+        Two copies of one data directory must never run: keep the one that the group knows, remove the other, and add its \
+        machine as a new member if it is to stay
+        """
     }
+    rejectStorage(reason)
+    closeEverything()
   }
 }

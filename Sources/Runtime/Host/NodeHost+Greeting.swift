@@ -31,6 +31,7 @@ extension NodeHost {
         noteCopies("\(caller.node) called from a data directory that is an old copy", hello.run, newest)
         return .refused(.oldCopy(start: newest.start))
       }
+      guard recordAnnouncement() else { return .refused(.stopping) }
     case .client: break
     case .administrator:
       guard security == nil || certificate?.carries(TransportSecurity.administrator) == true

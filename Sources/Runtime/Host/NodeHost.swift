@@ -58,6 +58,10 @@ final class NodeHost: @unchecked Sendable {
   var hasEnded = false
   /// Whether the machine is to be interrupted.
   var isLeaving = false
+  /// The counts in a member's directory; nil for the fleet, and on the program's own files.
+  var startCounter: StartCounter?
+  /// Why the member's storage must never be used again; nil while it may.
+  var rejection: String?
   /// What is known of the disk of a member.
   var diskWatch = DiskWatch()
   /// The most connections at once.
@@ -368,7 +372,7 @@ final class NodeHost: @unchecked Sendable {
       }
     case .stopped(let fault):
       let reason = process.server.failureReason.map { "\(fault): \($0)" } ?? "\(fault)"
-      fail("the server stopped for good: \(reason)")
+      fail("the server stopped for good: \(reason)", after: fault)
     default: log.debug("event", metadata: ["what": "\(event)"])
     }
   }

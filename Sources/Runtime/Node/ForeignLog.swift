@@ -11,6 +11,8 @@ struct ForeignLog {
   let start: UInt64
   /// Starts the thread that writes the log; to be called once.
   let startWriter: (@escaping @Sendable (StorageReport) -> Void) -> StorageWriter
+  /// Writes the ``RejectionMarker``; to be called when that thread has ended, since one thread at a time uses the files.
+  let markRejected: @Sendable (String) throws(StorageError) -> Void
 
   /// Opens the log of a member, and reads what it holds; a first start `creates` it.
   static func open(
@@ -32,14 +34,19 @@ struct ForeignLog {
     nonisolated(unsafe) let log = opened
     let foreign = ForeignLog(
       incarnation: log.identity.incarnation, start: try countStart(in: ForeignFiles(files)),
-      startWriter: { StorageWriter(log, report: $0) })
+      startWriter: { StorageWriter(log, report: $0) },
+      markRejected: { reason throws(StorageError) in
+        var files = ForeignFiles(files)
+        try RejectionMarker.write(reason, in: &files)
+      })
     return (foreign, recovered)
   }
 
-  /// The number of this start, noted durably beside the log: see ``StartCounter``.
+  /// The number of this start, noted durably beside the log. Unlike ``StartCounter`` it announces every start: the files belong
+  /// to the log's thread by the time that a peer is reached.
   private static func countStart<Files: FileSystem>(in files: Files) throws(StorageError) -> UInt64 {
     var files = files
-    let (name, newName) = ("starts", "starts.new")
+    let name = "starts"
     let names = try files.list()
     var count: UInt64 = 1
     if names.contains(name) {
@@ -49,12 +56,7 @@ struct ForeignLog {
       }
       count = before + 1
     }
-    if names.contains(newName) { try files.remove(newName) }
-    let file = try files.create(newName)
-    try files.writeAll(Array("\(count)".utf8), to: file, at: 0)
-    try files.synchronize(file)
-    try files.rename(newName, to: name)
-    try files.synchronizeDirectory()
+    try files.replace(name, with: "\(count)")
     return count & 0xFF_FFFF
   }
 }

@@ -19,6 +19,10 @@ final class NodeStartup: @unchecked Sendable {
   let start: UInt64
   /// Which process of a member this is; nil for the fleet.
   let run: MemberRun?
+  /// The counts in a member's directory; nil for the fleet, and on the program's own files.
+  private(set) var startCounter: StartCounter?
+  /// Writes the ``RejectionMarker`` on the program's own files; nil without them.
+  private(set) var markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
   /// Where a driven node reports; nil for others.
   let reports: ReportWriter?
   /// Called on the node's loop for whatever happens to it, from the first moment on.
@@ -54,6 +58,7 @@ final class NodeStartup: @unchecked Sendable {
       let opened = try ForeignLog.open(files, configuration, creates: creates)
       (log, recovered, snapshotDirectory) = (.foreign(opened.log), opened.recovered, nil)
       start = opened.log.start
+      markForeignFilesRejected = opened.log.markRejected
     } else if configuration.role.isMember {
       guard let data = configuration.data else {
         throw .configuration("data: found none, expected a directory: a member has a log")
@@ -68,7 +73,8 @@ final class NodeStartup: @unchecked Sendable {
       } else if access(groups, F_OK) == 0 {
         throw .configuration("groups: found 1, expected more, since there is a log of several in \(groups)")
       }
-      start = try StartCounter(directory: data).next()
+      let counter = try StartCounter(directory: data)
+      (start, startCounter) = (counter.number, counter)
     } else {
       snapshotDirectory = nil
       start = configuration.life ?? NodeStartup.clockStart()
@@ -76,7 +82,8 @@ final class NodeStartup: @unchecked Sendable {
     let storage = log?.incarnation
     var system = SystemRandomNumberGenerator()
     random = RandomSource(seed: system.next())
-    run = configuration.role.isMember ? MemberRun(start: start, mark: system.next()) : nil
+    let announced = startCounter?.announced ?? start
+    run = configuration.role.isMember ? MemberRun(start: announced, mark: system.next()) : nil
     introduction = NodeIntroduction(
       node: configuration.node, incarnation: storage ?? start,
       role: configuration.role, locality: configuration.locality(of: configuration.site), site: configuration.site)

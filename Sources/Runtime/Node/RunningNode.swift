@@ -23,6 +23,7 @@ package final class RunningNode: Sendable {
   private let poller: MetadataPoller?
   private let end: EventLoopPromise<NodeEnd>
   private let isStopping = Mutex(false)
+  private let markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
 
   /// The address where the node listens for other nodes; the port that the system chose, when it was to.
   package let address: NetworkAddress
@@ -37,12 +38,23 @@ package final class RunningNode: Sendable {
     case asked
     /// It stopped rather than risk what was committed, or its disk failed.
     case failed(String)
+    /// Its storage is unsafe to use, and is marked so that no later start does.
+    case rejected(String)
+
+    /// Why it stopped by itself; nil when it was asked to.
+    package var failure: String? {
+      switch self {
+      case .asked: nil
+      case .failed(let reason), .rejected(let reason): reason
+      }
+    }
   }
 
   private init(
     _ group: MultiThreadedEventLoopGroup, _ host: NodeHost, _ listeners: Listeners, disks: [StorageWriter],
-    poller: MetadataPoller?, end: EventLoopPromise<NodeEnd>
+    poller: MetadataPoller?, end: EventLoopPromise<NodeEnd>, _ startup: NodeStartup
   ) {
+    markForeignFilesRejected = startup.markForeignFilesRejected
     self.group = group
     self.host = host
     self.disks = disks
@@ -143,6 +155,11 @@ package final class RunningNode: Sendable {
     await host.transport?.stop()
     await host.sideThread.stop()
     for disk in disks { await RunningNode.join(disk) }
+    if let mark = markForeignFilesRejected, let reason = try? await host.loop.submit({ self.host.rejection }).get() {
+      do { try mark(reason) } catch {
+        host.log.critical("cannot mark the files as rejected; do not start this node again: \(error)")
+      }
+    }
     end.succeed(.asked)
     try? await group.shutdownGracefully()
   }
@@ -187,7 +204,8 @@ package final class RunningNode: Sendable {
     host.reports = startup.reports
     host.onEvent = startup.onEvent
     let end = loop.makePromise(of: NodeEnd.self)
-    host.onFailure = { end.succeed(.failed($0)) }
+    host.startCounter = startup.startCounter
+    host.onFailure = { [unowned host] in end.succeed(host.rejection == nil ? .failed($0) : .rejected($0)) }
     host.onStopAsked = { end.succeed(.asked) }
     let disk = startup.openDisk { report in loop.execute { host.take(report) } }
     host.disk = disk
@@ -211,7 +229,7 @@ package final class RunningNode: Sendable {
       poller?.start()
       host.startCare()
       host.scheduleTurn()
-      return RunningNode(group, host, listeners, disks: disks, poller: poller, end: end)
+      return RunningNode(group, host, listeners, disks: disks, poller: poller, end: end, startup)
     }.flatMapError { error in close(host, disks, end, error) }
   }
 

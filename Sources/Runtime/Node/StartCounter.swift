@@ -1,59 +1,75 @@
-import Glibc
-import RaftBase
+import RaftStorage
 
-/// Counts the starts of a member in a file of its directory, so that names that it made up after one start are not used
-/// after the next.
+/// Counts the starts of a member in files of its directory.
+///
+/// There are two counts. Every start gets a new `number`, so that request IDs of one process are not used by the next. The
+/// `announced` count is what peers compare to detect an old copy of the directory. It advances only with starts that reach a
+/// peer: otherwise a restored image could outgrow what they remember by restarting while its network is down.
 struct StartCounter {
-  /// The member's directory.
-  let directory: String
+  /// One line: the number of the last start.
+  private static let startsFile = "starts"
+  /// One line: the number of the start that wrote the file, and the last count that was announced.
+  private static let announcedFile = "announced"
 
-  /// The number of this start, noted durably.
-  ///
-  /// Throws ``NodeRefusal`` when the file is none of this program's, or cannot be written.
-  func next() throws(NodeRefusal) -> UInt64 {
-    let path = directory + "/starts"
-    let count = try read(path) + 1
-    try write(count, to: path)
-    // Names are made from the lower 24 bits.
-    return count & 0xFF_FFFF
-  }
+  /// The number of this start, of which request IDs use the lower 24 bits.
+  var number: UInt64 { count & 0xFF_FFFF }
+  /// The count that this start announces in its handshakes.
+  var announced: UInt64 { (lastAnnounced + 1) & 0xFF_FFFF }
 
-  private func read(_ path: String) throws(NodeRefusal) -> UInt64 {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else {
-      if errno == ENOENT { return 0 }
-      throw failure("open", path)
+  private let count: UInt64
+  private let lastAnnounced: UInt64
+  private var files: DiskFiles
+  private var isAnnouncementDurable = false
+
+  /// Counts a start durably. Throws ``NodeRefusal`` when a file is none of this program's, or cannot be written.
+  init(directory: String) throws(NodeRefusal) {
+    do throws(StorageError) {
+      var files = try DiskFiles(existing: directory)
+      let before = try Self.read(Self.startsFile, count: 1, in: &files)?[0] ?? 0
+      let record = try Self.read(Self.announcedFile, count: 2, in: &files)
+      // Earlier versions announce every start, and do not update the second file.
+      let lastAnnounced = record.flatMap { $0[0] == before ? $0[1] : nil } ?? before
+      try files.replace(Self.startsFile, with: "\(before + 1)\n")
+      try files.replace(Self.announcedFile, with: "\(before + 1) \(lastAnnounced)\n")
+      (self.count, self.lastAnnounced, self.files) = (before + 1, lastAnnounced, files)
+    } catch {
+      throw .configuration("\(directory): \(error)")
     }
-    defer { close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 32)
-    let count = Glibc.read(descriptor, &bytes, bytes.count)
-    guard count >= 0 else { throw failure("read", path) }
-    guard let text = String(validating: bytes.prefix(count), as: UTF8.self), text.hasSuffix("\n"),
-      let number = UInt64(text.dropLast())
-    else {
-      throw .configuration("\(path): found something else than a number of starts, expected one line with a number")
+  }
+
+  /// Makes ``announced`` durable; to be called before a peer can learn it. Only the first call writes.
+  mutating func recordAnnouncement() throws(StorageError) {
+    guard !isAnnouncementDurable else { return }
+    try files.replace(Self.announcedFile, with: "\(count) \(lastAnnounced + 1)\n")
+    isAnnouncementDurable = true
+  }
+
+  /// The numbers in a file; nil when there is no such file.
+  private static func read(_ name: String, count: Int, in files: inout DiskFiles) throws(StorageError) -> [UInt64]? {
+    guard try files.list().contains(name) else { return nil }
+    let text = String(decoding: try files.bytes(of: try files.open(name, .read), limit: 64), as: UTF8.self)
+    let words = text.dropLast().split(separator: " ")
+    let numbers = words.compactMap { UInt64($0) }.filter { $0 < .max }
+    guard text.hasSuffix("\n"), words.count == count, numbers.count == count else {
+      let expected = count == 1 ? "a number" : "\(count) numbers"
+      throw .file(
+        FileError(
+          operation: "read", file: name,
+          reason: .other("found something else than a number of starts, expected one line with \(expected)")))
     }
-    return number
+    return numbers
   }
+}
 
-  private func write(_ count: UInt64, to path: String) throws(NodeRefusal) {
-    let temporary = path + ".new"
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-    guard descriptor >= 0 else { throw failure("create", temporary) }
-    let text = Array("\(count)\n".utf8)
-    let isWritten = Glibc.write(descriptor, text, text.count) == text.count && fsync(descriptor) == 0
-    let code = errno
-    close(descriptor)
-    errno = code
-    guard isWritten else { throw failure("write", temporary) }
-    guard rename(temporary, path) == 0 else { throw failure("rename", temporary) }
-    let folder = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard folder >= 0 else { throw failure("open", directory) }
-    defer { close(folder) }
-    guard fsync(folder) == 0 else { throw failure("sync", directory) }
-  }
-
-  private func failure(_ operation: String, _ path: String) -> NodeRefusal {
-    .configuration("cannot \(operation) \(path): \(SystemError.reason())")
+extension FileSystem {
+  /// Replaces a small file atomically and durably.
+  mutating func replace(_ name: String, with text: String) throws(StorageError) {
+    let temporary = name + ".new"
+    if try list().contains(temporary) { try remove(temporary) }
+    let file = try create(temporary)
+    try writeAll(Array(text.utf8), to: file, at: 0)
+    try synchronize(file)
+    try rename(temporary, to: name)
+    try synchronizeDirectory()
   }
 }

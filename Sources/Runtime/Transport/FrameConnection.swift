@@ -74,6 +74,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
     host.noteOpened(self)
     timeout = context.eventLoop.scheduleTask(in: FrameConnection.timeout) { self.giveUpWaiting() }
     if case .welcome(let link) = stage {
+      guard host.recordAnnouncement() else { return close() }
       outgoing.writeFrame(.hello(host.greeting(for: link.node)))
       flush()
     }
@@ -319,7 +320,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
       let address = link.address.map(host.name) ?? "an unknown address"
       host.noteTrouble("\(link.node) at \(address) refused this node: \(refusal)")
       close()
-      if refusal.provesCopy { host.standDown(refusal, says: link.node) }
+      if host.isRejected(by: refusal) { host.standDown(refusal, says: link.node) }
     case .accepted(let welcome):
       guard welcome.node.node == link.node, host.accepts(peerCertificate, of: link.node),
         !host.isAnotherStorage(welcome.node)

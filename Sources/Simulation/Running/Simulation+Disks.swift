@@ -176,7 +176,7 @@ extension Simulation {
     switch refusal {
     case .identityMissing: diskFaultCounts.wipedStartsRefused += 1
     case .recordDamaged, .fileDamaged: diskFaultCounts.corruptionsDetected += 1
-    case .identityMismatch, .alreadySetUp, .foreignDirectory: break
+    case .identityMismatch, .alreadySetUp, .foreignDirectory, .rejected: break
     }
     return .storage(refusal)
   }

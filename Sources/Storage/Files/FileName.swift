@@ -2,6 +2,7 @@
 enum FileName {
   static let lock = "LOCK"
   static let identity = "IDENTITY"
+  static let rejection = "REJECTED"
   static let unfinishedIdentity = "IDENTITY.tmp"
   static let unfinishedSnapshot = "snapshot.tmp"
   static let unfinishedSegment = "segment.tmp"
@@ -22,7 +23,7 @@ enum FileName {
 
   /// Whether a file of this name belongs to a storage.
   static func isOurs(_ name: String) -> Bool {
-    [lock, identity, unfinishedIdentity, unfinishedSnapshot, unfinishedSegment].contains(name)
+    [lock, identity, rejection, unfinishedIdentity, unfinishedSnapshot, unfinishedSegment].contains(name)
       || name.hasPrefix(spare) || SegmentHeader.number(name) != nil || SnapshotFile.number(name) != nil
   }
 }

@@ -14,6 +14,8 @@ package enum StorageRefusal: Error, Hashable, Sendable, CustomStringConvertible 
   case alreadySetUp(StorageIdentity)
   /// The directory holds other files than those of a storage, or those of one whose identity is gone.
   case foreignDirectory(path: String, found: String)
+  /// An earlier process found the storage unsafe to use, and left a ``RejectionMarker``.
+  case rejected(marker: String, reason: String)
 
   /// The value as a sentence.
   package var description: String {
@@ -28,6 +30,7 @@ package enum StorageRefusal: Error, Hashable, Sendable, CustomStringConvertible 
     case .alreadySetUp(let found): "the directory holds the storage of \(found) already"
     case .foreignDirectory(let path, let found):
       "\(path) is no storage and not empty: it holds \(found); expected an empty directory"
+    case .rejected(let marker, let reason): "the data directory is permanently rejected (\(marker)): \(reason)"
     }
   }
 }

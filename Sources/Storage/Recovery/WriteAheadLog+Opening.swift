@@ -4,7 +4,7 @@ import Raft
 extension WriteAheadLog {
   /// Opens the storage of a member and reads what it holds; `identity` is whose it must be.
   ///
-  /// Throws a ``StorageRefusal`` when the storage is another one or damaged, ``StorageError/locked(path:)`` when another
+  /// Throws a ``StorageRefusal`` when the storage is another one, damaged or rejected, ``StorageError/locked(path:)`` when another
   /// process has it open.
   package static func open(
     _ files: Files, identity: StorageIdentity, settings: StorageSettings
@@ -25,6 +25,7 @@ extension WriteAheadLog {
       throw .refused(error)
     }
     let names = try files.list()
+    try RejectionMarker.check(names, in: &files)
     let (reading, recovered) = try LogReading.all(names, identity: identity, .write, in: &files)
     let image = reading.replay.image
     // What is read may be in the system's memory alone, since the process before this one was killed before it, or its

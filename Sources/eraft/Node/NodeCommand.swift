@@ -21,7 +21,7 @@ struct NodeCommand: AsyncParsableCommand {
 
       SIGTERM and Ctrl-C stop the node in good order: a leader hands leadership over first. SIGUSR1 is the notice that \
       the machine is about to be taken away. Exit codes: 0 stopped as asked; 1 the node failed; 2 the file or the \
-      directory is of no use.
+      directory is invalid. A directory that peers reject, such as a restored disk image, is marked and stays rejected.
       """
   )
 
