@@ -34,9 +34,9 @@ struct FileTests {
       let path = folder.path
       #expect(
         problems("\(path)/none.yaml") == [
-          "\(path)/none.yaml: found a file that cannot be used: no such file or directory"
+          "\(path)/none.yaml: cannot read the file: no such file or directory"
         ])
-      #expect(problems(path) == ["\(path): found a file that cannot be used: is a directory"])
+      #expect(problems(path) == ["\(path): cannot read the file: is a directory"])
     }
   }
 
@@ -49,7 +49,7 @@ struct FileTests {
       try handle.close()
       #expect(
         problems(file.path) == [
-          "\(file.path): found a file that cannot be used: it has 100000000 bytes, expected at most 1048576"
+          "\(file.path): cannot read the file: it has 100000000 bytes, expected at most 1048576"
         ])
     }
   }

@@ -9,10 +9,10 @@ enum CostKeys {
       Section(fields: [
         Field(
           "per_epoch", Codec<Money>.usd.optional("none"), \.perEpoch,
-          "The most that the instances of one epoch may cost, in US dollars."),
+          "The maximum cost of instances in one epoch, in US dollars."),
         Field(
           "total", Codec<Money>.usd.optional("none"), \.total,
-          "The most that all instances of the run may cost, in US dollars."),
+          "The maximum cost of instances over the whole run, in US dollars."),
       ])
     }, initial: { BudgetPlan() })
 
@@ -21,18 +21,25 @@ enum CostKeys {
       Section(fields: [
         Field(
           "billing", .words(), \.billing,
-          "`per-second`: started seconds, at least 60; `per-hour`: started hours, as on AWS before October 2017."),
+          """
+          `per-second`: rounded up to whole seconds, with a minimum of 60; `per-hour`: rounded up to whole hours, \
+          as on AWS before October 2017.
+          """),
         Field(
           "provider", Codec<Provider>.words().optional("regions"), \.provider,
-          "Whose rules bill instances. `aws`: the spot price is fixed for each instance-hour, and an instance revoked in its "
-            + "first hour is free; `gcp`: only one revoked in its first minute is; `regions`: by the name of each site."
+          "The provider whose billing rules apply to instances. `aws`: the spot price is fixed for each "
+            + "instance-hour, and an instance revoked in its first hour is free; `gcp`: an instance is free only "
+            + "if revoked in its first minute; `regions`: inferred from each site's name."
         ),
         Field(
           "on_demand", Codec<HourlyRate>.usdPerHour.optional("catalog"), \.onDemand,
-          "What a voter's machine costs each hour, in US dollars; `catalog`: the price of `resources` in its region."),
+          """
+          The hourly price of a voter's machine in US dollars; `catalog` uses the price of `resources` in its \
+          region.
+          """),
         Field(
           "transfer", .flag, \.transfer,
-          "Whether data between sites and between zones is billed, at the 2022 prices of the provider of the regions."),
+          "Whether cross-site and cross-zone traffic is billed, at the 2022 prices of the regions' provider."),
       ])
     }, initial: { CostPlan() })
 }

@@ -19,16 +19,16 @@ enum FaultKeys {
     [
       Field(
         "at", Codec<TimeSpan>.duration.optional(), \.at, fallback: "one of `at` and `every` is required",
-        "When the fault strikes, from the start of the run."),
+        "When the fault is injected, measured from the start of the run."),
       Field(
         "every", Codec<TimeSpan>.positiveDuration.optional(), \.every, fallback: "none",
-        "The fault strikes again and again, with this time between."),
+        "Repeats the fault at this interval."),
       Field(
         "from", Codec<TimeSpan>.duration.optional(), \.from, fallback: "the value of `every`",
-        "When a fault with `every` strikes first."),
+        "The time of the first injection of a fault with `every`."),
       Field(
         "until", Codec<TimeSpan>.positiveDuration.optional(), \.until, fallback: "the end of the run",
-        "Before when a fault with `every` strikes."),
+        "A fault with `every` is injected only before this time."),
     ]
   }
 
@@ -43,16 +43,16 @@ enum FaultKeys {
       Field("clock", Codec<Target>.target.optional(), \.clock, summary(.clock)),
       Field(
         "error", clockError.optional(), \.error, fallback: "required by `clock`",
-        "How much a clock runs fast (positive) or slow (negative)."),
+        "The clock's rate error: positive runs fast, negative runs slow."),
       Field("disk", Codec<Target>.target.optional(), \.disk, summary(.disk)),
       Field(
         "problem", Codec<DiskFault.Kind>.words().optional(), \.problem, fallback: "required by `disk`",
-        "`slow`: every durable write takes `slower_by` longer; `stall`: none completes; `full`: only a reserve is "
-          + "left; `torn-tail`, `lost-tail`: the next crash cuts or loses writes under way; `read-error`: reading fails at the "
-          + "next restart."),
+        "`slow`: every durable write takes `slower_by` longer; `stall`: no write completes; `full`: only "
+          + "reserved space is left; `torn-tail`, `lost-tail`: the next crash truncates or loses in-flight writes; "
+          + "`read-error`: reads fail at the next restart."),
       Field(
         "slower_by", Codec<TimeSpan>.positiveDuration.optional(), \.slowerBy, fallback: "required by `slow`",
-        "How much longer every durable write takes."),
+        "The latency added to every durable write."),
     ]
   }
 
@@ -60,7 +60,7 @@ enum FaultKeys {
     [
       Field(
         "partition", PartitionKeys.codec.optional(), \.partition,
-        summary(.partition) + " `[[a], [b, c]]`: between the parts; `{from: a, to: b}`: one way."),
+        summary(.partition) + " `[[a], [b, c]]` separates the listed parts; `{from: a, to: b}` blocks one direction."),
       Field("heal", Codec<Bool>.choice([("all", true)]), \.heal, fallback: "none", summary(.heal)),
       Field("link", LinkKeys.patch.optional(), \.link, summary(.link)),
     ]
@@ -69,8 +69,8 @@ enum FaultKeys {
   private static var span: [Field<FaultDraft>] {
     [
       Field(
-        "for", Codec<TimeSpan>.positiveDuration.optional(), \.span, fallback: "for good; required by `pause`",
-        "How long a pause, partition, change of links, clock error or disk fault lasts.")
+        "for", Codec<TimeSpan>.positiveDuration.optional(), \.span, fallback: "permanent; required by `pause`",
+        "The duration of a pause, partition, link change, clock error or disk fault.")
     ]
   }
 
@@ -80,16 +80,16 @@ enum FaultKeys {
       Field("add", Codec<String>.siteName.optional(), \.add, summary(.add)),
       Field(
         "as", Codec<Fault.Membership>.words().optional(), \.membership, fallback: "`voter`",
-        "What an added node becomes."),
+        "The role of an added node."),
       Field(
         "market", Codec<Purchase>.words().optional(), \.market, fallback: "`group.market`",
-        "How the instance of an added node is bought."),
+        "The market for an added node's instance."),
       Field("remove", Codec<Target>.target.optional(), \.remove, summary(.remove)),
       Field("promote", Codec<Target>.target.optional(), \.promote, summary(.promote)),
       Field("revoke", Codec<Target>.target.optional(), \.revoke, summary(.revoke)),
       Field(
         "notice", Codec<TimeSpan>.duration.optional(), \.notice, fallback: "`0s`",
-        "How long before it loses its instance a target of `revoke` is told."),
+        "How much notice the target of `revoke` gets before it loses its instance."),
     ]
   }
 

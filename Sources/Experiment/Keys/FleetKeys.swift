@@ -10,19 +10,22 @@ enum FleetKeys {
     Section(fields: [
       Field(
         "secretaries", GroupKeys.siteCounts, \.secretaries,
-        "How many secretaries each site has from the start; they replicate for the leader."),
+        "The initial number of secretaries at each site. Secretaries relay the leader's log to followers."),
       Field(
         "observers", GroupKeys.siteCounts, \.observers,
-        "How many observers each site has from the start; they answer reads of clients near them."),
+        "The initial number of observers at each site. Observers serve reads for nearby clients."),
       Field(
         "instance", instance, \.instance,
-        "The instance type of the fleet. It sets the price, and the machine unless `resources` is `measured`, `ideal` or a mapping."
+        """
+        The fleet's instance type. It sets the price and, unless `resources` is `measured`, `ideal` or a mapping, \
+        the machine model.
+        """
       ),
-      Field("market", .words(), \.purchase, "How they are paid for, and whether they can be taken back."),
-      Field("capacity", .integer(1...10_000), \.capacity, "The most followers that one secretary serves."),
+      Field("market", .words(), \.purchase, "The market for the fleet's instances. Spot instances can be revoked."),
+      Field("capacity", .integer(1...10_000), \.capacity, "The maximum number of followers per secretary."),
       Field(
         "feed", feed, \.feed,
-        "Whom observers take their feed from: the nearest secretary or member, or always the leader."),
+        "The source of an observer's feed: the nearest secretary or member, or always the leader."),
     ])
   }
 

@@ -27,17 +27,17 @@ enum HostKeys {
     Section(fields: [
       Field(
         "ssh_config", file.optional(), \.sshConfiguration, fallback: "the user's own",
-        "The file that `ssh` reads for these machines (`ssh -F`), relative to the file that names it."),
+        "The `ssh` configuration for these machines (`ssh -F`), relative to the file that contains this key."),
       Field(
         "directory", .word, \.directory,
-        "A directory on each machine: the program is kept there for later runs, by its checksum, and the run's files while "
-          + "it lasts."),
+        "A working directory on each machine. It caches the binary by checksum for later runs, and holds a "
+          + "run's files until the run ends."),
       Field(
         "emulate_links", .flag, \.emulatesLinks,
-        "Whether the delays of `links` are added to those of the real links, which are measured in any case."),
+        "Whether to add the delays of `links` to those of the real links. The real links are measured either way."),
       Field(
         "interruption", NodeKeys.interruption.optional("none"), \.interruption,
-        "The metadata service that tells each node when its machine is to be interrupted; policies see that notice."),
+        "The metadata service that each node polls for an interruption notice. Policies see the notice."),
       Field("machines", machines, \.machines, isRequired: true, "The machines."),
     ])
   }
@@ -58,17 +58,17 @@ enum HostKeys {
     Section(fields: [
       Field(
         "address", address, \.address, isRequired: true,
-        "What `ssh` is to connect to: a name, an address, `user@name`, or an alias of its configuration."),
-      Field("site", .siteName, \.site, isRequired: true, "The site where the machine stands."),
+        "The `ssh` destination: a host name, an address, `user@name`, or an alias from the `ssh` configuration."),
+      Field("site", .siteName, \.site, isRequired: true, "The machine's site."),
       Field(
         "nodes", Codec<Int>.integer(0...1_000).optional("any"), \.nodes,
-        "The most nodes that it takes; the clients of its site do not count."),
+        "The maximum number of nodes on the machine, not counting its site's clients."),
       Field(
         "roles", roles, \.roles,
-        "Whom it takes: `all`, or a list of `voter`, `learner`, `secretary`, `observer` and `clients`."),
+        "The roles it may host: `all`, or a list of `voter`, `learner`, `secretary`, `observer` and `clients`."),
       Field(
-        "reached_at", address.optional(), \.reachedAt, fallback: "where `ssh` reaches it",
-        "The address at which the other machines reach it, when that is another one."),
+        "reached_at", address.optional(), \.reachedAt, fallback: "the address that `ssh` uses",
+        "The address that the other machines connect to, if it differs from the one that `ssh` uses."),
     ])
   }
 

@@ -24,23 +24,23 @@ enum JitterKeys {
     Section(fields: [
       Field(
         "model", .words(), \.model, isRequired: true,
-        "`normal`: the absolute value of a normal draw; `lognormal`: median · exp(sigma · N(0, 1)); `gamma`: mean "
-          + "shape · scale; `pareto` (Lomax): mean scale / (shape - 1), heavy-tailed."),
+        "`normal`: the absolute value of a normal sample; `lognormal`: median · exp(sigma · N(0, 1)); `gamma`: "
+          + "mean shape · scale; `pareto` (Lomax): mean scale / (shape - 1), heavy-tailed."),
       Field(
         "deviation", Codec<TimeSpan>.duration.optional(), \.deviation, fallback: "required by `normal`",
-        "The standard deviation of the normal draw."),
+        "The standard deviation of the normal distribution."),
       Field(
         "median", Codec<TimeSpan>.duration.optional(), \.median, fallback: "required by `lognormal`",
-        "The median of the lognormal draw."),
+        "The median of the lognormal distribution."),
       Field(
         "sigma", Codec<Double>.positiveNumber.optional(), \.sigma, fallback: "required by `lognormal`",
-        "The deviation of the draw's logarithm."),
+        "The standard deviation of the jitter's logarithm."),
       Field(
         "shape", Codec<Double>.positiveNumber.optional(), \.shape, fallback: "required by `gamma` and `pareto`",
-        "The shape of the gamma or Pareto draw."),
+        "The shape of the gamma or Pareto distribution."),
       Field(
         "scale", Codec<TimeSpan>.duration.optional(), \.scale, fallback: "required by `gamma` and `pareto`",
-        "The scale of the gamma or Pareto draw."),
+        "The scale of the gamma or Pareto distribution."),
     ])
   }
 

@@ -25,10 +25,11 @@ enum KeysKeys {
       Field(
         "distribution", Codec<Distribution>.words().optional(), \.distribution,
         fallback: "`zipfian`; `latest` with `ycsb-d`",
-        "`uniform`; `zipfian` (a few keys are very likely, scattered over the key space, as in YCSB's workloads: the "
-          + "likeliest one gets 3.8 % of the operations); `latest` (the newest keys are the likeliest)."),
+        "`uniform`; `zipfian` (a few hot keys scattered over the key space, as in YCSB: the hottest gets 3.8 % "
+          + "of the operations); `latest` (the newest keys are the hottest)."),
       Field(
-        "count", .integer(1...100_000_000), \.count, "How many keys exist at the start, with values as `value` says."),
+        "count", .integer(1...100_000_000), \.count,
+        "The number of keys preloaded before the run; `value` sets their sizes."),
       Field(
         "theta", Codec<Double>.positiveNumber.filtered("a skew between 0 and 1, as in YCSB") { $0 < 1 }.optional(),
         \.theta, fallback: "`0.99`", "The skew of `zipfian` and `latest`."),

@@ -7,33 +7,33 @@ enum LinkKeys {
     Section(fields: [
       Field(
         "matrix", MatrixKeys.codec, \.matrix,
-        "The round-trip times: a built-in matrix, the path of a CSV file (`from,to,rtt_ms`) relative to the spec, or a "
-          + "mapping `{from: {to: duration}}`. A pair given in one direction holds for both."),
+        "The round-trip times: a built-in matrix, the path of a CSV file (`from,to,rtt_ms`) relative to the "
+          + "spec, or a mapping `{from: {to: duration}}`. A pair given in one direction applies to both."),
       Field(
         "jitter", JitterKeys.codec, \.jitter,
-        "What is added at random to the one-way delay of every message between two sites."),
+        "A random delay added to the one-way delay of every message between two sites."),
       Field(
         "bandwidth", Codec<Bandwidth>.bandwidth.optional("unlimited"), \.bandwidth,
         "The capacity from one site to another, in each direction, shared by all senders."),
       Field(
         "loss", .probability, \.loss,
-        "The probability that a message is lost; on ordered links, that a segment must be sent again."),
+        "The probability that a message is lost or, on ordered links, that a segment is retransmitted."),
       Field(
         "duplication", .probability, \.duplication, "The probability that a message arrives twice (unordered links)."),
       Field(
         "ordering", .words(), \.ordering,
-        "`ordered` as one TCP connection per pair of nodes, or `unordered` as datagrams."),
+        "`ordered` models one TCP connection per pair of nodes; `unordered` models datagrams."),
       Field(
         "congestion", .words(), \.congestion,
         "The TCP congestion control of each connection on ordered links; `none` has no congestion window."),
-      Field("queue_limit", .positiveSize, \.queueLimit, "The most bytes that may wait for a link's bandwidth."),
+      Field("queue_limit", .positiveSize, \.queueLimit, "The maximum number of bytes queued for a link."),
       Field(
         "routes", RouteKeys.codec, \.routes,
-        "Routes among which each link changes as time passes, beginning with the first: `none`, `cloud` (four routes "
-          + "between 5 % faster and 20 % slower than the matrix says, an assumption), or a list."),
+        "The routes that each link switches between over time, starting with the first: `none`, `cloud` (four "
+          + "assumed routes, from 5 % faster to 20 % slower than the matrix), or a list."),
       Field(
         "overrides", patch.list("a list of mappings", of: "mappings with from and to", allowsEmpty: true),
-        \.overrides, "Pairs of sites whose links differ, one direction at a time; later items win."),
+        \.overrides, "Settings for individual pairs of sites, per direction. Later items override earlier ones."),
     ])
   }
 
@@ -63,14 +63,14 @@ enum LinkKeys {
 
   private static var patchSection: Section<LinkPatch> {
     Section(fields: [
-      Field("from", .sites, \.from, "The sites that send."),
-      Field("to", .sites, \.to, "The sites that receive."),
-      Field("both_ways", .flag, \.bothWays, "Whether the links back change too."),
+      Field("from", .sites, \.from, "The source sites."),
+      Field("to", .sites, \.to, "The destination sites."),
+      Field("both_ways", .flag, \.bothWays, "Whether the change also applies in the reverse direction."),
       Field(
-        "delay", Codec<TimeSpan>.duration.optional(), \.delay, fallback: "unchanged", "The delay in one direction."),
+        "delay", Codec<TimeSpan>.duration.optional(), \.delay, fallback: "unchanged", "The one-way delay."),
       Field(
         "delay_factor", factor.optional(), \.delayFactor, fallback: "unchanged",
-        "What the configured delay is multiplied by; not together with `delay`."),
+        "A multiplier for the configured delay. Cannot be combined with `delay`."),
       Field("jitter", JitterKeys.codec.optional(), \.jitter, fallback: "unchanged", "The jitter."),
       Field(
         "loss", Codec<Double>.probability.optional(), \.loss, fallback: "unchanged", "The probability of loss."),
@@ -81,9 +81,10 @@ enum LinkKeys {
         "bandwidth", capacity.optional(), \.bandwidth, fallback: "unchanged", "The capacity."),
       Field(
         "queue_limit", Codec<Int>.positiveSize.optional(), \.queueLimit, fallback: "unchanged",
-        "The most bytes that may wait."),
+        "The maximum number of queued bytes."),
       Field(
-        "ordering", Codec<Ordering>.words().optional(), \.ordering, fallback: "unchanged", "Whether order is kept."),
+        "ordering", Codec<Ordering>.words().optional(), \.ordering, fallback: "unchanged",
+        "Whether delivery is in order."),
     ])
   }
 

@@ -32,8 +32,8 @@ enum PartitionKeys {
 
   private static var section: Section<OneWay> {
     Section(fields: [
-      Field("from", targets, \.from, isRequired: true, "Whose messages are lost."),
-      Field("to", targets, \.to, isRequired: true, "On the way to whom."),
+      Field("from", targets, \.from, isRequired: true, "The senders whose messages are dropped."),
+      Field("to", targets, \.to, isRequired: true, "The receivers that those messages do not reach."),
     ])
   }
 }

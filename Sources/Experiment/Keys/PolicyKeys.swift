@@ -13,46 +13,48 @@ enum PolicyKeys {
     Section(fields: [
       Field(
         "name", name, \.name,
-        "The policy; `eraft list policies` says what each does. `none`: what is lost is not replaced."),
+        "The policy; `eraft list policies` describes each one. With `none`, lost nodes are not replaced."),
       Field(
         "epoch", .positiveDuration, \.epoch, fallback: "`1min`, or `sampling.epoch` in a sampled run",
-        "How long an epoch is: the policy decides at the end of each."),
-      Field("instances_per_site", .integer(1...10_000), \.instancesPerSite, "The most instances at one site."),
-      Field("instances", .integer(1...100_000), \.instances, "The most instances in all."),
-      Field("groups", .integer(1...64), \.groups, "The most groups; for `system: multi-raft`."),
+        "The length of an epoch. The policy decides at the end of each one."),
+      Field(
+        "instances_per_site", .integer(1...10_000), \.instancesPerSite, "The maximum number of instances per site."),
+      Field("instances", .integer(1...100_000), \.instances, "The maximum total number of instances."),
+      Field("groups", .integer(1...64), \.groups, "The maximum number of groups, for `system: multi-raft`."),
       Field(
         "high", Codec<Double>.probability.optional(), \.high, fallback: "`0.7`; for `reactive`, `multi-raft`",
-        "The busy ratio above which help is hired."),
+        "The utilisation (busy ratio) above which the policy scales out."),
       Field(
         "low", Codec<Double>.probability.optional(), \.low, fallback: "`0.3`; for `reactive`, `multi-raft`",
-        "The busy ratio below which help is dismissed."),
+        "The utilisation (busy ratio) below which the policy scales in."),
       Field(
         "patience", Codec<Int>.integer(1...1_000).optional(), \.patience, fallback: "`3`",
-        "Epochs in a row before anything is dismissed, or leadership moved."),
+        "The number of consecutive epochs to wait before scaling in or transferring leadership."),
       Field(
         "followers_per_secretary", Codec<Int>.integer(1...1_000).optional(), \.followersPerSecretary,
-        fallback: "`8`; for `reactive`", "Followers that one secretary serves."),
+        fallback: "`8`; for `reactive`", "The number of followers per secretary."),
       Field(
         "target", Codec<Double>.probability.optional(), \.target, fallback: "`0.7`; for planning policies",
-        "The busy ratio that servers and leader should not exceed."),
+        "The utilisation (busy ratio) that servers and the leader should not exceed."),
       Field(
         "reads_per_server", Codec<Double>.positiveRate.optional(), \.readsPerServer,
-        fallback: "`10000/s`; for planning policies", "Reads of one wholly busy server, until one was seen."),
+        fallback: "`10000/s`; for planning policies",
+        "The assumed read throughput of a fully busy server, until it has been measured."),
       Field(
         "horizon", horizon.optional(), \.horizon, fallback: "`1`; for `peek`",
         "How many epochs of prices and load are known in advance."),
       Field(
         "season", Codec<Int>.integer(2...10_000).optional(), \.season, fallback: "`24`; for `predictive`",
-        "How many epochs a season of the load has."),
+        "The length of the load's seasonal cycle, in epochs."),
       Field(
         "margin", Codec<Double>.positiveNumber.optional(), \.margin, fallback: "`1.5`; for `follow-load`",
-        "How many times the leader's own writes another site must have."),
+        "Leadership moves to a site only if it has this many times the writes of the leader's site."),
       Field(
         "command", Codec<String>.word.list("a list of words", of: "words").optional(), \.command,
         fallback: "required by `external`", "The command and its arguments."),
       Field(
         "timeout", Codec<TimeSpan>.positiveDuration.optional(), \.timeout, fallback: "`5s`; for `external`",
-        "How long the command may think about one epoch, in real time."),
+        "The wall-clock time limit for the command's decision on one epoch."),
     ])
   }
 
@@ -204,12 +206,13 @@ enum PolicyKeys {
   static let sampling = Codec<Sampling>.section(
     {
       Section(fields: [
-        Field("epoch", .positiveDuration, \.epoch, "A steady state is measured anew at every multiple of this."),
+        Field(
+          "epoch", .positiveDuration, \.epoch, "A steady state is measured again at every multiple of this interval."),
         Field(
           "window", .positiveDuration, \.window,
-          "How long each steady state is measured, at least; shorter than the epoch."),
+          "The minimum time for which each steady state is measured. Must be shorter than the epoch."),
         Field(
-          "load_change", .probability, \.loadChange, "By what share a load trace must move to start a new segment."),
+          "load_change", .probability, \.loadChange, "The relative change in a load trace that starts a new segment."),
       ])
     }, initial: { Sampling() })
 }

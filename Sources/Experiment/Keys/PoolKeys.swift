@@ -37,17 +37,17 @@ enum PoolKeys {
       Field("zone", zone.optional(), \.zone, fallback: "all zones", "Selects the pools of a zone."),
       Field(
         "instance", FleetKeys.instance.optional(), \.instance, fallback: "all types",
-        "Selects the pools of an instance type, and puts that type on offer in the selected zones."),
+        "Selects the pools of an instance type, and makes that type available in the selected zones."),
       Field(
         "price", documentedElsewhere(PriceKeys.codec).optional(), \.price, fallback: "`spot.price`",
         "The spot price in these pools: a mapping like `spot.price`."),
       Field(
         "revocation", documentedElsewhere(revocation).optional(), \.revocation, fallback: "`spot.revocation`",
-        "When their instances are revoked: a mapping like `spot.revocation`. `spot.shocks` still apply, unless the model "
-          + "is `correlated`."),
+        "The revocation model of these pools: a mapping like `spot.revocation`. `spot.shocks` still apply, "
+          + "unless the model is `correlated`."),
       Field(
         "capacity", capacity.optional(), \.capacity, fallback: "`spot.capacity`",
-        "The most spot instances that run in each of these pools at a time."),
+        "The maximum number of concurrent spot instances in each of these pools."),
     ])
   }
 

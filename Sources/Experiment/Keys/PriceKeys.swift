@@ -28,11 +28,12 @@ enum PriceKeys {
     Section(fields: [
       Field(
         "model", .words(), \.model,
-        "`catalog`: the mean spot price of the site's region; `constant`: one price; `generated`: a walk around a "
-          + "median; `recorded`: what was once paid."),
+        "`catalog`: the mean spot price of the site's region; `constant`: a fixed price; `generated`: a random "
+          + "walk around a median; `recorded`: historical prices."),
       Field(
         "usd_per_hour", Codec<HourlyRate>.usdPerHour.optional(), \.rate,
-        fallback: "required by `constant`; the catalog's mean for `generated`", "The price, or the median."),
+        fallback: "required by `constant`; the catalog's mean for `generated`",
+        "The fixed price, or the median of generated prices."),
       Field(
         "deviation", Codec<Double>.positiveNumber.optional(), \.deviation, fallback: "`0.1`; for `generated`",
         "Generated prices: the standard deviation of the price's logarithm."),
@@ -41,31 +42,34 @@ enum PriceKeys {
         "Generated prices: the time in which a deviation decays to 1/e."),
       Field(
         "file", Codec<[String]>.paths.perSite().optional(), \.file, fallback: "one of `file`, `steps` for `recorded`",
-        "Recorded prices: a path relative to the spec, of a table (`at_s,usd_per_hour` or `timestamp,usd_per_hour`) or of "
-          + "a price history: what `eraft import` writes, or `aws ec2 describe-spot-price-history` prints. The pages of "
-          + "one history may be a list."),
+        "Recorded prices: the path, relative to the spec, of a table (`at_s,usd_per_hour` or "
+          + "`timestamp,usd_per_hour`) or of a price history from `eraft import` or `aws ec2 "
+          + "describe-spot-price-history`. Give a paginated history as a list of files."),
       Field(
         "instance", Codec<String>.plain("an instance type", such: "c5.large").optional(), \.instance,
         fallback: "the only type in the file",
-        "Price histories: the instance type whose prices are taken."),
+        "Price histories: the instance type to select."),
       Field(
         "product", Codec<String>.plain("a product", such: "Linux/UNIX").optional(), \.product,
-        fallback: "`Linux/UNIX`", "Price histories: the product whose prices are taken."),
+        fallback: "`Linux/UNIX`", "Price histories: the product to select."),
       Field(
         "zones", Codec<String>.plain("a zone", such: "us-east-1b").perSite().optional(), \.zones,
         fallback: "the only zone of the site in the file",
-        "Price histories: the availability zone that stands for a site."),
+        "Price histories: the availability zone that represents a site."),
       Field(
         "from", calendar.optional(), \.from, fallback: "the first price in the file",
-        "Price histories: what was then is the start of the run."),
+        "Price histories: the timestamp that corresponds to the start of the run."),
       Field(
         "steps", Codec<HourlyRate>.usdPerHour.steps().perSite().optional(), \.steps,
         fallback: "one of `file`, `steps` for `recorded`",
-        "Recorded prices: the price from each time on, in US dollars per hour; the last one holds to the end."),
+        """
+        Recorded prices: pairs of a start time and a price in US dollars per hour. The last price applies until \
+        the end.
+        """),
       Field(
         "offset", TraceOffset.codec.optional(), \.offset, fallback: "`0s`; for `recorded`",
-        "Where in the recorded prices the run begins: this long after their start, or where the seed says (`drawn`), at "
-          + "the same place for all sites."),
+        "The offset into the recorded prices at which the run starts. `drawn` derives it from the seed. All "
+          + "sites use the same offset."),
     ])
   }
 

@@ -35,21 +35,21 @@ enum ResourceKeys {
     Section(fields: [
       Field(
         "preset", .choice(MachinePresets.all.map { ($0.model.name, $0.model.name) }), \.preset,
-        "The machine whose figures hold for the keys that are left out."),
+        "The machine that supplies the values of omitted keys."),
       Field(
         "cpu_per_turn", .duration, \.model.cpuPerTurn,
-        "CPU time of one turn of the server's loop, however much it takes in and sends: what an idle server pays for each message."
+        "Fixed CPU time per turn of the server's event loop, regardless of batch size. An idle server pays it for every message."
       ),
-      Field("cpu_per_message", .duration, \.model.cpuPerMessage, "CPU time to take in or send one message."),
+      Field("cpu_per_message", .duration, \.model.cpuPerMessage, "CPU time to receive or send one message."),
       Field("cpu_per_kib", .duration, \.model.cpuPerKibibyte, "CPU time per KiB of a message."),
       Field("cpu_per_operation", .duration, \.model.cpuPerOperation, "CPU time to execute one client operation."),
       Field(
         "egress", Codec<Bandwidth>.bandwidth.optional("unlimited"), \.model.egress,
-        "What the network card sends at most."),
-      Field("disk_sync", .duration, \.model.diskSync, "The time of one durable write, whatever its size."),
+        "The egress bandwidth of the network card."),
+      Field("disk_sync", .duration, \.model.diskSync, "The fixed latency of one durable write (fsync)."),
       Field(
         "disk_throughput", Codec<Bandwidth>.bandwidth.optional("unlimited"), \.model.diskThroughput,
-        "What the disk writes at most."),
+        "The disk's maximum write throughput."),
     ])
   }
 

@@ -37,7 +37,7 @@ enum RevocationKeys {
     Section(fields: [
       Field(
         "model", .words(), \.model,
-        "`eraft list revocations` says what each does; `preset` takes parameters that somebody fitted."),
+        "`eraft list revocations` describes each model; `preset` selects a named set of fitted parameters."),
       Field(
         "name", presetName.optional(), \.name, fallback: "required by `preset`", "The preset, such as `advisor-5`."),
       Field(
@@ -45,66 +45,66 @@ enum RevocationKeys {
         "The mean time to revocation."),
       Field(
         "shape", Codec<Double>.positiveNumber.optional(), \.shape, fallback: "required by `weibull`",
-        "Below 1 the young die first."),
+        "The Weibull shape. Below 1, new instances have the highest revocation rate."),
       Field(
         "scale", Codec<TimeSpan>.positiveDuration.optional(), \.scale, fallback: "required by `weibull`",
-        "By this age 63 % are revoked."),
+        "The age by which 63 % of instances are revoked."),
       Field(
         "median", Codec<TimeSpan>.positiveDuration.optional(), \.median, fallback: "required by `lognormal`",
-        "By this age half are revoked."),
+        "The age by which half of the instances are revoked."),
       Field(
         "sigma", Codec<Double>.positiveNumber.optional(), \.sigma, fallback: "required by `lognormal`",
-        "The deviation of the lifetime's logarithm."),
+        "The standard deviation of the lifetime's logarithm."),
       Field(
         "early_share", Codec<Double>.probability.optional(), \.earlyShare, fallback: "required by `bathtub`",
-        "The scale A of the bathtub: about the share that dies early."),
+        "The scale A of the bathtub curve: roughly the fraction of instances revoked early."),
       Field(
         "early", Codec<TimeSpan>.positiveDuration.optional(), \.early, fallback: "required by `bathtub`",
-        "The time constant of early deaths."),
+        "The time constant of early revocations."),
       Field(
         "late", Codec<TimeSpan>.positiveDuration.optional(), \.late, fallback: "required by `bathtub`",
-        "The time constant of late deaths."),
+        "The time constant of late revocations."),
       Field(
         "bound", Codec<TimeSpan>.positiveDuration.optional(), \.bound, fallback: "required by `bathtub`",
-        "About when the last ones die."),
+        "The approximate maximum lifetime."),
       Field(
         "bid", Codec<HourlyRate>.usdPerHour.optional(), \.bid, fallback: "required by `price-crossing`",
-        "The price above which an instance is lost."),
+        "The price above which an instance is revoked."),
       Field(
         "band", band.optional(), \.band, fallback: "required by `advisor`",
-        "The share of instances interrupted in a month."),
+        "The fraction of instances interrupted per month."),
       Field(
         "replays", Codec<Replay>.words().optional(), \.replays, fallback: "required by `trace`",
-        "What the trace says: `availability` (whether instances could be had, 1 or 0, and all die when they cannot; of "
-          + "files also how many, which is a capacity then), `capacity` (a count; whatever runs above it dies), or `share` "
-          + "(a count; a fall takes the share that it is)."
+        "How to interpret the trace. `availability`: 1 if instances are available, 0 if not, which revokes all "
+          + "of them; a file may also give counts, which then act as a capacity. `capacity`: a count; instances "
+          + "above it are revoked. `share`: a count; a drop revokes the same fraction of the running instances."
       ),
       Field(
         "file", Codec<String>.path.perSite().optional(), \.file, fallback: "one of `file`, `steps` for `trace`",
-        "A path relative to the spec, of a table `at_s,count`, as `eraft import` writes it, of one `time,count` without a "
-          + "header (Bamboo, Parcae), or of the JSON of skypilot-org/spot-traces."),
+        "The path, relative to the spec, of an `at_s,count` table from `eraft import`, a headerless "
+          + "`time,count` table (Bamboo, Parcae), or a JSON file from skypilot-org/spot-traces."),
       Field(
         "unit", Codec<TraceReplay.TimeUnit>.words().optional(), \.unit, fallback: "`seconds`; for `trace`",
         "The unit of the times in a table without a header."),
       Field(
         "repeats", Codec<Bool>.flag.optional(), \.repeats, fallback: "`false`; for `trace`",
-        "Whether the trace of a file starts again at its end."),
+        "Whether a trace file repeats after its end."),
       Field(
         "steps", Codec<Int>.integer(0...1_000_000).steps().perSite().optional(), \.steps,
-        fallback: "one of `file`, `steps` for `trace`", "The trace itself: what holds from each time on."),
+        fallback: "one of `file`, `steps` for `trace`", "An inline trace: pairs of a start time and a value."),
       Field(
         "period", Codec<TimeSpan>.positiveDuration.optional(), \.period, fallback: "none; for `trace`",
-        "After how long `steps` start again; without one the last step holds to the end."),
+        "The period after which `steps` repeat. Without it, the last step applies until the end."),
       Field(
         "offset", TraceOffset.codec.optional(), \.offset, fallback: "`0s`; for `trace`",
-        "Where in the trace the run begins: this long after its start, or where the seed says (`drawn`), at the same "
-          + "place for all sites."),
+        "The offset into the trace at which the run starts. `drawn` derives it from the seed. All sites use "
+          + "the same offset."),
       Field(
         "base", base.optional(), \.base, fallback: "required by `correlated`",
-        "The model that shocks come on top of: a mapping like this one."),
+        "The underlying revocation model, to which the shocks are added: a mapping like this one."),
       Field(
         "shocks", SpotKeys.shocks.optional(), \.shocks, fallback: "required by `correlated`",
-        "What takes several instances back together: a mapping like `spot.shocks`."),
+        "Events that revoke several instances together: a mapping like `spot.shocks`."),
     ])
   }
 

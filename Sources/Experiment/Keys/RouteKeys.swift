@@ -35,14 +35,14 @@ enum RouteKeys {
 
   private static var section: Section<RouteClass> {
     Section(fields: [
-      Field("factor", factor, \.factor, "The link's delay is multiplied by this."),
-      Field("extra", .duration, \.extra, "What is added to the delay after that."),
+      Field("factor", factor, \.factor, "A multiplier for the link's delay."),
+      Field("extra", .duration, \.extra, "A delay added after `factor` is applied."),
       Field(
         "jitter", JitterKeys.codec.optional(), \.jitter, fallback: "the link's", "The jitter while the route is in use."
       ),
-      Field("hold", hold, \.hold, "The mean of the exponential time for which the route stays in use."),
+      Field("hold", hold, \.hold, "The mean time for which the route stays in use (exponentially distributed)."),
       Field(
-        "weight", .positiveNumber, \.weight, "How likely the route is when another one ends, relative to the others."),
+        "weight", .positiveNumber, \.weight, "The relative probability that this route is chosen at a route change."),
     ])
   }
 

@@ -8,27 +8,33 @@ enum SpotKeys {
 
   private static var section: Section<SpotPlan> {
     Section(fields: [
-      Field("price", PriceKeys.codec, \.price, "What a spot instance costs over time."),
-      Field("revocation", RevocationKeys.codec, \.revocation, "When instances are taken back."),
+      Field("price", PriceKeys.codec, \.price, "The price of a spot instance over time."),
+      Field("revocation", RevocationKeys.codec, \.revocation, "The model that decides when instances are revoked."),
       Field(
         "shocks", shocks.optional("none"), \.revocation.shocks,
-        "What takes several instances back together, on top of `revocation`: short for `model: correlated` there."),
+        """
+        Events that revoke several instances together, in addition to `revocation`. Shorthand for `model: \
+        correlated` there.
+        """),
       Field(
         "notice", Codec<TimeSpan>.duration.optional("none"), \.notice,
-        "How long before it is taken back an instance is told."),
+        "How much notice an instance gets before it is revoked."),
       Field("notice_lost", .probability, \.noticeLost, "The probability that the notice is lost."),
       Field(
         "rebalance", Codec<TimeSpan>.positiveDuration.optional("none"), \.rebalance,
-        "How long before the notice the rebalance recommendation comes. Policies see it, and the built-in ones treat the "
-          + "node as leaving."),
-      Field("start_up", .duration, \.startUp.pending, "From the request until the instance exists; not billed."),
-      Field("boot", .duration, \.startUp.boot, "From then until its node works; billed."),
+        "How long before the notice the rebalance recommendation arrives. Policies see it, and the built-in "
+          + "ones treat the node as leaving."),
+      Field("start_up", .duration, \.startUp.pending, "The time from request to launch; not billed."),
+      Field("boot", .duration, \.startUp.boot, "The time from launch until the node runs; billed."),
       Field(
         "capacity", PoolKeys.capacity.optional("unlimited"), \.capacity,
-        "The most spot instances that run in one pool at a time; further requests are refused."),
+        "The maximum number of concurrent spot instances per pool. Further requests are rejected."),
       Field(
         "pools", PoolKeys.pools, \.pools,
-        "Further instance types, and pools with their own price, revocations or capacity. Later items override earlier ones."
+        """
+        Additional instance types, and pools with their own price, revocations or capacity. Later items override \
+        earlier ones.
+        """
       ),
     ])
   }
@@ -38,11 +44,11 @@ enum SpotKeys {
   private static var shockSection: Section<CorrelatedShocks> {
     Section(fields: [
       Field(
-        "region", shock.optional("none"), \.region, "Shocks that take their victims from all instances of a site."),
-      Field("pool", shock.optional("none"), \.pool, "Shocks that take their victims from one pool."),
+        "region", shock.optional("none"), \.region, "Shocks that affect all instances at a site."),
+      Field("pool", shock.optional("none"), \.pool, "Shocks that affect one pool."),
       Field(
         "instance", Codec<TimeSpan>.positiveDuration.optional("none"), \.instance,
-        "The mean time to a shock that takes one given instance alone."),
+        "The mean time until a shock that revokes only one given instance."),
     ])
   }
 
@@ -54,10 +60,10 @@ enum SpotKeys {
       Field("interval", .positiveDuration, \.interval, isRequired: true, "The mean time between shocks."),
       Field(
         "share", severity, \.severity,
-        "How many of the instances in reach a shock takes: a share, or `observed` (all of them with probability 0.45, "
-          + "one with 0.50)."),
+        "The fraction of the affected instances that a shock revokes, or `observed` (all of them with "
+          + "probability 0.45, one with probability 0.50)."),
       Field(
-        "drought", .duration, \.drought, "The mean time for which pools that were hit give out nothing afterwards."),
+        "drought", .duration, \.drought, "The mean time after a shock for which its pools have no capacity."),
     ])
   }
 

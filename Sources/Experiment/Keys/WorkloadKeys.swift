@@ -36,40 +36,44 @@ enum WorkloadKeys {
       Field(
         "from", Codec<TimeSpan>.duration.optional(), \.start, fallback: "`0s` in the first phase, required in others",
         "When the phase begins; it ends when the next one begins."),
-      Field("sites", .sites, \.sites, "The sites whose clients take part."),
+      Field("sites", .sites, \.sites, "The sites whose clients are active."),
       Field(
         "mix", MixKeys.codec, \.mix,
-        "The kinds of operation: a mix by name, or a mapping from kinds to weights, such as `{read: 95, update: 5}`."),
+        "The operation mix: a name, or a mapping from operation types to weights, such as `{read: 95, update: 5}`."),
       Field(
         "rate", Codec<Double>.positiveRate.perSite().optional(), \.rate,
         fallback: "one of `rate`, `trace`, `clients` is required",
-        "Open loop: how many operations begin, whatever becomes of them: all sites together in equal parts, or each "
-          + "site's own, such as `{us-east-1: 100/s, eu-central-1: 50/s}`; then only the sites named take part."),
+        "Open loop: the arrival rate of operations, independent of their completion. Either a total, split "
+          + "equally among the sites, or a rate per site, such as `{us-east-1: 100/s, eu-central-1: 50/s}`, in "
+          + "which case only the listed sites are active."),
       Field(
         "arrival", .words(), \.arrival,
-        "Open loop: `poisson` (exponential gaps) or `constant` (equal gaps) at the `rate`."),
+        "Open loop: `poisson` (exponential inter-arrival times) or `constant` (evenly spaced) at the `rate`."),
       Field(
         "trace", RateTraceKeys.codec.perSite().optional(), \.trace, fallback: "none",
-        "Open loop with exponential gaps: a rate that changes, as the path of a CSV file (`time_s,rate_per_s`) relative "
-          + "to the spec, or a list of `[time since the phase's start, rate]`; of all sites together in equal parts, or "
-          + "each site's own."),
+        "Open loop with Poisson arrivals at a time-varying rate: the path of a CSV file (`time_s,rate_per_s`) "
+          + "relative to the spec, or a list of `[time since the phase's start, rate]`. Either a total, split "
+          + "equally among the sites, or one trace per site."),
       Field(
         "scale", Codec<Double>.positiveNumber.optional(), \.scale, fallback: "`1`",
-        "A factor that multiplies every rate of the `trace`."),
+        "A multiplier for every rate in the `trace`."),
       Field(
         "clients", Codec<Int>.integer(1...SiteClients.maximumSessions).optional(), \.clients, fallback: "none",
-        "Closed loop: how many clients each site has."),
-      Field("think", .duration, \.think, "Closed loop: the time between an operation's end and the client's next one."),
+        "Closed loop: the number of clients per site."),
+      Field("think", .duration, \.think, "Closed loop: a client's think time between two operations."),
       Field(
         "think_jitter", .duration, \.thinkJitter,
         "Closed loop: the mean of an exponentially distributed time that is added to each `think`. Without it clients "
           + "can fall into lock-step."),
-      Field("keys", KeysKeys.codec, \.keys, "Which keys the operations concern."),
+      Field("keys", KeysKeys.codec, \.keys, "The key space and its access distribution."),
       Field(
-        "value", valueSize, \.value, "How long values are: a size, or `[least, most]` for a uniform draw."),
+        "value", valueSize, \.value, "The value size: fixed, or `[min, max]` for a uniform distribution."),
       Field(
         "read", .words(), \.consistency,
-        "How fresh reads are: `linearizable`, or `local` (whatever the server asked has applied)."),
+        """
+        Read consistency: `linearizable`, `bounded` (no staler than `group.bounded_age`), or `local` (whatever \
+        the contacted server has applied).
+        """),
     ])
   }
 

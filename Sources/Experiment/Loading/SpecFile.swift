@@ -21,7 +21,7 @@ struct SpecFile {
     case .failure(let error):
       throw SpecRefusal(problems: [
         SpecProblem(
-          severity: .error, place: .file(path), key: "", message: "found a file that cannot be used: \(error.reason)")
+          severity: .error, place: .file(path), key: "", message: "cannot read the file: \(error.reason)")
       ])
     }
     let folder = URL(fileURLWithPath: path).deletingLastPathComponent()

@@ -80,13 +80,13 @@ package enum Fault: Hashable, Sendable {
     /// What the kind does, in one sentence.
     package var summary: String {
       switch self {
-      case .crash: "the target loses its memory and what its disk had not made durable"
-      case .restart: "the target, which is down, starts again"
-      case .pause: "the target stands still and goes on later"
+      case .crash: "the target loses its memory and all writes that were not yet durable"
+      case .restart: "the crashed target restarts"
+      case .pause: "the target is paused and later resumes"
       case .partition: "messages between parts of the network are lost"
-      case .heal: "all partitions and changed links are as at the start again"
+      case .heal: "all partitions and link changes are undone"
       case .link: "links change their delay, jitter, loss, duplication, bandwidth or order"
-      case .transfer: "the leader hands its leadership to the target"
+      case .transfer: "the leader transfers leadership to the target"
       case .add: "a new node joins the group at a site, once its machine has launched and booted"
       case .remove: "the target leaves the group"
       case .promote: "the target, a learner, becomes a voter"

@@ -6,11 +6,12 @@ package enum SpecReference {
   /// The reference as Markdown: a table per top-level key.
   package static var markdown: String {
     var lines = [
-      "# The spec, key by key", "",
-      "A spec is one YAML file. Whatever is left out has the default given here; `eraft validate SPEC` prints the spec",
-      "with all defaults filled in. Unknown keys, values without a unit and keys given twice are errors. `[]` stands for",
-      "each item of a list. Specs and the files that they name are read [as people save them](tables.md).", "",
-      "| value | is written as |", "| --- | --- |",
+      "# Spec reference", "",
+      "A spec is one YAML file. Omitted keys take the defaults listed here; `eraft validate SPEC` prints the spec",
+      "with all defaults filled in. Unknown keys, duplicate keys and values without a unit are errors. `[]` denotes",
+      "each item of a list. [Input formats](tables.md) describes how specs and the files that they name are parsed.",
+      "",
+      "| type | syntax |", "| --- | --- |",
       "| duration | a number and `ns`, `us`, `ms`, `s`, `min`, `h` or `d`: `150ms`, `1.5h` |",
       "| rate | a number and `/s`, `/min` or `/h`: `500/s` |",
       "| size | a number and `B`, `kB`, `KiB`, `MB`, `MiB`, `GB` or `GiB`: `128B` |",

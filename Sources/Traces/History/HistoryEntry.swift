@@ -60,27 +60,27 @@ package struct HistoryEntry: Hashable, Sendable {
 
   /// The description of the lines of `history.jsonl`.
   static let reference = """
-    One JSON object per line, one line per command, in the order in which commands ended. An operation of \
-    `latency.csv` takes one command or several, such as a get and a put for a `read-modify-write`. Members:
+    One JSON object per line, one line per command, in completion order. An operation in `latency.csv` consists of \
+    one or more commands, such as a get and a put for a `read-modify-write`.
 
     | member | value |
     | --- | --- |
-    | `client`, `sequence` | the client's number and the command's number in its session |
+    | `client`, `sequence` | the client ID, and the command's sequence number in its session |
     | `site` | the client's site |
     | `op` | `get`, `put`, `delete`, `cas`, `increment`, `append`, `exchange`, `length`, `get-many`, `count-present`, \
     `put-many` or `delete-many` |
-    | `key` | the key, of an operation over one |
-    | `keys` | the keys, of an operation over several |
+    | `key` | the key of a single-key operation |
+    | `keys` | the keys of a multi-key operation |
     | `value` | the value put, appended, exchanged or swapped in; absent otherwise |
     | `values` | for `put-many`: the values, one for each key |
     | `when` | for `exchange`: `always`, `if-absent` or `if-present` |
     | `expected` | for `cas`: the value expected, `null` for an absent key |
     | `by` | for `increment`: the number to add |
-    | `invoked_ns`, `returned_ns` | when the first attempt was sent and when the client knew or gave up, in nanoseconds \
-    since the start of the run |
-    | `consistency` | `linearizable` or `local`; without meaning for writes |
-    | `outcome` | `ok`, `failed` (certainly no effect) or `unknown` (it may take effect at any time from `invoked_ns` on) |
-    | `result` | only when `ok`; an object, by what the operation answered |
+    | `invoked_ns`, `returned_ns` | when the first attempt was sent and when the client got the outcome or gave up, \
+    in nanoseconds since the start of the run |
+    | `consistency` | `linearizable`, `bounded` or `local`; ignored for writes |
+    | `outcome` | `ok`, `failed` (definitely no effect) or `unknown` (it may take effect at any time from `invoked_ns` on) |
+    | `result` | only when `ok`: an object whose form depends on the operation |
 
     A result is `{"value":V}` with `null` for an absent key, `{"stored":true}`, `{"existed":true}` or \
     `{"existed":false}` for a delete, `{"swapped":true,"found":null}` or `{"swapped":false,"found":V}` for a compare \
@@ -89,11 +89,11 @@ package struct HistoryEntry: Hashable, Sendable {
     `{"values":[V,...]}`, `{"present":N}` or `{"removed":N}` for several keys, or `{"refused":"not-an-integer"}`, \
     `"overflow"` or `"too-large"`.
 
-    Keys that existed when the run began have a line each, before the first command that concerns them: a `put` of \
+    Each preloaded key has a line before the first command that accesses it: a `put` of \
     client 0 without a site, invoked and returned at -1 ns. A key without such a line was absent.
 
-    Keys and values are bytes. Bytes that are UTF-8 are JSON strings, with control characters escaped; all others are \
-    objects with their hexadecimal digits, such as `{"hex":"00ff"}`. Numbers are whole, of up to 64 bits.
+    Keys and values are bytes. Valid UTF-8 is written as a JSON string, with control characters escaped; anything \
+    else is hex-encoded in an object, such as `{"hex":"00ff"}`. Numbers are integers of up to 64 bits.
     """
 }
 

@@ -50,17 +50,17 @@ package struct ActionRow: TraceRow {
 
   /// The columns of `actions.csv`.
   package static let schema = TraceSchema(
-    file: .actions, row: "something that a policy asked for, and what became of it",
-    notes: "In the order in which it was asked for.",
+    file: .actions, row: "an action that a policy requested, with its outcome",
+    notes: "Rows are in request order.",
     columns: [
-      Column("epoch", .count, "the epoch at whose end it was asked for"),
+      Column("epoch", .count, "the epoch at whose end the action was requested"),
       Column("at_s", .seconds, "when"),
       Column("policy", .text, "the policy"),
-      Column("action", .text, optional: true, "what was asked for; empty when the policy failed"),
-      Column("target", .text, optional: true, "of whom, or where"),
-      Column("reason", .text, "why the policy wanted it, or what went wrong inside it"),
-      Column("outcome", .word(Outcome.self), "what became of it"),
-      Column("refusal", .text, optional: true, "why it was not allowed, or not done"),
+      Column("action", .text, optional: true, "the requested action; empty if the policy failed"),
+      Column("target", .text, optional: true, "the node or location that it applies to"),
+      Column("reason", .text, "the policy's reason, or its error if it failed"),
+      Column("outcome", .word(Outcome.self), "the action's outcome"),
+      Column("refusal", .text, optional: true, "why it was disallowed or not carried out"),
     ])
 
   /// Writes the fields in the order of the schema.

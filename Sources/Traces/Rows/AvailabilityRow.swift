@@ -45,21 +45,22 @@ package struct AvailabilityRow: TraceRow {
   /// The columns of `availability.csv`.
   package static let schema = TraceSchema(
     file: .availability,
-    row: "the outcomes of the operations meant to start in a window, per site and kind of operation",
+    row: "the outcomes of the operations scheduled to start in a window, per site and operation type",
     notes: """
-      By the time of the intended start; windows in order, empty ones too; none spans a change of weight.
+      Operations are assigned to windows by intended start time. Windows are in order, include empty ones, and \
+      never span a change of weight.
       """,
     columns: [
       Column("start_s", .seconds, "the window's start"),
       Column("end_s", .seconds, "the window's end; the last one ends with the run"),
       Column("site", .text, "the clients' site, or `all`"),
-      Column("operation", .text, "the kind of operation as in `latency.csv`, or `all`"),
-      Column("offered", .count, "operations meant to start in the window: `ok` + `failed` + `unknown`"),
-      Column("ok", .count, "operations that ended well"),
-      Column("failed", .count, "operations that certainly took no effect"),
+      Column("operation", .text, "the operation type as in `latency.csv`, or `all`"),
+      Column("offered", .count, "operations scheduled to start in the window: `ok` + `failed` + `unknown`"),
+      Column("ok", .count, "operations that succeeded"),
+      Column("failed", .count, "operations that definitely had no effect"),
       Column("unknown", .count, "operations that may or may not have taken effect"),
       Column("success_ratio", .ratio, optional: true, "`ok` / `offered`"),
-      Column("within_slo_ratio", .ratio, optional: true, "the share of `offered` that ended well within the SLO"),
+      Column("within_slo_ratio", .ratio, optional: true, "the fraction of `offered` that succeeded within the SLO"),
       .weight(at: "start_s"),
     ])
 

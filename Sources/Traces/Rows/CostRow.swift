@@ -71,24 +71,27 @@ package struct CostRow: TraceRow {
 
   /// The columns of `cost.csv`.
   package static let schema = TraceSchema(
-    file: .cost, row: "a line of the bill: an instance's life, or the data that one site sent to another",
-    notes: "Instances in the order of their requests, then data by source and destination. The bill is the sum.",
+    file: .cost, row: "a line item of the bill: one instance's lifetime, or the data that one site sent to another",
+    notes: """
+      Instances come first, in request order, then transfers by source and destination. The bill is the sum of all \
+      rows.
+      """,
     columns: [
-      Column("kind", .word(Kind.self), "what the line is for"),
+      Column("kind", .word(Kind.self), "the type of line item"),
       Column("item", .text, "the node on the instance, or `from>to`"),
       Column("role", .word(NodeRole.self), optional: true, "the instance's role"),
-      Column("site", .text, "the site of the instance, or the one that sent"),
-      Column("detail", .text, "the instance type, or the site that received"),
+      Column("site", .text, "the instance's site, or the source site"),
+      Column("detail", .text, "the instance type, or the destination site"),
       Column("market", .text, optional: true, "`on-demand` or `spot`"),
-      Column("start_s", .seconds, optional: true, "when the bill began"),
-      Column("end_s", .seconds, optional: true, "when the bill ended"),
+      Column("start_s", .seconds, optional: true, "when billing started"),
+      Column("end_s", .seconds, optional: true, "when billing ended"),
       Column("ended_by", .text, optional: true, "`user`, `provider` or `end-of-run`"),
-      Column("billed_s", .seconds, optional: true, "the time that is paid for"),
+      Column("billed_s", .seconds, optional: true, "the billed time"),
       Column("bytes", .count, optional: true, "the bytes sent"),
-      Column("cost_usd", .usd, "what it costs"),
+      Column("cost_usd", .usd, "the cost"),
       Column("zone", .text, added: true, "the instance's availability zone; empty at a site without zones"),
       Column(
-        "cross_zone_bytes", .count, added: true, "of data within a site, the bytes between zones, which are billed"),
+        "cross_zone_bytes", .count, added: true, "for traffic within a site, the billed cross-zone bytes"),
     ])
 
   /// Writes the fields in the order of the schema.

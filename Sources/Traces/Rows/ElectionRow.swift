@@ -50,19 +50,20 @@ package struct ElectionRow: TraceRow {
 
   /// The columns of `elections.csv`.
   package static let schema = TraceSchema(
-    file: .elections, row: "a won election",
+    file: .elections, row: "an election that produced a leader",
     notes: """
-      In the order of winning. A leader that was replaced before it was seen to fail counts as lost when the first \
-      campaign for votes against it began. A win in a lower term than the group's latest leader has leads nobody and is left out, \
-      and so is the loss of a leader that came back before anyone replaced it.
+      Rows are ordered by `won_s`. A leader that was replaced before its failure was observed counts as lost when \
+      the first campaign against it began. Two cases are omitted: a win in a term lower than that of the group's \
+      latest leader, because the winner has no followers, and the loss of a leader that returned before it was \
+      replaced.
       """,
     columns: [
       Column("group", .text, "the Raft group"),
       Column("term", .count, "the term that was won"),
       Column("trigger", .word(ElectionTrigger.self), "why a new leader was needed"),
-      Column("old_leader", .text, optional: true, "the leader before"),
+      Column("old_leader", .text, optional: true, "the previous leader"),
       Column("old_site", .text, optional: true, "its site"),
-      Column("new_leader", .text, "the leader after"),
+      Column("new_leader", .text, "the new leader"),
       Column("new_site", .text, "its site"),
       Column("lost_s", .seconds, "when the old leader was lost; the run's start for the first election"),
       Column("started_s", .seconds, "when the first campaign began"),

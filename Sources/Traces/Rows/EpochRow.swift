@@ -76,9 +76,9 @@ package struct EpochRow: TraceRow {
 
   /// The columns of `epochs.csv`.
   package static let schema = TraceSchema(
-    file: .epochs, row: "an epoch: what was served, who was there, what it cost, and what the policy did",
+    file: .epochs, row: "an epoch, with its load, node counts, cost and policy actions",
     notes: """
-      In order. In a sampled run, counts and percentiles are weighted estimates.
+      Rows are in time order. In a sampled run, counts and percentiles are weighted estimates.
       """,
     columns: [
       Column("epoch", .count, "the epoch's number, from 0"),
@@ -86,24 +86,25 @@ package struct EpochRow: TraceRow {
       Column("end_s", .seconds, "its end"),
       Column("sampled_from_s", .seconds, "`start_s`; in formats 1 and 2, the start of the part that was simulated"),
       Column("sampled_to_s", .seconds, "`end_s`; in formats 1 and 2, the end of that part"),
-      Column("offered", .count, "operations that ended in it"),
-      Column("ok", .count, "operations that ended well"),
-      Column("good", .count, "operations that ended well and within the SLO"),
-      Column("read_p50_ms", .milliseconds, optional: true, "the median latency of reads that ended well"),
+      Column("offered", .count, "operations that ended in the epoch"),
+      Column("ok", .count, "operations that succeeded"),
+      Column("good", .count, "operations that succeeded within the SLO"),
+      Column("read_p50_ms", .milliseconds, optional: true, "the median latency of successful reads"),
       Column("read_p95_ms", .milliseconds, optional: true, "their 95th percentile"),
-      Column("write_p50_ms", .milliseconds, optional: true, "the median latency of writes that ended well"),
+      Column("write_p50_ms", .milliseconds, optional: true, "the median latency of successful writes"),
       Column("write_p95_ms", .milliseconds, optional: true, "their 95th percentile"),
       Column("voters", .count, "voters at its end"),
       Column("learners", .count, "learners at its end"),
       Column("secretaries", .count, "secretaries at its end"),
       Column("observers", .count, "observers at its end"),
-      Column("revocations", .count, "instances that providers took back in it"),
+      Column("revocations", .count, "instances revoked in the epoch"),
       Column(
         "cost_usd", .usd,
-        "what the billed seconds of instances cost that began in it; those that begin after the last epoch count in it"),
-      Column("actions_done", .count, "actions of its end that were done, or still under way at the end of the run"),
-      Column("actions_skipped", .count, "actions of its end that were not allowed, or refused"),
-      Column("note", .text, optional: true, "the first reason for that, or what went wrong inside the policy"),
+        "the cost of the billed instance-seconds that began in the epoch; the last epoch also includes later ones"),
+      Column(
+        "actions_done", .count, "actions requested at its end that completed, or were in progress when the run ended"),
+      Column("actions_skipped", .count, "actions requested at its end that were disallowed or rejected"),
+      Column("note", .text, optional: true, "the reason for the first skipped action, or the policy's error"),
     ])
 
   /// Writes the fields in the order of the schema.

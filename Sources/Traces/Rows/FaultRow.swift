@@ -39,18 +39,18 @@ package struct FaultRow: TraceRow {
 
   /// The columns of `faults.csv`.
   package static let schema = TraceSchema(
-    file: .faults, row: "a fault of the timeline and what became of it",
-    notes: "In the order in which their end was known.",
+    file: .faults, row: "a scheduled fault, with its outcome",
+    notes: "Rows are ordered by when the fault's end became known.",
     columns: [
-      Column("at_s", .seconds, "when the fault was due"),
+      Column("at_s", .seconds, "when the fault was scheduled"),
       Column(
         "until_s", .seconds, optional: true,
-        "when it ended, or a change that it asked of the group took effect; none when it was over at once"),
-      Column("fault", .text, "the kind of fault"),
-      Column("target", .text, "the target as the spec names it"),
-      Column("resolved", .text, optional: true, "what the target stood for when the fault was due"),
-      Column("outcome", .word(FaultOutcome.self), "what became of it"),
-      Column("detail", .text, optional: true, "anything more to know"),
+        "when it ended, or when the change that it requested took effect; empty for instantaneous faults"),
+      Column("fault", .text, "the fault type"),
+      Column("target", .text, "the target as written in the spec"),
+      Column("resolved", .text, optional: true, "what the target resolved to at the scheduled time"),
+      Column("outcome", .word(FaultOutcome.self), "the fault's outcome"),
+      Column("detail", .text, optional: true, "additional information"),
     ])
 
   /// Writes the fields in the order of the schema.

@@ -55,21 +55,21 @@ package struct LatencyRow: TraceRow {
   /// The columns of `latency.csv`.
   package static let schema = TraceSchema(
     file: .latency, row: "a client operation",
-    notes: "In the order in which operations ended; a sample, or no file, when the run was told so.",
+    notes: "Rows are in completion order. Depending on `record.latency`, the file holds a sample or is absent.",
     columns: [
-      Column("intended_s", .seconds, "when the operation was meant to start: latency counts from here"),
+      Column("intended_s", .seconds, "the scheduled start, from which latency is measured"),
       Column("started_s", .seconds, "when its first command was sent"),
-      Column("site", .text, "where the client is"),
-      Column("client", .count, "the client's number"),
-      Column("operation", .word(OperationKind.self), "the kind of operation"),
-      Column("consistency", .word(ReadConsistency.self), optional: true, "how fresh a read had to be; none for writes"),
+      Column("site", .text, "the client's site"),
+      Column("client", .count, "the client ID"),
+      Column("operation", .word(OperationKind.self), "the operation type"),
+      Column("consistency", .word(ReadConsistency.self), optional: true, "the consistency of a read; empty for writes"),
       Column("group", .text, "the Raft group that owns the key, or the first key of a scan"),
-      Column("server", .text, optional: true, "the node that answered last"),
-      Column("role", .word(NodeRole.self), optional: true, "the role in which it answered"),
+      Column("server", .text, optional: true, "the last node that responded"),
+      Column("role", .word(NodeRole.self), optional: true, "that node's role when it responded"),
       Column("latency_ms", .milliseconds, "from the intended start to the end (no coordinated omission)"),
       Column(
-        "attempts", .count, "1, and one more for each time that a command of it was sent again; 0 when none was sent"),
-      Column("outcome", .word(OutcomeWord.self), "what the client knows of the end"),
+        "attempts", .count, "1 plus the number of retries of its commands; 0 if nothing was sent"),
+      Column("outcome", .word(OutcomeWord.self), "the outcome as known to the client"),
       .weight(at: "intended_s"),
     ])
 

@@ -61,25 +61,25 @@ package struct LatencyWindowRow: TraceRow {
   /// The columns of `latency_windows.csv`.
   package static let schema = TraceSchema(
     file: .latencyWindows,
-    row: "the latencies of the operations that ended well in a window, per site and kind of operation",
+    row: "the latencies of the operations that succeeded in a window, per site and operation type",
     notes: """
-      By the time of the end (one exactly on a boundary belongs to the window before); windows in order, empty ones \
-      too; none spans a change of weight. Percentiles come from a histogram with buckets less \
-      than 0.8 % wide: they are off by less than 0.4 %; the maximum is exact.
+      Operations are assigned to windows by completion time; one that ends exactly on a boundary belongs to the \
+      earlier window. Windows are in order, include empty ones, and never span a change of weight. Percentiles come \
+      from a histogram with buckets less than 0.8 % wide, so their error is below 0.4 %. The maximum is exact.
       """,
     columns: [
       Column("start_s", .seconds, "the window's start"),
       Column("end_s", .seconds, "the window's end; the last one ends with the run"),
       Column("site", .text, "the clients' site, or `all`"),
-      Column("operation", .text, "the kind of operation as in `latency.csv`, or `all`"),
-      Column("count", .count, "operations that ended well in the window"),
+      Column("operation", .text, "the operation type as in `latency.csv`, or `all`"),
+      Column("count", .count, "operations that succeeded in the window"),
       Column("p50_ms", .milliseconds, optional: true, "median latency"),
       Column("p90_ms", .milliseconds, optional: true, "90th percentile"),
       Column("p95_ms", .milliseconds, optional: true, "95th percentile"),
       Column("p99_ms", .milliseconds, optional: true, "99th percentile"),
       Column("p999_ms", .milliseconds, optional: true, "99.9th percentile"),
-      Column("max_ms", .milliseconds, optional: true, "largest latency"),
-      Column("goodput_per_s", .rate, "operations per second that ended well and within the SLO"),
+      Column("max_ms", .milliseconds, optional: true, "maximum latency"),
+      Column("goodput_per_s", .rate, "operations per second that succeeded within the SLO"),
       .weight(at: "start_s"),
     ])
 

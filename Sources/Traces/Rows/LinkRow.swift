@@ -87,27 +87,27 @@ package struct LinkRow: TraceRow {
 
   /// The columns of `links.csv`.
   package static let schema = TraceSchema(
-    file: .links, row: "a link between two hosts in one direction: what the capture says beside what the run says",
-    notes: "Written by `eraft capture verify`; by sender, then receiver, in the order of the hosts' numbers.",
+    file: .links, row: "one direction of a link between two hosts, as measured in the capture and as configured",
+    notes: "Written by `eraft capture verify`. Rows are sorted by sender, then receiver, by host number.",
     columns: [
-      Column("from", .text, "the host that sends"),
-      Column("to", .text, "the host that receives"),
+      Column("from", .text, "the sending host"),
+      Column("to", .text, "the receiving host"),
       Column("packets", .count, "packets that entered the link"),
-      Column("delay_ms", .milliseconds, "configured one-way delay without jitter, as most packets met it"),
-      Column("p50_ms", .milliseconds, optional: true, "median time between a packet's entry and its exit"),
-      Column("p90_ms", .milliseconds, optional: true, "90th percentile of it"),
-      Column("p99_ms", .milliseconds, optional: true, "99th percentile of it"),
-      Column("max_ms", .milliseconds, optional: true, "the longest"),
+      Column("delay_ms", .milliseconds, "the configured one-way delay, without jitter, that applied to most packets"),
+      Column("p50_ms", .milliseconds, optional: true, "median transit time of a packet"),
+      Column("p90_ms", .milliseconds, optional: true, "90th percentile of the transit time"),
+      Column("p99_ms", .milliseconds, optional: true, "99th percentile of the transit time"),
+      Column("max_ms", .milliseconds, optional: true, "maximum transit time"),
       Column(
-        "error_p50_us", .microseconds, optional: true, "median of that time minus what the link's model says it is"),
+        "error_p50_us", .microseconds, optional: true, "median of the transit time minus the modelled delay"),
       Column("error_p99_us", .microseconds, optional: true, "99th percentile of that difference"),
-      Column("loss", .share, "the share of packets that the model loses on average"),
-      Column("lost", .count, "packets that did not come through"),
-      Column("loss_measured", .share, optional: true, "the share of packets that did not come through unasked"),
-      Column("bandwidth_mbit_s", .megabits, optional: true, "configured bandwidth; none when it is unlimited"),
-      Column("measured_mbit_s", .megabits, optional: true, "the most that came through in any second"),
-      Column("verdict", .word(LinkVerdict.self), "whether the link was what the run says"),
-      Column("detail", .text, optional: true, "why, in a few words"),
+      Column("loss", .share, "the expected loss rate under the model"),
+      Column("lost", .count, "packets that were not delivered"),
+      Column("loss_measured", .share, optional: true, "the measured loss rate, excluding deliberate drops"),
+      Column("bandwidth_mbit_s", .megabits, optional: true, "configured bandwidth; empty if unlimited"),
+      Column("measured_mbit_s", .megabits, optional: true, "peak throughput over one second"),
+      Column("verdict", .word(LinkVerdict.self), "whether the link behaved as configured"),
+      Column("detail", .text, optional: true, "a short reason for the verdict"),
     ])
 
   /// Writes the fields in the order of the schema.

@@ -62,16 +62,16 @@ package struct MembershipRow: TraceRow {
 
   /// The columns of `membership.csv`.
   package static let schema = TraceSchema(
-    file: .membership, row: "a change of voters or fleet", notes: "In the order in which changes took effect.",
+    file: .membership, row: "a change to the members or the fleet", notes: "Rows are in the order of `at_s`.",
     columns: [
       Column("at_s", .seconds, "when the change took effect"),
       Column("group", .text, "the Raft group"),
-      Column("change", .word(MembershipChange.self), "what happened"),
-      Column("node", .text, "the node concerned"),
-      Column("role", .word(NodeRole.self), "its role after the change, or before it when it left"),
+      Column("change", .word(MembershipChange.self), "the type of change"),
+      Column("node", .text, "the affected node"),
+      Column("role", .word(NodeRole.self), "its role after the change, or its last role if it left"),
       Column("site", .text, "its site"),
       Column("market", .text, optional: true, "the market its instance comes from"),
-      Column("decided_by", .text, "who decided, such as `spec`, `fault` or a policy's name"),
+      Column("decided_by", .text, "the source of the decision, such as `spec`, `fault` or a policy's name"),
       Column("reason", .text, optional: true, "why"),
       Column("voters", .count, "voters after the change"),
       Column("learners", .count, "learners after the change"),

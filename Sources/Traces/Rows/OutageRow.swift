@@ -29,23 +29,26 @@ package struct OutageRow: TraceRow {
 
   /// The columns of `outages.csv`.
   package static let schema = TraceSchema(
-    file: .outages, row: "an interval in which operations of a kind waited and none succeeded",
+    file: .outages, row: "an interval in which reads or writes were pending and none succeeded",
     notes: """
-      In the order in which they were certain: when no operation could end any more that had waited in them. Only \
-      intervals longer than a threshold (one second unless set otherwise) are outages; idle times no longer than that \
-      do not interrupt one. The start is the last success before, or the intended start of the first operation that \
-      waited when that is later; the end is the first success after, or the end of the last operation that waited in vain, \
-      and at most the end of the load.
+      A row is written once it is final, that is, when no operation that was pending in the interval can still \
+      complete. Only intervals longer than a threshold (one second by default) are outages, and idle periods up to \
+      that length do not split one. An outage starts at the previous success or, if later, at the intended start of \
+      the first pending operation. It ends at the next success, or when the last pending operation ends without \
+      success, and no later than the end of the load.
       """,
     columns: [
       Column("group", .text, "the Raft group"),
-      Column("kind", .word(OutageKind.self), "the kind of operation"),
+      Column("kind", .word(OutageKind.self), "the operation type"),
       Column("start_s", .seconds, "the start"),
       Column("end_s", .seconds, "the end"),
       Column("duration_s", .seconds, "`end_s` - `start_s`; in a sampled run, weighted"),
       Column(
         "cause", .text,
-        "the faults at work when it began, else why the leader was lost, else `unexplained`; several joined by `; `"),
+        """
+        the faults active at its start, else why the leader was lost, else `unexplained`; several are joined by \
+        `; `
+        """),
     ])
 
   /// Writes the fields in the order of the schema.

@@ -33,17 +33,17 @@ package struct PriceRow: TraceRow {
 
   /// The columns of `prices.csv`.
   package static let schema = TraceSchema(
-    file: .prices, row: "a price of instances, from when on it held",
+    file: .prices, row: "an instance price and the time at which it took effect",
     notes: """
-      In order of time. It holds until the next row of the same site, zone, instance type and market. Nothing is listed when nothing \
-      is billed.
+      Rows are in time order. A price applies until the next row with the same site, zone, instance type and \
+      market. A run without billing has no rows.
       """,
     columns: [
-      Column("at_s", .seconds, "from when on the price held"),
+      Column("at_s", .seconds, "when the price took effect"),
       Column("site", .text, "the site"),
       Column("instance", .text, "the instance type"),
       Column("market", .text, "`on-demand` or `spot`"),
-      Column("price_per_hour_usd", .usd, "the price of an hour"),
+      Column("price_per_hour_usd", .usd, "the hourly price"),
       Column("zone", .text, added: true, "the availability zone; empty at a site without zones"),
       Column("source", .text, added: true, "where the price comes from: `spec`, `catalog` or `estimate`"),
     ])

@@ -45,22 +45,23 @@ package struct RevocationRow: TraceRow {
 
   /// The columns of `revocations.csv`.
   package static let schema = TraceSchema(
-    file: .revocations, row: "a spot instance that its provider took back", notes: "In the order of the kills.",
+    file: .revocations, row: "a revoked spot instance", notes: "Rows are in order of termination.",
     columns: [
-      Column("at_s", .seconds, "when the instance was gone"),
-      Column("noticed_s", .seconds, optional: true, "when its node was told; empty when the kill came unannounced"),
+      Column("at_s", .seconds, "when the instance was terminated"),
+      Column("noticed_s", .seconds, optional: true, "when its node got the notice; empty if there was none"),
       Column("market", .text, "the pool: instance type and zone, or site where it has no zones"),
       Column("node", .text, "the node"),
-      Column("role", .word(NodeRole.self), "what the node was there for"),
+      Column("role", .word(NodeRole.self), "the node's role"),
       Column("site", .text, "its site"),
       Column(
         "cause", .text,
-        "why the provider took it back: `lifetime`, `price`, `trace`, a shock, or `fault`; of real machines `provider` when it said "
-          + "so before, else `lost`"),
+        "why it was revoked: `lifetime`, `price`, `trace`, a shock, or `fault`; on real machines, `provider` "
+          + "if there was a notice, else `lost`"),
       Column("price_per_hour_usd", .usd, "the market's price at that moment"),
-      Column("age_s", .seconds, "how long the instance had lived"),
+      Column("age_s", .seconds, "the instance's age"),
       Column("activity", .text, "what the node was doing"),
-      Column("rebalance_s", .seconds, added: true, "when its rebalance recommendation came; empty when there was none"),
+      Column(
+        "rebalance_s", .seconds, added: true, "when its rebalance recommendation arrived; empty if there was none"),
     ])
 
   /// Writes the fields in the order of the schema.

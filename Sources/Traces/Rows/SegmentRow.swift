@@ -19,7 +19,7 @@ package struct SegmentRow: TraceRow {
   /// The columns of `segments.csv`.
   package static let schema = TraceSchema(
     file: .segments, row: "a steady window of a sampled run, and the span that is skipped after it",
-    notes: "In order; only sampled runs have the file. All other time is simulated, with weight 1.",
+    notes: "Rows are in time order. Only sampled runs have this file. All other time is simulated, with weight 1.",
     columns: [
       Column("start_s", .seconds, "the start of the window"),
       Column("end_s", .seconds, "its end, and the start of the skipped span"),
@@ -48,6 +48,6 @@ package struct SegmentRow: TraceRow {
 extension Column {
   /// The last column of the files whose rows may stand for more than was simulated.
   static func weight(at column: String) -> Column {
-    Column("weight", .count, added: true, "how many such rows this one stands for: the weight at `\(column)`")
+    Column("weight", .count, added: true, "the number of rows that this one represents: the weight at `\(column)`")
   }
 }

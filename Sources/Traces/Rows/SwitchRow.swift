@@ -15,14 +15,14 @@ package struct SwitchRow: TraceRow {
 
   /// The columns of `switch.csv`.
   package static let schema = TraceSchema(
-    file: .switch, row: "an order that the switch between the network namespaces was given",
+    file: .switch, row: "a control command sent to the switch between the network namespaces",
     notes: """
-      In the order in which they were given, those that set the network up before the start of the run included: what \
-      the hosts are, which link had which model when, and which pairs were cut off.
+      Rows are in the order sent, and include the commands that set up the network before the run. They record the \
+      hosts, each link's model over time, and which pairs were disconnected.
       """,
     columns: [
-      Column("at_s", .seconds, "when the order was given; negative before the start of the run"),
-      Column("order", .text, "the order as the switch reads it"),
+      Column("at_s", .seconds, "when the command was sent; negative before the start of the run"),
+      Column("order", .text, "the command in the switch's syntax"),
     ])
 
   /// Writes the fields in the order of the schema.

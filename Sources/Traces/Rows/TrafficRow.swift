@@ -48,10 +48,10 @@ package struct TrafficRow: TraceRow {
 
   /// The columns of `traffic.csv`.
   package static let schema = TraceSchema(
-    file: .traffic, row: "what a node sent, received and worked in a window",
+    file: .traffic, row: "a node's traffic and utilisation in a window",
     notes: """
-      Windows in order, nodes in the order of their numbers. Messages among nodes and with clients count, in the window in \
-      which they have left the sender's network card, or arrive.
+      Rows are sorted by window, then node ID. Both peer and client messages are counted: outgoing ones in the \
+      window in which they finish leaving the network card, incoming ones in the window in which they arrive.
       """,
     columns: [
       Column("start_s", .seconds, "the window's start"),
@@ -65,17 +65,17 @@ package struct TrafficRow: TraceRow {
       Column("bytes_in", .count, "bytes received"),
       Column("wan_bytes_out", .count, "bytes sent to other sites"),
       Column("local_bytes_out", .count, "bytes sent within the site"),
-      Column("cpu_busy_ratio", .ratio, optional: true, "the share of the window in which the processor worked"),
+      Column("cpu_busy_ratio", .ratio, optional: true, "CPU utilisation in the window"),
       Column(
         "nic_busy_ratio", .ratio, optional: true,
-        "the share in which the network card sent; of real processes, that in which the spec's card would have"),
-      Column("disk_busy_ratio", .ratio, optional: true, "the share in which the disk wrote"),
+        "egress utilisation of the network card; for real processes, computed for the card in the spec"),
+      Column("disk_busy_ratio", .ratio, optional: true, "the fraction of the window spent on disk writes"),
       Column("last_index", .count, "the log's last index at the window's end"),
       Column("commit_index", .count, "the commit index at the window's end"),
       Column("applied_index", .count, "the applied index at the window's end"),
       Column(
         "behind", .count, added: true,
-        "how many entries a member's applied index lies behind the highest commit index of its group's members"),
+        "how many entries a member's applied index lags behind the highest commit index in its group"),
       .weight(at: "start_s"),
     ])
 

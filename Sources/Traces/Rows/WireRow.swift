@@ -48,22 +48,22 @@ package struct WireRow: TraceRow {
 
   /// The columns of `wire.csv`.
   package static let schema = TraceSchema(
-    file: .wire, row: "a frame that was seen on the wire",
-    notes: "Written by `eraft capture messages`, in the order in which the frames were whole.",
+    file: .wire, row: "a captured frame",
+    notes: "Written by `eraft capture messages`. Rows are in the order in which frames became complete.",
     columns: [
       Column("sent_s", .seconds, "when the last byte of the frame first left the sender's host"),
       Column(
         "arrived_s", .seconds, optional: true,
-        "when the last byte of the frame first reached the receiver's host; none when it was not seen to"),
-      Column("from", .text, "the host that sent it"),
-      Column("to", .text, "the host that it was sent to"),
-      Column("group", .text, optional: true, "the Raft group; none for frames that concern the connection"),
-      Column("message", .text, "the type of frame"),
-      Column("term", .count, optional: true, "the term that it names"),
-      Column("round", .count, optional: true, "the round that it names"),
+        "when the last byte of the frame first reached the receiver's host; empty if no arrival was captured"),
+      Column("from", .text, "the sending host"),
+      Column("to", .text, "the receiving host"),
+      Column("group", .text, optional: true, "the Raft group; empty for connection-level frames"),
+      Column("message", .text, "the frame type"),
+      Column("term", .count, optional: true, "the term in the frame"),
+      Column("round", .count, optional: true, "the round in the frame"),
       Column("first_index", .count, optional: true, "the first entry that it carries"),
-      Column("last_index", .count, optional: true, "the last entry that it carries, or answers for"),
-      Column("commit", .count, optional: true, "the commit index that it tells"),
+      Column("last_index", .count, optional: true, "the last entry that it carries or acknowledges"),
+      Column("commit", .count, optional: true, "the commit index in the frame"),
       Column("bytes", .count, "the length of the frame, its header included"),
     ])
 

@@ -80,26 +80,26 @@ package struct Manifest: Hashable, Sendable {
 
   /// The description of the file.
   static let reference = """
-    One JSON object; its members stand in this order. There are no dates and no wall-clock times in it: two runs of \
-    one spec and seed on one machine leave the same bytes.
+    One JSON object, with its members in this order. It contains no dates or wall-clock times, so two runs of the \
+    same spec and seed on the same machine produce identical bytes.
 
     | member | value |
     | --- | --- |
     | `format` | the format of the directory: \(RunFormat.current.rawValue) |
     | `name`, `world`, `seed` | the spec's name, the world it ran in, the seed |
-    | `complete` | `false` while the run goes on and when it was interrupted |
-    | `verdict` | what the checks said; `null` when they were not made; `invalid` when a capture shows that the links \
-    were not what the run says |
-    | `overruled` | what the checks had said when the verdict became `invalid`; else there is no such member |
-    | `remarks` | what makes the run's figures say less than they seem to, a list of sentences; since format 2 |
+    | `complete` | `false` during the run, and if it was interrupted |
+    | `verdict` | the result of the checks; `null` if they did not run; `invalid` if a capture shows that the links \
+    did not behave as configured |
+    | `overruled` | the original verdict, if it was changed to `invalid`; otherwise absent |
+    | `remarks` | caveats on the run's results, as a list of sentences; since format 2 |
     | `duration_s` | how long the run lasted on its own clock, in seconds |
-    | `load_end_s` | when the load ended on that clock; `null` while the run goes on; since format 2 |
+    | `load_end_s` | when the load ended on that clock; `null` during the run; since format 2 |
     | `versions` | `eraft` and the `swift` compiler |
     | `host` | `system` and `architecture` |
-    | `congestion` | with `world: netns`, the TCP congestion control that was in force; else there is no such member |
-    | `files` | per trace file: `name`, `rows` (header not counted), `bytes`, `crc32` (of zlib and gzip, eight \
-    hexadecimal digits); empty while the run goes on |
-    | `summary` | the table that ended the run, see below; `null` while it goes on; since format 2 |
+    | `congestion` | with `world: netns`, the TCP congestion control in use; otherwise absent |
+    | `files` | per trace file: `name`, `rows` (header not counted), `bytes`, `crc32` (as in zlib and gzip, eight \
+    hexadecimal digits); empty during the run |
+    | `summary` | the summary printed at the end of the run, see below; `null` during the run; since format 2 |
     | `spec` | the spec as it was run |
 
     \(Summary.reference)

@@ -5,7 +5,7 @@ import RaftBase
 extension Summary {
   /// The description of the member, which follows that of manifests.
   static let reference = """
-    `summary` holds, of operations meant to start after the warm-up:
+    `summary` covers the operations scheduled to start after the warm-up:
 
     | member | value |
     | --- | --- |
@@ -16,7 +16,7 @@ extension Summary {
     | `reads_found_values` | whether any read of the run found a value |
     | `stragglers` | voters that never caught up: `node`, `applied_index`, `committed_index` |
     | `operations` | per `site` and `operation`: `offered`, `ok`, `failed`, `unknown`, `good`, `goodput_per_s` (`null` \
-    when no time was measured), and the latencies of those that ended well, `p50_ms` to `max_ms`, when there were any |
+    when no time was measured), and the latencies of the successful ones, `p50_ms` to `max_ms`, when there were any |
     | `simulated_s` | only in sampled runs: how much of the run was simulated |
     | `standard_errors` | only in sampled runs: of \(EstimatedMetric.allCases.map { "`\($0.rawValue)`" }.joined(separator: ", ")) \
     over all sites; `null` when there were too few operations |

@@ -5,13 +5,13 @@ package enum SchemaReference {
     var text = """
       # Trace schemas
 
-      What the files of a run directory hold. Generated from the schemas in the code; a test compares the two.
+      This page describes the files in a run directory. It is generated from the schemas in the code.
 
-      The CSV files follow RFC 4180 in UTF-8 with a header line and lines that end with LF. Times are seconds since
-      the start of the run with six decimals, latencies are milliseconds with three decimals; both are nanoseconds
-      rounded to the nearest microsecond, halves away from zero. An empty field means: none. A file that was cut off
-      ends in a line without LF, which readers drop and report. In files by window, the rows with the site or the
-      operation `all` sum up the others.
+      CSV files follow RFC 4180, in UTF-8, with a header line and LF line endings. Times are seconds since the
+      start of the run, with six decimals; latencies are milliseconds with three decimals. Both are rounded from
+      nanoseconds to the nearest microsecond, halves away from zero. An empty field means no value. A truncated file
+      ends in a line without LF, which readers drop and report. In per-window files, a row whose site or operation
+      is `all` aggregates the others.
 
       """
     for file in TraceFile.allCases {
