@@ -27,6 +27,10 @@ final class TLSContext: @unchecked Sendable {
     guard TLSContext.useKey(files.key, in: context, &isEncrypted) else {
       throw TLSFailure(ofKey: files.key, for: files.certificate, isEncrypted: isEncrypted)
     }
+    // OpenSSL keeps one certificate and key for each algorithm, and compares a key only with the certificate of its own.
+    guard SSL_CTX_check_private_key(context) == 1 else {
+      throw TLSFailure(mismatchedKey: files.key, for: files.certificate)
+    }
     guard SSL_CTX_load_verify_locations(context, files.authority, nil) == 1 else {
       throw TLSFailure("\(files.authority) has no certificate in PEM that can be used")
     }

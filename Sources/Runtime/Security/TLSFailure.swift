@@ -9,12 +9,17 @@ struct TLSFailure: Error, Hashable {
   /// Why a private key cannot be used.
   init(ofKey key: String, for certificate: String, isEncrypted: Bool) {
     if isEncrypted {
-      words = "\(key) is encrypted, expected a private key without a passphrase"
+      self.init("\(key) is encrypted, expected a private key without a passphrase")
     } else if tls_failed_library() == ERR_LIB_X509 {
-      words = "\(key) is not the private key of \(certificate)"
+      self.init(mismatchedKey: key, for: certificate)
     } else {
-      words = "\(key) has no private key in PEM that can be used"
+      self.init("\(key) has no private key in PEM that can be used")
     }
+  }
+
+  /// A valid private key that belongs to another certificate.
+  init(mismatchedKey key: String, for certificate: String) {
+    words = "\(key) is not the private key of \(certificate)"
   }
 
   /// Why the two ends of a connection did not agree, or did not go on.
