@@ -24,10 +24,14 @@ package struct NodeService: Sendable {
     self.started = started
   }
 
-  /// Runs the node; throws ``NodeRefusal`` when it cannot start, and ``NodeFailure`` when it stopped by itself.
+  /// Runs the node; throws ``NodeRefusal`` when it cannot start, ``AddressUnavailable`` when it cannot start yet, and
+  /// ``NodeFailure`` when it stopped by itself.
   package func run() async throws {
     // Trapped before the node listens: a notice may come while the log is still being read.
     let signals = await UnixSignalsSequence(trapping: .sigusr1, .sigterm, .sigint)
+    // Before the directory is opened: a start that is retried every second must not advance the start counter, by which
+    // peers recognise an old copy of the directory.
+    try configuration.checkListenAddresses()
     let node = try await RunningNode.start(configuration, creates: creates, mutant: mutant, log: log)
     started(node)
     let listener = Task {
