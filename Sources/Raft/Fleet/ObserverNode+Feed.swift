@@ -3,7 +3,7 @@ extension ObserverNode {
   /// Takes entries, whoever sent them and in whatever stream: what is committed is committed. Only what the source at
   /// work sends shows whether that source is there and whether its stream has a gap.
   mutating func take(_ message: FeedEntries, from: NodeID) {
-    if from == source { noteAnswer() }
+    if from == source { checkSource(by: message) }
     note(message.term, leader: message.leader)
     if case .some = arriving { return }
     guard message.lastIndex > last.index else { return }
@@ -86,6 +86,20 @@ extension ObserverNode {
     changeSource()
   }
 
+  /// A member that was removed without learning of it, or is cut off from the leader, keeps replying that it has nothing new.
+  /// Such replies must not keep the observer with it.
+  private mutating func checkSource(by message: FeedEntries) {
+    // Position zero is sent while a snapshot is being prepared.
+    guard message.entries.isEmpty, message.previous.index > .zero, message.previous.index <= last.index else {
+      return noteAnswer()
+    }
+    if isTryingNearerSource, !hasAnswered, message.leader == nil, leader != nil, message.term <= term {
+      changeSource()
+    } else if last.index >= knownCommit {
+      noteAnswer()
+    }
+  }
+
   private mutating func noteAnswer() {
     heard = now
     hasAnswered = true
@@ -146,6 +160,7 @@ extension ObserverNode {
       sources[old].failures += 1
     }
     source = makesRoom ? nearestSource : soundestSource
+    isTryingNearerSource = makesRoom
     counters.sourceChanges += 1
     heard = now
     hasAnswered = false

@@ -32,6 +32,10 @@ public struct ObserverNode: Sendable {
   var heard: Instant
   /// Whether the source at work has sent anything since it was chosen.
   var hasAnswered = false
+  /// Whether the source was chosen because it is nearer than the previous one, which worked.
+  var isTryingNearerSource = false
+  /// The highest read index received: a source that has less is lagging.
+  var knownCommit = LogIndex.zero
   /// How long the source may be silent: longer after each one that was.
   var sourceTimeout: TimeSpan
   var askedFrom: LogIndex = .zero
@@ -110,6 +114,7 @@ public struct ObserverNode: Sendable {
       if message.stream == stream, envelope.from == source { changeSource() }
     case .readIndexResponse(let message):
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
+      if let index = message.index { knownCommit = max(knownCommit, index) }
       effects.reads.append(ReadOutcome(id: message.id, index: message.index))
     case .quorumReadResponse(let message): take(message, from: envelope.from)
     default: break
@@ -153,6 +158,12 @@ public struct ObserverNode: Sendable {
     observe(now)
     leader = nil
     changeSource()
+  }
+
+  /// Reports that the connection to a node is closed: if it is the source, the next one is asked immediately.
+  package mutating func connectionLost(to node: NodeID, at now: Instant) {
+    observe(now)
+    if node == source, !isContradicted { changeSource() }
   }
 
   mutating func observe(_ now: Instant) {

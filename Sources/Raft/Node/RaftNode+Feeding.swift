@@ -6,6 +6,7 @@ extension RaftNode {
   mutating func onFeedRequest(_ message: FeedRequest, from: NodeID) {
     // A group that commits nothing pushes nothing: places of observers that are gone become free here, too.
     feeds.expire(at: now)
+    guard !isBeingRemoved else { return send(FeedRefusal(stream: message.stream), to: from) }
     let expires = now + settings.feedExpiry
     switch message.want {
     case .entries(let position, let window):
@@ -45,10 +46,32 @@ extension RaftNode {
     fed = feedEnd
     feeds.expire(at: now)
     for place in feeds.all.indices { push(to: place, evenIfEmpty: false) }
+    guard isBeingRemoved else { return }
+    while let feed = feeds.all.last {
+      send(FeedRefusal(stream: feed.stream), to: feed.observer)
+      feeds.remove(at: feeds.all.count - 1)
+    }
   }
 
+  /// Whether observers have to be sent entries, or perhaps be sent away.
   @inline(__always)
-  var hasUnfedEntries: Bool { !feeds.isEmpty && fed < feedEnd }
+  var hasUnfedEntries: Bool { !feeds.isEmpty && (fed < feedEnd || !pendingConfigurations.isEmpty) }
+
+  /// Whether the log removes this node from the group, committed or not. The leader stops replicating to a member once it
+  /// applies the removal, so the member may never learn of the commit: its observers have to move before that.
+  private var isBeingRemoved: Bool {
+    // Mutating, since the node would be copied otherwise.
+    mutating get {
+      var isMember =
+        configuration.voters.contains(id) || configuration.learners.contains(id)
+        || configuration.learnersNext.contains(id)
+      for index in pendingConfigurations {
+        guard case .configuration(let change) = log[index].payload else { continue }
+        for step in change.steps where step.node == id { isMember = step != .remove(id) }
+      }
+      return !isMember
+    }
+  }
 
   private mutating func push(to place: Int, evenIfEmpty: Bool) {
     guard case .entries(var next, let limit) = feeds[place].state else { return }
