@@ -69,7 +69,7 @@ let modules: [Target] = [
     "Storage", uses: ["Raft", "Base"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques], fixtures: ["Released"]),
   module("RaftFiles", uses: ["Storage"]),
   module("RaftTransport", hasTests: false),
-  module("Server", uses: ["Raft", "KeyValue", "Storage"], and: [deques]),
+  module("Server", uses: ["Raft", "KeyValue", "Storage"], and: [deques, heaps]),
   module("Emulation", uses: ["Raft", "Base"]),
   module("Wire", uses: ["Raft", "KeyValue", "Server", "Emulation"]),
   module("Workload", uses: ["Raft", "Base", "KeyValue", "Server", "Emulation"], and: ["ProcessIntrinsics"]),
@@ -77,7 +77,7 @@ let modules: [Target] = [
   module(
     "Simulation",
     uses: ["Raft", "Base", "KeyValue", "Storage", "Server", "Emulation", "Workload", "Verification"],
-    and: ["ProcessIntrinsics", deques]),
+    and: ["ProcessIntrinsics", deques, heaps]),
   module(
     "RaftTesting",
     uses: [

@@ -20,6 +20,14 @@ extension Server {
     node.wake(at: now, hearsLeader: hearsLeader)
   }
 
+  /// The last round that this leader started.
+  var currentRound: Round { mutating get { node.currentRound } }
+
+  /// Whether every member that `isConnected` has replied to a round after `round`.
+  mutating func isAcknowledged(after round: Round, by isConnected: (NodeID) -> Bool) -> Bool {
+    node.isAcknowledged(after: round, by: isConnected)
+  }
+
   /// Whether clients wait for the next deadline, which must not be put off then.
   package var holdsBackRequests: Bool { mutating get { node.holdsBackRequests } }
   /// Who leads, as far as the server knows.

@@ -14,6 +14,17 @@ extension RaftNode {
     }
   }
 
+  /// The last round that this leader started.
+  package var currentRound: Round { mutating get { leadership.round } }
+
+  /// Whether every member that `isConnected` has replied to a round after `round`.
+  package mutating func isAcknowledged(after round: Round, by isConnected: (NodeID) -> Bool) -> Bool {
+    for slot in peers where progress[slot].acknowledgedRound <= round && isConnected(NodeID(UInt32(slot))) {
+      return false
+    }
+    return true
+  }
+
   /// Whether proposals or reads wait for the next deadline, which must not be put off then.
   package var holdsBackRequests: Bool {
     mutating get { role == .leader && (leadership.unsent || leadership.readDeadline != .distantFuture) }

@@ -12,6 +12,9 @@ final class BackgroundThread: @unchecked Sendable {
   private var pool: NIOThreadPool?
   private let isEnding = Atomic(false)
 
+  /// Whether work is to be abandoned; any thread may ask.
+  var isStopping: Bool { isEnding.load(ordering: .relaxed) }
+
   private func started() -> NIOThreadPool {
     if let pool { return pool }
     let new = NIOThreadPool(numberOfThreads: 1)

@@ -132,6 +132,7 @@ extension NodeHost {
     guard superfluous !== connection else { return }
     link.pause.succeed()
     connection.holdLittle()
+    groups?.connectionOpened(to: link.node, at: turnTime())
     // What this node knows of others may be news to that one.
     writeDirectly(to: link) { $0.writeFrame(.adminRequest(AdminRequest(id: 0, order: .introduce(knownAddresses)))) }
   }
@@ -148,10 +149,14 @@ extension NodeHost {
     return link
   }
 
-  /// Tells a secretary that it cannot reach a member, which the leader is to know.
+  /// Tells a secretary that it cannot reach a member, which the leader is to know, and an observer that it may need another source.
   func noteLost(_ node: NodeID) {
-    guard case .secretary(let server) = process, !hasEnded else { return }
-    server.pointee.connectionLost(to: node, at: MonotonicClock.now)
+    guard !hasEnded else { return }
+    switch process {
+    case .secretary(let server): server.pointee.connectionLost(to: node, at: MonotonicClock.now)
+    case .observer(let server): server.pointee.connectionLost(to: node, at: MonotonicClock.now)
+    case .member: return
+    }
     scheduleTurn()
   }
 

@@ -24,7 +24,8 @@ package struct SharedLog: ~Copyable {
   /// The entries of this turn that come before the sections.
   private var entries: [Entry] = []
   private var waiting = Deque<(write: WriteSequence, request: Request)>()
-  private var last: LogIndex
+  /// The last entry that was handed to the host.
+  package private(set) var last: LogIndex
   private var written = WriteSequence(0)
   private var bytes = 0
   private var limit = 0

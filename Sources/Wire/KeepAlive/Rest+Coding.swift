@@ -1,19 +1,5 @@
 import Raft
-
-/// The leader of the frame's group has nothing to say until somebody asks for something: a member that has the same log, and knows that
-/// all of it is committed, expects no heartbeats for as long as the leader's process is connected.
-package struct Rest: Hashable, Sendable {
-  /// The leader's term.
-  package var term: Term
-  /// The end of its log.
-  package var last: LogIndex
-
-  /// Makes the frame.
-  package init(term: Term, last: LogIndex) {
-    self.term = term
-    self.last = last
-  }
-}
+import RaftServer
 
 extension Rest {
   static let encodedSize = 16
