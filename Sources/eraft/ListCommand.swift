@@ -140,7 +140,7 @@ struct ListCommand: ParsableCommand {
 
   private static var profiles: String {
     var table = TextTable([.left("profile"), .left("what its seeds draw from")])
-    for profile in FuzzProfile.all { table.add([profile.name, profile.summary]) }
+    for profile in FuzzProfile.selectable { table.add([profile.name, profile.summary]) }
     return table.text
   }
 

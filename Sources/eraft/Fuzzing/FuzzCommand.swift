@@ -109,9 +109,15 @@ struct FuzzCommand: ParsableCommand {
   }
 
   private func chosenProfile() throws -> FuzzProfile {
-    guard let profile else { return .standard }
+    let variant = try chosenVariant()
+    guard let profile else { return variant?.profile == .manyGroups ? .manyGroups : .standard }
     guard let found = FuzzProfile.named(profile) else {
-      throw Self.unknown("profile", profile, FuzzProfile.all.map(\.name))
+      throw Self.unknown("profile", profile, FuzzProfile.selectable.map(\.name))
+    }
+    // The two kinds of run host different code: the mutant would not be played.
+    if let variant, (variant.profile == .manyGroups) != (found == .manyGroups) {
+      throw ValidationError(
+        "--mutant \(variant.name) does not run under profile \(profile): use --profile \(variant.profile.name)")
     }
     return found
   }

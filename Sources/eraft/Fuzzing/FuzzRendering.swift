@@ -158,7 +158,7 @@ enum FuzzRendering {
     var lines = [
       table.text, "", "Seeds needed: the median of \(starts) starts. \(Render.number(seconds, decimals: 0)) s.",
     ]
-    for profile in FuzzProfile.all {
+    for profile in FuzzProfile.selectable {
       let reports = result.correct.filter { $0.profile == profile }
       guard !reports.isEmpty else { continue }
       let (seeds, broken) = (reports.reduce(0) { $0 + $1.seeds }, reports.reduce(0) { $0 + $1.failureCount })

@@ -72,6 +72,9 @@ package struct FuzzCampaign: Sendable {
   static func runSeed(
     _ seed: UInt64, _ profile: FuzzProfile, _ variant: KnownBadVariant?
   ) -> FuzzOutcome {
+    if profile == .manyGroups {
+      return ManyGroupsRun(ManyGroupsPlan(seed: seed), mutant: variant?.multiGroupMutant).execute()
+    }
     do {
       return try FuzzRun.make(FuzzPlan.draw(seed: seed, profile: profile), variant: variant).execute()
     } catch {
@@ -134,8 +137,10 @@ package struct FuzzReport: Sendable {
 
   /// What no seed reached although the profile's faults can lead there.
   package var unreached: [Coverage.Item] {
+    if profile == .manyGroups { return coverage.missing.filter(Coverage.Item.reachedByManyGroups.contains) }
     let kinds = profile.weights.map(\.kind)
-    return coverage.missing.filter { item in item.needs.map { kinds.contains($0) } ?? true }
+    let missing = coverage.missing.filter { !Coverage.Item.onlyManyGroups.contains($0) }
+    return missing.filter { item in item.needs.map { kinds.contains($0) } ?? true }
   }
 
   mutating func add(_ outcome: FuzzOutcome) {

@@ -37,7 +37,8 @@ package struct Minimiser {
   ///
   /// Throws only if the plan is impossible, which is a defect of the drawing.
   package mutating func minimise(seed: UInt64, profile: FuzzProfile) throws -> Result? {
-    try minimise(FuzzPlan.draw(seed: seed, profile: profile))
+    if profile == .manyGroups { return minimise(ManyGroupsPlan(seed: seed)) }
+    return try minimise(FuzzPlan.draw(seed: seed, profile: profile))
   }
 
   /// The smallest plan found in a plan that fails; nil when it does not fail.

@@ -87,7 +87,7 @@ package struct MutantTrials: Sendable {
       progress(trial)
       result.trials.append(trial)
     }
-    for profile in FuzzProfile.all where !shouldStop() {
+    for profile in FuzzProfile.selectable where !shouldStop() {
       // The seeds of a start that found its variant late contain those of the others.
       let trials = result.trials.filter { $0.variant.profile == profile }
       for start in 0..<starts where !shouldStop() {

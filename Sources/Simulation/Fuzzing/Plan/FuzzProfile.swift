@@ -152,11 +152,14 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// All profiles, in the order in which they are listed.
+  /// The profiles that draw a ``FuzzPlan``.
   package static let all = [standard, elections, membership, disk, storage, reads, elastic, fleet, groups]
 
+  /// All profiles that can be named, in the order in which they are listed.
+  package static let selectable = all + [manyGroups]
+
   /// The profile with a name; nil when there is none.
-  package static func named(_ name: String) -> FuzzProfile? { all.first { $0.name == name } }
+  package static func named(_ name: String) -> FuzzProfile? { selectable.first { $0.name == name } }
 }
 
 extension FaultKind {

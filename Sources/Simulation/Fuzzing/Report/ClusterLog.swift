@@ -24,6 +24,8 @@ package struct ClusterLog: Sendable, Hashable {
   package static let legend =
     "L leader  C candidate  P pre-candidate  F follower  z stands still  x down  ! failed for good; term.commit index"
 
+  mutating func append(_ line: Line) { lines.append(line) }
+
   mutating func note(_ text: String, _ simulation: borrowing Simulation) {
     lines.append(Line(at: simulation.now, states: ClusterLog.states(simulation), text: text))
   }
@@ -56,22 +58,28 @@ package struct ClusterLog: Sendable, Hashable {
       case .paused: letter = "z"
       case .down: return "x"
       case .failed: return "!"
-      case .running:
-        switch simulation.role(of: node) {
-        case .leader: letter = "L"
-        case .candidate: letter = "C"
-        case .preCandidate: letter = "P"
-        case .follower: letter = "F"
-        }
+      case .running: letter = simulation.role(of: node).letter
       }
       return "\(letter) \(simulation.term(of: node)).\(simulation.commitIndex(of: node))"
     }
   }
 }
 
+extension Role {
+  /// The role's letter in ``ClusterLog/legend``.
+  var letter: String {
+    switch self {
+    case .leader: "L"
+    case .candidate: "C"
+    case .preCandidate: "P"
+    case .follower: "F"
+    }
+  }
+}
+
 extension Event {
   /// The event in words; nil when it says nothing that the states do not show.
-  fileprivate var words: String? {
+  var words: String? {
     switch self {
     case .roleChanged(.leader, let term): "leads term \(term)"
     case .roleChanged(.follower, let term): "follows in term \(term)"

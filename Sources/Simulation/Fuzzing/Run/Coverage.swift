@@ -26,6 +26,7 @@ package struct Coverage: Sendable, Hashable {
     case responsesCarried, readsByObservers, feedSourcesChanged, feedSnapshots
     case fleetHired, fleetRevoked, fleetNoticed, fleetPaused, fleetCutOff
     case groupsAdded, groupsRemoved, keysMoved
+    case groupsQuiesced, groupsWoken, writesShared, sharedLogsCompacted, connectionsLost, requestsForwarded
     case recoveries, recoveriesWithoutOne, disruptersHeldUp, historiesUndecided
   }
 

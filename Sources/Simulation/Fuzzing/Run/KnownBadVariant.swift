@@ -1,4 +1,5 @@
 import Raft
+import RaftServer
 import RaftStorage
 
 /// A known-bad variant of the system, which the checkers must find: of the protocol, of how hosts treat
@@ -8,6 +9,7 @@ package struct KnownBadVariant: Sendable, Hashable {
     case core(Mutant)
     case disk(DiskDefect)
     case files(StorageDefect)
+    case manyGroups(MultiGroupMutant)
   }
 
   let place: Mechanism
@@ -46,8 +48,15 @@ package struct KnownBadVariant: Sendable, Hashable {
     self.summary = summary
   }
 
+  private init(manyGroups mutant: MultiGroupMutant) {
+    profile = .manyGroups
+    place = .manyGroups(mutant)
+    name = mutant.rawValue
+    summary = mutant.summary
+  }
+
   /// All variants, in the order in which they are listed; none of the protocol where it was built without them.
-  package static let all: [KnownBadVariant] = core + disks + files
+  package static let all: [KnownBadVariant] = core + disks + files + manyGroups
 
   /// The variants of the protocol; none where it was built without them.
   package static var core: [KnownBadVariant] {
@@ -57,6 +66,17 @@ package struct KnownBadVariant: Sendable, Hashable {
       []
     #endif
   }
+
+  private static var manyGroups: [KnownBadVariant] {
+    #if Mutants
+      MultiGroupMutant.allCases.map { KnownBadVariant(manyGroups: $0) }
+    #else
+      []
+    #endif
+  }
+
+  /// The mutant of the many-groups mode that this is; nil for others.
+  var multiGroupMutant: MultiGroupMutant? { if case .manyGroups(let mutant) = place { mutant } else { nil } }
 
   private static let disks = [
     KnownBadVariant(.ignoresChecksums, "checksums-ignored", "damaged records are used as they are"),
