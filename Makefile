@@ -1,4 +1,4 @@
-# What people do with eraft. `make help` lists the targets.
+# Common tasks for eraft. `make help` lists the targets.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -32,14 +32,14 @@ DESTDIR ?=
 TRAITS ?= default
 
 # One build serves program, benchmarks and tests: hence the flag by which tests look into modules.
-# With no more jobs than processors NIO's modules, each of which waits for the last, are left to the end, and a processor idle.
+# Use more jobs than CPU cores: otherwise NIO's modules, which build serially, are left to the end while a core is idle.
 SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing --jobs $(shell echo $$(($$(nproc) + 2)))
 # The option keeps `swift test` from adding that flag once more, with which all would be built again.
 SWIFT_TEST := swift test $(SWIFT_FLAGS) --disable-testable-imports
 
 # More options of `swift test`, such as SWIFT_TEST_ARGS="--filter RaftTests".
 SWIFT_TEST_ARGS ?=
-# The same of pytest, which tests on all processors.
+# Options for pytest, which runs on all CPU cores.
 PYTEST_ARGS ?= -q --numprocesses auto
 
 ERAFT := .build/release/eraft
@@ -56,9 +56,9 @@ say = @printf '\n== %s\n' "$(1)"
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
-# The first figure needs neither sockets nor TLS, whose libraries take as long to build as all else: a fresh clone has them built
-# when it is drawn.
-run: system ## Run experiments/quickstart.yaml (SEED=1) simulated and with real processes, and draw both.
+# The first plot needs neither sockets nor TLS, whose libraries take as long to build as everything else, so a fresh clone builds
+# them after that plot.
+run: system ## Run experiments/quickstart.yaml (SEED=1) simulated and with real processes, and plot both.
 	@$(if $(wildcard $(ERAFT)),,ERAFT_SIMULATES_ONLY=1) $(MAKE) --jobs 2 build python
 	$(call say,Simulating experiments/quickstart.yaml with seed $(SEED))
 	@$(ERAFT) run experiments/quickstart.yaml --seed $(SEED) --out $(RUN) $(ARGS)
@@ -67,52 +67,52 @@ run: system ## Run experiments/quickstart.yaml (SEED=1) simulated and with real 
 	$(call say,Running it with real processes on this machine)
 	@$(ERAFT) run experiments/quickstart.yaml --world local --seed $(SEED) --out $(LOCAL_RUN) $(ARGS)
 	@$(MAKE) plots RUN=$(LOCAL_RUN)
-	$(call say,Holding the two runs side by side)
+	$(call say,Comparing the two runs)
 	@$(PYTHON) -m eraft_analysis compare $(RUN) $(LOCAL_RUN) --formats $(FORMATS)
 	$(call say,To run nodes behind a switch that captures and verifies every packet: make netns)
-	$(call say,The report of both runs: open it in any browser or send it)
+	$(call say,Writing a self-contained HTML report on both runs)
 	@$(ERAFT) report $(RUN) $(LOCAL_RUN)
 
-netns: ready ## Run experiments/netns/elastic.yaml in network namespaces, verify its links, and draw it.
+netns: ready ## Run experiments/netns/elastic.yaml in network namespaces, verify its links, and plot it.
 	$(call say,Running experiments/netns/elastic.yaml behind the switch)
 	@code=0; $(ERAFT) run experiments/netns/elastic.yaml --seed $(SEED) --out $(NETNS_RUN) $(ARGS) || code=$$?; \
 	  if ((code > 1)); then exit $$code; fi; \
-	  printf '\n== %s\n' 'Reading its messages back from the packets'; \
+	  printf '\n== %s\n' 'Decoding its messages from the packet capture'; \
 	  $(ERAFT) capture messages $(NETNS_RUN); \
 	  $(MAKE) plots RUN=$(NETNS_RUN); \
-	  if ((code == 1)); then echo 'The run did not pass, or its links were not what it says; the figures show it.' >&2; fi; \
+	  if ((code == 1)); then echo 'The run failed a check, or its links did not behave as configured; see the plots.' >&2; fi; \
 	  exit $$code
 
-plots: python ## Draw the figures of a run: make plots RUN=runs/quickstart-simulated-1
-	$(call say,Drawing the figures of $(RUN))
+plots: python ## Plot a run: make plots RUN=runs/quickstart-simulated-1
+	$(call say,Plotting $(RUN))
 	@$(PYTHON) -m eraft_analysis plot $(RUN) --formats $(FORMATS) $(PLOT_ARGS)
 
-reproduce: ready ## Run the experiments of the paper and compare: IDS="E15 E17" for some alone.
+reproduce: ready ## Rerun the paper's experiments and compare with its claims (IDS="E15 E17" for a subset).
 	@code=0; scripts/reproduce.sh $(IDS) || code=$$?; \
 	  if ((code > 1)); then exit $$code; fi; \
-	  printf '\n== %s\n' 'The report of all claims: open it in any browser or send it'; \
+	  printf '\n== %s\n' 'Writing a self-contained HTML report on all claims'; \
 	  $(ERAFT) report runs/reproduce; \
 	  exit $$code
 
-policies: ready ## Sweep the policies over one load; a table, and a figure of cost against goodput.
+policies: ready ## Compare the policies under one load; writes a table and a plot of goodput against cost.
 	$(call say,Sweeping the policies of experiments/elastic/policies.yaml)
 	@$(ERAFT) sweep experiments/elastic/policies.yaml --out runs/policies $(ARGS)
-	$(call say,Drawing goodput against cost)
+	$(call say,Plotting goodput against cost)
 	@$(PYTHON) -m eraft_analysis sweep runs/policies --x cost_usd --y goodput_per_s --by policy --panels read --formats $(FORMATS)
-	$(call say,The scorecard of the policies: open it in any browser or send it)
+	$(call say,Writing a self-contained HTML report on the policies)
 	@$(ERAFT) report runs/policies
 
-check: build ## Run a short spec of every kind, and compute its figures again from its raw files.
+check: build ## Run a short spec of every kind, and recompute its metrics from the raw traces.
 	$(call say,Checking the files of short runs)
 	@scripts/check-traces
 
-clients: build ## Drive redis-cli, redis-benchmark, redis-py and others against real nodes, beside a real Redis.
+clients: build ## Test redis-cli, redis-benchmark, redis-py and others against real nodes, and compare with Redis.
 	@scripts/setup-system.sh clients
 	@scripts/setup-python.sh clients
-	$(call say,Trying clients of Redis)
+	$(call say,Testing Redis clients)
 	@scripts/check-clients $(ARGS)
 
-ready: # Build, and see to the Python environment meanwhile.
+ready: # Build, and set up the Python environment in parallel.
 	@$(MAKE) --jobs 2 build python
 
 build: system ## Build the release binary, .build/release/eraft
@@ -120,62 +120,62 @@ build: system ## Build the release binary, .build/release/eraft
 	@swift build $(SWIFT_FLAGS) --product eraft
 
 # What was built and made before is taken as it is, so that root needs no Swift to install it.
-install: $(if $(wildcard $(ERAFT)),,build) $(if $(wildcard $(PYTHON)),,python) ## Install eraft below PREFIX=/usr/local, with its manual, the experiments and the analysis.
+install: $(if $(wildcard $(ERAFT)),,build) $(if $(wildcard $(PYTHON)),,python) ## Install eraft under PREFIX=/usr/local, with its manual, the experiments and the analysis.
 	@scripts/setup-system.sh package
-	$(call say,Installing below $(DESTDIR)$(PREFIX))
+	$(call say,Installing under $(DESTDIR)$(PREFIX))
 	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' ERAFT='$(ERAFT)' PYTHON='$(PYTHON)' packaging/install.sh
 
-uninstall: ## Remove what `make install` with the same PREFIX put there.
+uninstall: ## Remove the files that `make install` installed under the same PREFIX.
 	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' packaging/install.sh --remove
 
-package: $(if $(filter command,$(origin ERAFT)),,build) $(if $(wildcard $(PYTHON)),,python) ## Make a Debian package and a tarball in dist/ (ERAFT=... packs that program).
+package: $(if $(filter command,$(origin ERAFT)),,build) $(if $(wildcard $(PYTHON)),,python) ## Build a Debian package and a tarball in dist/ (ERAFT=... packages that binary).
 	@scripts/setup-system.sh package
-	$(call say,Packing $(ERAFT))
+	$(call say,Packaging $(ERAFT))
 	@ERAFT='$(ERAFT)' PYTHON='$(PYTHON)' packaging/package.sh
 
 test: test-swift test-python ## Run all tests, Swift and Python.
 
-test-swift: system ## Run the Swift tests alone (SWIFT_TEST_ARGS="--filter ...").
+test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 	$(call say,Testing the Swift modules)
 	@if [[ "$(SWIFT_TEST_ARGS)" == *--filter* ]]; then $(SWIFT_TEST) $(SWIFT_TEST_ARGS); else \
 	  $(SWIFT_TEST) $(SWIFT_TEST_ARGS) --skip '$(REAL_TIME_TESTS)'; \
-	  printf '\n== %s\n' 'Testing real processes, which need the processors for themselves'; \
+	  printf '\n== %s\n' 'Running the real-time tests, which need idle CPUs'; \
 	  $(SWIFT_TEST) $(SWIFT_TEST_ARGS) --skip-build --filter '$(REAL_TIME_TESTS)'; fi
 
-test-python: python ## Run the tests of the figures alone.
+test-python: python ## Run only the Python tests.
 	$(call say,Testing the analysis)
 	@cd analysis && ../$(PYTHON) -m pytest $(PYTEST_ARGS)
 
-bench: system ## Measure the core, the simulator and the checker; writes runs/bench.json. AGAINST=d637354: beside that commit, etcd and Redis.
-	$(call say,Measuring on this machine)
+bench: system ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
+	$(call say,Benchmarking on this machine)
 	@mkdir -p runs
 ifeq ($(AGAINST),)
 	@swift run $(SWIFT_FLAGS) eraft-bench $(ARGS)
 else
 	@swift build $(SWIFT_FLAGS)
 	@python3 scripts/compare_benchmarks.py '$(AGAINST)' $(ARGS)
-	$(call say,The core beside that of etcd)
+	$(call say,Comparing the core with etcd-io/raft)
 	@python3 scripts/compare_benchmarks.py etcd
-	$(call say,Real groups beside etcd and Redis)
+	$(call say,Comparing real groups with etcd and Redis)
 	@scripts/compare-etcd --json runs/compare-etcd.json --seconds 2
 endif
 
-fuzz: build ## Break random groups for two minutes (ARGS="--for 10min --profile membership").
+fuzz: build ## Fuzz simulated groups with random faults for two minutes (ARGS="--for 10min --profile membership").
 	$(call say,Fuzzing)
 	@$(ERAFT) fuzz --for 2min $(ARGS)
 
-mutants: build ## Show that the checkers find every known-bad variant (ARGS="--starts 5").
-	$(call say,Trying the known-bad variants)
+mutants: build ## Verify that the checkers catch every mutant (ARGS="--starts 5").
+	$(call say,Running the mutants)
 	@$(ERAFT) fuzz --mutants $(ARGS)
 
-sanitize: system ## Run the Swift tests under the address and the thread sanitizer.
+sanitize: system ## Run the Swift tests under AddressSanitizer and ThreadSanitizer.
 	@scripts/sanitize.sh $(SWIFT_TEST_ARGS)
 
 model: ## Check the Promela models with spin.
 	@scripts/setup-system.sh model
 	$(call say,Checking the models)
 	@scripts/check-model.sh
-	$(call say,Checking that known-bad variants of the models are caught)
+	$(call say,Checking that mutants of the models are caught)
 	@scripts/check-model.sh --mutants
 
 lint: python ## Check the format and the style of all sources.
@@ -197,7 +197,7 @@ lint: python ## Check the format and the style of all sources.
 	@for file in $(SHELL_SOURCES); do bash -n "$$file"; done
 	@if command -v shellcheck >/dev/null; then shellcheck $(SHELL_SOURCES); else echo "no shellcheck here: syntax only"; fi
 
-docs: system ## Write the API reference of the library products, pages for any web server, to dist/api/
+docs: system ## Write the libraries' API reference as a static site to dist/api/
 	$(call say,Building the libraries)
 	@swift build $(SWIFT_FLAGS) --target RaftService
 	@swift build $(SWIFT_FLAGS) --target RaftTesting
@@ -205,13 +205,13 @@ docs: system ## Write the API reference of the library products, pages for any w
 	@scripts/api-reference.sh .build/release dist/api
 	@echo 'To read it: python3 -m http.server -d dist/api, then http://localhost:8000/documentation/'
 
-clean: ## Remove what was built, and the Python environment; runs/ stays.
-	$(call say,Removing .build, .venv and caches; runs/ stays)
+clean: ## Remove build products and the Python environment, but keep runs/.
+	$(call say,Removing .build, .venv and caches; keeping runs/)
 	@rm -rf .build .build-* .venv analysis/.pytest_cache analysis/.ruff_cache .ruff_cache
 	@find analysis -name __pycache__ -type d -prune -exec rm -rf {} +
 
-system: # See to the commands that everything needs.
+system: # Set up the required system tools.
 	@scripts/setup-system.sh
 
-python: system # See to the Python environment.
+python: system # Set up the Python environment.
 	@scripts/setup-python.sh

@@ -1,5 +1,5 @@
-# A group moves from the United States to Europe while it serves: learners join, catch up, become voters; old members
-# leave; the leadership follows.
+# A group moves from the United States to Europe under load: learners join, catch up and are promoted, old members
+# are removed, and leadership moves with them.
 name: membership
 duration: 90s
 warmup: 5s
@@ -7,9 +7,9 @@ sites: [us-east-1, us-east-2, eu-west-1, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 200us, sigma: 0.8}}
 group:
   voters: {us-east-1: 2, us-east-2: 1}
-  snapshot_every: 2000              # so that newcomers start from a snapshot
+  snapshot_every: 2000              # so that new members start from a snapshot
   keep_entries: 500
-spot: {start_up: 5s}                # until a new member's instance exists
+spot: {start_up: 5s}                # launch delay of a new member's instance
 workload:
   - {mix: ycsb-a, clients: 40, think: 20ms, keys: {distribution: uniform, count: 5000}}
 faults:

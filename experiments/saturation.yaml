@@ -6,7 +6,7 @@ links: {matrix: aws-2020-06}
 group:
   voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}
 resources: m5.large
-workload:                           # a phase takes what it leaves out from the one before it
+workload:                           # a phase inherits omitted keys from the previous one
   - {mix: ycsb-a, rate: 1000/s, value: 1KiB}
   - {from: 10s, rate: 2000/s}
   - {from: 20s, rate: 4000/s}

@@ -1,4 +1,4 @@
-# What batches cost a steady load within one site: the rate rises every 2 s; watch p50_ms and p99_ms in latency_windows.csv.
+# The latency cost of write batching within one site: the rate rises every 2 s; watch p50_ms and p99_ms in latency_windows.csv.
 # Compare with --set group.write_batch=0s.
 name: steady-writes
 duration: 12s

@@ -50,6 +50,6 @@ struct BuiltInSpecs {
     let isOwn = FileManager.default.fileExists(atPath: "\(text).yaml")
     let lastParts = names.compactMap { $0.split(separator: "/").last.map(String.init) }
     let near = isOwn ? "\(text).yaml" : NearestName.of(text, among: names + lastParts)
-    throw ValidationError("no file and no built-in spec has this name\(NearestName.hint(near))")
+    throw ValidationError("no such file or built-in spec\(NearestName.hint(near))")
   }
 }

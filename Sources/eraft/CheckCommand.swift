@@ -9,15 +9,15 @@ import RaftVerification
 struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "Check a run again from its files: checksums, derived figures, and whether the history is linearizable.",
+    abstract: "Recheck a run from its files: checksums, derived metrics and linearizability.",
     discussion: """
-      Every file that follows from others is computed a second time, by the definitions in docs/definitions.md, and the \
-      first row that differs is named. What follows from operations can only be computed when latency.csv has all of them \
-      (record.latency: all); what could not be is named, too.
+      Recomputes every derived file according to docs/definitions.md and reports the first row that differs. \
+      Metrics derived from operations can be recomputed only if latency.csv has every operation (record.latency: \
+      all); anything that was skipped is listed.
 
-      Exit codes: 0 the files are whole and say what follows from the raw ones, and the history is linearizable; 1 \
-      something of that is not so, or the run itself failed; 2 nothing can be said, because files are missing, damaged or \
-      cut off, or the search was given up.
+      Exit codes: 0 the files are intact and consistent with the raw data, and the history is linearizable; 1 one \
+      of these checks failed, or the run itself failed; 2 inconclusive, because files are missing, corrupt or \
+      truncated, or the search was abandoned.
       """
   )
 

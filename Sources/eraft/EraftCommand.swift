@@ -11,8 +11,8 @@ struct EraftCommand: AsyncParsableCommand {
     commandName: "eraft",
     abstract: "A Raft testbed: runs an experiment from a spec, writes its traces, and checks them.",
     discussion: """
-      Exit codes: 0 all is well; 1 a run failed or a check found a violation; 2 the command line or the input is of \
-      no use, or a check could not finish.
+      Exit codes: 0 success; 1 a run failed or a check found a violation; 2 invalid command line or input, or a \
+      check could not finish.
       """,
     version: BuiltInSpecs.beside(program: "/proc/self/exe").version ?? Version.current,
     subcommands: [

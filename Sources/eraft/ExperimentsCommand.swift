@@ -4,11 +4,11 @@ import ArgumentParser
 struct ExperimentsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "experiments",
-    abstract: "List the experiments of the paper: what each asks, what was published, and its spec.",
+    abstract: "List the paper's experiments with their questions, published results and specs.",
     discussion: """
-      `make reproduce` runs all of them, `make reproduce IDS="E1 E15"` some, and `eraft sweep SPEC` one without its \
-      verdicts. IWQoS: "Elastic, Geo-Distributed RAFT", 2019; Whitewater: its manuscript; BW-Raft: its successor, \
-      arXiv 2203.07920.
+      `make reproduce` runs all of them, `make reproduce IDS="E1 E15"` runs a subset, and `eraft sweep SPEC` runs \
+      one without evaluating its claims. IWQoS: "Elastic, Geo-Distributed RAFT", 2019; Whitewater: its manuscript; \
+      BW-Raft: its successor, arXiv 2203.07920.
       """
   )
 

@@ -17,7 +17,7 @@ struct RunCheck {
       return report(try Manifest(directory: directory), damage: try RunDirectory.verify(directory), progress)
     } catch {
       return CommandOutcome(
-        errors: ["\(directory): no run that can be checked: \(Render.text(error))"], code: .unusable)
+        errors: ["\(directory): cannot check this run: \(Render.text(error))"], code: .unusable)
     }
   }
 
@@ -32,9 +32,9 @@ struct RunCheck {
     if manifest.files.isEmpty {
       outcome.output.append("files: the manifest lists none")
     } else if damage.isEmpty {
-      outcome.output.append("files: \(manifest.files.count) as the manifest says")
+      outcome.output.append("files: \(manifest.files.count) matching the manifest")
     } else {
-      outcome.output.append("files: \(damage.count) of \(manifest.files.count) not as the manifest says")
+      outcome.output.append("files: \(damage.count) of \(manifest.files.count) not matching the manifest")
       verdicts.append(.unknown)
     }
     let recorded = manifest.verdict
@@ -57,7 +57,8 @@ struct RunCheck {
     // A directory may hold a history and nothing else.
     guard manifest.files.contains(where: { $0.name != TraceFile.history.name }) else { return .pass }
     guard manifest.format > .first else {
-      outcome.output.append("derived files: not recomputed, their figures follow the definitions of an older format")
+      outcome.output.append(
+        "derived files: not recomputed, because their metrics use the definitions of an older format")
       return .pass
     }
     let report = DerivedFilesCheck(directory: directory, manifest: manifest, damaged: Set(damage.map(\.name)))
@@ -75,7 +76,7 @@ struct RunCheck {
         if verdict == .pass { verdict = .unknown }
       }
     }
-    outcome.output.append("recomputed: \(right.count) of \(report.items.count) files say what follows from the others")
+    outcome.output.append("recomputed: \(right.count) of \(report.items.count) files are consistent with the raw data")
     return verdict
   }
 
@@ -95,7 +96,7 @@ struct RunCheck {
       while let entry = try reader.next() { history.append(entry) }
       if reader.isTruncated {
         isWhole = false
-        outcome.errors.append("\(directory): \(name) is cut off: its last line does not end")
+        outcome.errors.append("\(directory): \(name) is truncated: its last line is incomplete")
       }
     } catch {
       outcome.errors.append("\(directory): the history cannot be read: \(Render.text(error))")
@@ -105,7 +106,7 @@ struct RunCheck {
     report.add(LinearizabilityChecker().check(history))
     outcome.output.append(Render.checks(report))
     if isWhole { return report.verdict }
-    outcome.errors.append("\(directory): \(name) is not whole, so what the check found decides nothing")
+    outcome.errors.append("\(directory): \(name) is not intact, so the check is inconclusive")
     return .unknown
   }
 }

@@ -11,38 +11,37 @@ import RaftVerification
 struct RunCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run",
-    abstract: "Run an experiment, write its traces, check it, and print a table.",
+    abstract: "Run an experiment, write its traces, check it, and print a summary.",
     discussion: """
-      With world: local the nodes are real processes on this machine, and so are the clients of each site. With world: \
-      netns each of them stands in a network namespace of its own, behind a switch that delays their packets. With \
-      world: remote they stand on the spec's hosts, which need nothing but sshd. Nothing of them is left when the run \
-      ends.
+      With world: local, the nodes and each site's clients are real processes on this machine. With world: netns, \
+      each process has its own network namespace, behind a switch that delays its packets. With world: remote, they \
+      run on the spec's hosts, which need only sshd. All of them are cleaned up when the run ends.
 
-      Traces go to runs/<name>-<world>-<seed>/ unless --out says otherwise. Ctrl-C ends the run early and leaves \
-      complete traces of what was done. Exit codes: 0 every check passed; 1 a check failed, or the run did; 2 the \
-      spec or the command line is of no use, or a check could not finish.
+      Traces are written to runs/<name>-<world>-<seed>/, or to --out. Ctrl-C ends the run early and leaves valid \
+      traces up to that point. Exit codes: 0 every check passed; 1 a check or the run failed; 2 invalid spec or \
+      command line, or a check could not finish.
       """
   )
 
   @OptionGroup var options: SpecOptions
 
-  @Option(help: ArgumentHelp("Where the traces go.", valueName: "dir"), completion: .directory)
+  @Option(help: ArgumentHelp("The output directory for the traces.", valueName: "dir"), completion: .directory)
   var out: String?
 
   @Option(
     help: ArgumentHelp(
-      "With world: remote: the machines, as the spec's key hosts has them, in the place of the spec's.",
+      "With world: remote, a file that replaces the spec's hosts key, in the same format.",
       valueName: "file"),
     completion: .file(extensions: ["yaml", "yml", "json"]))
   var hosts: String?
 
-  @Flag(help: "Real processes: leave the processes' configurations, logs and data in the run directory.")
+  @Flag(help: "With real processes, keep their configurations, logs and data in the run directory.")
   var keepFiles = false
 
   @Flag(
     help: """
-      Serve the page of eraft report while the run goes on, for browsers on this machine, and print its address. It \
-      stays until Ctrl-C; without a terminal, until somebody has seen the end or, when nobody looks, for ten seconds.
+      Serve a live report on localhost and print its address. The server runs until Ctrl-C. Without a terminal, it \
+      stops once a browser has loaded the final state, or after ten seconds if none is watching.
       """)
   var watch = false
 
@@ -77,7 +76,7 @@ struct RunCommand: ParsableCommand {
     let limitations = RealRun.warnings(for: loaded.spec).map { "eraft: warning: \($0)" }
     if !limitations.isEmpty { try CommandOutcome(errors: limitations).deliver() }
     let interruption = Interruption()
-    if let page { try CommandOutcome(errors: ["The run as it goes on: \(page.address)"]).deliver() }
+    if let page { try CommandOutcome(errors: ["Live report: \(page.address)"]).deliver() }
     // The table comes first: the page may stay.
     defer { page?.end { interruption.wasAsked } }
     try execute(loaded.spec, in: directory, showing: page, unless: interruption).deliver()
@@ -136,7 +135,7 @@ struct RunCommand: ParsableCommand {
         + "\(Render.seconds(virtual, decimals: 1)) s in \(Render.number(wallSeconds, decimals: 2)) s, "
         + "\(Render.count(Int(outcome.events))) events")
     lines.append("traces: \(outcome.directory)")
-    if !outcome.isComplete { lines.append("interrupted: the traces hold what was done until then") }
+    if !outcome.isComplete { lines.append("interrupted: the traces cover the run up to that point") }
     if let links { lines += ["", links.text, ""] }
     lines.append(Render.report(outcome.report, remarks: outcome.remarks))
     var code: ExitCode =

@@ -4,7 +4,7 @@ import RaftExperiment
 /// The spec and what takes the place of its values, for all commands that read one.
 struct SpecOptions: ParsableArguments {
   @Argument(
-    help: "The spec: a YAML file, or the name of one that comes with eraft, such as quickstart.",
+    help: "A YAML file, or the name of a built-in spec such as quickstart.",
     completion: .file(extensions: ["yaml", "yml"]),
     transform: { try BuiltInSpecs.beside(program: "/proc/self/exe").path(of: $0) })
   var spec: String
@@ -22,14 +22,14 @@ struct SpecValues: ParsableArguments {
   @Option(
     name: .customLong("set"),
     help: ArgumentHelp(
-      "A value that takes the place of the spec's, such as group.heartbeat=50ms; may be given several times.",
+      "Override a key of the spec, such as group.heartbeat=50ms. Can be repeated.",
       valueName: "key=value"))
   var overrides: [String] = []
 
-  @Option(help: "The seed that takes the place of the spec's.")
+  @Option(help: "Override the spec's seed.")
   var seed: UInt64?
 
-  @Option(help: "The world that takes the place of the spec's: simulated, local, netns or remote.")
+  @Option(help: "Override the spec's world: simulated, local, netns or remote.")
   var world: String?
 
   /// The values, that of `--world` too; the seed stands apart.

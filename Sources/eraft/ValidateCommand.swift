@@ -6,7 +6,7 @@ struct ValidateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
     abstract: "Explain what a spec would do: nodes, round trips, timeline, and the spec with all defaults filled in.",
-    discussion: "Everything that is wrong goes to standard error, a line each, and the exit code is 2."
+    discussion: "Errors are printed to standard error, one per line, and the exit code is 2."
   )
 
   @OptionGroup var options: SpecOptions

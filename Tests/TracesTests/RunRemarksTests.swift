@@ -39,13 +39,13 @@ struct RunRemarksTests {
   func operations() {
     #expect(
       RunRemarks.on(summary(["read": Counts()]))
-        == ["no operation was meant to start after the warm-up: there is nothing to measure"])
+        == ["no operation was scheduled after the warm-up: there is nothing to measure"])
     #expect(
       RunRemarks.on(summary(["read": Counts(failed: 3), "update": Counts(unknown: 2)]))
         == ["none of the 5 operations succeeded"])
     #expect(
       RunRemarks.on(summary(["read": Counts(ok: 99), "update": Counts(unknown: 2)]))
-        == ["none of the 2 operations of the kind update succeeded"])
+        == ["none of the 2 update operations succeeded"])
     #expect(
       RunRemarks.on(summary(["read": Counts(ok: 90, failed: 6, unknown: 4)]))
         == ["10 of 100 operations did not succeed"])
@@ -56,7 +56,7 @@ struct RunRemarksTests {
     let kinds: KeyValuePairs = ["read": Counts(ok: 50), "scan": Counts(ok: 7), "increment": Counts(ok: 9)]
     #expect(
       RunRemarks.on(summary(kinds, readsFoundValues: false))
-        == ["none of the 57 reads found a value: nobody had written what they asked for"])
+        == ["none of the 57 reads found a value: the keys had never been written"])
   }
 
   @Test("Voters that never caught up")

@@ -90,9 +90,9 @@ struct BuiltInSpecsTests {
 
   @Test("For a name that nothing has, the nearest one is told")
   func nearest() {
-    #expect(refusal(of: "quikstart") == "no file and no built-in spec has this name; did you mean quickstart?")
-    #expect(refusal(of: "stedy") == "no file and no built-in spec has this name; did you mean steady?")
-    #expect(refusal(of: "something") == "no file and no built-in spec has this name")
+    #expect(refusal(of: "quikstart") == "no such file or built-in spec; did you mean quickstart?")
+    #expect(refusal(of: "stedy") == "no such file or built-in spec; did you mean steady?")
+    #expect(refusal(of: "something") == "no such file or built-in spec")
   }
 
   @Test("The program finds the quickstart of its own checkout, and says how its name is written")

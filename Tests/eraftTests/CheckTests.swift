@@ -15,7 +15,7 @@ struct CheckTests {
     #expect(outcome.code == .success)
     #expect(outcome.errors.isEmpty)
     let text = outcome.output.joined(separator: "\n")
-    #expect(text.contains("files: 1 as the manifest says"))
+    #expect(text.contains("files: 1 matching the manifest"))
     #expect(text.contains("linearizability  pass: 4 operations checked"))
     #expect(text.hasSuffix("verdict: pass"))
   }
@@ -50,7 +50,7 @@ struct CheckTests {
     #expect(outcome.code == .unusable)
     let errors = outcome.errors.joined(separator: "\n")
     #expect(errors.contains("the manifest says"))
-    #expect(errors.contains("history.jsonl is cut off"))
+    #expect(errors.contains("history.jsonl is truncated"))
     #expect(outcome.output.last == "verdict: unknown")
   }
 

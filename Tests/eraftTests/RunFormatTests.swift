@@ -18,7 +18,7 @@ struct RunFormatTests {
     let directory = "\(Self.fixtures)/\(name)"
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
-    #expect(outcome.output.contains("recomputed: 13 of 13 files say what follows from the others"), "\(outcome)")
+    #expect(outcome.output.contains("recomputed: 13 of 13 files are consistent with the raw data"), "\(outcome)")
     let manifest = try Manifest(directory: directory)
     #expect(manifest.format == .second && manifest.summary != nil && manifest.summary?.sampling == nil)
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows

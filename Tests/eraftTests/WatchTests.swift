@@ -63,7 +63,7 @@ struct WatchTests {
     try await program.wait { FileManager.default.contents(atPath: elections)?.split(separator: 10).count ?? 0 > 1 }
     kill(program.pid, SIGINT)
     #expect(try await program.finish() == 1)
-    #expect(program.text.contains("interrupted: the traces hold"))
+    #expect(program.text.contains("interrupted: the traces cover"))
     #expect(try await ask(program, for: "/") == nil)
   }
 }

@@ -14,12 +14,12 @@ package enum RunRemarks {
 
   private static func operations(_ summary: Summary) -> [String] {
     guard let total = summary.total, total.offered > 0 else {
-      return ["no operation was meant to start after the warm-up: there is nothing to measure"]
+      return ["no operation was scheduled after the warm-up: there is nothing to measure"]
     }
     guard total.ok > 0 else { return ["none of the \(total.offered) operations succeeded"] }
     var remarks = summary.lines
       .filter { $0.site == total.site && $0.operation != total.operation && $0.offered > 0 && $0.ok == 0 }
-      .map { "none of the \($0.offered) operations of the kind \($0.operation) succeeded" }
+      .map { "none of the \($0.offered) \($0.operation) operations succeeded" }
     let others = total.offered - total.ok
     if others * largePart >= total.offered {
       remarks.append("\(others) of \(total.offered) operations did not succeed")
@@ -34,7 +34,7 @@ package enum RunRemarks {
         line.site == total.site && OperationKind(rawValue: line.operation).map { OutageKind($0) } == .read
       }
       .reduce(0) { $0 + $1.ok }
-    return answered == 0 ? [] : ["none of the \(answered) reads found a value: nobody had written what they asked for"]
+    return answered == 0 ? [] : ["none of the \(answered) reads found a value: the keys had never been written"]
   }
 
   private static func voters(_ summary: Summary) -> [String] {

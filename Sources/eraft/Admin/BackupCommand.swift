@@ -12,17 +12,17 @@ import Synchronization
 struct BackupCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup",
-    abstract: "Write the state of a running group into a file.",
+    abstract: "Back up the state of a running group to a file.",
     discussion: """
-      The backup has every write that was acknowledged before the command started. A follower gives it, if one can, and \
-      the group goes on meanwhile. FILE appears once all of it is on the disk; `eraft inspect backup` checks it, \
-      and `eraft admin restore` makes a new group of it.
+      The backup includes every write that was acknowledged before the command started. It is taken from a follower \
+      if possible, and the group keeps serving. FILE appears only once it is complete and durable. `eraft inspect \
+      backup` verifies it, and `eraft admin restore` creates a new group from it.
       """)
 
   @OptionGroup var options: AdminOptions
-  @Argument(help: "The file to be written, which must not be there.", completion: .file())
+  @Argument(help: "The output file, which must not exist.", completion: .file())
   var file: String
-  @Option(help: "The number of the member that gives its state; by default a follower.")
+  @Option(help: "The ID of the member to back up; by default a follower.")
   var from: UInt32?
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {

@@ -11,34 +11,34 @@ struct NewGroupCommand: ParsableCommand {
     commandName: "new",
     abstract: "Write the configuration files of a new group on this machine.",
     discussion: """
-      Writes node-<n>.yaml for each node, with a new cluster name. Node n listens on port base + 10 n for other nodes, on \
-      the next one for clients and on the one after that for its status page, all on 127.0.0.1. Members stand at the sites \
-      in turns. Nothing that is there is overwritten.
+      Writes node-<n>.yaml for each node, with a new cluster name. Node n listens on 127.0.0.1: on port base + 10 n \
+      for peers, on the next port for clients, and on the one after that for its status page. Members are assigned \
+      to sites round-robin. Existing files are never overwritten.
       """
   )
 
-  @Argument(help: ArgumentHelp("Where the files go.", valueName: "dir"), completion: .directory)
+  @Argument(help: ArgumentHelp("The output directory.", valueName: "dir"), completion: .directory)
   var directory: String
 
-  @Option(help: "How many voters the group begins with.")
+  @Option(help: "The initial number of voters.")
   var voters = 3
-  @Option(help: "How many learners.")
+  @Option(help: "The number of learners.")
   var learners = 0
-  @Option(help: "How many secretaries.")
+  @Option(help: "The number of secretaries.")
   var secretaries = 0
-  @Option(help: "How many observers.")
+  @Option(help: "The number of observers.")
   var observers = 0
-  @Option(help: "How many further nodes get a file, to be added later.")
+  @Option(help: "The number of spare nodes, which get a file and can be added later.")
   var spares = 0
   @Option(help: "The sites, separated by commas.")
   var sites = "local"
-  @Option(help: "The first port.")
+  @Option(help: "The base port.")
   var basePort: UInt16 = 7_100
   @Option(help: "The time between heartbeats in milliseconds; election timeouts are 7 to 14 times as long.")
   var heartbeat: Int64 = 100
   @Option(help: "A member takes a snapshot whenever it has applied this many entries.")
   var snapshotEvery = 100_000
-  @Option(help: "What keeps the keys of members.")
+  @Option(help: "The store that holds each member's keys.")
   var store = TableKind.memory
 
   func run() throws { try outcome().deliver() }

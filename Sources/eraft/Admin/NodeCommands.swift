@@ -8,10 +8,10 @@ import RaftWire
 /// `eraft admin snapshot`: a member takes a snapshot now.
 struct SnapshotCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "snapshot", abstract: "Have a member take a snapshot now.")
+    commandName: "snapshot", abstract: "Make a member take a snapshot now.")
 
   @OptionGroup var options: AdminOptions
-  @Argument(help: "The member's number.")
+  @Argument(help: "The member's node ID.")
   var node: UInt32
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
@@ -23,12 +23,12 @@ struct SnapshotCommand: GroupCommand {
 /// `eraft admin hire`: nodes are told of a secretary or an observer.
 struct HireCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "hire", abstract: "Tell the nodes where a running secretary or observer is.",
-    discussion: "A node of the fleet that knows a member finds the rest by itself; this spares it the search.")
+    commandName: "hire", abstract: "Announce the address of a running secretary or observer to the group.",
+    discussion: "A fleet node that knows one member discovers the others by itself; this command skips the discovery.")
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var newcomer: NewcomerOptions
-  @Flag(help: "It is an observer, not a secretary.")
+  @Flag(help: "The node is an observer, not a secretary.")
   var observer = false
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
@@ -41,7 +41,7 @@ struct HireCommand: GroupCommand {
 /// `eraft admin dismiss`: a node of the fleet leaves.
 struct DismissCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "dismiss", abstract: "Have a secretary or an observer hand its work over.")
+    commandName: "dismiss", abstract: "Make a secretary or an observer hand over its work.")
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var target: TargetOptions
@@ -55,11 +55,11 @@ struct DismissCommand: GroupCommand {
 /// `eraft admin notice`: a node is told that its machine is about to be taken away.
 struct NoticeCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "notice", abstract: "Tell a node that its machine is about to be taken away.")
+    commandName: "notice", abstract: "Send a node a termination notice for its machine.")
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var target: TargetOptions
-  @Option(help: "How many seconds the machine still has; the node logs it.")
+  @Option(help: "The seconds until termination; the node logs this value.")
   var seconds: UInt32 = 120
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
@@ -71,7 +71,7 @@ struct NoticeCommand: GroupCommand {
 
 /// `eraft admin stop`: a node ends in good order.
 struct StopCommand: GroupCommand {
-  static let configuration = CommandConfiguration(commandName: "stop", abstract: "Stop a node in good order.")
+  static let configuration = CommandConfiguration(commandName: "stop", abstract: "Stop a node gracefully.")
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var target: TargetOptions

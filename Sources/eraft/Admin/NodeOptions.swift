@@ -7,13 +7,13 @@ import RaftWire
 
 /// Where a node is that the configuration file does not know.
 struct NewcomerOptions: ParsableArguments {
-  @Argument(help: "The node's number.")
+  @Argument(help: "The node ID.")
   var node: UInt32
 
-  @Argument(help: "Where it listens for other nodes, as host:port.")
+  @Argument(help: "The node's peer address, as host:port.")
   var address: String
 
-  @Option(help: "The site where it stands; the first one when it is not given.")
+  @Option(help: "The node's site; by default the first one.")
   var site: String?
 
   /// The node.
@@ -35,10 +35,10 @@ struct NewcomerOptions: ParsableArguments {
 
 /// A node of the configuration, or one that only its address is known of.
 struct TargetOptions: ParsableArguments {
-  @Argument(help: "The node's number.")
+  @Argument(help: "The node ID.")
   var node: UInt32
 
-  @Option(help: "Where it listens for other nodes, when no node knows it.")
+  @Option(help: "The node's peer address, if no other node knows it.")
   var address: String?
 
   /// The node.

@@ -10,19 +10,20 @@ import RaftWire
 struct RecoverCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Make a new group of the survivors of one that lost its majority for good.",
+    abstract: "Create a new group from the survivors of one that permanently lost its quorum.",
     discussion: """
-      FILES are the configurations of all nodes whose disks are left; the nodes must be stopped. The survivor whose log is \
-      most up to date gives its state to all of them, and together they are a new group, which refuses members of the old \
-      one. Writes that only lost members acknowledged are gone. First the plan is printed; it is carried out after --yes, \
-      or an answer at the terminal. Old files and directories stay where they are. docs/recovery.md says more.
+      FILES are the configurations of all nodes whose disks survive. The nodes must be stopped. The state of the \
+      survivor with the most up-to-date log is copied to all of them, and they form a new group that rejects \
+      members of the old one. Writes that only lost members acknowledged are lost. The command prints its plan, and \
+      executes it only with --yes or after confirmation at the terminal. Old files and directories are kept. See \
+      docs/recovery.md.
 
-      Exit codes: 0 done; 1 refused, or the plan was not agreed to; 2 the command line or a file is of no use.
+      Exit codes: 0 success; 1 recovery was refused, or the plan was not confirmed; 2 invalid command line or file.
       """)
 
-  @Argument(help: "The configurations of the survivors' nodes.", completion: .file(extensions: ["yaml"]))
+  @Argument(help: "The configuration files of the surviving nodes.", completion: .file(extensions: ["yaml"]))
   var files: [String]
-  @Flag(help: "Carry the plan out without asking.")
+  @Flag(help: "Execute the plan without asking for confirmation.")
   var yes = false
 
   func run() async throws {

@@ -12,16 +12,16 @@ import RaftWire
 struct RestoreCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore",
-    abstract: "Make a new group on this machine that begins with a backup.",
+    abstract: "Create a new group on this machine from a backup.",
     discussion: """
-      Makes what `eraft admin new` makes, with the same options, and the directories of all members, each with the whole \
-      state. The group has a cluster name of its own: nodes of the one that the backup is of are refused by it. DIR appears \
-      once all of it is on the disk. Start the nodes without --create.
+      Takes the same options and writes the same files as `eraft admin new`, plus a data directory with the full \
+      state for each member. The group gets a new cluster name and rejects nodes of the original group. DIR appears \
+      only once it is complete and durable. Start the nodes without --create.
 
-      Clients' sessions are part of the state: a command that was executed before the backup, and is repeated by a client \
-      that never heard of its result, is not executed twice.
+      Client sessions are part of the state, so a command that was executed before the backup is not executed again \
+      when its client retries.
 
-      Exit codes: 0 done; 1 the backup is damaged, which is said with its offset; 2 the command line or a file is of no use.
+      Exit codes: 0 success; 1 the backup is corrupt (the offset is reported); 2 invalid command line or file.
       """)
 
   @Argument(help: "The backup.", completion: .file())

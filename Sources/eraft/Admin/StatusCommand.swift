@@ -8,7 +8,7 @@ import RaftWire
 /// `eraft admin status`: how all nodes stand.
 struct StatusCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "status", abstract: "Show how the nodes stand: who leads, and how far everybody is.")
+    commandName: "status", abstract: "Show the group's leader and each node's replication progress.")
 
   @OptionGroup var options: AdminOptions
 

@@ -9,19 +9,19 @@ import RaftRuntime
 struct CalibrateCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "calibrate",
-    abstract: "Measure the real server on this machine, and print it as the resources of a spec.",
+    abstract: "Benchmark the real server on this machine, and print the result as a spec's resources.",
     discussion: """
-      Three nodes in this process serve writes and linearizable reads over real sockets and a real log; their processor \
-      time gives the costs of a turn, a message, a KiB and an operation, and the log alone those of the disk. What is printed on \
-      standard output can stand under `resources:` in a spec; how well the costs fit is said on standard error. A busy \
-      machine measures high: run it on one that is idle.
+      Three in-process nodes serve writes and linearizable reads over real sockets and a real log. Their CPU time \
+      gives the cost per turn, message, KiB and operation; the disk is measured with the log alone. Standard output \
+      can be pasted under `resources:` in a spec, and the quality of the fit goes to standard error. Use an idle \
+      machine: other load inflates the results.
       """
   )
 
-  @Option(help: ArgumentHelp("Where the log is written: a directory on the disk to be measured.", valueName: "dir"))
+  @Option(help: ArgumentHelp("A directory for the log, on the disk to be measured.", valueName: "dir"))
   var data = NSTemporaryDirectory()
 
-  @Option(help: "How many seconds each of the five loads lasts.")
+  @Option(help: "The duration of each of the five loads, in seconds.")
   var seconds = 3
 
   func run() async throws {

@@ -4,7 +4,7 @@ import ArgumentParser
 struct CaptureCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "capture",
-    abstract: "Record the packets of a run among network namespaces, and read links and messages back from them.",
+    abstract: "Capture the packets of a netns run, verify its links and decode its messages.",
     subcommands: [CaptureRecordCommand.self, CaptureVerifyCommand.self, CaptureMessagesCommand.self]
   )
 }

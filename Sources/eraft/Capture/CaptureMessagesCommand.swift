@@ -6,12 +6,12 @@ import RaftWideArea
 struct CaptureMessagesCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "messages",
-    abstract: "Read the messages of a run back from the packets that were captured.",
+    abstract: "Decode a run's messages from its packet capture.",
     discussion: """
-      Writes wire.csv into the run's directory, a row per frame, and prints how many bytes senders in each role sent of \
-      each type of frame. Bytes are those of frames, without the headers of packets and without what was sent again.
+      Writes wire.csv, with one row per frame, to the run directory, and prints the bytes sent by role and frame \
+      type. Byte counts exclude packet headers and retransmissions.
 
-      Exit codes: 0 there were messages; 2 there were none, or there is no capture that can be read.
+      Exit codes: 0 messages were found; 2 there were none, or there is no readable capture.
       """
   )
 

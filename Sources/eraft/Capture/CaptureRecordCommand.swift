@@ -8,18 +8,18 @@ struct CaptureRecordCommand: ParsableCommand {
     commandName: "record",
     abstract: "Record all packets of this network namespace, on every interface and in both directions.",
     discussion: """
-      Writes DIR/packets-1.pcap, packets-2.pcap and so on, which tcpdump, tshark and Wireshark open; an earlier capture \
-      in DIR is removed. Says `ready` when no packet is missed any more, and ends at the end of its input, or when it is \
-      told to by SIGTERM or Ctrl-C, with a line that counts packets, and those that it missed.
+      Writes DIR/packets-1.pcap, packets-2.pcap and so on, for tcpdump, tshark or Wireshark, and deletes any \
+      earlier capture in DIR. Prints `ready` once capturing has started. Stops at the end of standard input, on \
+      SIGTERM or on Ctrl-C, and prints the numbers of captured and missed packets.
 
-      Exit codes: 0 all is well; 2 it may not capture, or cannot write.
+      Exit codes: 0 success; 2 no permission to capture, or the files cannot be written.
       """
   )
 
   @Argument(help: "The directory of the capture.", completion: .directory)
   var directory: String
 
-  @Option(help: "The most that the capture may take, such as 500MB or 2GB; beyond it the oldest packets are removed.")
+  @Option(help: "The size limit of the capture, such as 500MB or 2GB; beyond it the oldest packets are deleted.")
   var limit = ByteCount(bytes: 1_000_000_000)
 
   func run() throws {

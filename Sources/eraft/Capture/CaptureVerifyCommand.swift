@@ -7,13 +7,13 @@ import RaftWideArea
 struct CaptureVerifyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
-    abstract: "Hold the links of a run to their models, by the packets captured on both sides of the switch.",
+    abstract: "Compare a run's links with their models, using the packets captured on both sides of the switch.",
     discussion: """
-      Writes links.csv into the run's directory, and into its manifest whether the run is invalid because a link was not \
-      what the run says.
+      Writes links.csv to the run directory, and marks the run as invalid in its manifest if a link did not behave \
+      as configured.
 
-      Exit codes: 0 the links were what the run says; 1 one of them was not; 2 nothing can be said, because there is no \
-      capture, it cannot be read, or too few packets went over the links.
+      Exit codes: 0 all links behaved as configured; 1 at least one did not; 2 inconclusive, because the capture is \
+      missing or unreadable, or the links carried too few packets.
       """
   )
 
@@ -22,7 +22,7 @@ struct CaptureVerifyCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "How far the median and the 99th percentile of a link's delay may be off, in microseconds.",
+      "The tolerances for the median and the 99th percentile of a link's delay, in microseconds.",
       valueName: "p50,p99"))
   var bound = DelayBound(LinkBounds())
 

@@ -8,57 +8,59 @@ import RaftExperiment
 struct ImportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "import",
-    abstract: "Make a trace file for specs of recorded prices, revocations, loads or latencies.",
+    abstract: "Convert recorded prices, revocations, loads or latencies to a trace file for specs.",
     discussion: """
-      Reads files that are there, and fetches nothing. The new file names its source and licence as --source and --licence \
-      state them.
+      Reads local files and downloads nothing. The output records the --source and --licence that you give.
 
-      Prices of AWS, as its own tool prints them, in any of its output formats:
+      AWS spot prices, in any output format of the AWS CLI:
         aws ec2 describe-spot-price-history --start-time 2026-03-01 > prices.json
         eraft import prices.json --instance c5.large --out c5.csv
 
-      How many instances could be had once, from a trace of skypilot-org/spot-traces:
+      Instance availability, from a trace in skypilot-org/spot-traces:
         eraft import us-west-2a_v100_1.json --out us-west-2a.csv
 
-      Specs take the file as it is; docs/recorded-traces.md tells where there is more to import.
+      Specs can use the output directly. docs/recorded-traces.md lists more data sources.
       """
   )
 
   @Argument(
-    help: "The files; several are the pages of one price history, in any order.", completion: .file())
+    help: "The input files. Several files are treated as pages of one price history, in any order.", completion: .file()
+  )
   var files: [String]
 
-  @Option(help: ArgumentHelp("The file to make, which must not be there yet.", valueName: "file.csv"))
+  @Option(help: ArgumentHelp("The output file, which must not exist.", valueName: "file.csv"))
   var out: String
 
-  @Option(help: "What the files hold, when that is not evident.")
+  @Option(help: "The kind of data, if it cannot be detected.")
   var kind: TraceKind?
 
-  @Option(help: ArgumentHelp("Who recorded it, where and how; goes into the file.", valueName: "text"))
+  @Option(help: ArgumentHelp("The provenance of the data, recorded in the output.", valueName: "text"))
   var source: String?
 
   @Option(
-    help: ArgumentHelp("The licence or credit under which it may be shared; goes into the file.", valueName: "text"))
+    help: ArgumentHelp("The licence or attribution of the data, recorded in the output.", valueName: "text"))
   var licence: String?
 
   @Option(
-    help: ArgumentHelp("Take only the prices of this instance type; may be given several times.", valueName: "type"))
+    help: ArgumentHelp("Import only the prices of this instance type. Can be repeated.", valueName: "type"))
   var instance: [String] = []
 
-  @Option(help: ArgumentHelp("Take only the prices of this product, such as Linux/UNIX.", valueName: "name"))
+  @Option(help: ArgumentHelp("Import only the prices of this product, such as Linux/UNIX.", valueName: "name"))
   var product: [String] = []
 
-  @Option(help: ArgumentHelp("Take only the prices of this zone.", valueName: "name"))
+  @Option(help: ArgumentHelp("Import only the prices of this zone.", valueName: "name"))
   var zone: [String] = []
 
   @Option(
-    help: ArgumentHelp("Begin here: a time for price histories, else a duration since the start.", valueName: "time"))
+    help: ArgumentHelp(
+      "The start of the range: a timestamp for price histories, otherwise a duration since the start.",
+      valueName: "time"))
   var from: String?
 
-  @Option(help: ArgumentHelp("End here, likewise.", valueName: "time"))
+  @Option(help: ArgumentHelp("The end of the range, in the same format as --from.", valueName: "time"))
   var to: String?
 
-  @Option(help: "The unit of times in counts without a header: milliseconds, seconds or hours.")
+  @Option(help: "The time unit of a headerless table of counts: milliseconds, seconds or hours.")
   var unit: String?
 
   func run() throws { try outcome().deliver() }

@@ -6,14 +6,14 @@ import RaftStorage
 struct InspectBackupCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup",
-    abstract: "Show what a backup is of, and check all of it.",
+    abstract: "Show a backup's metadata and verify the whole file.",
     discussion: """
-      Exit codes: 0 the file is as it was written; 1 it is damaged or cut off, which is said with its offset; 2 FILE cannot \
-      be read, which is said in one line on standard error.
+      Exit codes: 0 the file is intact; 1 it is corrupt or truncated (the offset is reported); 2 FILE cannot be \
+      read (one line on standard error gives the reason).
       """
   )
 
-  @Argument(help: "The file of the backup.", completion: .file())
+  @Argument(help: "The backup file.", completion: .file())
   var file: String
 
   func run() throws { try outcome().deliver() }

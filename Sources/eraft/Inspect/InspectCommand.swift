@@ -4,7 +4,7 @@ import ArgumentParser
 struct InspectCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "inspect",
-    abstract: "Show what is in a file, as the library itself reads it.",
+    abstract: "Inspect a file with the library's own readers.",
     subcommands: [
       InspectQuorumCommand.self, InspectWALCommand.self, InspectSnapshotCommand.self,
       InspectBackupCommand.self,

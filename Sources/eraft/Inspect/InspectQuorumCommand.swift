@@ -5,7 +5,7 @@ import Foundation
 struct InspectQuorumCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "quorum",
-    abstract: "Say what quorums decide: committed indexes and the results of votes.",
+    abstract: "Compute commit indexes and vote results for quorum configurations.",
     discussion: """
       FILE holds a JSON list of cases such as
 
@@ -18,16 +18,16 @@ struct InspectQuorumCommand: ParsableCommand {
       acked  by id, the last index that the voter acknowledged
       votes  by id, whether the voter granted its vote
 
-      Printed is a JSON list with an object for each case: {"committed": 7, "vote": "pending"}. committed is there \
-      when the case has acked, vote (won, lost or pending) when it has votes. Ids and indexes are whole numbers \
-      from 0 to 2^64 - 1.
+      The output is a JSON list with one object per case: {"committed": 7, "vote": "pending"}. committed is present \
+      if the case has acked, and vote (won, lost or pending) if it has votes. Ids and indexes are integers from 0 \
+      to 2^64 - 1.
 
-      As in etcd's quorum package: a voter without an entry in acked has acknowledged index 0, and one without an \
-      entry in votes has not voted yet; entries of others than the voters are ignored. A half without voters wins \
-      every vote and has committed every index, so in a joint configuration the other half decides; without any \
-      voters committed is the string "infinity".
+      As in etcd's quorum package, a voter missing from acked has acknowledged index 0, a voter missing from votes \
+      has not voted yet, and entries for non-voters are ignored. A half without voters wins every vote and has \
+      committed every index, so in a joint configuration the other half decides. With no voters at all, committed \
+      is the string "infinity".
 
-      Exit codes: 0 the cases were decided; 2 the input is of no use, which is said in one line on standard error.
+      Exit codes: 0 success; 2 invalid input (one line on standard error gives the reason).
       """
   )
 

@@ -6,14 +6,14 @@ import RaftStorage
 struct InspectSnapshotCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "snapshot",
-    abstract: "Show what a snapshot of a member stands for, and check all of it.",
+    abstract: "Show a snapshot's metadata and verify the whole file.",
     discussion: """
-      Exit codes: 0 the file is as it was written; 1 it is damaged, which is said with its offset; 2 FILE cannot be \
-      read, which is said in one line on standard error.
+      Exit codes: 0 the file is intact; 1 it is corrupt (the offset is reported); 2 FILE cannot be read (one line \
+      on standard error gives the reason).
       """
   )
 
-  @Argument(help: "The file of the snapshot.", completion: .file())
+  @Argument(help: "The snapshot file.", completion: .file())
   var file: String
 
   func run() throws { try outcome().deliver() }

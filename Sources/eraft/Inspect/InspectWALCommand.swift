@@ -8,15 +8,15 @@ struct InspectWALCommand: ParsableCommand {
     commandName: "wal",
     abstract: "Show a member's write-ahead log: segments, term and vote, first and last index, damage.",
     discussion: """
-      DIR is the storage of a node, or the directory that its file calls `data`. Nothing in it is changed, and no lock is taken: a running node's log may be looked \
-      at, and then its last batch may seem torn.
+      DIR is a node's storage directory, or the `data` directory from its configuration. The command is read-only \
+      and takes no lock, so it works on a running node, whose last batch may then appear torn.
 
-      Exit codes: 0 a start would succeed; 1 the storage is damaged, which is said with file and offset; 2 DIR cannot \
-      be read, which is said in one line on standard error.
+      Exit codes: 0 the node could start from this storage; 1 the storage is corrupt (file and offset are \
+      reported); 2 DIR cannot be read (one line on standard error gives the reason).
       """
   )
 
-  @Argument(help: "The directory of the storage.", completion: .directory)
+  @Argument(help: "The storage directory.", completion: .directory)
   var directory: String
 
   @Flag(help: "List every batch and its records.")

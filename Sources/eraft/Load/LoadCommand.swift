@@ -16,15 +16,16 @@ import RaftWorkload
 struct LoadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "load",
-    abstract: "Drive a real node or group with the workload of a spec, and print how it went.",
+    abstract: "Run a spec's workload against a real node or group, and print a summary.",
     discussion: """
-      The clients of one site of the spec ask the nodes that the configuration names, as they do in a simulation: they \
-      find the leader, wait, and ask others. Latencies count from when an operation was meant to start. Ctrl-C ends the \
-      load; what is under way still ends. Two loads of one site at the same time would take each other's sessions.
+      The clients of one of the spec's sites send requests to the nodes in the configuration. As in a simulation, \
+      they find the leader, time out and retry on other nodes. Latency is measured from each operation's scheduled \
+      start. Ctrl-C stops the load and lets in-flight operations finish. Do not run two loads for the same site \
+      concurrently: their sessions would collide.
 
-      The spec's keys exist when the load begins: those that the store lacks are written first, and those that it has \
-      stay as they are; --as-is leaves that out. Exit codes: 0 every operation ended; 1 some failed or ended unknown; 2 \
-      the command line, the spec or the configuration is of no use.
+      Before the load starts, the spec's keys that are missing from the store are written; existing keys are left \
+      unchanged. --as-is skips this step. Exit codes: 0 every operation completed; 1 some failed or have an unknown \
+      outcome; 2 invalid command line, spec or configuration.
       """
   )
 
@@ -35,13 +36,13 @@ struct LoadCommand: AsyncParsableCommand {
     completion: .file(extensions: ["yaml"]))
   var config: String
 
-  @Option(help: "The site of the spec whose clients ask; the first one with clients when it is not given.")
+  @Option(help: "The site whose clients to run; by default the spec's first site with clients.")
   var site: String?
 
-  @Option(help: ArgumentHelp("Also write the figures as JSON.", valueName: "file"))
+  @Option(help: ArgumentHelp("Also write the results as JSON.", valueName: "file"))
   var json: String?
 
-  @Flag(help: "Begin with the store as it is: write none of the spec's keys that it lacks.")
+  @Flag(help: "Use the store as it is, without preloading the spec's missing keys.")
   var asIs = false
 
   @Flag(help: .hidden)

@@ -4,9 +4,10 @@ import RaftProcesses
 /// `eraft host DIRECTORY`: looks after a run's processes on a machine that its driver reaches over ssh; drivers start it.
 struct HostCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "host", abstract: "Look after the processes of a driver on another machine.", shouldDisplay: false)
+    commandName: "host", abstract: "Supervise processes on behalf of a driver on another machine.", shouldDisplay: false
+  )
 
-  @Argument(help: "The run's directory, which must not be there yet.")
+  @Argument(help: "The run's directory, which must not exist.")
   var directory: String
 
   func run() throws {

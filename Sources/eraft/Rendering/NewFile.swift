@@ -10,7 +10,7 @@ enum NewFile {
     let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
     guard descriptor >= 0 else {
       throw CommandProblem(
-        text: "\(path): cannot be made: \(SystemError.reason())", code: .unusable)
+        text: "\(path): cannot be created: \(SystemError.reason())", code: .unusable)
     }
     let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
     do {

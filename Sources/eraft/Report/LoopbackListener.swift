@@ -22,7 +22,7 @@ struct LoopbackListener {
       return
     }
     let made = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    guard made >= 0 else { throw SystemError("no socket can be made") }
+    guard made >= 0 else { throw SystemError("cannot create a socket") }
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
@@ -32,7 +32,7 @@ struct LoopbackListener {
       }
     }
     guard isBound, listen(made, 16) == 0, let port = Self.port(of: made) else {
-      let error = SystemError("nothing can listen on loopback")
+      let error = SystemError("cannot listen on loopback")
       close(made)
       throw error
     }

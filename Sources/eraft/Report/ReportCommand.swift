@@ -5,23 +5,25 @@ import Foundation
 struct ReportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "report",
-    abstract: "Write one HTML page on runs or sweeps, which can be sent and opens without a network.",
+    abstract: "Write a self-contained HTML report on runs or sweeps.",
     discussion: """
-      The page has the verdict, charts over the time of the run, a map that plays it back, tables, the spec, and how to \
-      run it again; of sweeps the table of runs, of policies what each did and cost, of `make reproduce` the claims.
+      A run's report has the verdict, time series, a replay on a map, tables, the spec and the command to rerun it. \
+      A sweep's report has the table of runs, and each policy's actions and cost. The report on `make reproduce` \
+      has the claims.
 
-      The analysis is written in Python: in a checkout `make python` installs it. Exit codes: 0 the page is written, its \
-      path printed; 2 it is not, and why.
+      The analysis is written in Python; in a checkout, `make python` installs it. Exit codes: 0 the report was \
+      written and its path printed; 2 it could not be written.
       """
   )
 
   @Argument(
-    help: ArgumentHelp("Run directories, or what a sweep or `make reproduce` left.", valueName: "run-or-sweep"),
+    help: ArgumentHelp(
+      "Run directories, or the output directory of a sweep or of `make reproduce`.", valueName: "run-or-sweep"),
     completion: .directory)
   var directories: [String]
 
   @Option(
-    help: ArgumentHelp("Where the page goes; by default report.html in the first directory.", valueName: "file"),
+    help: ArgumentHelp("The output file; by default report.html in the first directory.", valueName: "file"),
     completion: .file(extensions: ["html"]))
   var out: String?
 

@@ -10,7 +10,7 @@ import Synchronization
 struct SweepCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "sweep",
-    abstract: "Run an experiment once for each combination of the values that its sweep names, and make one table.",
+    abstract: "Run an experiment once per combination of its sweep values, and write one table.",
     usage: """
       eraft sweep SPEC [--out DIR] [--jobs N] [--fresh]
       eraft sweep SPEC --slurm [--out DIR] [--jobs N] [--sbatch OPTION]...
@@ -18,56 +18,60 @@ struct SweepCommand: ParsableCommand {
       eraft sweep --plan DIR [--task K | --gather | --slurm]
       """,
     discussion: """
-      Each run has a directory of its own below runs/<name>-sweep/ or --out, and a row in sweep.csv there, in the order \
-      of the combinations whatever --jobs says. Ctrl-C ends the runs that are under way and leaves those that were \
-      complete, and their rows; the same command goes on from there.
+      Each run gets its own directory under runs/<name>-sweep/ or --out, and a row in sweep.csv there. Rows are in \
+      the order of the combinations, regardless of --jobs. Ctrl-C stops the runs in progress and keeps the \
+      completed ones and their rows; repeat the command to resume.
 
-      --plan writes the runs as numbered tasks, which any number of machines that see the directory carry out: with \
-      --slurm as a job array, or with --task by whatever else starts programs. Exit codes: 0 every check of every run \
-      passed; 1 a run failed, broke a check, is missing or was interrupted; 2 the spec or the command line is of no \
-      use, or a check could not finish.
+      --plan writes the runs as numbered tasks, which any machines that share the directory can execute: as a job \
+      array with --slurm, or from another scheduler with --task. Exit codes: 0 every check of every run passed; 1 a \
+      run failed, failed a check, is missing or was interrupted; 2 invalid spec or command line, or a check could \
+      not finish.
       """
   )
 
   @Argument(
-    help: "The spec: a YAML file, or the name of one that comes with eraft, such as E9.",
+    help: "A YAML file, or the name of a built-in spec such as E9.",
     completion: .file(extensions: ["yaml", "yml"]),
     transform: { try BuiltInSpecs.beside(program: "/proc/self/exe").path(of: $0) })
   var spec: String?
 
   @OptionGroup var values: SpecValues
 
-  @Option(help: ArgumentHelp("Where the runs and the table go.", valueName: "dir"), completion: .directory)
+  @Option(
+    help: ArgumentHelp("The output directory for the runs and the table.", valueName: "dir"), completion: .directory)
   var out: String?
 
   @Option(
     help: ArgumentHelp(
-      "How many runs are made at a time; by default one for each processor, and with --slurm as many as there is room for.",
+      "The number of concurrent runs; by default one per CPU core, or with --slurm as many as the cluster allows.",
       valueName: "n"))
   var jobs: Int?
 
-  @Flag(help: "Make all runs anew, also those that are complete.")
+  @Flag(help: "Repeat all runs, including completed ones.")
   var fresh = false
 
   @Option(
     help: ArgumentHelp(
-      "With a spec: write its runs there as tasks, and make none. Without: the sweep whose tasks are there.",
+      """
+      With a spec, write its runs to this directory as tasks without running them. Without a spec, use the tasks \
+      in it.
+      """,
       valueName: "dir"), completion: .directory)
   var plan: String?
 
-  @Option(help: ArgumentHelp("Make one run of a plan, such as 7, or several, such as 7..12.", valueName: "k"))
+  @Option(help: ArgumentHelp("Run one task of a plan, such as 7, or a range, such as 7..12.", valueName: "k"))
   var task: SweepTaskRange?
 
-  @Flag(help: "Make the table of the runs that are there, and name those that are missing.")
+  @Flag(help: "Write the table from the existing runs, and list the missing ones.")
   var gather = false
 
-  @Flag(help: "Have Slurm make the runs as a job array, wait for them, and make the table.")
+  @Flag(help: "Submit the runs as a Slurm job array, wait for them, and write the table.")
   var slurm = false
 
   @Option(
     parsing: .unconditionalSingleValue,
     help: ArgumentHelp(
-      "An option for sbatch, such as --sbatch --partition=long; may be given several times.", valueName: "option"))
+      "An option for sbatch, such as --sbatch --partition=long. Can be repeated.", valueName: "option"))
   var sbatch: [String] = []
 
   func validate() throws {

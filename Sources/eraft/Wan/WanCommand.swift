@@ -6,30 +6,30 @@ import RaftWideArea
 struct WanCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "wan",
-    abstract: "Forward packets between network namespaces as the links of a wide area would.",
+    abstract: "Emulate a wide-area network by forwarding packets between network namespaces.",
     discussion: """
-      It runs in a network namespace in which the cables of all hosts end: that of host <h> in the interface n<h>. The \
-      host has the address 10.77.<h / 256>.<h % 256> and needs neither ARP nor checksum offload. `eraft run --world netns` \
-      sets all that up; `eraft wan measure` does so, too, and shows how exact the links are.
+      The switch runs in a network namespace that has an interface n<h> for each host <h>. The host has the address \
+      10.77.<h / 256>.<h % 256> and needs neither ARP nor checksum offload. `eraft run --world netns` sets this up; \
+      so does `eraft wan measure`, which reports the accuracy of the links.
 
-      Orders come on standard input, a line each; the end of input ends the switch.
+      The switch reads control commands from standard input, one per line, and exits at the end of input.
 
-        host <h> <endpoint> <site> <name>   who has the host's address, and at which site
-        link <from site> <to site> <values> one direction of a link, from now on
-        cut <from endpoint> <to endpoint>   nothing passes in this direction any more
-        join <from endpoint> <to endpoint>  undoes a cut
-        origin <nanoseconds since 1970>     when the run began; for records of the orders
-        go                                  begin to forward; answers `ready real-time` or `ready normal`
-        count                               answers a line for each pair of hosts with traffic, a total, and `end`
+        host <h> <endpoint> <site> <name>   assign the host's address to an endpoint at a site
+        link <from site> <to site> <values> configure one direction of a link
+        cut <from endpoint> <to endpoint>   drop all packets in this direction
+        join <from endpoint> <to endpoint>  undo a cut
+        origin <nanoseconds since 1970>     set the run's start time, for the record of commands
+        go                                  start forwarding; replies `ready real-time` or `ready normal`
+        count                               print a line per pair of hosts with traffic, a total, and `end`
 
-      Values of a link, where others than these defaults are wanted:
+      The values of a link, with their defaults:
 
         delay=0s jitter=none loss=0 duplication=0 bandwidth=unlimited queue=16777216 order=ordered routes=none
 
-      Times are whole numbers with ns, us, ms or s; bandwidth is in bits per second, the queue in bytes. Jitter is \
+      Times are integers with ns, us, ms or s; bandwidth is in bits per second, the queue in bytes. Jitter is \
       normal:<deviation>, lognormal:<median>:<sigma>, gamma:<shape>:<scale> or pareto:<shape>:<scale>. A route is \
-      <factor>:<extra delay>:<mean hold>:<weight>:<jitter or link>; several stand a semicolon apart. Of an order that \
-      cannot be followed the answer is `refused` and why.
+      <factor>:<extra delay>:<mean hold>:<weight>:<jitter or link>; separate routes with semicolons. The reply to \
+      an invalid command is `refused` and the reason.
 
       For example, 35 ms each way between two hosts:
 
@@ -44,7 +44,7 @@ struct WanCommand: ParsableCommand {
     subcommands: [WanMeasureCommand.self]
   )
 
-  @Option(help: "What decides which packets links lose and how they jitter.")
+  @Option(help: "The random seed for packet loss and jitter.")
   var seed: UInt64 = 1
 
   func run() throws {

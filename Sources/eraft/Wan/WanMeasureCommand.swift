@@ -7,28 +7,28 @@ import RaftWideArea
 struct WanMeasureCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "measure",
-    abstract: "Measure how exact the links between network namespaces are on this machine.",
+    abstract: "Measure the accuracy of emulated links between network namespaces on this machine.",
     discussion: """
-      Makes network namespaces, starts a switch between them, and sends datagrams from every host to every other. The error \
-      is what a datagram took from the sender's call to the receiving kernel, less the delay that was asked for. It must not \
-      be more than 40 us for half of the datagrams and 400 us for 99 % of them, and none may be lost; 15 and 80 us are \
-      the aim. A delay that misses this is measured once more.
+      Creates network namespaces, starts a switch between them, and sends datagrams between all pairs of hosts. The \
+      error is a datagram's time from the sender's system call to the receiving kernel, minus the configured delay. \
+      The median error must not exceed 40 us, the 99th percentile must not exceed 400 us, and no datagram may be \
+      lost; the targets are 15 and 80 us. A delay that fails is measured once more.
 
-      Then a link that loses 1 % has to do so within the interval that holds 99.9 % of such draws, one of 100 Mbit/s has to \
-      carry that within 7 %, and a link that is cut has to let nothing through until it is joined again.
+      Three more checks follow: the loss on a 1 % link must be within its 99.9 % interval, a 100 Mbit/s link must \
+      deliver that rate within 7 %, and a cut link must drop everything until it is joined again.
 
-      It takes root, or: unshare -Urnm sh -c 'mount -t tmpfs tmpfs /run && eraft wan measure'. Exit codes: 0 the bounds \
-      hold; 1 they do not; 2 it cannot be measured here.
+      Requires root, or: unshare -Urnm sh -c 'mount -t tmpfs tmpfs /run && eraft wan measure'. Exit codes: 0 all \
+      bounds were met; 1 they were not; 2 the measurement cannot run here.
       """
   )
 
-  @Option(help: "How many hosts there are, at sites of their own.")
+  @Option(help: "The number of hosts, each at its own site.")
   var hosts = 9
 
-  @Option(help: "How many datagrams are sent each second, by all hosts together.")
+  @Option(help: "The total number of datagrams per second, over all hosts.")
   var rate = 3_000
 
-  @Option(help: "How many seconds each delay is measured.")
+  @Option(help: "The measurement time for each delay, in seconds.")
   var seconds = 2
 
   @Option(help: ArgumentHelp("The one-way delays, such as 500us,1ms,10ms.", valueName: "list"))
@@ -37,7 +37,7 @@ struct WanMeasureCommand: ParsableCommand {
   @Flag(inversion: .prefixedNo, help: "Also measure a link that loses packets.")
   var loss = true
 
-  @Option(help: ArgumentHelp("Also write the figures as JSON.", valueName: "file"))
+  @Option(help: ArgumentHelp("Also write the results as JSON.", valueName: "file"))
   var json: String?
 
   func run() throws {
