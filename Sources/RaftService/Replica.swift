@@ -21,10 +21,10 @@ import Synchronization
 /// let services = ServiceGroup(services: [replica], gracefulShutdownSignals: [.sigterm, .sigint], logger: log)
 /// ```
 ///
-/// It takes part in the group while ``run()`` runs. Any node of the group takes commands and questions, and has the leader do what
-/// only that can.
+/// It takes part in the group while ``run()`` runs. Any node accepts commands and queries, and forwards them to
+/// the leader where necessary.
 public final class Replica<Machine: StateMachine>: Service {
-  /// Who the replica is.
+  /// The replica's identity and settings.
   public let configuration: ReplicaConfiguration
   private let machine: InitialMachine
   private let log: Logger
@@ -32,8 +32,8 @@ public final class Replica<Machine: StateMachine>: Service {
   let calls: ReplicaCalls
   private let listeners = EventListeners()
 
-  /// Makes a node that is still to run. `machine` is the state before the first command, the same on all nodes of the group.
-  /// `metrics` gets the node's figures; a program that bootstraps the `MetricsSystem` does so before.
+  /// Creates a node without starting it. `machine` is the state before the first command, and must be the same on all
+  /// nodes of the group. The node reports to `metrics`; if you bootstrap the `MetricsSystem`, do so first.
   public init(
     _ machine: Machine, _ configuration: ReplicaConfiguration, log: Logger = Logger(label: "raft"),
     metrics: any MetricsFactory = MetricsSystem.factory
@@ -45,9 +45,10 @@ public final class Replica<Machine: StateMachine>: Service {
     calls = ReplicaCalls(groups: configuration.groups, self.metrics)
   }
 
-  /// Runs the node until its service group shuts down or the task is cancelled: it hands leadership over, and closes its log.
+  /// Runs the node until its service group shuts down or the task is cancelled, then transfers leadership and closes
+  /// its log.
   ///
-  /// Throws ``ReplicaError`` when the node cannot start, and when it stopped by itself. A node runs once.
+  /// Throws ``ReplicaError`` if the node cannot start or stops by itself. A node can run only once.
   public func run() async throws {
     let end: RunningNode.NodeEnd
     do throws(ReplicaError) {
@@ -106,18 +107,18 @@ public final class Replica<Machine: StateMachine>: Service {
 
   // MARK: Commands and questions
 
-  /// Has the group apply a command, once, and returns what the state machine answered.
+  /// Applies a command exactly once and returns the state machine's result.
   ///
-  /// It is repeated until the group has answered or the time is over, be it that the leader changes or that nobody leads; the
-  /// group knows it again. ``ReplicaError/mayHaveHappened`` says what is known when it throws. A node that is still starting is
-  /// waited for.
+  /// The command is retried across leader changes and elections until it succeeds or times out; the group deduplicates
+  /// retries. If the call throws, ``ReplicaError/mayHaveHappened`` says whether the command may have been applied. If
+  /// the node is still starting, the call waits for it.
   public func submit(
     _ command: [UInt8], in group: GroupID = .first, within limit: Duration = .seconds(10)
   ) async throws(ReplicaError) -> [UInt8] {
     try await calls.submit(command, in: group, within: limit)
   }
 
-  /// Asks the state machine a question, which changes nothing.
+  /// Runs a read-only query against the state machine.
   public func read(
     _ query: [UInt8], in group: GroupID = .first, _ freshness: Freshness = .linearizable,
     within limit: Duration = .seconds(10)
@@ -127,14 +128,14 @@ public final class Replica<Machine: StateMachine>: Service {
 
   // MARK: The node
 
-  /// What happens to the node from now on: who leads, who the members are, and more. A listener that does not listen misses the
-  /// oldest events. The sequence ends when the node does.
+  /// The node's events from now on, such as leader and membership changes. A slow consumer misses the oldest events.
+  /// The sequence ends when the node stops.
   public var events: AsyncStream<Event> { listeners.add() }
 
 }
 
 extension Replica where Machine: CodableStateMachine {
-  /// Has the group apply a command, once, and returns what the state machine answered; see ``submit(_:in:within:)``.
+  /// Applies a command exactly once and returns the state machine's result; see ``submit(_:in:within:)``.
   public func submit(
     _ command: Machine.Command, in group: GroupID = .first, within limit: Duration = .seconds(10)
   ) async throws(ReplicaError) -> Machine.Reply {
@@ -150,7 +151,7 @@ extension Replica where Machine: CodableStateMachine {
     return reply
   }
 
-  /// Asks the state machine a question, which changes nothing.
+  /// Runs a read-only query against the state machine.
   public func read(
     _ query: Machine.Query, in group: GroupID = .first, _ freshness: Freshness = .linearizable,
     within limit: Duration = .seconds(10)

@@ -4,37 +4,39 @@ import RaftDeployment
 @_exported public import RaftTransport
 import RaftWire
 
-/// Who a replica is, and whom it belongs to.
+/// The identity, group and settings of a replica.
 public struct ReplicaConfiguration: Sendable {
-  /// The group's name, the same for all its nodes: those of groups with other names refuse each other.
+  /// The group's name, which must be the same on all its nodes. Nodes with different group names reject each other.
   public var group: String
-  /// The node's number, unique in the group and never used again once the node was removed.
+  /// The node ID. It must be unique in the group, and never reused after the node is removed.
   public var node: NodeID
-  /// What the node does for its group.
+  /// The node's role in its group.
   public var kind = NodeKind.member
-  /// Where the members listen that the group began with: `10.0.0.1:7000`, or a name and a port.
+  /// The addresses of the group's initial members: `10.0.0.1:7000`, or a host name and a port.
   public var members: [NodeID: String]
-  /// The directory of the node's log and snapshots; not used with ``files``, nor by nodes that are no members.
+  /// The directory for the node's log and snapshots. Unused with ``files``, and by secretaries and observers.
   public var directory: String
-  /// Files of your own for log and snapshots; nil: those of ``directory``.
+  /// Custom storage for the log and snapshots; nil uses ``directory``.
   public var files: (any LogFiles)?
-  /// Whether this is the node's first start. Later ones need its directory as it was: a node that has lost it has forgotten what it
-  /// promised, and is to be replaced by one with another number.
+  /// Whether this is the node's first start. Later starts need its directory intact: a node that lost it has forgotten
+  /// its votes and acknowledgements, and must be replaced by a node with a new ID.
   public var isFirstStart = false
-  /// Where the node listens for others; nil: where ``members`` says that it is. A node that joins later needs it.
+  /// The address on which the node listens for peers; nil uses its entry in ``members``. Required for a node that joins
+  /// later.
   public var listen: String?
-  /// How many groups the node is a member of, each with a state machine, a leader and a log of its own: one for each part of the data,
-  /// say. They share connections and synchronisations of the disk, and one that nobody asks for anything costs nothing. All nodes have
-  /// the same number, which never changes.
+  /// The number of groups that the node is a member of, such as one per shard. Each has its own state machine, leader
+  /// and log. Groups share connections and fsyncs, and an idle group costs nothing. The value must be the same on all
+  /// nodes and can never change.
   public var groups = 1
-  /// A transport of your own between the nodes, the same on all of them; nil: TCP. Addresses are texts that it understands then, of at
-  /// most 1,024 bytes.
+  /// A custom transport, the same on all nodes; nil uses TCP. With a custom transport, addresses are strings of at most
+  /// 1,024 bytes that the transport interprets.
   public var transport: (any NodeTransport)?
-  /// The files of mutual TLS; nil: plain text, which is accepted on loopback, and over ``transport``, which vouches for the other end then.
+  /// The files for mutual TLS. Nil means plaintext, which is accepted only on loopback or over ``transport``, which is
+  /// then responsible for authenticating peers.
   public var certificates: Certificates?
-  /// Where the node serves its metrics in the format of Prometheus, on loopback; nil: nowhere.
+  /// The loopback address on which the node serves Prometheus metrics; nil disables the endpoint.
   public var status: String?
-  /// How the node takes part in the protocol: timeouts, batches, how reads are confirmed. At first as the core has them, with a
+  /// The protocol settings: timeouts, batching and read confirmation. The defaults are the core's, except for a
   /// `writeBatchInterval` of 2 ms and a `thriftInterval` of 10 ms.
   public var settings = {
     var settings = Settings()
@@ -42,17 +44,17 @@ public struct ReplicaConfiguration: Sendable {
     settings.thriftInterval = .milliseconds(10)
     return settings
   }()
-  /// A snapshot is taken whenever this many commands were applied since the last one; 0: never.
+  /// The number of applied commands between two snapshots; 0 disables snapshots.
   public var snapshotEvery = 10_000
-  /// How many commands before a snapshot stay in the log for members that are a little behind.
+  /// The number of commands before a snapshot that stay in the log for slightly lagging members.
   public var keepEntries = 5_000
-  /// How old the state may be that answers a read with ``Freshness/bounded``.
+  /// The maximum staleness of a read with ``Freshness/bounded``.
   public var boundedAge = Duration.seconds(1)
-  /// For how long the node looks for more input instead of sleeping, while input comes that soon: at most 10 ms. Callers
-  /// get their answers sooner, and the node takes up to a whole processor meanwhile.
+  /// How long the node polls for more input before it sleeps, as long as input keeps arriving within that time; at most
+  /// 10 ms. Polling lowers latency, and can use a whole CPU core.
   public var busyPoll = Duration.zero
 
-  /// Makes a configuration; everything else has a default.
+  /// Creates a configuration with defaults for all other properties.
   public init(group: String, node: NodeID, members: [NodeID: String], directory: String, isFirstStart: Bool = false) {
     self.group = group
     self.node = node
@@ -61,21 +63,21 @@ public struct ReplicaConfiguration: Sendable {
     self.isFirstStart = isFirstStart
   }
 
-  /// Makes the configuration of a node whose log lies on files of your own.
+  /// Creates the configuration of a node that keeps its log in custom storage.
   public init(group: String, node: NodeID, members: [NodeID: String], files: any LogFiles, isFirstStart: Bool = false) {
     self.init(group: group, node: node, members: members, directory: files.path, isFirstStart: isFirstStart)
     self.files = files
   }
 
-  /// Makes the configuration of a node without a disk, which may come and go: the members learn of it when it connects to them. `listen` is
-  /// its own address.
+  /// Creates the configuration of a diskless node, which can join and leave at any time. The members learn of it when
+  /// it connects. `listen` is its own address.
   public init(group: String, node: NodeID, _ kind: NodeKind, listen: String, members: [NodeID: String]) {
     self.init(group: group, node: node, members: members, directory: "")
     self.kind = kind
     self.listen = listen
   }
 
-  /// The files by which nodes know each other, in PEM; `eraft certs` makes them.
+  /// The PEM files with which nodes authenticate each other; `eraft certs` generates them.
   public struct Certificates: Hashable, Sendable {
     /// The node's certificate, which names it `node-<number>.eraft`.
     public var certificate: String
@@ -93,34 +95,34 @@ public struct ReplicaConfiguration: Sendable {
   }
 }
 
-/// What a node does for its group.
+/// A node's role in its group.
 public enum NodeKind: Hashable, Sendable, CaseIterable {
-  /// It keeps the log and the state on its disk, and votes.
+  /// Keeps the log and the state on disk, and votes.
   case member
-  /// It has a copy of the state in memory, and answers questions: the leader's work does not grow with them.
+  /// Keeps a copy of the state in memory and serves reads, so that the leader's work does not grow with them.
   case observer
-  /// It hands the leader's log on to the members, so that the leader sends it once.
+  /// Relays the leader's log to members, so that the leader sends it only once.
   case secretary
 }
 
-/// How fresh a read is.
+/// The consistency level of a read.
 public enum Freshness: Hashable, Sendable, CaseIterable {
-  /// It reflects every command that was answered before the read began. Takes a round trip between the leader and a
+  /// The read reflects every command that completed before it began. It costs a round trip between the leader and a
   /// majority, or none with `Settings.ReadConfirmation.lease`.
   case linearizable
-  /// It reflects every command that was answered longer ago than ``ReplicaConfiguration/boundedAge``.
+  /// The read reflects every command that completed more than ``ReplicaConfiguration/boundedAge`` ago.
   case bounded
-  /// It shows the state of this node, however old that is.
+  /// The read sees this node's state, however stale.
   case local
 }
 
 extension GroupID: ExpressibleByIntegerLiteral {
-  /// Makes a group from its number in the source.
+  /// Creates a group ID from an integer literal.
   public init(integerLiteral value: UInt16) { self.init(value) }
 }
 
 extension NodeID: ExpressibleByIntegerLiteral {
-  /// Makes an identifier from a number in the source.
+  /// Creates a node ID from an integer literal.
   public init(integerLiteral value: UInt32) { self.init(value) }
 }
 

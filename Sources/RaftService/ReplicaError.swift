@@ -1,35 +1,35 @@
-/// Why a replica did not do what it was asked for, and whether it may have been done all the same.
+/// The reason a replica's operation failed, and whether it may have taken effect anyway.
 public struct ReplicaError: Error, Hashable, Sendable, CustomStringConvertible {
   /// What went wrong.
   public var reason: Reason
-  /// Whether the command may have taken effect, or may still do. Asking again could apply it a second time then; a command that knows
-  /// whether it was applied, such as one with an identifier of its own, may be repeated.
+  /// Whether the command may have taken effect, or still may. If so, a retry could apply it twice; retry only commands
+  /// that are idempotent, for example because they carry their own ID.
   public var mayHaveHappened: Bool
 
   /// What went wrong.
   public enum Reason: Hashable, Sendable {
-    /// The configuration makes no sense; the text says what is wrong.
+    /// The configuration is invalid; the text says why.
     case configuration(String)
     /// The node cannot start; the text says why.
     case cannotStart(String)
-    /// The node stopped rather than risk what was committed, or its disk failed; the text says why.
+    /// The node stopped to protect committed data, or its disk failed; the text says why.
     case failed(String)
     /// The node has stopped.
     case stopped
-    /// The time was over.
+    /// The operation timed out.
     case deadline
     /// The task was cancelled.
     case cancelled
-    /// The command or the question is too large.
+    /// The command or query is too large.
     case tooLarge(bytes: Int, limit: Int)
-    /// The answer is too large. That of a command is not remembered either, though the command took effect.
+    /// The result is too large. A command still took effect, but its result is not kept for retries.
     case resultTooLarge
-    /// The group no longer remembers whether it applied the command: too many others came in between.
+    /// The group no longer knows whether it applied the command, because too many others followed it.
     case forgotten
-    /// The state machine did not understand the command or the question, or the program not the answer: they are of different
-    /// versions.
+    /// The state machine could not decode the command or query, or the caller could not decode the result: their
+    /// versions differ.
     case notUnderstood
-    /// The group refused a change of its members; the text says why.
+    /// The group rejected a membership change; the text says why.
     case refused(String)
   }
 

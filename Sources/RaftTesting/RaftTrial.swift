@@ -1,7 +1,7 @@
 import Foundation
 import Raft
 
-/// Tries a state machine out before a group of yours relies on it.
+/// A deterministic simulation test of your state machine.
 ///
 /// ```swift
 /// @Test func counter() async throws {
@@ -9,17 +9,17 @@ import Raft
 /// }
 /// ```
 ///
-/// Each seed draws commands. First the state machine takes them alone: copies must stay alike, and a copy restored from a snapshot
-/// must go on like the original. Then a simulated group runs it, as the library's own server does, while machines crash in the
-/// middle of writes, disks are slow and the network falls apart; clients must see what one copy would have told them, and every
-/// member must end with the same state.
+/// Each seed generates commands. First the state machine applies them in isolation: copies must stay identical, and a
+/// copy restored from a snapshot must behave like the original. Then it runs in a simulated group, on the library's own
+/// server, with crashes during writes, slow disks and network partitions. The client history must be linearizable, and
+/// every member must end with the same state.
 ///
-/// A seed means the same commands and faults every time, with every compiler.
+/// A seed produces the same commands and faults every time, with every compiler.
 public struct RaftTrial<Machine: StateMachine>: Sendable {
-  /// How many threads work; the result does not depend on it.
+  /// The number of worker threads. It does not affect the result.
   public var threads = ProcessInfo.processInfo.activeProcessorCount
-  /// Whether simulated groups run, too. Without them a trial takes a fraction of the time, and still finds most of what can be
-  /// wrong with a state machine by itself.
+  /// Whether to run simulated groups, too. Without them a trial is much faster, and still finds most defects of the
+  /// state machine itself.
   public var runsGroups = true
 
   let direct: DirectTrial<Machine>
@@ -42,9 +42,9 @@ public struct RaftTrial<Machine: StateMachine>: Sendable {
     group = GroupTrial(make: machine, model: model, commands: source)
   }
 
-  /// Runs the seeds, and returns what they reached.
+  /// Runs the seeds and returns coverage statistics.
   ///
-  /// Throws a ``TrialFailure`` for the lowest seed that finds something wrong, and `CancellationError` when the task is cancelled.
+  /// Throws a ``TrialFailure`` for the lowest failing seed, and `CancellationError` if the task is cancelled.
   @discardableResult
   public func run(seeds: ClosedRange<UInt64>) async throws -> TrialSummary {
     let run = TrialRun(trial: self, seeds: seeds)

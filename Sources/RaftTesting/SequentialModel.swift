@@ -1,10 +1,10 @@
-/// What a state machine should do, written down in the simplest way: one copy, no snapshots, no thought of speed.
+/// A reference implementation of a state machine, as simple as possible: one copy, no snapshots, no optimisations.
 ///
-/// A trial holds every answer that a client gets against the model's. Without a model the state machine is its own: then a trial
-/// finds that a group answers differently from a single copy, and not that both are wrong.
+/// A trial compares every result that a client gets with the model's. Without a model, the state machine serves as its
+/// own. A trial then detects that a group differs from a single copy, but not that both are wrong.
 public protocol SequentialModel: Sendable {
-  /// What a command answers, after everything that came before it.
+  /// Applies a command and returns its result.
   mutating func apply(_ command: [UInt8]) -> [UInt8]
-  /// What a query answers.
+  /// Returns the result of a query.
   func answer(_ query: [UInt8]) -> [UInt8]
 }

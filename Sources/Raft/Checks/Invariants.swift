@@ -3,9 +3,10 @@ extension RaftNode {
   public mutating func check(with invariants: inout Invariants) -> String? { invariants.check(self) }
 }
 
-/// Checks one node's state on its own and against the last time it was checked: what must hold whatever the others do.
+/// Checks the local invariants of one node: its current state, and the changes since the previous check.
 ///
-/// Used after every simulated step; cheap enough for production. A value of it follows one node from start to crash.
+/// The simulator runs it after every step, and it is cheap enough for production. Use one value per node, from start to
+/// crash.
 public struct Invariants: Sendable {
   private var last: Observation?
 
@@ -25,7 +26,7 @@ public struct Invariants: Sendable {
   /// Starts with a node that was never checked.
   public init() {}
 
-  /// What is wrong with the node, in words; nil when nothing is.
+  /// Returns a description of a violated invariant, or nil.
   public mutating func check(_ node: RaftNode) -> String? {
     let found =
       Invariants.indices(of: node) ?? Invariants.role(of: node) ?? Invariants.peers(of: node) ?? delta(to: node)

@@ -1,7 +1,7 @@
-/// Who votes, who learns, and whether the group is between two configurations (Raft thesis, 4.3).
+/// A group's voters and learners, including joint configurations (Raft thesis, 4.3).
 ///
-/// While joint, agreement needs a majority of `voters` and a majority of `outgoing`. All lists are sorted and hold
-/// no duplicates.
+/// While joint, agreement needs a majority of `voters` and a majority of `outgoing`. All lists are sorted and hold no
+/// duplicates.
 public struct Configuration: Hashable, Sendable {
   /// The voters; while joint, those of the new configuration.
   public internal(set) var voters: [NodeID]

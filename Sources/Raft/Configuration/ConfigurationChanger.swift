@@ -54,7 +54,7 @@ extension Configuration {
     }
   }
 
-  /// Whether those for which something holds are a majority of each half.
+  /// Whether the voters that satisfy the predicate form a majority of each half.
   public func isQuorum(where holds: (NodeID) -> Bool) -> Bool {
     func isMajority(_ half: [NodeID]) -> Bool { half.count(where: holds) > half.count / 2 }
     return isMajority(voters) && (outgoing.isEmpty || isMajority(outgoing))
@@ -66,7 +66,7 @@ extension Configuration {
   /// Whether the node receives the log without voting.
   public func isLearner(_ node: NodeID) -> Bool { !isVoter(node) && learners.contains(node) }
 
-  /// Everyone who receives the log, sorted.
+  /// All voters and learners, sorted.
   public var members: [NodeID] { Array(Set(voters + outgoing + learners + learnersNext)).sorted() }
 }
 

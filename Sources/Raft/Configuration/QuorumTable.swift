@@ -1,16 +1,15 @@
-/// What a configuration decides, by the algebra that the core itself decides with: for tools and tests that hold
-/// quorums against those of other implementations.
+/// The core's quorum arithmetic, exposed for tools and tests that compare it with other implementations.
 ///
-/// Voters are named by any numbers. A number in both halves is one voter; one that a half names twice counts once.
-/// As in etcd's raft, a half without voters agrees with everything, and what is not a voter is not asked for.
+/// Voter IDs are arbitrary numbers. An ID in both halves is one voter, and duplicates within a half count once. As in
+/// etcd's raft, a half without voters agrees with everything, and non-voters are never queried.
 public struct QuorumTable: Sendable {
-  /// How a vote stands (Raft thesis, 3.4; 4.3 for a joint configuration).
+  /// The state of a vote (Raft thesis, 3.4; 4.3 for a joint configuration).
   public enum Vote: String, Hashable, Sendable, CaseIterable {
     /// A quorum granted its votes.
     case won
     /// No quorum can grant its votes any more.
     case lost
-    /// Both may still happen.
+    /// The vote is undecided.
     case pending
   }
 
@@ -33,14 +32,14 @@ public struct QuorumTable: Sendable {
     quorum = Quorum(configuration)
   }
 
-  /// The largest index that a quorum acknowledged, given what each voter did; nothing counts as index zero. Nil when
-  /// there are no voters, so that every index is committed.
+  /// The largest index that a quorum acknowledged, given each voter's acknowledged index (nil counts as zero). Returns
+  /// nil if there are no voters, in which case every index is committed.
   public func committed(acknowledged index: (UInt64) -> LogIndex?) -> LogIndex? {
     guard !names.isEmpty else { return nil }
     return LogIndex(quorum.reached { (index(names[$0]) ?? .zero).rawValue })
   }
 
-  /// How a vote stands, given what each voter answered: whether it granted its vote, or nil for no answer yet.
+  /// The state of a vote, given whether each voter granted it (nil for no response yet).
   public func vote(granted answer: (UInt64) -> Bool?) -> Vote {
     let outcome = quorum.outcome { slot in
       switch answer(names[slot]) {

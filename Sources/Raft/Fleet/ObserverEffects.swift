@@ -7,7 +7,7 @@ public struct ObserverEffects: Sendable {
   /// Chunks of a snapshot to stage in order; after the last one the host restores it and calls
   /// ``ObserverNode/snapshotInstalled(_:at:)`` or ``ObserverNode/snapshotRefused(_:at:)``.
   public var snapshotChunks: ContiguousArray<FeedSnapshot> = []
-  /// Reads that have their index, or were turned away.
+  /// Reads that have their index or were rejected.
   public var reads: ContiguousArray<ReadOutcome> = []
 
   /// No effects.
@@ -27,9 +27,9 @@ public struct CommittedRun: Sendable {
 
 /// What an observer did since it started.
 public struct ObserverCounters: Sendable, Hashable {
-  /// Times that it went to another source.
+  /// The number of switches to another source.
   public var sourceChanges = 0
-  /// Streams begun anew with the same source, since something was lost on the way.
+  /// Streams restarted with the same source after message loss.
   public var streamsRestarted = 0
   /// Snapshots installed.
   public var snapshots = 0

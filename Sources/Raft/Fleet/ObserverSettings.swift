@@ -1,31 +1,32 @@
-/// How an observer takes its feed.
+/// The settings of an observer's feed.
 public struct ObserverSettings: Sendable, Hashable {
-  /// The time between two requests to the source when nothing comes.
+  /// The interval between requests to the source while the feed is idle.
   public var requestInterval: TimeSpan = .milliseconds(150)
-  /// How long a source may be silent before the next one is asked.
+  /// How long a source may be silent before the observer tries the next one.
   public var sourceTimeout: TimeSpan = .milliseconds(600)
-  /// How long a source that was silent or refused is passed over.
+  /// How long the observer avoids a source that timed out or rejected it.
   public var sourceAvoidance: TimeSpan = .seconds(2)
   /// How many entries a source may send ahead of the next request.
   public var window: UInt32 = 4_096
-  /// Whom the feed is taken from.
+  /// The preferred source of the feed.
   public var feed: FeedPreference = .nearest
 
-  /// Who is asked for the index of linearizable reads.
+  /// The source of the read index for linearizable reads.
   public var readIndex: ReadIndexSource = .leader
 
-  /// Who is asked for the index of linearizable reads.
+  /// The source of the read index for linearizable reads.
   public enum ReadIndexSource: String, Sendable, Hashable, CaseIterable {
-    /// The leader, which makes sure that it still leads.
+    /// The leader, which first confirms its leadership (ReadIndex).
     case leader
-    /// All voters, of which the nearest majority counts: cheaper where that is nearer than the leader, and it spares the
-    /// leader. For research; where configurations change, and where too few answer, the leader is asked after all.
+    /// All voters, of which the fastest majority counts. This offloads the leader, and is faster if a majority is
+    /// nearer than the leader. Intended for research. Falls back to the leader during configuration changes or if too
+    /// few voters respond.
     case quorum
   }
 
-  /// Whom an observer takes its feed from.
+  /// The preferred source of an observer's feed.
   public enum FeedPreference: Sendable, Hashable {
-    /// The first of the sources that answers: hosts list them nearest first.
+    /// The first source that responds. Hosts list sources nearest first.
     case nearest
     /// The leader, and others only while none is known.
     case leader

@@ -1,24 +1,24 @@
-/// A secretary: passes a leader's batches on to the followers near it, without I/O and without a say (elastic Raft, 4.2).
+/// A secretary: a sans-I/O state machine that relays the leader's batches to nearby followers (elastic Raft, 4.2).
 ///
-/// It has no term, vote, acknowledgement, timer or commit index of its own, and nothing that must survive: it can only
-/// delay, shorten, repeat or lose what leader and followers say, as any network can. The host calls inputs, then
+/// It has no term, vote, acknowledgement, timer or commit index of its own, and no durable state. Like any network, it
+/// can only delay, truncate, duplicate or drop the messages of leader and followers. The host calls inputs, then
 /// ``endTurn(at:)``, then drains ``messages``, and calls ``advance(to:)`` when ``nextDeadline`` is reached.
 public struct SecretaryNode: Sendable {
   /// This node; never a member of a configuration.
   public let id: NodeID
-  /// Which start of it this is.
+  /// Distinguishes this start of the node from earlier ones.
   public let incarnation: Incarnation
-  /// How it behaves.
+  /// The secretary's settings.
   public let settings: SecretarySettings
   /// Messages to send, in order; the host clears it.
   public var messages: ContiguousArray<Envelope> = []
-  /// The newest term it has heard of; a reason to drop what is older, and for nothing else (rule R2).
+  /// The highest term seen, used only to drop older messages (rule R2).
   public internal(set) var seenTerm: Term = .zero
-  /// Who leads that term, when known.
+  /// The leader of that term, if known.
   public internal(set) var leader: NodeID?
   /// Whether it was told to leave soon.
   public internal(set) var isRetiring = false
-  /// What it did so far.
+  /// Statistics since the start.
   public internal(set) var counters = SecretaryCounters()
 
   var queue: Queue<Waiting> = Queue()
@@ -87,9 +87,9 @@ public struct SecretaryNode: Sendable {
     paths.setMembers(nodes)
   }
 
-  /// Takes a message.
+  /// Processes a message.
   ///
-  /// One that makes no sense, or that is not for a secretary, is dropped.
+  /// Malformed messages, and those not meant for a secretary, are dropped.
   public mutating func receive(_ envelope: Envelope, at now: Instant) {
     guard envelope.from != id, envelope.from <= NodeID.largest, envelope.receiver == id,
       envelope.message.isPlausible
@@ -117,7 +117,7 @@ public struct SecretaryNode: Sendable {
     #endif
   }
 
-  /// Passes on what the turn brought; call after the last input of a turn.
+  /// Relays what was received in this turn; call after the last input of a turn.
   public mutating func endTurn(at now: Instant) {
     observe(now)
     passOn()
@@ -125,7 +125,7 @@ public struct SecretaryNode: Sendable {
     if fed < tail.lastCommitted { pushFeeds() }
   }
 
-  /// Makes the secretary leave: it tells the leader at once and forwards what still comes (rule R7).
+  /// Retires the secretary: it notifies the leader immediately and keeps relaying what still arrives (rule R7).
   public mutating func retire(at now: Instant) {
     observe(now)
     guard !isRetiring else { return }
@@ -203,7 +203,7 @@ public struct SecretaryNode: Sendable {
 public struct SecretaryCounters: Sendable, Hashable {
   /// Batches taken from leaders.
   public var batches = 0
-  /// Cuts sent to followers.
+  /// Per-follower slices of batches that were sent.
   public var cuts = 0
   /// Batches dropped: of an older term, incarnation or assignment, too old, or too many.
   public var dropped = 0

@@ -64,7 +64,7 @@ public struct LogIndex: Hashable, Comparable, Sendable, CustomStringConvertible 
   public var description: String { "\(rawValue)" }
 }
 
-/// An entry's place: its index and the term that wrote it, ordered as logs are compared (Raft thesis, 3.6.1).
+/// An entry's index and term, ordered by Raft's up-to-date rule (Raft thesis, 3.6.1).
 @frozen
 public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The entry's index.
@@ -93,10 +93,10 @@ public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertib
   public var description: String { "\(index)@\(term)" }
 }
 
-/// A member of a group: a small dense number that doubles as a slot in per-peer tables.
+/// A node ID: a small, dense number that doubles as an index into per-peer tables.
 ///
-/// Names that people use are mapped to identifiers once, at the edge. An identifier is never given to another
-/// machine, nor to the same machine after it lost its disk, which has forgotten how it voted.
+/// Human-readable names are mapped to IDs once, at the edge. Never reuse an ID for another machine, or for a machine
+/// that lost its disk and with it its votes.
 @frozen
 public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The largest identifier that may be used, so that tables by slot stay bounded.
@@ -121,10 +121,10 @@ public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
   public var description: String { "n\(rawValue)" }
 }
 
-/// A wave of messages that one leader sent in one term; later waves have higher numbers.
+/// A counter that numbers a leader's broadcasts within one term.
 ///
-/// A round is a sign of life: only a higher round than the last one seen refreshes an election timer, and an
-/// acknowledged round confirms leadership for reads that were waiting when it started.
+/// Only a round higher than the last one seen resets a follower's election timer. An acknowledged round confirms
+/// leadership for the reads that were waiting when it started.
 @frozen
 public struct Round: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The round as a plain number.

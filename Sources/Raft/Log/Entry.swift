@@ -1,4 +1,4 @@
-/// One entry of the replicated log; its index is its place in the log.
+/// One entry of the replicated log. Its index is implied by its position.
 public struct Entry: Hashable, Sendable {
   /// The term of the leader that created the entry.
   public var term: Term
@@ -40,7 +40,7 @@ public struct Entry: Hashable, Sendable {
     }
   }
 
-  /// The bytes charged for an entry beside its payload: term, length and kind.
+  /// The bytes charged per entry in addition to its payload: term, length and kind.
   public static let overhead = 16
 }
 

@@ -63,9 +63,9 @@ public struct VoteResponse: Sendable, Hashable {
   }
 }
 
-/// Tells the target of a leadership transfer to campaign at once (Raft thesis, 3.10).
+/// Tells the target of a leadership transfer to campaign immediately (Raft thesis, 3.10).
 ///
-/// The term and the position fence it: one that arrives late elects nobody.
+/// The term and the log position fence the message, so a late one has no effect.
 public struct TimeoutNow: Sendable, Hashable {
   /// The sender's term.
   public var term: Term

@@ -1,5 +1,5 @@
-/// Which start of a stateless node it is: rises with every one, so that what was meant for an earlier one is known, and
-/// stays below 2^24, so that the names of reads and streams that are made from it differ between starts.
+/// A number that increases with each start of a stateless node, so that messages for an earlier start can be
+/// recognised. It stays below 2^24, so that the read and stream IDs derived from it differ between starts.
 @frozen
 public struct Incarnation: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The incarnation as a plain number.
@@ -17,7 +17,7 @@ public struct Incarnation: Hashable, Comparable, Sendable, CustomStringConvertib
   public var description: String { "\(rawValue)" }
 }
 
-/// Where a node stands, as far as it matters for who serves whom: nodes with one number are near each other.
+/// A node's location for the purpose of assigning secretaries: nodes with the same locality are near each other.
 @frozen
 public struct Locality: Hashable, Sendable, CustomStringConvertible {
   /// The locality as a plain number.
@@ -31,29 +31,28 @@ public struct Locality: Hashable, Sendable, CustomStringConvertible {
   public var description: String { "locality \(rawValue)" }
 }
 
-/// A secretary offers its services to whoever leads, and repeats that: the leader keeps no secretary that is silent.
+/// A secretary's periodic registration with the leader, which drops secretaries that fall silent.
 ///
-/// It asks other members in the same words how far they are.
+/// The secretary also sends it to other members to measure the round trip to them.
 public struct Enlistment: Sendable, Hashable {
   /// The incarnation of the secretary.
   public var incarnation: Incarnation
-  /// Where it stands.
+  /// The secretary's locality.
   public var locality: Locality
   /// The most followers that it serves.
   public var capacity: UInt16
-  /// Whether it is to leave soon: it forwards what it gets and wants no more targets.
+  /// Whether the secretary is retiring: it still relays what it receives, but accepts no new targets.
   public var isRetiring: Bool
-  /// What it holds for observers that take their feed from it, when there are any: it needs entries even without
-  /// targets.
+  /// The entries that it holds for its observers, if it has any. It then needs entries even without targets.
   public var feed: Holdings?
-  /// What it found out about its paths to members; nil from secretaries of older versions.
+  /// Its measurements of the paths to members; nil from secretaries of older versions.
   public var survey: Survey?
 
-  /// What a secretary found out about its paths to members.
+  /// A secretary's measurements of its paths to members.
   public struct Survey: Sendable, Hashable {
-    /// When the message was sent, by the secretary's clock: the answer repeats it.
+    /// The send time on the secretary's clock, which the response echoes.
     public var asked: Instant
-    /// The paths that are known; none when the message is only to be answered.
+    /// The known paths; empty if the message is only a probe.
     public var paths: [Path]
 
     /// Makes a survey.
@@ -67,7 +66,7 @@ public struct Enlistment: Sendable, Hashable {
   public struct Path: Sendable, Hashable {
     /// The member.
     public var member: NodeID
-    /// The shortest time that an answer took lately; nil when the member does not answer the secretary any more.
+    /// The shortest recent round-trip time; nil if the member no longer responds to the secretary.
     public var roundTrip: TimeSpan?
 
     /// Makes a path.
@@ -119,7 +118,7 @@ public struct EnlistmentAnswer: Sendable, Hashable {
   public var term: Term
   /// The leader of that term as far as the sender knows.
   public var leader: NodeID?
-  /// When the secretary sent what is answered, by its own clock; nil from members of older versions.
+  /// The echoed send time of the enlistment, on the secretary's clock; nil from members of older versions.
   public var asked: Instant?
 
   /// Makes the answer to an enlistment without a survey.

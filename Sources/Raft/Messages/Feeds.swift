@@ -1,4 +1,4 @@
-/// Names one stream of a committed feed, chosen by the observer: higher with every stream that it begins.
+/// The ID of one stream of a feed. The observer chooses it, and increases it for every new stream.
 @frozen
 public struct FeedStream: Hashable, Comparable, Sendable {
   /// The stream as a plain number.
@@ -15,7 +15,7 @@ public struct FeedStream: Hashable, Comparable, Sendable {
 
 /// An observer asks a node for committed entries, and repeats that while it wants them (elastic Raft, 4.3).
 public struct FeedRequest: Sendable, Hashable {
-  /// The stream; a request with a new one begins anew at what it wants.
+  /// The stream. A request with a new stream ID restarts the feed at the requested position.
   public var stream: FeedStream
   /// What the observer wants.
   public var want: Want
@@ -35,7 +35,7 @@ public struct FeedRequest: Sendable, Hashable {
   }
 }
 
-/// Committed entries for an observer; without entries, a sign that the source is there and has no more.
+/// Committed entries for an observer. Without entries, a keepalive that says the source has nothing newer.
 public struct FeedEntries: Sendable, Hashable {
   /// The stream that the entries belong to.
   public var stream: FeedStream
@@ -84,7 +84,7 @@ public struct FeedSnapshot: Sendable, Hashable {
   }
 }
 
-/// Tells an observer that the sender has no feed for it: it is to ask somebody else.
+/// Tells an observer that the sender cannot feed it, so it should try another source.
 public struct FeedRefusal: Sendable, Hashable {
   /// The stream refused.
   public var stream: FeedStream

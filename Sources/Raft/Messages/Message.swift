@@ -1,16 +1,16 @@
-/// A message on its way between two members of one group.
+/// A message with its sender and recipient within one group.
 @frozen
 public struct Envelope: Sendable, Hashable {
-  /// Who said it.
+  /// The originator of the message.
   public var from: NodeID
-  /// Who is to hear it.
+  /// The final recipient.
   public var to: NodeID
-  /// What is said.
+  /// The message.
   public var message: Message
   /// The secretary's number, or one that is nobody's: an optional would make every envelope larger.
   @usableFromInline var relay: UInt32
 
-  /// The secretary by whose hands the envelope goes; it is part of the network and says nothing of its own.
+  /// The secretary that relays the envelope, if any. It acts as part of the network and adds nothing of its own.
   @inlinable
   public var via: NodeID? { relay == UInt32.max ? nil : NodeID(relay) }
 
@@ -23,7 +23,7 @@ public struct Envelope: Sendable, Hashable {
     relay = via?.rawValue ?? UInt32.max
   }
 
-  /// Who puts the envelope on the wire: the secretary, for what it passes on from a leader.
+  /// The node that transmits the envelope: the secretary, if it relays it from a leader.
   @inlinable
   public var sender: NodeID {
     guard let via else { return from }
@@ -31,7 +31,7 @@ public struct Envelope: Sendable, Hashable {
     return from
   }
 
-  /// Who gets the envelope first: the secretary, for what it is to carry to a leader.
+  /// The next hop: the secretary, if it is to relay the envelope to a leader.
   @inlinable
   public var receiver: NodeID {
     guard let via else { return to }
@@ -40,7 +40,7 @@ public struct Envelope: Sendable, Hashable {
   }
 }
 
-/// Everything that members of a group and their fleet say to each other: one type for each message.
+/// All messages between the members of a group and its fleet, with one type per message.
 @frozen
 public enum Message: Sendable, Hashable {
   case preVoteRequest(PreVoteRequest)
@@ -74,10 +74,10 @@ public enum Message: Sendable, Hashable {
 }
 
 extension Message {
-  /// Whether a host lets the message go before others that wait for the same way out: it is small, and somebody counts on
-  /// its being on time.
+  /// Whether the host should send the message ahead of others in the same queue, because it is small and time-critical.
   ///
-  /// Others keep their order. An append without entries, too: it asks whether what was sent before it has arrived.
+  /// Other messages keep their order. That includes an append without entries, which probes whether earlier appends
+  /// arrived.
   @inlinable
   public var isUrgent: Bool {
     switch self {

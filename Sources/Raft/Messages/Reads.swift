@@ -1,4 +1,4 @@
-/// Names a batch of reads that wait for one read index; chosen by the requester, never used twice by it.
+/// The ID of a batch of reads that share one read index. The requester chooses it and never reuses it.
 @frozen
 public struct ReadID: Hashable, Sendable {
   /// The name as a plain number.
@@ -23,13 +23,13 @@ public struct ReadIndexRequest: Sendable, Hashable {
   }
 }
 
-/// Answers with the index: whoever has applied it may serve the batch.
+/// The response with the read index. A node that has applied up to that index may serve the batch.
 public struct ReadIndexResponse: Sendable, Hashable {
   /// The leader's term.
   public var term: Term
   /// The batch of reads.
   public var id: ReadID
-  /// The index to wait for; nil when the leader cannot confirm it and the batch must be asked for anew.
+  /// The index to wait for; nil if the leader cannot confirm it and the request must be retried.
   public var index: LogIndex?
 
   /// Makes the message.
@@ -40,8 +40,8 @@ public struct ReadIndexResponse: Sendable, Hashable {
   }
 }
 
-/// Asks a voter what its log holds: enough of them together know an index that reads must wait for (Charapko and others,
-/// "Linearizable quorum reads in Paxos", 2019).
+/// Requests a voter's log position. The responses of a quorum determine a read index (Charapko et al., "Linearizable
+/// quorum reads in Paxos", 2019).
 public struct QuorumReadRequest: Sendable, Hashable {
   /// The batch of reads.
   public var id: ReadID
@@ -50,7 +50,7 @@ public struct QuorumReadRequest: Sendable, Hashable {
   public init(id: ReadID) { self.id = id }
 }
 
-/// What a voter knows, for a read that asks a quorum.
+/// A voter's response to a quorum read.
 public struct QuorumReadResponse: Sendable, Hashable {
   /// The batch of reads.
   public var id: ReadID
@@ -58,8 +58,8 @@ public struct QuorumReadResponse: Sendable, Hashable {
   public var term: Term
   /// The end of the voter's log: whatever it acknowledged is there.
   public var last: LogIndex
-  /// The configuration in force at the sender, which votes in it and has no other one in its log; nil when that is not
-  /// so, or the configuration is joint, and the answer does not count.
+  /// The sender's current configuration, provided that the sender is a voter in it, it is not joint, and the log holds
+  /// no other. Otherwise nil, and the response does not count.
   public var configuration: Configuration?
 
   /// Makes the message.

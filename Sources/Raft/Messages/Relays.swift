@@ -1,15 +1,16 @@
-/// One batch for all followers that a secretary serves: an entry crosses the leader's network interface once per
-/// secretary instead of once per follower (elastic Raft, 4.2).
+/// One batch for all followers that a secretary serves, so that an entry crosses the leader's network interface once
+/// per secretary instead of once per follower (elastic Raft, 4.2).
 ///
-/// Everything in it is the leader's. From it the secretary cuts one ordinary ``AppendEntries`` per target.
+/// All of its content comes from the leader. The secretary slices it into one ordinary ``AppendEntries`` per target.
 public struct RelayAppend: Sendable, Hashable {
   /// The batch as the leader would send it to the target that lags most: the secretary derives, it never originates.
   public var append: AppendEntries
   /// The incarnation of the secretary that the batch is for: another one drops it.
   public var incarnation: Incarnation
-  /// Counts the leader's assignments: a batch with a lower number than one seen before is about targets of the past.
+  /// The sequence number of the leader's assignment. A batch with a lower number than one already seen has outdated
+  /// targets.
   public var assignment: UInt32
-  /// Whom to send a cut, and from which index on.
+  /// The followers to relay to, each with its first index.
   public var targets: [RelayTarget]
 
   /// Makes the message.
@@ -21,7 +22,7 @@ public struct RelayAppend: Sendable, Hashable {
   }
 }
 
-/// A follower and the first entry of a batch that it lacks.
+/// A follower and the first entry of a batch that it is missing.
 public struct RelayTarget: Sendable, Hashable {
   /// The follower.
   public var node: NodeID
@@ -35,7 +36,7 @@ public struct RelayTarget: Sendable, Hashable {
   }
 }
 
-/// Tells the leader why followers will not get what it handed over; advice, and nothing rests on it.
+/// Tells the leader why a batch will not reach followers. Advisory: correctness does not depend on it.
 public struct RelayNotice: Sendable, Hashable {
   /// The term of the batch.
   public var term: Term
@@ -44,11 +45,11 @@ public struct RelayNotice: Sendable, Hashable {
   /// What happened.
   public var reason: Reason
 
-  /// Why followers will not get what the leader handed over.
+  /// Why a batch will not reach followers.
   public enum Reason: Sendable, Hashable {
     /// A target's next entry is not in the batch.
     case gap(NodeID)
-    /// Whole batches were dropped, oldest first, since more came in than could be passed on in time.
+    /// Batches arrived faster than they could be relayed, and the oldest were dropped.
     case overloaded
   }
 
@@ -60,7 +61,7 @@ public struct RelayNotice: Sendable, Hashable {
   }
 }
 
-/// Followers' own words on their way to the leader, carried by a secretary in one message: intact, never summed up.
+/// Followers' responses that a secretary relays to the leader in one message, unmodified and never aggregated.
 public struct CarriedResponses: Sendable, Hashable {
   /// The responses as their senders addressed them.
   public var envelopes: [Envelope]

@@ -2,7 +2,7 @@
 public struct AppendEntries: Sendable, Hashable {
   /// The leader's term.
   public var term: Term
-  /// The wave that this message belongs to.
+  /// The round that this message belongs to.
   public var round: Round
   /// The entry before the first one carried.
   public var previous: LogPosition
@@ -66,11 +66,11 @@ public struct AppendRejected: Sendable, Hashable {
   }
 }
 
-/// A sign of life from the leader, with as much of the commit index as the follower is known to hold.
+/// The leader's heartbeat, with the commit index capped at what the follower is known to hold.
 public struct Heartbeat: Sendable, Hashable {
   /// The leader's term.
   public var term: Term
-  /// The wave that this message belongs to.
+  /// The round that this message belongs to.
   public var round: Round
   /// The smaller of the leader's commit index and the follower's match index.
   public var commit: LogIndex
@@ -92,7 +92,7 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var term: Term
   /// The round of the heartbeat answered.
   public var round: Round
-  /// What the follower's storage is good for.
+  /// The condition of the follower's storage.
   public var storage: StorageCondition
   /// Whether the follower's last write, or the one in flight, took longer than an election timeout.
   public var isStorageSlow = false

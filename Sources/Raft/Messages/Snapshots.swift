@@ -1,4 +1,4 @@
-/// What a snapshot stands for: the last entry it covers and the configuration in force there.
+/// A snapshot's metadata: the last entry that it covers and the configuration at that entry.
 public struct SnapshotDescription: Sendable, Hashable {
   /// The last entry whose effect the snapshot contains.
   public var last: LogPosition
@@ -16,7 +16,7 @@ public struct SnapshotDescription: Sendable, Hashable {
 public struct InstallSnapshot: Sendable, Hashable {
   /// The leader's term.
   public var term: Term
-  /// The wave that this message belongs to.
+  /// The round that this message belongs to.
   public var round: Round
   /// The snapshot that the chunk belongs to.
   public var snapshot: SnapshotBox
@@ -40,7 +40,7 @@ public struct InstallSnapshot: Sendable, Hashable {
   }
 }
 
-/// A snapshot's description behind one word, so that the rare message does not widen the frequent ones.
+/// A boxed snapshot description, so that rare snapshot messages do not enlarge the frequent ones.
 public indirect enum SnapshotBox: Sendable, Hashable {
   case description(SnapshotDescription)
 

@@ -1,26 +1,26 @@
-/// What a node wants its host to do, filled by the node's inputs and drained by the host.
+/// The actions that a node requests from its host. The node's inputs fill it, and the host drains it.
 ///
-/// Messages in `messages` may be sent at once: the node itself withholds what rests on writes that are not durable
-/// yet and releases it when the host reports them. Buffers keep their capacity between turns.
+/// Everything in `messages` may be sent immediately: the node withholds messages that depend on pending writes until
+/// the host reports those writes durable. Buffers keep their capacity between turns.
 public struct Effects: Sendable {
   /// Messages to send now, in order.
   public var messages: ContiguousArray<Envelope> = []
   /// Writes to make durable, in order; completions are reported with ``RaftNode/writesCompleted(through:at:)``.
   public var writes: ContiguousArray<Write> = []
-  /// Reads that have their index, or were turned away.
+  /// Reads that have their index or were rejected.
   public var reads: ContiguousArray<ReadOutcome> = []
-  /// Chunks of snapshots that the node wants to send; answered with ``RaftNode/supplySnapshotChunk(_:bytes:isLast:at:)``,
-  /// upon which the node may want the next one at once.
+  /// Snapshot chunks that the node wants to send. Supply each with
+  /// ``RaftNode/supplySnapshotChunk(_:bytes:isLast:at:)``, which may immediately request the next one.
   public var snapshotChunkRequests: ContiguousArray<SnapshotChunkRequest> = []
   /// Chunks of a snapshot that arrived, to be staged in order (none but an empty one for a snapshot at position zero,
   /// which stands for an empty state machine and the first configuration); after the last one the host restores the state
   /// machine, makes it durable and calls ``RaftNode/snapshotInstalled(_:at:)``. It becomes durable only after every
   /// write issued before it, replaces the whole stored log, and writes issued meanwhile carry no entries.
   public var snapshotChunks: ContiguousArray<InstallSnapshot> = []
-  /// What happened, for traces and callers; nothing needs to be done about it.
+  /// Events for traces and callers. They require no action.
   public var events: ContiguousArray<Event> = []
-  /// Members that fell further behind their leader, which is told whenever the distance has doubled, and members that
-  /// have caught up since; for traces and operators.
+  /// Members whose lag behind the leader has doubled since the last report, and members that have since caught up; for
+  /// traces and operators.
   public var lags: ContiguousArray<MemberProgress> = []
 
   /// No effects.
@@ -53,11 +53,11 @@ extension RaftNode {
   public var hasOwnEffects: Bool { !effects.isEmpty }
 }
 
-/// The term, the vote and a lower bound of the commit index: what a node must remember beside its log.
+/// The state that a node persists in addition to its log: term, vote and a lower bound of the commit index.
 public struct HardState: Sendable, Hashable {
   /// The latest term the node has seen.
   public var term: Term
-  /// Whom the node voted for in that term.
+  /// The candidate that the node voted for in that term.
   public var vote: NodeID?
   /// An index known to be committed; written with configuration entries and never above the log's end.
   public var commit: LogIndex
@@ -70,8 +70,8 @@ public struct HardState: Sendable, Hashable {
   }
 }
 
-/// Numbers a node's writes in the order they were issued; never reused, so that a late completion cannot be taken
-/// for that of a later write.
+/// The sequence number of a node's write. Never reused, so a late completion cannot be mistaken for that of a later
+/// write.
 @frozen
 public struct WriteSequence: Hashable, Comparable, Sendable {
   /// The number.
@@ -108,11 +108,11 @@ public struct Write: Sendable {
   }
 }
 
-/// The end of a wait for a read index.
+/// The result of a read index request.
 public struct ReadOutcome: Sendable, Hashable {
   /// The batch of reads.
   public var id: ReadID
-  /// The index to apply before the batch is served; nil when leadership was lost or is unknown: ask anew.
+  /// The index to apply before the batch is served; nil if leadership was lost or is unknown, in which case retry.
   public var index: LogIndex?
 
   /// Makes an outcome.
@@ -131,7 +131,7 @@ public struct SnapshotChunkRequest: Sendable, Hashable {
   public var last: LogIndex
   /// The offset in bytes.
   public var offset: Int
-  /// The most bytes to supply.
+  /// The maximum number of bytes to supply.
   public var limit: Int
 
   /// Makes a request.
@@ -151,7 +151,7 @@ public enum Event: Sendable, Hashable {
   case leaderChanged(NodeID?, term: Term)
   /// A campaign began.
   case campaignStarted(Campaign, term: Term)
-  /// Entries from `first` on were cut off because the leader's log has others.
+  /// Entries from `first` on were truncated because they conflict with the leader's log.
   case logTruncated(first: LogIndex)
   /// A configuration took effect.
   case configurationApplied(Configuration, at: LogIndex)
@@ -159,15 +159,15 @@ public enum Event: Sendable, Hashable {
   case learnerCaughtUp(NodeID)
   /// A secretary works for this leader from now on.
   case secretaryHired(NodeID)
-  /// A secretary is to leave soon: others serve its followers from now on.
+  /// A secretary is retiring, and its followers were reassigned.
   case secretaryRetiring(NodeID)
-  /// A secretary was silent for too long, or was started again: its followers are served otherwise.
+  /// A secretary timed out or restarted, and its followers were reassigned.
   case secretaryLost(NodeID)
-  /// Leadership transfer to the node was given up.
+  /// Leadership transfer to the node was aborted.
   case transferAborted(NodeID)
-  /// The leader began to give the follower a snapshot.
+  /// The leader started sending a snapshot to the follower.
   case snapshotStarted(NodeID, last: LogIndex)
-  /// The node stopped for good rather than risk committed data.
+  /// The node stopped permanently to protect committed data.
   case stopped(NodeFault)
   /// A snapshot replaced the log's beginning.
   case snapshotInstalled(last: LogPosition)
@@ -183,7 +183,7 @@ public enum Campaign: Sendable, Hashable {
   case transfer
 }
 
-/// The part that a node plays in its term.
+/// A node's role in its term.
 public enum Role: Sendable, Hashable {
   case follower
   case preCandidate

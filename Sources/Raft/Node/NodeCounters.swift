@@ -8,13 +8,13 @@ public struct NodeCounters: Sendable, Hashable {
   public var readsHeldForTerm = 0
   /// Times that a leader stepped down because it had not heard from a quorum.
   public var quorumStepDowns = 0
-  /// Times that a leader stepped down because nothing was committed for too long.
+  /// Times that a leader stepped down because commits stalled.
   public var stallStepDowns = 0
-  /// Times that a leader began to hand over because its storage was nearly full or stood still.
+  /// Times that a leader started a leadership transfer because its storage was nearly full or stalled.
   public var storageHandovers = 0
   /// Appends that were rejected because the logs did not agree.
   public var appendsRejected = 0
-  /// Messages of a leader that did not count as a sign of life, since their round had been seen.
+  /// Messages from a leader that did not reset the election timer, because their round had already been seen.
   public var roundsRepeated = 0
   /// Requests for votes that leader stickiness ignored.
   public var campaignsIgnored = 0
@@ -22,13 +22,13 @@ public struct NodeCounters: Sendable, Hashable {
   public var commitsLearntFromVoters = 0
   /// Snapshots that turned out to be unnecessary when they arrived.
   public var snapshotsUnneeded = 0
-  /// Commands to campaign at once that came too late.
+  /// TimeoutNow messages that arrived too late.
   public var transfersOverdue = 0
   /// Batches handed to secretaries.
   public var batchesRelayed = 0
-  /// Followers that the leader went on with directly, since what a secretary was to pass on did not arrive.
+  /// Times that the leader fell back to replicating directly to a follower because relayed entries did not arrive.
   public var relaysTakenOver = 0
-  /// How often the host called the node again after it had left it alone.
+  /// Times that the host woke the node from quiescence.
   public var wakes = 0
 
   /// Nothing counted yet.

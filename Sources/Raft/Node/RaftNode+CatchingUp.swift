@@ -26,7 +26,7 @@ extension RaftNode {
   // It changes nothing; if it could not, it would be called with a copy of the whole node.
   private mutating func isLateInCrowd(_ slot: Int) -> Bool { isSentBulk(slot) && isCrowded }
 
-  /// Whether somebody is being given the snapshot that ends with an entry, so that the host is to keep it.
+  /// Whether the snapshot that ends at this index is being sent, in which case the host must keep it.
   public func isSending(snapshotAt last: LogIndex) -> Bool {
     func isIt(_ transfer: SnapshotTransfer) -> Bool { transfer.last == last }
     if role == .leader {
@@ -37,12 +37,12 @@ extension RaftNode {
     return feeds.all.contains { if case .snapshot(let transfer) = $0.state { isIt(transfer) } else { false } }
   }
 
-  /// From which entry on a host should keep the log when it has a snapshot up to `last`, for the sake of those that are
-  /// behind; the entry after `last` when nobody needs any.
+  /// The first log index that a host with a snapshot up to `last` should keep for lagging nodes; the index after `last`
+  /// if none needs any.
   ///
-  /// Whoever is being given a snapshot needs what follows on it, and whoever is sent entries the next one. That is kept
-  /// as long as it takes `maximumBytes` at most: behind that, a snapshot begins anew. For a member that is silent it is
-  /// kept as long as it is no more than the `snapshotBytes` that the member would be sent otherwise.
+  /// A node that is receiving a snapshot needs the entries after it, and a node that is receiving entries needs its
+  /// next one. They are retained up to `maximumBytes`; beyond that, the node gets a new snapshot. For an unresponsive
+  /// member, they are retained only while they are no larger than the `snapshotBytes` that it would be sent instead.
   public func firstIndexNeeded(behind last: LogIndex, maximumBytes: Int, snapshotBytes: Int) -> LogIndex {
     var needs: ContiguousArray<(first: LogIndex, isSilent: Bool)> = []
     func need(_ first: LogIndex, isSilent: Bool) {

@@ -22,7 +22,7 @@ extension RaftNode {
     }
   }
 
-  /// Asks the node to campaign now, as if its election timeout had passed; it does nothing unless it follows nobody.
+  /// Starts a campaign now, as if the election timeout had passed. Does nothing while the node has a leader.
   public mutating func campaign(at now: Instant) {
     guard fault == nil, role == .follower, leader == nil else { return }
     observe(now)

@@ -45,9 +45,9 @@ extension RaftNode {
     continueSnapshot(to: slot)
   }
 
-  /// Answers a request of `effects.snapshotChunkRequests`; an answer that is no longer wanted is ignored.
+  /// Supplies a chunk requested in `effects.snapshotChunkRequests`. A chunk that is no longer needed is ignored.
   ///
-  /// Several chunks are under way at once: `effects` may hold the request for the next one right after this.
+  /// Chunks are pipelined, so `effects` may hold the next request immediately after this call.
   public mutating func supplySnapshotChunk(
     _ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant
   ) {

@@ -10,7 +10,7 @@ extension RaftNode {
     }
   }
 
-  /// Sends and persists what the turn's inputs left to be batched; call after the last input of a turn.
+  /// Sends and persists what this turn's inputs batched; call after the last input of a turn.
   public mutating func endTurn(at now: Instant) {
     guard fault == nil else { return }
     observe(now)
@@ -42,15 +42,15 @@ extension RaftNode {
     }
   }
 
-  /// Reports that a write could not be made durable: the node stops for good.
+  /// Reports that a write could not be made durable. The node stops permanently.
   ///
-  /// What of the write and of later ones reached the disk is unknown, and a later write that seems to succeed may stand
-  /// behind a hole. So nothing that waits for a write is ever released, and what the turn wanted done is taken back.
+  /// It is unknown how much of this and later writes reached the disk, and a later write that appears to succeed may
+  /// follow a hole. So nothing that waits for a write is ever released, and this turn's effects are discarded.
   public mutating func writeFailed(at now: Instant) {
     takeBackAndStop(.durableWriteFailed(after: writes.completed), at: now)
   }
 
-  /// Reports that the state machine failed: the node stops for good, and what the turn wanted done is taken back.
+  /// Reports that the state machine failed. The node stops permanently, and this turn's effects are discarded.
   public mutating func stateMachineFailed(at now: Instant) { takeBackAndStop(.stateMachineFailed, at: now) }
 
   private mutating func takeBackAndStop(_ fault: NodeFault, at now: Instant) {

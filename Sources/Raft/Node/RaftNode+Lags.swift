@@ -1,6 +1,6 @@
 /// How far members are behind their leader, for operators and traces.
 extension RaftNode {
-  /// How far another member is; nil for others, and when this node does not lead.
+  /// Another member's replication progress; nil for non-members, and if this node is not the leader.
   public func memberProgress(of member: NodeID) -> MemberProgress? {
     guard role == .leader, member != id, member.slot < progress.count, progress[member.slot].isMember else {
       return nil

@@ -1,6 +1,6 @@
 /// Changes of the configuration, effective when applied (Raft thesis, 4; etcd's raft).
 extension RaftNode {
-  /// Appends a change of the configuration to the leader's log and returns its place.
+  /// Appends a configuration change to the leader's log and returns its position.
   public mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
     if let refusal = refusal(ofBytes: Entry.overhead + 8 * change.steps.count) { throw .proposal(refusal) }
     // One at a time: the one before must be applied, and so must all that this leader inherited.

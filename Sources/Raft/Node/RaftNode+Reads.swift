@@ -3,10 +3,10 @@
 /// The order is: note the commit index, confirm leadership by a round that started afterwards, wait until that index
 /// is applied, serve.
 extension RaftNode {
-  /// Asks for an index that makes reads linearizable; the answer appears in `effects.reads`.
+  /// Requests a read index for linearizable reads. The result appears in `effects.reads`.
   ///
-  /// A follower asks its leader; that question or its answer may get lost, so a host asks again, with a new name, when
-  /// no answer came.
+  /// A follower forwards the request to its leader. The request or the response can be lost, so the host should retry
+  /// with a new ID after a timeout.
   public mutating func requestReadIndex(_ id: ReadID, at now: Instant) {
     guard fault == nil else { return }
     observe(now)

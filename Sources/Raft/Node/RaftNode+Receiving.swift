@@ -1,9 +1,9 @@
 /// Which messages a node takes, and who handles each. What there is most of is looked at once.
 extension RaftNode {
-  /// Takes a message from another member.
+  /// Processes a message from another member.
   ///
-  /// Messages that make no sense (to another node, from this node, with absurd numbers) are dropped. A host that is done with the
-  /// message is served sooner by ``receive(consuming:at:)``.
+  /// Invalid messages (addressed to another node, sent by this node, or with out-of-range numbers) are dropped. If the
+  /// host no longer needs the message, ``receive(consuming:at:)`` is faster.
   public mutating func receive(_ envelope: Envelope, at now: Instant) {
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
@@ -15,8 +15,7 @@ extension RaftNode {
     }
   }
 
-  /// Does what ``receive(_:at:)`` does with a message that the host has no further use for: its entries move into the log, which
-  /// saves counting references to them.
+  /// Like ``receive(_:at:)``, but consumes the message. Its entries move into the log, which avoids ARC traffic.
   public mutating func receive(consuming envelope: consuming Envelope, at now: Instant) {
     // Written out twice: neither of the two can call the other, nor both a third, without a copy of the message.
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }

@@ -20,15 +20,15 @@ struct ArrivingSnapshot: Sendable {
 extension RaftNode {
   // MARK: The node's own snapshots
 
-  /// What a snapshot of the state machine taken now would stand for; nil when the last one is as new.
+  /// The metadata of a snapshot taken now; nil if the last snapshot is up to date.
   public var snapshotDescription: SnapshotDescription? {
     guard appliedIndex > log.snapshot.last.index, let term = log.term(at: appliedIndex) else { return nil }
     return SnapshotDescription(
       last: LogPosition(index: appliedIndex, term: term), configuration: configuration)
   }
 
-  /// Reports a durable snapshot of the state machine at `index`, which is applied (more may be by now), and drops the
-  /// entries before `first`; entries that are kept spare slow followers a snapshot.
+  /// Reports a durable snapshot of the state machine at `index`, which must be applied, and compacts the log by
+  /// dropping the entries before `first`. Retained entries let slow followers catch up without a snapshot.
   public mutating func compact(snapshotAt index: LogIndex, keepingFrom first: LogIndex) {
     guard fault == nil, index > log.snapshot.last.index, index <= appliedIndex, let term = log.term(at: index) else {
       return

@@ -4,7 +4,7 @@
 /// that writes do not end the node sees by itself. Members tell their leader in their answers to heartbeats.
 extension RaftNode {
   // Inlined, since a call would copy the whole node for every heartbeat.
-  /// What this node's storage is good for now.
+  /// The current condition of this node's storage.
   @inline(__always)
   public var storageCondition: StorageCondition {
     // Longer than a slow disk takes, and short beside the time in which somebody would come to help.
@@ -12,7 +12,7 @@ extension RaftNode {
     return isStorageNearlyFull ? .nearlyFull : .sound
   }
 
-  /// For how long no write has become durable although one is under way; zero when none is.
+  /// How long writes have been in flight without any becoming durable; zero if none is in flight.
   public var writeStandstill: TimeSpan { writes.isSettled ? .zero : now - writes.lastProgress }
 
   /// Whether the last two writes each took longer than an election timeout. One slow fsync is no reason for an election.
@@ -24,9 +24,9 @@ extension RaftNode {
   @inline(__always)
   var mayStorageBeSlow: Bool { max(writes.lastWriteTime, writeStandstill) > settings.electionTimeout.lowerBound }
 
-  /// Tells the node that its storage has only a reserve left, or has room again.
+  /// Tells the node that its storage has only reserved space left, or has free space again.
   ///
-  /// A leader hands over at once if it can. A node that does not lead goes on as before, but lets others be elected first.
+  /// A leader transfers leadership immediately if it can. Any other node continues, but lets others be elected first.
   public mutating func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
     guard fault == nil, isNearlyFull != isStorageNearlyFull else { return }
     observe(now)

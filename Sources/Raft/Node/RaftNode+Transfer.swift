@@ -1,8 +1,8 @@
 /// Leadership transfer (Raft thesis, 3.10).
 extension RaftNode {
-  /// Hands leadership to `target` once it has the whole log; gives up after an election timeout.
+  /// Transfers leadership to `target` once it has the whole log; aborts after an election timeout.
   ///
-  /// Proposals are refused meanwhile. A second call names another target instead.
+  /// Proposals are rejected in the meantime. A second call replaces the target.
   public mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
     observe(now)
     guard role == .leader, fault == nil else { throw .notLeader(hint: leader) }

@@ -1,4 +1,4 @@
-/// One member of a Raft group, without I/O: inputs in, ``effects`` out, time and randomness passed in.
+/// One member of a Raft group as a sans-I/O state machine: inputs in, ``effects`` out, time and randomness passed in.
 ///
 /// The host calls one or several inputs, then ``endTurn(at:)``, then drains ``effects``: sends `messages`, makes
 /// `writes` durable in order and reports them, applies entries up to ``applicableIndex`` and reports that, and calls
@@ -9,7 +9,7 @@
 public struct RaftNode: Sendable {
   /// This node.
   public let id: NodeID
-  /// How the node behaves.
+  /// The node's settings.
   public let settings: Settings
   /// What the host is to do.
   public var effects = Effects()
@@ -18,14 +18,14 @@ public struct RaftNode: Sendable {
 
   /// The latest term the node has seen.
   public internal(set) var term: Term
-  /// Whom the node voted for in its term.
+  /// The candidate that the node voted for in its term.
   public internal(set) var vote: NodeID?
   @usableFromInline var log: RaftLog
   @usableFromInline var writes: WriteTracker
 
   // What every node keeps.
 
-  /// The part the node plays in its term.
+  /// The node's role in its term.
   public internal(set) var role: Role = .follower
   /// The leader of the term, when known.
   public internal(set) var leader: NodeID?
@@ -41,7 +41,7 @@ public struct RaftNode: Sendable {
   public internal(set) var isLeaving = false
   /// How often the rarer paths were taken.
   public internal(set) var counters = NodeCounters()
-  /// Why the node stopped for good; it ignores every input from then on.
+  /// Why the node stopped permanently. A stopped node ignores all input.
   public internal(set) var fault: NodeFault?
   /// The entries above the applied index that change the configuration.
   @usableFromInline var pendingConfigurations: [LogIndex] = []
@@ -199,7 +199,7 @@ public enum RecoveryRefusal: Error, Sendable, Hashable {
   case entryBeyondTerm(last: LogPosition, term: Term)
 }
 
-/// Why a node stopped for good: going on could destroy committed data.
+/// Why a node stopped permanently: continuing could destroy committed data.
 public enum NodeFault: Error, Sendable, Hashable {
   /// The leader says that this node acknowledged entries which it does not have.
   case acknowledgedEntriesLost(commit: LogIndex, last: LogIndex)
@@ -209,6 +209,6 @@ public enum NodeFault: Error, Sendable, Hashable {
   case twoLeaders(term: Term, NodeID, NodeID)
   /// The host could not make a write durable; `after` is the last one that is.
   case durableWriteFailed(after: WriteSequence)
-  /// The state machine can no longer apply what is committed, or answer from it.
+  /// The state machine can no longer apply committed entries or serve reads.
   case stateMachineFailed
 }

@@ -1,16 +1,16 @@
-/// Why a proposal was not taken. A refused proposal left no trace in the log.
+/// Why a proposal was rejected. A rejected proposal is never appended to the log.
 public enum ProposalRefusal: Error, Sendable, Hashable {
-  /// The node does not lead; the hint names who does, when known.
+  /// The node is not the leader; the hint names the leader, if known.
   case notLeader(hint: NodeID?)
-  /// The leader is handing over leadership.
+  /// The leader is transferring leadership.
   case transferring(to: NodeID)
-  /// Too many bytes wait to be committed.
+  /// The limit on uncommitted bytes is reached.
   case logFull
   /// The leader was removed from the configuration.
   case removed
 }
 
-/// Why a change of the configuration was not taken.
+/// Why a configuration change was rejected.
 public enum ConfigurationRefusal: Error, Sendable, Hashable {
   /// The proposal itself was refused.
   case proposal(ProposalRefusal)
@@ -30,12 +30,12 @@ public enum ConfigurationRefusal: Error, Sendable, Hashable {
 
 /// Why leadership was not transferred.
 public enum TransferRefusal: Error, Sendable, Hashable {
-  /// The node does not lead; the hint names who does, when known.
+  /// The node is not the leader; the hint names the leader, if known.
   case notLeader(hint: NodeID?)
   /// The target is the leader itself.
   case alreadyLeader
   /// The target is not a voter.
   case notVoter(NodeID)
-  /// A transfer to the same target is under way.
+  /// A transfer to the same target is in progress.
   case alreadyTransferring(to: NodeID)
 }

@@ -1,10 +1,10 @@
-/// What a member's storage is good for; each case is worse than the one before it.
+/// The condition of a member's storage, from best to worst.
 public enum StorageCondition: UInt8, Sendable, Hashable, Comparable, CaseIterable {
-  /// It takes what it is given.
+  /// The storage accepts writes normally.
   case sound
-  /// Only a reserve is left: enough to vote and to follow for a while, and not for the writes of clients.
+  /// Only reserved space is left: enough to vote and to follow for a while, but not for client writes.
   case nearlyFull
-  /// A write has not ended for some election timeouts: nothing becomes durable.
+  /// A write has been pending for several election timeouts, so nothing becomes durable.
   case stalled
 
   /// Orders from good to bad.

@@ -1,14 +1,14 @@
-/// How a leader sends a member what it lacks.
+/// The leader's replication mode for a member.
 public enum Replication: Sendable, Hashable {
-  /// One message at a time, until the leader knows where the logs agree, or because the member does not answer.
+  /// One message at a time, until the leader finds where the logs match, or while the member is unresponsive.
   case probing
-  /// Entries, several messages ahead.
+  /// Entries are pipelined.
   case replicating
-  /// The snapshot that ends with an entry, of which so many bytes are there.
+  /// A snapshot that ends at `last` is being sent, and `received` bytes of it have arrived.
   case snapshot(last: LogIndex, received: Int)
 }
 
-/// How far a member is, as its leader knows it.
+/// A member's replication progress, as known to its leader.
 public struct MemberProgress: Sendable, Hashable {
   /// The member.
   public var member: NodeID
@@ -16,9 +16,9 @@ public struct MemberProgress: Sendable, Hashable {
   public var match: LogIndex
   /// The next entry to send.
   public var next: LogIndex
-  /// How many entries of the leader's log the member lacks. Of one that has said nothing in this term only those of the
-  /// term are counted.
+  /// How many entries of the leader's log the member is missing. If it has not responded in this term, only entries of
+  /// this term are counted.
   public var behind: Int
-  /// How it is sent what it lacks.
+  /// The replication mode.
   public var replication: Replication
 }

@@ -1,4 +1,4 @@
-/// What a group replicates: every replica applies the same commands in the same order, and so has the same state.
+/// A replicated state machine: every replica applies the same commands in the same order, and so has the same state.
 ///
 /// ```swift
 /// struct Counter: StateMachine {
@@ -14,42 +14,41 @@
 /// }
 /// ```
 ///
-/// A state machine is a value. A copy of it is the state of one moment, which commands that are applied to the original do not
-/// change; snapshots are written from such copies while the original goes on. A class can only be one if it is never changed.
+/// A state machine must have value semantics: snapshots are written from a copy while commands are applied to the
+/// original. A class can conform only if it is immutable.
 ///
-/// What it does depends on its state and on the command, and on nothing else: not on a clock, a random number, a file, a
-/// setting of one node, or the order in which a `Dictionary` or a `Set` gives its elements, which differs between
-/// processes. Whoever needs the time or a random number puts it into the command. Replicas that go different ways are not
-/// noticed by the protocol.
+/// It must also be deterministic, and depend only on its state and the command: not on a clock, a random number, a
+/// file, a per-node setting, or the iteration order of a `Dictionary` or a `Set`, which differs between processes. If
+/// you need the time or a random number, put it in the command. The protocol does not detect replicas that diverge.
 public protocol StateMachine: Sendable {
-  /// The parts of a snapshot: an array, or a sequence that makes each part when it is asked for.
+  /// The parts of a snapshot: an array, or a lazy sequence.
   associatedtype Parts: Sequence<[UInt8]> & Sendable
 
-  /// Applies a command that the group committed, and returns what whoever submitted it is to know.
+  /// Applies a committed command and returns the result for its client.
   ///
-  /// Commands are bytes that a client submitted. One that makes no sense is answered, and changes nothing; trapping would end
-  /// every node, and again after each restart.
+  /// Commands are bytes from a client. For an invalid one, return an error result and change nothing: a trap would
+  /// crash every node, and again after each restart.
   mutating func apply(_ command: [UInt8]) -> [UInt8]
 
-  /// Applies several commands in their order, and returns as many results.
+  /// Applies several commands in order, and returns one result for each.
   ///
-  /// Unless a state machine has its own way, they are applied one after the other. Where one batch ends and the next begins
-  /// differs between replicas, so that nothing may depend on it.
+  /// The default implementation applies them one by one. Batch boundaries differ between replicas, so nothing may
+  /// depend on them.
   mutating func apply(contentsOf commands: [[UInt8]]) -> [[UInt8]]
 
-  /// Answers a question without changing anything.
+  /// Answers a read-only query.
   func answer(_ query: [UInt8]) -> [UInt8]
 
-  /// The whole state in parts, from which ``restore(_:)`` makes it again. Equal states give equal parts.
+  /// The whole state in parts, from which ``restore(_:)`` rebuilds it. Equal states must give equal parts.
   ///
-  /// A large state is best given as a sequence that makes its parts one at a time, of a megabyte or so: then no second copy of
-  /// it is in memory.
+  /// For a large state, return a lazy sequence of parts of about a megabyte, which avoids a second copy in memory.
   func snapshot() -> Parts
 
-  /// Takes the next part of a snapshot.
+  /// Restores the next part of a snapshot.
   ///
-  /// The first part comes to a state machine as it was before any command; all parts come, in the order and with the limits
-  /// that ``snapshot()`` gave them. An error says that the part cannot be read: the replica goes on with the state that it had.
+  /// The first part is passed to a state machine in its initial state. All parts arrive, in the order and with the
+  /// boundaries that ``snapshot()`` produced. Throw if a part cannot be read; the replica then keeps its previous
+  /// state.
   mutating func restore(_ part: [UInt8]) throws
 }
 

@@ -48,7 +48,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
 
 /// A length of time in nanoseconds.
 ///
-/// `Swift.Duration` counts attoseconds in 128 bits; on the path of a message that costs more than it gives.
+/// `Swift.Duration` counts attoseconds in 128 bits, which is needlessly slow on the message path.
 @frozen
 public struct TimeSpan: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The length in nanoseconds.

@@ -2,7 +2,7 @@ import Raft
 @_exported public import RaftFiles
 import RaftStorage
 
-/// Tries out files of your own for logs: what they hold is read back, and a log on them survives a loss of power in every operation.
+/// Tests custom log storage: data must read back as written, and a log must survive power loss during any operation.
 ///
 /// ```swift
 /// try FilesTrial { disk in EncryptedFiles(disk, key: key) }.run(seeds: 1...10)
@@ -13,13 +13,14 @@ public struct FilesTrial<Files: LogFiles>: Sendable {
   /// How many times a history writes.
   private static var steps: Int { 30 }
 
-  /// Tries out the files that `make` makes on files of a disk that can lose power. They are made anew after each loss, as by a
-  /// program that starts again.
+  /// Tests the storage that `make` builds on top of a simulated disk. `make` is called again after each power loss, as
+  /// on a restart.
   public init(_ make: @escaping @Sendable (SimulatedFiles) throws -> Files) { self.make = make }
 
-  /// Runs a history for each seed, and again for each operation in which the power can fail; returns how many there were.
+  /// Runs one history per seed, and repeats it for each operation at which power can fail. Returns the number of
+  /// power losses tested.
   ///
-  /// Throws a ``TrialFailure`` for the first thing that is wrong.
+  /// Throws a ``TrialFailure`` for the first defect found.
   @discardableResult
   public func run(seeds: ClosedRange<UInt64>) throws -> Int {
     var losses = 0

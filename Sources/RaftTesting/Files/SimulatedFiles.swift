@@ -3,8 +3,8 @@ public import RaftFiles
 import RaftStorage
 import Synchronization
 
-/// Files in memory that lose power as those of a real disk do: of what was not synchronised each sector is lost or kept by itself.
-/// A ``FilesTrial`` gives them to the files that it tries out.
+/// In-memory files that model power loss: each unsynced sector is independently lost or kept. A ``FilesTrial`` passes
+/// them to the storage under test.
 public final class SimulatedFiles: LogFiles {
   /// An open file.
   public struct File: Sendable {
@@ -15,7 +15,7 @@ public final class SimulatedFiles: LogFiles {
 
   init(_ files: MemoryFiles = MemoryFiles()) { self.files = Mutex(files) }
 
-  /// What messages call the directory.
+  /// The directory's name in error messages.
   public var path: String { "simulated" }
   /// The names of the files.
   public func list() throws -> [String] { try with { files throws(StorageError) in try files.list() } }
@@ -27,15 +27,15 @@ public final class SimulatedFiles: LogFiles {
   public func open(_ name: String) throws -> File {
     try with { files throws(StorageError) in File(file: try files.open(name, .write)) }
   }
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   public func size(of file: File) throws -> Int {
     try with { files throws(StorageError) in try files.size(of: file.file) }
   }
-  /// Reads at most as many bytes as fit, from a place on, and returns how many.
+  /// Reads into the buffer from an offset, and returns the number of bytes read.
   public func read(_ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer) throws -> Int {
     try with { files throws(StorageError) in try files.read(file.file, at: offset, into: bytes) }
   }
-  /// Writes some of the bytes to a place, and returns how many.
+  /// Writes at an offset, possibly only in part, and returns the number of bytes written.
   public func write(_ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int) throws -> Int {
     try with { files throws(StorageError) in try files.write(bytes, to: file.file, at: offset) }
   }
@@ -43,25 +43,25 @@ public final class SimulatedFiles: LogFiles {
   public func allocate(_ bytes: Int, for file: File) throws {
     try with { files throws(StorageError) in try files.allocate(bytes, for: file.file) }
   }
-  /// Makes durable what was written to a file.
+  /// Makes a file's contents durable, like fsync.
   public func synchronize(_ file: File) throws {
     try with { files throws(StorageError) in try files.synchronize(file.file) }
   }
-  /// Gives a file another name, whoever had that.
+  /// Renames a file, replacing any file with the new name.
   public func rename(_ name: String, to newName: String) throws {
     try with { files throws(StorageError) in try files.rename(name, to: newName) }
   }
   /// Removes a file.
   public func remove(_ name: String) throws { try with { files throws(StorageError) in try files.remove(name) } }
-  /// Makes the names durable.
+  /// Makes the directory entries durable.
   public func synchronizeDirectory() throws {
     try with { files throws(StorageError) in try files.synchronizeDirectory() }
   }
-  /// Opens a file, made when it is not there.
+  /// Opens a file, creating it if necessary.
   public func lock(_ name: String) throws -> File {
     try with { files throws(StorageError) in File(file: try files.lock(name)) }
   }
-  /// How many more bytes the files can take.
+  /// The free space in bytes.
   public func availableBytes() throws -> Int {
     try with { files throws(StorageError) in try files.availableBytes() }
   }

@@ -1,71 +1,72 @@
-/// What a trial found wrong, with the seed that shows it and the shortest way there.
+/// A defect that a trial found, with its seed and a minimised reproduction.
 public struct TrialFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// What is wrong.
   public var defect: Defect
   /// The type of the state machine, of the files or of the transport.
   public var machine: String
-  /// The seed; running it again finds the same.
+  /// The seed that reproduces the failure.
   public var seed: UInt64
-  /// The shortest plan found that shows the defect, a step or a fault a line.
+  /// The shortest plan found that shows the defect, with one step or fault per line.
   public var plan: [String]
-  /// What was left out of the seed's own plan, in words.
+  /// A description of what minimisation removed from the seed's original plan.
   public var reduction: String
   /// What should have been seen.
   public var expected: String
   /// What was seen.
   public var found: String
 
-  /// What can be wrong with a replicated state machine, with files for logs, or with a transport between nodes.
+  /// The kinds of defect in a state machine, log storage or transport.
   public enum Defect: String, Hashable, Sendable, CaseIterable {
-    /// Copies that applied the same commands differ, and no order explains it: a clock, a random number, a file.
+    /// Copies that applied the same commands differ, and hash order is not the cause. Look for a clock, a random number
+    /// or a file.
     case notDeterministic = "not deterministic"
-    /// Copies that applied the same commands differ as the order of a `Dictionary` or a `Set` does.
+    /// Copies that applied the same commands differ with the iteration order of a `Dictionary` or a `Set`.
     case dependsOnHashOrder = "depends on the order of a Dictionary or a Set"
-    /// A command that is applied to the original changes a copy, from which a snapshot may be being written.
+    /// Applying a command to the original changes a copy, which may be in use for a snapshot.
     case sharesState = "copies share state"
-    /// Commands have other effects together than one by one.
+    /// Applying commands as a batch has a different effect than applying them one by one.
     case dependsOnBatches = "depends on how commands are batched"
-    /// What is restored from a snapshot is not what the snapshot was taken of.
+    /// The state restored from a snapshot differs from the original.
     case losesStateInSnapshot = "state restored from its snapshot answers differently"
-    /// A snapshot of its own cannot be restored.
+    /// The state machine cannot restore its own snapshot.
     case refusesSnapshot = "does not read its own snapshot"
-    /// The answers are not those of the model.
+    /// The results differ from the model's.
     case contradictsModel = "answers differ from the model"
     /// Members of a group applied the same commands and hold different states.
     case replicasDiffer = "replicas differ"
     /// A command was acknowledged and has no effect.
     case losesCommand = "an acknowledged command is lost"
-    /// No order of the commands explains what clients were told.
+    /// The client history is not linearizable.
     case notLinearizable = "what clients saw is not linearizable"
-    /// The group broke a rule of its own, for which the state machine need not be the cause.
+    /// The group violated one of its own invariants. The state machine is not necessarily the cause.
     case groupFails = "the group fails"
-    /// Files for logs do not give back what was written to them.
+    /// The storage does not return what was written to it.
     case readsWrong = "what was written is not what is read"
-    /// A log on the files fails, though the power was on.
+    /// A log on the storage fails without a power loss.
     case failsLog = "a log on them fails"
-    /// After a loss of power a log on the files lacks what was durable, or has what was never written.
+    /// After a power loss, the log is missing durable data or contains data that was never written.
     case losesWrites = "a log on them does not survive a loss of power"
     /// Bytes of a stream do not arrive.
     case losesBytes = "bytes are lost on the way"
     /// Bytes of a stream arrive more than once.
     case repeatsBytes = "bytes arrive again"
-    /// Bytes of a stream arrive in another order.
+    /// Bytes of a stream arrive out of order.
     case reordersBytes = "bytes arrive in another order"
-    /// Other bytes arrive than were sent, such as those of another stream.
+    /// The bytes received differ from those sent, for example because they belong to another stream.
     case altersBytes = "bytes arrive as others"
-    /// A stream takes whatever is written, though nobody reads it.
+    /// A stream has no backpressure: it accepts writes without limit while its peer does not read.
     case buffersWithoutBound = "a writer does not have to wait for a slow reader"
-    /// Whoever reads from a stream is not told that the other end has closed it.
+    /// A reader is not notified that the peer closed the stream.
     case hidesEnd = "the end of a stream is not noticed"
-    /// A call goes on though its own end was closed.
+    /// A call keeps running after its own end of the stream was closed.
     case outlivesClose = "a call goes on after close()"
-    /// Connecting to an address where nobody listens neither fails nor gives a stream that ends.
+    /// Connecting to an address without a listener neither fails nor returns a stream that ends.
     case findsNobody = "connecting to nobody does not fail"
-    /// A call fails, or does not end, that should have succeeded.
+    /// A call that should have succeeded fails or hangs.
     case failsStream = "a stream fails that nobody closed"
   }
 
-  /// The failure in a few lines: what is wrong, the plan, what was expected and found, and how to see it again.
+  /// A report of the defect, the plan, the expected and actual results, and how to reproduce it.
   public var description: String {
     var lines = ["\(machine): \(defect.rawValue)", "seed \(seed), \(reduction):"]
     lines += plan.map { "  " + $0 }

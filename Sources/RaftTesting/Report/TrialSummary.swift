@@ -1,4 +1,4 @@
-/// What the seeds of a trial reached.
+/// Coverage statistics of a trial.
 public struct TrialSummary: Hashable, Sendable, CustomStringConvertible {
   /// How many seeds ran.
   public var seeds = 0
@@ -8,10 +8,10 @@ public struct TrialSummary: Hashable, Sendable, CustomStringConvertible {
   public var elections = 0
   /// How often a member lost power.
   public var crashes = 0
-  /// How often a member was brought up to date with another one's snapshot.
+  /// How often a member caught up by installing a snapshot.
   public var snapshotsInstalled = 0
 
-  /// The numbers in a line.
+  /// A one-line summary.
   public var description: String {
     "\(seeds) seeds: \(answers) answers, \(elections) elections, \(crashes) crashes, \(snapshotsInstalled) snapshots installed"
   }

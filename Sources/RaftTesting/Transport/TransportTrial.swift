@@ -1,8 +1,7 @@
 import Raft
 @_exported public import RaftTransport
 
-/// Tries out a transport of your own between nodes: bytes arrive once and in order, a slow reader slows the writer down, and ends are
-/// noticed.
+/// Tests a custom transport for exactly-once, in-order delivery, backpressure and the detection of closed streams.
 ///
 /// ```swift
 /// try await TransportTrial(UnixSockets(), at: "/tmp/trial.socket", nobodyAt: "/tmp/nobody.socket").run(seeds: 1...3)
@@ -14,16 +13,16 @@ public struct TransportTrial<Transport: NodeTransport>: Sendable {
   /// How long a call may take that has to end.
   package var limit = Duration.seconds(20)
 
-  /// Tries out a transport on streams to `address`, where it is to listen; nobody listens at `emptyAddress`.
+  /// Tests a transport by listening on and connecting to `address`. `emptyAddress` must have no listener.
   public init(_ transport: Transport, at address: String, nobodyAt emptyAddress: String) {
     self.transport = transport
     self.address = address
     self.emptyAddress = emptyAddress
   }
 
-  /// Makes all checks for each seed, which draws what is sent. A seed takes a few seconds.
+  /// Runs all checks for each seed, which determines the data sent. A seed takes a few seconds.
   ///
-  /// Throws a ``TrialFailure`` for the first thing that is wrong. Calls of the transport that have not ended by then are left alone.
+  /// Throws a ``TrialFailure`` for the first defect found. Transport calls that are still pending then are abandoned.
   public func run(seeds: ClosedRange<UInt64>) async throws {
     for seed in seeds {
       do throws(StreamDefect) {
