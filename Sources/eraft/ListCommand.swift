@@ -14,7 +14,10 @@ struct ListCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
     abstract:
-      "List what a spec may name: latency matrices, workloads, faults, machines, systems, policies, revocation models; its keys; the trace files; the profiles and mutants of `eraft fuzz`."
+      """
+      List the names that a spec can use (latency matrices, workloads, faults, machines, systems, policies, \
+      revocation models), the spec keys, the trace files, and the profiles and mutants of `eraft fuzz`.
+      """
   )
 
   /// What can be listed.
@@ -22,7 +25,7 @@ struct ListCommand: ParsableCommand {
     case matrices, workloads, faults, machines, systems, policies, revocations, traces, profiles, mutants, keys
   }
 
-  @Argument(help: "What to list; everything but the keys when left out.")
+  @Argument(help: "The topic to list; by default everything except the keys.")
   var topic: Topic?
 
   func run() throws { try outcome().deliver() }

@@ -170,7 +170,7 @@ struct ProblemTests {
         "faults[0].until: found it together with at, expected it with every; a fault lasts by for"
       ),
       ("{every: 5s, add: us-east-1}", "faults[0].every: found a repeated add, expected at: a member changes once"),
-      ("{every: 10us, crash: leader}", "faults[0].every: found 10us, expected at most 100000 strikes in 60s"),
+      ("{every: 10us, crash: leader}", "faults[0].every: found 10us, expected at most 100000 injections in 60s"),
       (
         "{at: 1s, partition: [us-east-1, us-west-2]}",
         "faults[0].partition: found a list, expected parts such as [[us-east-1], [us-west-2, eu-central-1]]"
@@ -194,7 +194,7 @@ struct ProblemTests {
       ),
       (
         "{at: 1s, restart: leader}",
-        "faults[0].restart: found leader, expected a node, a site or any: what is down plays no role"
+        "faults[0].restart: found leader, expected a node, a site or any: a node that is down has no role"
       ),
       (
         "{at: 1s, clock: leader}",

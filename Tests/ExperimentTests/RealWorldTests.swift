@@ -8,15 +8,15 @@ import Testing
     arguments: [
       (
         "faults: [{at: 1s, clock: leader, error: 100ppm}]",
-        "spec.yaml:9:26: faults[0].clock: found a fault of clocks with world: local, expected world: simulated: a machine has one clock"
+        "spec.yaml:9:26: faults[0].clock: found a clock fault with world: local, expected world: simulated: processes on one machine share its clock"
       ),
       (
         "faults: [{at: 1s, disk: leader, problem: stall}]",
-        "spec.yaml:9:25: faults[0].disk: found a fault of disks with world: local, expected world: simulated: real disks do as they like"
+        "spec.yaml:9:25: faults[0].disk: found a disk fault with world: local, expected world: simulated: faults cannot be injected into real disks"
       ),
       (
         "record: {checks: every-step}",
-        "spec.yaml:9:18: record.checks: found every-step with world: local, expected end: nobody sees the steps of real processes"
+        "spec.yaml:9:18: record.checks: found every-step with world: local, expected end: the steps of real processes cannot be observed"
       ),
       (
         "record: {pcap: true}",
@@ -28,7 +28,7 @@ import Testing
       ),
       (
         "sampling: {epoch: 10s, window: 1s}",
-        "spec.yaml:9:11: sampling: found sampling with world: local, expected none: real time cannot be left out"
+        "spec.yaml:9:11: sampling: found sampling with world: local, expected none: real time cannot be skipped"
       ),
     ])
   func itIsRefusedWithItsPlace(text: String, problem: String) throws {

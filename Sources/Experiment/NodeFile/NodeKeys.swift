@@ -21,20 +21,20 @@ enum NodeKeys {
       Field("status", address.optional("none"), \.status, "Where the node serves metrics and its status; on loopback."),
       Field(
         "status_hosts", Codec<String>.word.list("a list of names", of: "status_hosts").optional(), \.statusHosts,
-        "Names under which that page may be asked for, beside localhost and the node's own addresses; others are refused, so "
-          + "that no web page can read it."),
+        "Host names accepted for that page in addition to localhost and the node's own addresses. Others are "
+          + "rejected, so that no web page can read it."),
       Field(
         "data", Codec<String>.word.optional("none"), \.data,
         "The directory of the node's log and snapshots, relative to this file; members need one. A member that lost it "
           + "does not come back under its number: it is removed, and another one is added."),
       Field(
         "unsynced", .words(), \.unsynced,
-        "What becomes of what a member wrote and did not synchronize when its process is killed: it is `kept` by the system. "
-          + "For tests: `lost` as in a loss of power, or `torn`, sector by sector."),
+        "What happens to a member's unsynced writes when its process is killed. `kept`: the operating system "
+          + "keeps them. For tests: `lost` as in a power loss, or `torn`, sector by sector."),
       Field(
         "disk_reserve", .positiveSize, \.diskReserve,
-        "How much of the disk is to stay free beside the log, which grows by 64MiB at a time. With less, a member leaves the "
-          + "lead to others; if none of them can lead, it does, and takes no writes."),
+        "The disk space to keep free in addition to the log, which grows by 64MiB at a time. With less, a "
+          + "member leaves leadership to others; if none of them can lead, it leads but rejects writes."),
       Field(
         "store", .words(), \.store,
         "What keeps a member's keys: `memory`, or `rocksdb` for more of them than memory holds, in a build that has it. The "
@@ -102,7 +102,7 @@ enum NodeKeys {
       Section(fields: [
         Field("certificate", .word, \.certificate, isRequired: true, "The node's certificate, PEM."),
         Field("key", .word, \.key, isRequired: true, "The node's private key, PEM."),
-        Field("authority", .word, \.authority, isRequired: true, "The authority that signed everybody's, PEM."),
+        Field("authority", .word, \.authority, isRequired: true, "The certificate authority of all nodes, PEM."),
       ])
     }, initial: { TLSFiles() })
 
@@ -110,12 +110,15 @@ enum NodeKeys {
   static let interruption = Codec<InterruptionSource>.section(
     {
       Section(fields: [
-        Field("cloud", .words(), \.cloud, "Whose metadata service it is: that of EC2, of Compute Engine or of Azure."),
+        Field("cloud", .words(), \.cloud, "The type of metadata service: EC2, Compute Engine or Azure."),
         Field("metadata", service, \.metadata, "The metadata service; http://169.254.169.254 in all of these clouds."),
-        Field("interval", .positiveDuration, \.interval, "The time between two questions."),
+        Field("interval", .positiveDuration, \.interval, "The polling interval."),
         Field(
           "acknowledge", .flag, \.acknowledges,
-          "Whether Azure may take the machine as soon as the node has handed its work over, rather than at the time announced."
+          """
+          Whether Azure may reclaim the machine as soon as the node has handed over its work, rather than at the \
+          announced time.
+          """
         ),
       ])
     }, initial: { InterruptionSource() })

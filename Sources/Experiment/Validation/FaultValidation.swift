@@ -22,21 +22,22 @@ extension Validation {
       if from >= spec.duration {
         reading.refuse(
           reading.gives("\(key).from") ? "\(key).from" : "\(key).every",
-          "found a first strike at \(DurationText.format(from)), expected a time before the end at \(end)")
+          "found a first injection at \(DurationText.format(from)), expected a time before the end at \(end)")
       }
       if let until, until > spec.duration {
         reading.refuse("\(key).until", "found \(DurationText.format(until)), expected at most the end at \(end)")
       }
       if spec.duration.nanoseconds / period.nanoseconds > Int64(Self.strikeLimit) {
         reading.refuse(
-          "\(key).every", "found \(DurationText.format(period)), expected at most \(Self.strikeLimit) strikes in \(end)"
+          "\(key).every",
+          "found \(DurationText.format(period)), expected at most \(Self.strikeLimit) injections in \(end)"
         )
       }
       if let span = timed.fault.span, span >= period {
         reading.warn(
           key,
-          "found a fault that lasts \(DurationText.format(span)) and strikes every \(DurationText.format(period)): "
-            + "it strikes again before it has ended")
+          "found a fault that lasts \(DurationText.format(span)) and repeats every "
+            + "\(DurationText.format(period)): it is injected again before it has ended")
       }
     }
   }
@@ -62,7 +63,7 @@ extension Validation {
       switch victim {
       case .node, .site, .any: break
       case .leader, .follower, .learner, .secretary, .observer:
-        reading.refuse(target, "found \(victim), expected a node, a site or any: what is down plays no role")
+        reading.refuse(target, "found \(victim), expected a node, a site or any: a node that is down has no role")
       }
     case .transfer(let heir):
       checkTarget(heir, target)

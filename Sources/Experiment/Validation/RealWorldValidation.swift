@@ -16,11 +16,11 @@ extension Validation {
         "system", "found multi-raft with \(world), expected a system of one group, or a world on this machine")
     }
     if spec.sampling != nil {
-      reading.refuse("sampling", "found sampling with \(world), expected none: real time cannot be left out")
+      reading.refuse("sampling", "found sampling with \(world), expected none: real time cannot be skipped")
     }
     if spec.record.checks == .everyStep {
       reading.refuse(
-        "record.checks", "found every-step with \(world), expected end: nobody sees the steps of real processes")
+        "record.checks", "found every-step with \(world), expected end: the steps of real processes cannot be observed")
     }
     for (position, timed) in spec.faults.enumerated() { checkRealWorld(timed.fault, "faults[\(position)]") }
   }
@@ -30,10 +30,12 @@ extension Validation {
     switch fault {
     case .clock:
       reading.refuse(
-        "\(key).clock", "found a fault of clocks with \(world), expected world: simulated: a machine has one clock")
+        "\(key).clock",
+        "found a clock fault with \(world), expected world: simulated: processes on one machine share its clock")
     case .disk:
       reading.refuse(
-        "\(key).disk", "found a fault of disks with \(world), expected world: simulated: real disks do as they like"
+        "\(key).disk",
+        "found a disk fault with \(world), expected world: simulated: faults cannot be injected into real disks"
       )
     // The switch of the other world has all that links have.
     case .link(let patch, _) where spec.world != .netns:

@@ -19,7 +19,7 @@ extension Render {
     var lines = [
       "the old group: \(text(recovery.former)); lost: \(list(recovery.lost))", table.text, "",
       "The new group begins with the log of node \(best.node.rawValue), the most up to date of these, which ends at \(end).",
-      "AT RISK: writes that only lost members acknowledged, which are those behind that entry, are gone.",
+      "AT RISK: writes after that entry, which only lost members acknowledged, are gone.",
     ]
     if best.last.index > best.commit {
       lines.append(

@@ -11,20 +11,21 @@ struct FuzzCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "fuzz",
     abstract:
-      "Break simulated groups on purpose and check every step; or show that the checkers find known-bad variants.",
+      "Inject random faults into simulated groups and check every step, or verify that the checkers catch mutants.",
     discussion: """
-      One seed draws a group, its links, machines, settings and clients, and what is done to them: a safety phase under \
-      faults, then a phase without faults in which the group must recover within a bound. The same seed and profile \
-      always mean the same run. `eraft list profiles` and `eraft list mutants` list what may be named. Exit codes: 0 \
-      nothing was found, or --mutants caught every mutant and the correct build broke nothing; 1 a property was broken, a \
-      mutant escaped (so always with --mutant), or 10,000 seeds or more did not reach something worth reaching or left \
-      more than 2 % of the histories undecided; 2 the command line is of no use, or the campaign was interrupted.
+      Each seed generates a group with its links, machines, settings, clients and faults. A safety phase with \
+      faults is followed by a fault-free phase in which the group must recover within a time limit. The same seed \
+      and profile always produce the same run. See `eraft list profiles` and `eraft list mutants` for the names. \
+      Exit codes: 0 no violation was found, or --mutants caught every mutant and the correct build passed; 1 a \
+      property was violated, a mutant escaped (--mutant always exits with 1), or 10,000 or more seeds missed a \
+      coverage target or left more than 2 % of the histories undecided; 2 invalid command line, or the campaign was \
+      interrupted.
       """
   )
 
   @Option(
     help: ArgumentHelp(
-      "The seeds to run, such as 1..100000, the last one included; by default 1..10000, or from 1 on with --for.",
+      "The inclusive range of seeds, such as 1..100000; by default 1..10000, or from 1 upwards with --for.",
       valueName: "a..b"))
   var seeds: SeedRange?
 
@@ -34,26 +35,28 @@ struct FuzzCommand: ParsableCommand {
       "Run seeds for this long, such as 10m; with --seeds too, whichever ends first.", valueName: "time"))
   var time: String?
 
-  @Option(help: ArgumentHelp("How many threads work; by default one for each processor.", valueName: "n"))
+  @Option(help: ArgumentHelp("The number of worker threads; by default one per CPU core.", valueName: "n"))
   var jobs: Int?
 
-  @Option(help: ArgumentHelp("What the seeds draw from: everything by default.", valueName: "name"))
+  @Option(help: ArgumentHelp("The profile from which runs are generated; by default everything.", valueName: "name"))
   var profile: String?
 
-  @Option(help: ArgumentHelp("Run a known-bad variant, which the checkers must find.", valueName: "name"))
+  @Option(
+    help: ArgumentHelp("Run one mutant: a deliberately wrong variant that the checkers must catch.", valueName: "name"))
   var mutant: String?
 
   @Flag(
-    help: "Run every known-bad variant from several starts until it is caught, and the correct build on the same seeds."
+    help: "Run every mutant from several starting seeds until it is caught, and the correct build on the same seeds."
   )
   var mutants = false
 
-  @Option(help: ArgumentHelp("How many starts --mutants tries each variant from; 5 by default.", valueName: "n"))
+  @Option(help: ArgumentHelp("The number of starting seeds per mutant, with --mutants; 5 by default.", valueName: "n"))
   var starts: Int?
 
   @Option(
     help: ArgumentHelp(
-      "How many seeds --mutants runs from a start before a variant has escaped; 50000 by default.", valueName: "n"))
+      "The number of seeds per start after which a mutant counts as escaped, with --mutants; 50000 by default.",
+      valueName: "n"))
   var most: Int?
 
   @Option(help: ArgumentHelp("Write the result to a file as JSON.", valueName: "file"), completion: .file())

@@ -15,7 +15,8 @@ enum StorageRendering {
           ? "entries \(log.snapshot.index.next) to \(log.lastIndex)" : "no entries after the snapshot")
     }
     if let torn = log.discarded {
-      lines.append("a torn batch at byte \(torn.offset) of \(torn.file), which a start discards: nobody was told of it")
+      lines.append(
+        "a torn batch at byte \(torn.offset) of \(torn.file), which a start discards: it was never acknowledged")
     }
     lines.append("")
     lines.append(withRecords ? records(of: log) : segments(of: log))

@@ -12,26 +12,26 @@ struct NodeCommand: AsyncParsableCommand {
     commandName: "node",
     abstract: "Run a node of a real group: a voter, a learner, a secretary or an observer.",
     discussion: """
-      The file says who the node is, where it and the others listen, and how it behaves; `eraft admin new` writes such \
-      files, with all defaults. When the node listens, a line of JSON with its addresses is printed on standard \
-      output; what happens to it is logged on standard error.
+      The configuration file sets the node's identity, its own and its peers' addresses, and its settings; `eraft \
+      admin new` writes such files with all defaults. Once the node is listening, it prints its addresses as one \
+      line of JSON on standard output. It logs to standard error.
 
-      The first start of a member needs --create, which sets up its directory. A directory that was lost is not set up \
-      again under the same number: the member would forget what it voted for and acknowledged.
+      A member's first start needs --create, which initialises its directory. Never recreate a lost directory under \
+      the same node ID: the member would forget its votes and acknowledgements.
 
-      SIGTERM and Ctrl-C stop the node in good order: a leader hands leadership over first. SIGUSR1 is the notice that \
-      the machine is about to be taken away. Exit codes: 0 stopped as asked; 1 the node failed; 2 the file or the \
-      directory is invalid. A directory that peers reject, such as a restored disk image, is marked and stays rejected.
+      SIGTERM and Ctrl-C stop the node gracefully; a leader transfers leadership first. SIGUSR1 is a termination \
+      notice for the machine. Exit codes: 0 stopped on request; 1 the node failed; 2 the file or the directory is \
+      invalid. A directory that peers reject, such as a restored disk image, is marked and stays rejected.
       """
   )
 
   @Option(help: ArgumentHelp("The node's configuration.", valueName: "file"), completion: .file(extensions: ["yaml"]))
   var config: String
 
-  @Flag(help: "Set up the member's directory if there is none: its first start.")
+  @Flag(help: "Initialise the member's directory if it does not exist, for its first start.")
   var create = false
 
-  @Option(help: "How much is logged: trace, debug, info, notice, warning, error or critical.")
+  @Option(help: "The log level: trace, debug, info, notice, warning, error or critical.")
   var logLevel: Logger.Level = .info
 
   #if Mutants
