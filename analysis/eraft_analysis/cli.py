@@ -203,30 +203,34 @@ def _parser() -> argparse.ArgumentParser:
         added.set_defaults(command=command)
         return added
 
-    drawing = add("plot", _plot, "draw the figures that a run's files allow, and print their paths")
+    drawing = add("plot", _plot, "draw every plot that a run has data for, and print the paths")
     drawing.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
     _add_output(drawing, "RUN_DIR/figures")
     drawing.add_argument(
         "--only", metavar="NAME", action="append", choices=list(FIGURES), default=[], help=", ".join(FIGURES)
     )
-    summary = add("summary", _summary, "print the numbers of a run")
+    summary = add("summary", _summary, "print a run's summary")
     summary.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
-    reporting = add("report", _report, "write one page of HTML that can be sent: runs, sweeps, or both")
+    reporting = add("report", _report, "write a self-contained HTML report on runs, sweeps, or both")
     reporting.add_argument(
-        "paths", metavar="RUN_OR_SWEEP", type=Path, nargs="+", help="a run directory, or what a sweep or reproduce left"
+        "paths",
+        metavar="RUN_OR_SWEEP",
+        type=Path,
+        nargs="+",
+        help="a run directory, or the output of sweep or reproduce",
     )
     reporting.add_argument(
         "--out", metavar="FILE", type=Path, help="where to write (default: report.html in the first directory)"
     )
-    watching = add("watch", _watch, "serve the page of a run that goes on; eraft run --watch starts it")
+    watching = add("watch", _watch, "serve the live report of a run; started by eraft run --watch")
     watching.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
-    watching.add_argument("--socket", metavar="NUMBER", type=int, required=True, help="a descriptor that listens")
-    sequence = add("sequence", _sequence, "draw who sent what to whom: an election and a take-over, or a span of time")
+    watching.add_argument("--socket", metavar="NUMBER", type=int, required=True, help="a listening socket's descriptor")
+    sequence = add("sequence", _sequence, "draw sequence diagrams of an election and a takeover, or of a time span")
     sequence.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory, with a wire.csv")
-    sequence.add_argument("--from", dest="start", metavar="S", type=float, help="from this second of the run on")
-    sequence.add_argument("--to", dest="end", metavar="S", type=float, help="to this one; both or none")
+    sequence.add_argument("--from", dest="start", metavar="S", type=float, help="start time in seconds; requires --to")
+    sequence.add_argument("--to", dest="end", metavar="S", type=float, help="end time in seconds; requires --from")
     _add_output(sequence, "RUN_DIR/figures")
-    wire = add("wire", _wire, "hold what leaders sent on the wire against the formula: a table, a CSV and a figure")
+    wire = add("wire", _wire, "compare the leaders' captured egress with the formula: a table, a CSV and a plot")
     wire.add_argument(
         "run_dirs",
         metavar="RUN_DIR",
@@ -235,22 +239,20 @@ def _parser() -> argparse.ArgumentParser:
         help="runs with a wire.csv, such as with 0, 1, 2 secretaries",
     )
     _add_output(wire, "figures of the last run")
-    comparing = add(
-        "compare", _compare, "hold runs side by side, such as one spec in several worlds: a table and a figure"
-    )
+    comparing = add("compare", _compare, "compare runs, such as one spec in several worlds: a table and a plot")
     comparing.add_argument("first", metavar="RUN_DIR", type=Path, help="the run directory that ratios are relative to")
     comparing.add_argument(
         "others",
         metavar="RUN_DIR",
         type=Path,
         nargs="+",
-        help="the other ones; of more than two runs in all, those of one spec and world are pooled",
+        help="the other runs; with more than two in total, runs of the same spec and world are pooled",
     )
     comparing.add_argument("--csv", metavar="FILE", type=Path, help="also write the table as CSV")
     _add_output(comparing, "figures of the last run")
-    reproducing = add("reproduce", _reproduce, "hold sweeps against what was published: verdicts and figures")
+    reproducing = add("reproduce", _reproduce, "compare sweeps with the published results: verdicts and plots")
     reproducing.add_argument(
-        "directory", metavar="DIR", type=Path, help="where the sweeps are, each below its experiment's id"
+        "directory", metavar="DIR", type=Path, help="the directory with one sweep per experiment id"
     )
     reproducing.add_argument(
         "--only",
@@ -258,18 +260,18 @@ def _parser() -> argparse.ArgumentParser:
         action="append",
         choices=_Experiments(),
         default=[],
-        help="print and draw this experiment; may be given again (default: all that have results)",
+        help="print and draw this experiment; can be repeated (default: all that have results)",
     )
     _add_formats(reproducing)
     sweeping = add("sweep", _sweep, "draw one column of a sweep's table against another")
-    sweeping.add_argument("directory", metavar="DIR", type=Path, help="where the sweep is")
+    sweeping.add_argument("directory", metavar="DIR", type=Path, help="the sweep's directory")
     for name, what in (
-        ("--x", "the column across"),
-        ("--y", "the column upwards"),
-        ("--by", "the column that marks tell apart"),
+        ("--x", "the column on the x axis"),
+        ("--y", "the column on the y axis"),
+        ("--by", "the column that selects the marker"),
     ):
         sweeping.add_argument(name, metavar="COLUMN", required=True, help=what)
-    sweeping.add_argument("--panels", metavar="COLUMN", help="the column of which every value has a panel of its own")
+    sweeping.add_argument("--panels", metavar="COLUMN", help="draw one panel per value of this column")
     _add_formats(sweeping)
     return parser
 

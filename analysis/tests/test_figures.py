@@ -48,7 +48,7 @@ def test_the_run_is_named(figures: Figures, name: str) -> None:
         ("availability", {"Share", "Time since the start of the run (s)"}),
         ("traffic", {"Egress (Mbit/s)", "CPU busy (%)", "Time since the start of the run (s)"}),
         ("links", {"One-way delay (ms)", "Error (µs)", "Directed links, by configured delay"}),
-        ("commits", {"Share of batches", "From the first sending of entries to the answer that made a majority (ms)"}),
+        ("commits", {"Share of batches", "Time from first send to acknowledgement by a majority (ms)"}),
     ],
 )
 def test_axes_have_units(figures: Figures, name: str, labels: set[str]) -> None:
@@ -62,7 +62,7 @@ def test_axes_have_units(figures: Figures, name: str, labels: set[str]) -> None:
         ("latency-cdf", [*SITES, "SLO"]),
         ("throughput", ["offered (by intended start)", *(f"goodput, {site}" for site in SITES), "fault: crash"]),
         ("elections", ["leader at us-east-1", "leader at us-west-2", "no leader", "fault: partition", "election won"]),
-        ("availability", ["succeeded within the SLO", "outage: no operation of the kind succeeded"]),
+        ("availability", ["succeeded within the SLO", "outage: no operation of this type succeeded"]),
         ("traffic", [*NODES, "thick: while leader"]),
     ],
 )

@@ -66,7 +66,7 @@ def test_a_secretary_that_was_told_of_its_end(tmp_path: Path, drawn: Drawn) -> N
     path = small(tmp_path / "run")
     file = path / "revocations.csv"
     file.write_text(file.read_text().replace("4.000000,,", "5.900000,4.000000,"))
-    assert "us-west-2.2 is told of its end at 4.000 s" in words(drawn("sequence-secretary", Run(path)))
+    assert "us-west-2.2 is given notice at 4.000 s" in words(drawn("sequence-secretary", Run(path)))
 
 
 def test_a_fault_takes_a_secretary_too(tmp_path: Path, drawn: Drawn) -> None:

@@ -40,12 +40,12 @@ def draw(run: Run) -> Figure:
         frame.panel_title(panel, operation)
         panel.set_ylabel("Share")
     handles: list[Line2D | Patch] = [
-        frame.handle(run, "succeeded, of the operations offered", **_SUCCESS),
+        frame.handle(run, "succeeded (share of offered)", **_SUCCESS),
         frame.handle(run, "succeeded within the SLO", **_WITHIN),
     ]
     if kinds:
         _bars(made.panels[-1], run, outages, kinds, made.clock)
-        handles.append(Patch(label="outage: no operation of the kind succeeded", **_OUTAGE))
+        handles.append(Patch(label="outage: no operation of this type succeeded", **_OUTAGE))
     return made.finish(handles)
 
 

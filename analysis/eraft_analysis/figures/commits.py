@@ -22,7 +22,9 @@ def draw(run: Run) -> Figure | None:
     if rows.is_empty():
         is_bare = run.trace("wire").is_empty()
         reason = (
-            run.why_empty("wire") if is_bare else "wire.csv shows no entry that a majority answered after the warm-up"
+            run.why_empty("wire")
+            if is_bare
+            else "wire.csv shows no entry that a majority acknowledged after the warm-up"
         )
         return frame.without_data(run, TITLE, [reason])
     made = frame.figure(run, TITLE, height=2.9)
@@ -41,7 +43,7 @@ def draw(run: Run) -> Figure | None:
     # The slowest would leave no room for all others.
     panel.set_xlim(right=1.05 * max(rows["latency_ms"].quantile(0.99), rows["rtt_ms"].max() or 0))
     panel.set_ylim(0, 1.005)
-    panel.set_xlabel("From the first sending of entries to the answer that made a majority (ms)")
+    panel.set_xlabel("Time from first send to acknowledgement by a majority (ms)")
     panel.set_ylabel("Share of batches")
     frame.legend(made, handles)
     return made

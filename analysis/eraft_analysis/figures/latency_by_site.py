@@ -18,7 +18,7 @@ from eraft_analysis.run import Run
 from eraft_analysis.timeline import Clock, event_handles, tint
 
 NAME = "latency-by-site"
-TITLE = "Latency over time by site of the client"
+TITLE = "Latency over time by client site"
 
 #: So many panels stand beside each other; more sites go on in further rows.
 _COLUMNS = 4

@@ -15,7 +15,7 @@ from eraft_analysis.run import Run
 from eraft_analysis.totals import weighted_percentiles
 
 NAME = "latency-cdf"
-TITLE = "Distribution of latency by operation and site of the client"
+TITLE = "Latency distribution by operation and client site"
 
 #: Where a line has its points: evenly in the body, and closer in the tail.
 _SHARES = np.concatenate((np.linspace(0, 0.99, 397), np.linspace(0.99, 1, 201)[1:]))

@@ -60,7 +60,7 @@ def draw(run: Run) -> Figure | None:
     below.axhline(0, **step)
     _marks(below, rows, rows["error_p50_us"], rows["error_p99_us"])
     _error_axis(below, rows)
-    frame.panel_title(below, "error: measured minus what the link's model says")
+    frame.panel_title(below, "error: measured minus modelled delay")
     below.set_xlim(0.3, len(rows) + 0.7)
     below.xaxis.set_major_locator(MaxNLocator(nbins=12, integer=True, min_n_ticks=1))
     below.set_xlabel("\n".join(["Directed links, by configured delay", *_exceptions(rows)]))

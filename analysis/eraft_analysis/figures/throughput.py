@@ -57,7 +57,7 @@ def draw(run: Run) -> Figure:
             style = {"color": theme.colour(number), "linestyle": theme.dash(number), "linewidth": 1.0}
             frame.series(below, run, clock.seconds, rows, rows["goodput_per_s"], **style)
             handles.append(frame.handle(run, f"goodput, {site}", **style))
-        frame.panel_title(below, "goodput by site of the client")
+        frame.panel_title(below, "goodput by client site")
         below.set_ylabel("Rate (ops/s)")
         rate_axis(below)
     return made.finish(handles)

@@ -14,18 +14,18 @@ from eraft_analysis.run import Run
 #: So many events of a kind are shown one by one; more of them are counted by spans of time.
 MOST = 1500
 _SPANS = 300
-#: So many groups have a row for their leaders.
+#: The maximum number of groups that get a row for their leaders.
 _MOST_GROUPS = 8
 
 #: What a change of the membership is called.
 _CHANGES = {
-    "initial": "is there from the start",
+    "initial": "was present at the start",
     "add-voter": "became a voter",
     "add-learner": "joined as a learner",
     "remove": "was removed",
     "hire": "was hired",
     "dismiss": "was dismissed",
-    "revoke": "was taken back by its provider",
+    "revoke": "was revoked by its provider",
 }
 
 

@@ -24,10 +24,10 @@ _MOST_ROWS = 200
 
 #: What a verdict means, and whether it is good, bad or neither.
 VERDICTS = {
-    "pass": ("good", "Every check passed: the replicas agree, and no write that was acknowledged got lost"),
-    "fail": ("bad", "A check found that the system broke a promise; eraft check says which"),
-    "unknown": ("unsure", "A check could not finish, so that nobody knows whether all is right"),
-    "invalid": ("bad", "The links were not what the run says: its numbers stand for nothing"),
+    "pass": ("good", "Every check passed: the replicas agree, and no acknowledged write was lost"),
+    "fail": ("bad", "A check found a correctness violation; eraft check shows the details"),
+    "unknown": ("unsure", "A check could not finish, so the result is inconclusive"),
+    "invalid": ("bad", "The links did not behave as configured, so the results are invalid"),
 }
 
 
@@ -72,14 +72,14 @@ class RunSection:
     def verdict(self) -> tuple[str, str, str]:
         """The verdict, its tone and its meaning."""
         if self.is_going_on:
-            return "running", "live", "The checks come at its end; until then this page shows what is new"
+            return "running", "live", "The checks run at the end; until then this page updates live"
         told = self.manifest.verdict or "unchecked"
         record = _mapping(self.manifest.spec.get("record"))
         if record.get("checks") == "none" and told not in ("fail", "invalid"):
-            return "unchecked", "unsure", "The spec asks for no checks"
+            return "unchecked", "unsure", "The spec disables all checks"
         tone, meaning = VERDICTS.get(told, ("unsure", "No check was made" if told == "unchecked" else ""))
         if told == "pass" and record.get("history"):
-            meaning += ". To its clients, all machines together looked like one (linearizability)"
+            meaning += ". The client history is linearizable"
         return told, tone, meaning
 
     @property
@@ -108,7 +108,7 @@ class RunSection:
             rate = self.totals.goodput(whole)
             if rate is not None:
                 offered = whole.offered / self.run.measured
-                note = f"of {offered:,.0f}/s asked for: ended well within {self.objective}"
+                note = f"of {offered:,.0f}/s offered: succeeded within {self.objective}"
                 found.append(Figure("Goodput", f"{rate:,.0f}/s", note))
             if self.manifest.slo_ms:
                 error = self.totals.standard_error("within_slo_ratio")
@@ -130,10 +130,12 @@ class RunSection:
         )
         revoked = len(self.run.trace("revocations", ["at_s"]))
         if revoked:
-            found.append(Figure("Revocations", f"{revoked:,}", "spot instances that were taken back"))
+            found.append(Figure("Revocations", f"{revoked:,}", "spot instances revoked by the provider"))
         if self.totals.cost is not None:
             total, instances = self.totals.cost
-            found.append(Figure("Cost", dollars(total), f"{dollars(instances)} for instances, the rest for data"))
+            found.append(
+                Figure("Cost", dollars(total), f"{dollars(instances)} for instances, the rest for data transfer")
+            )
         return found
 
     @property
@@ -161,7 +163,7 @@ class RunSection:
             ("Elections", "elections.csv", events.elections),
             ("Faults", "faults.csv", events.faults),
             ("Outages", "outages.csv", events.outages),
-            ("Changes of the membership", "membership.csv", events.changes),
+            ("Membership changes", "membership.csv", events.changes),
             ("Revocations", "revocations.csv", events.revocations),
         ):
             happened = make(self.run)
@@ -192,8 +194,8 @@ class RunSection:
     def again(self) -> str:
         """What running it again gives."""
         if self.manifest.world == "simulated":
-            return "The same spec, seed and program leave the same traces. Save the spec as it was run, then:"
-        return "Real processes never do quite the same twice. Save the spec as it was run, then:"
+            return "The same spec, seed and binary produce identical traces. Save the spec as it was run, then:"
+        return "Runs with real processes are not deterministic. Save the spec as it was run, then:"
 
     @property
     def commands(self) -> str:

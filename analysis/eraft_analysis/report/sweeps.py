@@ -194,7 +194,7 @@ class SweepSection:
                 (row for row in self.results if row["policy"] == name and (self.directory / row["run"]).is_dir()), None
             )
             if row is None:
-                warn(f"{self.directory}: the runs of {name} are gone: the page does not tell what it did")
+                warn(f"{self.directory}: the runs of {name} are gone: the report omits its actions")
                 continue
             section = RunSection(row.traces, place, prefix=self.id)
             cost, goodput = _number(row, "cost_usd") or 0.0, _number(row, "goodput_per_s") or 0.0

@@ -91,9 +91,9 @@ class _Handler(BaseHTTPRequestHandler):
         host = self.headers.get("Host", "").rpartition(":")[0]
         address = urlsplit(self.path)
         if host not in _HOSTS:
-            self._answer(403, "text/plain", "This page is for browsers on the machine of the run.\n")
+            self._answer(403, "text/plain", "This page is served to localhost only.\n")
         elif address.path not in ("/", "/news"):
-            self._answer(404, "text/plain", "There is nothing here; the page is at /\n")
+            self._answer(404, "text/plain", "Not found; the report is at /\n")
         else:
             with self.server.count:
                 self.server.open += 1

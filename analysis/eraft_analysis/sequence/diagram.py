@@ -88,7 +88,7 @@ def draw(run: Run, title: str, moment: Moment) -> Figure:
         among &= pl.col("group") == moment.group
     shown = thin(frames(rows.filter(among).sort("sent_s", maintain_order=True)), [mark.at for mark in moment.marks])
     if not shown:
-        return frame.without_data(run, title, [f"nothing was said {moment.title}"])
+        return frame.without_data(run, title, [f"no messages {moment.title}"])
     made = frame.figure(run, title, height=_HEIGHT)
     panel = made.subplots()
     length = moment.end - moment.start
@@ -235,7 +235,7 @@ def _left_out(rows: pl.DataFrame, shown: Sequence[Frame]) -> str:
     parts = [f"{counts[name]:,} {name}" for name in names[:_MOST_COUNTED]]
     rest = sum(counts[name] for name in names[_MOST_COUNTED:])
     parts += [f"{rest:,} others"] if rest else []
-    lines = [f"Drawn: {len(shown)} of {len(rows):,} messages. Left out as repetitions or beside the point:", ""]
+    lines = [f"Drawn: {len(shown)} of {len(rows):,} messages. Omitted as repeated or unrelated:", ""]
     for part in parts:
         longer = f"{lines[-1]}, {part}" if lines[-1] else part
         if frame.text_width(longer, 7) > theme.WIDTH - 0.9:

@@ -117,7 +117,7 @@ def _losses(run: Run) -> Iterator[tuple[float, str, str]]:
         if row["noticed_s"] is None:
             yield row["at_s"], row["node"], "revoked"
         else:
-            yield row["noticed_s"], row["node"], "told of its end"
+            yield row["noticed_s"], row["node"], "given notice"
     for row in members.filter(pl.col("change").is_in(["dismiss", "revoke"])).iter_rows(named=True):
         yield row["at_s"], row["node"], "dismissed" if row["change"] == "dismiss" else "revoked"
     # What a revocation as a fault did stands among the revocations: with notice the node goes on for a while.

@@ -310,7 +310,7 @@
       this.nameBars(figure);
       const sites = this.data.replay.sites.map((site, place) => key(series(place), site, "block"));
       const led = lanes[0].kind === "Leader" ? [make("span", { class: "legend" }, "leader at ", ...sites)] : [];
-      this.settle(place, "Events", `Events over time: ${lanes.map((lane) => `${lane.marks.length} of ${lane.name.toLowerCase()}`).join(", ")}. They stand in words further below.`, ...led);
+      this.settle(place, "Events", `Events over time: ${lanes.map((lane) => `${lane.marks.length} of ${lane.name.toLowerCase()}`).join(", ")}. They are listed as text below.`, ...led);
     }
 
     /** The columns of the events that went on for a time, and of those that were moments. */
@@ -680,7 +680,7 @@
       const groups = new Set(this.data.leaders.map((reign) => reign[5]));
       const said = leaders.slice(0, 3).map((reign) => `${reign[0]} leads${groups.size > 1 ? ` ${reign[5]}` : ""} in term ${reign[2]}`);
       if (leaders.length > 3) said.push(`${leaders.length - 3} more groups have leaders`);
-      if (leaders.length < groups.size) said.push(groups.size > 1 ? `${groups.size - leaders.length} groups have no leader` : "nobody leads");
+      if (leaders.length < groups.size) said.push(groups.size > 1 ? `${groups.size - leaders.length} groups have no leader` : "no leader");
       for (const [node, kind] of down) said.push(`${node} is ${kind === "pause" ? "paused" : "down"}`);
       for (const cut of cuts) said.push(cut[2].map((side) => side.map((site) => this.data.sites[site]).join(" and ")).join(" cannot reach "));
       this.now.textContent = `${moment(at)}: ${said.join("; ") || "nothing is known"}.`;
@@ -777,7 +777,7 @@
         paint(marks.glyph, { fill_color: tone(mine[0]), line_color: "surface" });
         figure.add_tools(new Bokeh.HoverTool({ renderers: [marks], tooltips: (_, { index: at }) => explanation(name, [
           `${data.x}: ${number(mine[at].x)}`, `${data.y}: ${number(mine[at].y)}`,
-          `${mine[at].runs.length} runs${mine[at].best ? "; nobody has more for the same or less" : ""}`]) }));
+          `${mine[at].runs.length} runs${mine[at].best ? "; on the Pareto frontier" : ""}`]) }));
       }
       if (data.frontier) this.name(figure, scores);
       return figure;
@@ -870,7 +870,7 @@
         document.querySelector("h1").textContent = news.title;
         reword(article, news.html);
         await run.renew(news.data, news.is_final);
-        if (news.is_final) status.textContent = "The run has ended. What you see is its report, and needs the program no more.";
+        if (news.is_final) status.textContent = "The run has ended. This is its final report, which no longer needs the server.";
       });
     });
     source.addEventListener("problem", ({ data }) => {
@@ -880,7 +880,7 @@
     source.addEventListener("error", () => {
       if (source.readyState !== EventSource.CLOSED && ++failures < 4) return;
       source.close();
-      status.textContent = "The program that ran this is gone: nothing new comes.";
+      status.textContent = "The connection to eraft was lost: there will be no more updates.";
     });
   }
 
