@@ -56,7 +56,7 @@ extension ManyGroupsRun {
     if let violation { fail(violation.invariant.rawValue, "\(group): \(violation.explanation)") }
   }
 
-  /// Checks that no group of a process is left alone while somebody depends on it.
+  /// Checks that no group of a process lacks a timer while it has work to do.
   func checkQuiescenceAndTimers(_ process: ManyGroupsProcess) {
     var resting = 0
     for group in plan.groups {
@@ -73,6 +73,16 @@ extension ManyGroupsRun {
     coverage.count(.groupsQuiesced, resting - process.restingCount)
     coverage.count(.groupsWoken, process.restingCount - resting)
     process.restingCount = resting
+  }
+
+  /// Checks that a leader that quiesces leaves no connected member without the commit index: nothing would bring it later.
+  func checkInformed(_ member: NodeID, of rest: Rest, in group: GroupID, by leader: ManyGroupsProcess) {
+    guard let connection = link(leader.id, member).connection, leader.connections[member.slot].number == connection,
+      let commit = nodes[member.slot].process?[group].pointee.node.commitIndex, commit < rest.last
+    else { return }
+    fail(
+      FuzzFailure.Check.quiescence,
+      "\(group): \(leader.id) quiesces at \(rest.last), but \(member) has committed \(commit)")
   }
 
   private func reasonToBeAwake(_ group: GroupID, on process: ManyGroupsProcess) -> String? {

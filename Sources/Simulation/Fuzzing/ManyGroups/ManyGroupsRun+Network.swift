@@ -35,6 +35,7 @@ extension ManyGroupsRun {
     }
     for (group, member, rest) in effects.rests {
       record("\(sender) tells \(member) that it quiesces at \(rest.last)", in: group)
+      checkInformed(member, of: rest, in: group, by: process)
       sendFrame(from: process, to: member) { $0.host.receive(rest, of: group, from: sender) }
     }
     for addressed in effects.replies {

@@ -16,22 +16,39 @@ extension ManyGroupsRun {
       return obstacleToQuiescence()
     }
     isHealthy = true
-    for kinds in [[.localRead], [.write, .read]] as [[CallKind]] where failure == nil {
-      let probes = kinds.flatMap { kind in
-        plan.groups.flatMap { group in plan.nodes.map { call(kind, in: group, at: $0) } }
-      }
-      // Long enough for a follower to campaign that was left awake.
-      advance(to: now + max(Self.callTimeout, plan.raft.electionTimeout.upperBound + .seconds(1)))
-      if let lost = probes.first(where: { $0.outcome == .unknown }) {
-        fail(FuzzFailure.Check.liveness, "\(lost.group): a request at \(lost.node) timed out")
-      }
-      wait(for: FuzzFailure.Check.liveness, obstacleToQuiescence)
-    }
+    // Not at the leader, whose heartbeats would hide a follower that stays awake.
+    probe([.localRead], includingLeader: false)
+    probe([.write, .read], includingLeader: true)
     isHealthy = false
+    checkRestart()
     guard failure == nil else { return }
     checkReplicas()
     checkFailover()
     if failure == nil { coverage.count(.recoveries) }
+  }
+
+  /// Sends requests to every quiescent group through every node. All have to succeed, and the groups to quiesce again.
+  private func probe(_ kinds: [CallKind], includingLeader: Bool) {
+    guard failure == nil else { return }
+    var probes: [Call] = []
+    for group in plan.groups {
+      for node in plan.nodes where includingLeader || node != leader(of: group)?.id {
+        for kind in kinds { probes.append(call(kind, in: group, at: node)) }
+      }
+    }
+    // Long enough for a follower to campaign that was left awake.
+    advance(to: now + max(Self.callTimeout, plan.raft.electionTimeout.upperBound + .seconds(1)))
+    if let lost = probes.first(where: { $0.outcome == .unknown }) {
+      fail(FuzzFailure.Check.liveness, "\(lost.group): a request at \(lost.node) timed out")
+    }
+    wait(for: FuzzFailure.Check.liveness, obstacleToQuiescence)
+  }
+
+  /// Restarts the last node, which is the initial learner if there is one: it has to rejoin its quiescent groups.
+  private func checkRestart() {
+    guard failure == nil else { return }
+    crash(nodes[nodes.count - 1], random.pick([.kill, .powerLoss]), for: randomDowntime())
+    wait(for: FuzzFailure.Check.liveness, obstacleToQuiescence)
   }
 
   /// Lets time pass until there is no obstacle.

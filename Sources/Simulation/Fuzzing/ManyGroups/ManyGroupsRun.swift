@@ -38,7 +38,7 @@ final class ManyGroupsRun {
   /// By group: its checker, and up to where its commands were audited.
   var checkers: [InvariantChecker]
   var audited: [LogIndex]
-  /// Whether every group has a leader and nothing is wrong, so that nobody has a reason to campaign.
+  /// Whether every group has a leader and nothing is wrong, so that no member has a reason to campaign.
   var isHealthy = false
   var coverage = Coverage()
   private(set) var failure: FuzzFailure?
