@@ -53,6 +53,13 @@ struct TLSHandlerTests {
     #expect(Self.refusal(of: files) == "/nonexistent: no such file or directory")
   }
 
+  @Test func aKeyOfAnotherAlgorithmIsRejected() throws {
+    var files = folder.files("node-1")
+    files.key += ".rsa"
+    _ = try OpenSSLCommand.run(["genrsa", "-out", files.key, "2048"])
+    #expect(Self.refusal(of: files) == "\(files.key) is not the private key of \(files.certificate)")
+  }
+
   private static func refusal(of files: TLSFiles) -> String? {
     do throws(SecurityRefusal) {
       _ = try TransportSecurity(files)

@@ -1,0 +1,65 @@
+import Testing
+
+@testable import Raft
+
+/// An observer leaves a source that will get no more entries, without waiting for it to go silent.
+@Suite struct ObserverSourceTests {
+  /// Four voters, and an observer that prefers the last of them.
+  private func group() -> ElasticGroup {
+    var elastic = ElasticGroup(voters: 4)
+    elastic.observe([n(3), n(1)])
+    elastic.begin()
+    return elastic
+  }
+
+  private func removePreferredSource(_ elastic: inout ElasticGroup) throws {
+    try #require(elastic.observers[0].node.source == n(3))
+    _ = try elastic.with(0) { node, _ in try node.propose(ConfigurationChange([.remove(n(3))])) }
+    elastic.run(for: .milliseconds(1))
+  }
+
+  /// Checks every 50 ms, through several attempts to return to the preferred source, that a write arrives immediately.
+  private func expectNoStall(_ elastic: inout ElasticGroup) throws {
+    var stalls = 0
+    for _ in 0..<300 {
+      let position = try elastic.propose("a")
+      elastic.run(for: .milliseconds(50))
+      if elastic.observers[0].node.last != position { stalls += 1 }
+    }
+    #expect(stalls == 0)
+  }
+
+  @Test("A member sends its observers away as soon as its log holds its removal")
+  func removed() throws {
+    var elastic = group()
+    try removePreferredSource(&elastic)
+    #expect(elastic.observers[0].node.source == n(1))
+    try expectNoStall(&elastic)
+  }
+
+  @Test(
+    "A source that never learns of its removal is left when a read index shows that it lags, and is not returned to")
+  func removedUnaware() throws {
+    var elastic = group()
+    elastic.isLost = { $0.from == n(0) && $0.to == n(3) }
+    try removePreferredSource(&elastic)
+    #expect(elastic.observers[0].node.source == n(3))
+    let now = elastic.now
+    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
+    elastic.settleObserver(0)
+    let settings = elastic.observers[0].node.settings
+    elastic.run(for: settings.sourceTimeout + settings.requestInterval)
+    #expect(elastic.observers[0].node.source == n(1))
+    try expectNoStall(&elastic)
+  }
+
+  @Test("A closed connection to the source is not waited out")
+  func connectionLost() {
+    var elastic = group()
+    let now = elastic.now
+    elastic.observers[0].node.connectionLost(to: n(2), at: now)
+    #expect(elastic.observers[0].node.source == n(3))
+    elastic.observers[0].node.connectionLost(to: n(3), at: now)
+    #expect(elastic.observers[0].node.source == n(1))
+  }
+}
