@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftDeployment
 import RaftRuntime
 import RaftServer
@@ -43,6 +44,34 @@ extension Replica {
   public func add(_ newcomer: NodeID, at address: String, within limit: Duration = .seconds(60))
     async throws(ReplicaError)
   {
+    try await join(newcomer, at: address, .addVoter(newcomer), within: limit)
+  }
+
+  /// Replaces a voter, alive or dead, in all groups with a node that runs as for ``add(_:at:within:)``. The new node catches up as a
+  /// learner, and then takes over the vote in one change. The old node may be shut down when this returns.
+  public func replace(
+    _ voter: NodeID, with newcomer: NodeID, at address: String, within limit: Duration = .seconds(60)
+  ) async throws(ReplicaError) {
+    try await join(newcomer, at: address, .replace(voter, with: newcomer), within: limit)
+  }
+
+  /// Removes a node from all groups. A leader transfers leadership first. The node may be shut down when this returns.
+  ///
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if no majority of the remaining voters is reachable.
+  public func remove(_ member: NodeID, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
+    try await remove(member, force: false, within: limit)
+  }
+
+  /// Removes a node like ``remove(_:within:)``, and with `force` even if that leaves no reachable majority.
+  public func remove(_ member: NodeID, force: Bool, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
+    try await inAllGroups(Attempt(limit)) { (group, attempt) async throws(ReplicaError) in
+      try await self.reach(.remove(member), isForced: force, in: group, &attempt)
+    }
+  }
+
+  private func join(_ newcomer: NodeID, at address: String, _ goal: MembershipGoal, within limit: Duration)
+    async throws(ReplicaError)
+  {
     var attempt = Attempt(limit)
     let place = try configuration.place(address, "address", isPublic: false)
     let peer = PeerAddress(
@@ -51,23 +80,7 @@ extension Replica {
     let node = try await calls.running(&attempt)
     _ = await node.carryOut(.introduce([peer]), at: configuration.node)
     try await inAllGroups(attempt) { (group, attempt) async throws(ReplicaError) in
-      try await self.add(newcomer, to: group, &attempt)
-    }
-  }
-
-  private func add(_ newcomer: NodeID, to group: GroupID, _ attempt: inout Attempt) async throws(ReplicaError) {
-    if try await !leaderStatus(in: group, &attempt).members(include: newcomer) {
-      try await change(.addLearner(newcomer), in: group, &attempt) { $0.members(include: newcomer) }
-    }
-    // A log shorter than the lag that a voter may have tells nothing: one that nobody reaches would cost the group its quorum.
-    while try await !leaderStatus(in: group, &attempt).mayPromote(newcomer) { try await attempt.pause() }
-    try await change(.addVoter(newcomer), in: group, &attempt) { $0.configuration?.isVoter(newcomer) == true }
-  }
-
-  /// Removes a node from all groups. One that leads hands leadership over first.
-  public func remove(_ member: NodeID, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
-    try await inAllGroups(Attempt(limit)) { (group, attempt) async throws(ReplicaError) in
-      try await self.remove(member, from: group, &attempt)
+      try await self.reach(goal, in: group, &attempt)
     }
   }
 
@@ -99,18 +112,6 @@ extension Replica {
       return nil
     }
     if let error { throw error }
-  }
-
-  private func remove(_ member: NodeID, from group: GroupID, _ attempt: inout Attempt) async throws(ReplicaError) {
-    let status = try await leaderStatus(in: group, &attempt)
-    if status.node.node == member,
-      let other = status.members.first(where: {
-        $0.node != member && $0.isActive && status.configuration?.isVoter($0.node) == true
-      })
-    {
-      try await transferLeadership(to: other.node, in: group, &attempt)
-    }
-    try await change(.remove(member), in: group, &attempt) { !$0.members(include: member) }
   }
 
   /// Hands leadership to another voter, and waits until it leads.
@@ -157,40 +158,56 @@ extension Replica {
     }
   }
 
-  /// Has the leader change the configuration, again while it is refused for a passing reason, until that is in force.
-  private func change(
-    _ step: ConfigurationChange.Step, in group: GroupID, _ attempt: inout Attempt, until isDone: (NodeStatus) -> Bool
-  ) async throws(ReplicaError) {
+  /// Runs the ``MembershipProcedure`` in one group, until the attempt's deadline.
+  private func reach(_ goal: MembershipGoal, isForced: Bool = false, in group: GroupID, _ attempt: inout Attempt)
+    async throws(ReplicaError)
+  {
+    var procedure = MembershipProcedure(
+      goal, settings: try configuration.nodeConfiguration().group.settings, timeout: nil, isForced: isForced,
+      at: MonotonicClock.now)
+    var leader: NodeID?
     while true {
-      let status = try await leaderStatus(in: group, &attempt)
-      if isDone(status), status.configuration?.isJoint == false { return }
       let node = try await calls.running(&attempt)
-      if case .refused(let refusal) = await node.carryOut(
-        .change(ConfigurationChange([step])), in: group, at: status.node.node)
-      {
-        switch refusal {
-        case .configuration(.proposal), .configuration(.changePending), .configuration(.mustLeaveJointFirst),
-          .configuration(.learnerBehind), .busy:
-          break
-        // A change that was made meanwhile cannot be made again.
-        case .configuration(.invalidStep):
-          let now = try await leaderStatus(in: group, &attempt)
-          guard isDone(now) else { throw ReplicaError(.refused("\(refusal)")) }
-        default: throw ReplicaError(.refused("\(refusal)"))
+      let view = await view(of: group, from: node, leader: &leader)
+      var order: AdminOrder?
+      switch procedure.nextStep(view, at: MonotonicClock.now) {
+      case .wait: break
+      case .propose(let change): order = .change(change)
+      case .transferLeadership(let successor): order = .transferLeadership(to: successor)
+      case .done: return
+      case .failed(let failure): throw ReplicaError(.refused("\(failure)"))
+      }
+      if let order, let view {
+        if case .refused(let refusal) = await node.carryOut(order, in: group, at: view.leader) {
+          guard refusal.isFromRaft else { throw ReplicaError(.refused("\(refusal)")) }
+        } else {
+          attempt.mayHaveHappened = true
         }
-      } else {
-        attempt.mayHaveHappened = true
       }
       try await attempt.pause()
     }
   }
-}
 
-extension NodeStatus {
-  fileprivate func members(include node: NodeID) -> Bool { configuration?.members.contains(node) == true }
-
-  /// Whether a member votes already, or has answered with some of the log.
-  fileprivate func mayPromote(_ node: NodeID) -> Bool {
-    configuration?.isVoter(node) == true || members.contains { $0.node == node && $0.isActive && $0.match > .zero }
+  /// Asks the leader and the members that it hears from. `leader` is the last one known, since a node that has been removed
+  /// no longer hears who leads.
+  private func view(of group: GroupID, from node: RunningNode, leader: inout NodeID?) async -> GroupView? {
+    @Sendable func status(of member: NodeID) async -> NodeStatus? {
+      if case .status(let status) = await node.carryOut(.status, in: group, at: member) { status } else { nil }
+    }
+    var found: NodeStatus?
+    if let leader { found = await status(of: leader) }
+    if found?.part != .leader {
+      leader = found?.leader
+      if leader == nil { leader = await status(of: configuration.node)?.leader }
+      if let leader { found = await status(of: leader) }
+    }
+    guard let found, found.part == .leader else { return nil }
+    let others = await withTaskGroup(of: NodeStatus?.self) { tasks in
+      for member in found.activePeers { tasks.addTask { await status(of: member) } }
+      var others: [NodeStatus] = []
+      for await case let status? in tasks { others.append(status) }
+      return others
+    }
+    return GroupView(leader: found, others: others)
   }
 }

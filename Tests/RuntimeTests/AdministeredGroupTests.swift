@@ -19,7 +19,7 @@ import Testing
     try await group.start(second, .voter, creates: true)
     let administered = try group.administered(by: first)
     let newcomer = KnownNode(node: second, address: try group.place(of: second))
-    #expect(try await administered.add(newcomer, asVoter: true).configuration?.voters == [first, second])
+    #expect(try await administered.add(newcomer, asVoter: true).configuration.voters == [first, second])
     try await administered.transfer(to: second)
     // Another command knows nothing but the file.
     let later = try group.administered(by: first)
@@ -28,7 +28,7 @@ import Testing
     #expect(await later.roll().allSatisfy { $0.status != nil })
     #expect(try await later.known(second).address == newcomer.address)
     // The leader hands over before it leaves.
-    #expect(try await later.remove(second).configuration?.voters == [first])
+    #expect(try await later.remove(second).configuration.voters == [first])
     #expect(try await later.leader().node.node == first)
     await group.stopAll()
   }
@@ -50,7 +50,7 @@ import Testing
     let administered = try group.administered(by: second)
     #expect(try await administered.leader().node.address == place)
     #expect(try await administered.known(third).address == place)
-    #expect(try await administered.remove(third).configuration?.voters == [first, second])
+    #expect(try await administered.remove(third).configuration.voters == [first, second])
     await group.stopAll()
   }
 
@@ -85,19 +85,17 @@ import Testing
 
   @Test func aMemberThatLostItsDirectoryIsToldToTakeANewNumber() async throws {
     let group = try await TestGroup.voters(3)
-    _ = try await group.leader()
+    try await waitUntilConnected(group)
     await group.stop(third)
     try group.removeData(of: third)
     try await group.start(third, .voter, creates: true)
+    let end = try await #require(group.nodes[third]).waitForEnd()
+    #expect(end.failure?.contains("under a new node ID") == true)
+    await group.stop(third)
+    let refusal = await #expect(throws: NodeRefusal.self) { try await group.start(third, .voter, creates: true) }
+    #expect(refusal?.description.contains("permanently rejected") == true)
     let administered = try group.administered(by: first)
-    let same = KnownNode(node: third, address: try group.place(of: third))
-    await #expect(throws: GroupProblem.cannotJoin(third, .otherStorage)) {
-      try await administered.add(same, asVoter: true)
-    }
-    #expect(try await administered.remove(third).configuration?.members == [first, second])
-    await #expect(throws: GroupProblem.cannotJoin(third, .otherStorage)) {
-      try await administered.add(same, asVoter: true)
-    }
+    #expect(try await administered.remove(third).configuration.members == [first, second])
     #expect(try await administered.leader().status.configuration?.members == [first, second])
     await group.stopAll()
   }
@@ -115,5 +113,49 @@ import Testing
     await group.stopAll()
     let problem = await #expect(throws: GroupProblem.self) { try await administered.leader() }
     #expect(problem?.isOfNoUse == true)
+  }
+
+  /// Waits until node 1 leads and hears from all members.
+  private func waitUntilConnected(_ group: TestGroup) async throws {
+    try await eventually("not all are connected") {
+      try await group.ownStatus(of: group.leader()).members.allSatisfy(\.isActive)
+    }
+    try await group.administered(by: first).transfer(to: first)
+  }
+
+  @Test func aLiveVoterIsNotRemovedWhileAnotherIsDead() async throws {
+    let group = try await TestGroup.voters(3)
+    try await waitUntilConnected(group)
+    await group.stop(third)
+    let administered = try group.administered(by: first)
+    await #expect(throws: GroupProblem.membership(.wouldLoseQuorum(second, unreachable: [third]))) {
+      try await administered.remove(second)
+    }
+    #expect(try await administered.remove(third).configuration.voters == [first, second])
+    #expect(try await administered.remove(second).configuration.voters == [first])
+    await group.stopAll()
+  }
+
+  @Test(arguments: [false, true]) func aVoterIsReplaced(isDead: Bool) async throws {
+    let group = try await TestGroup.voters(3)
+    try await waitUntilConnected(group)
+    if isDead { await group.stop(first) }
+    try await group.start(fourth, .voter, creates: true)
+    let newcomer = KnownNode(node: fourth, address: try group.place(of: fourth))
+    let result = try await group.administered(by: second).replace(first, with: newcomer)
+    #expect(result.isConfirmed && result.configuration == Configuration(voters: [second, third, fourth]))
+    await group.stopAll()
+  }
+
+  @Test func leadershipEndsWithTheVoterThatHasNoNotice() async throws {
+    let group = try await TestGroup.voters(3)
+    try await waitUntilConnected(group)
+    let notice = InterruptionNotice(action: .terminate, timeLeft: .seconds(120))
+    for node in [second, first] { #expect(try await group.ask(.interrupt(notice), of: node) == .done) }
+    try await eventually("a node that is leaving leads") { try await group.leader() == third }
+    await #expect(throws: GroupProblem.unfit(second, "its machine is about to be shut down")) {
+      try await group.administered(by: third).transfer(to: second)
+    }
+    await group.stopAll()
   }
 }

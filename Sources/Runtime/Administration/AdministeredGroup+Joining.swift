@@ -3,84 +3,66 @@ import RaftDeployment
 import RaftServer
 import RaftWire
 
-/// How a node becomes a member: as a learner first, and as a voter once it has caught up. Who does not get that far is
-/// taken out again.
+/// Adds nodes to a real group, and explains why one did not join.
 extension AdministeredGroup {
-  /// Adds a node that runs and is no member, as a learner or a voter; a voter that does not get on is taken out again.
-  package func add(_ newcomer: KnownNode, asVoter isVoter: Bool) async throws -> NodeStatus {
+  /// Adds a running node as a learner or a voter; a voter that does not catch up is removed again.
+  package func add(_ newcomer: KnownNode, asVoter isVoter: Bool) async throws -> ChangeResult {
     let node = newcomer.node
+    guard try await !check(newcomer).isLearner(node) else { throw GroupProblem.learnsAlready(node) }
+    return try await join(newcomer, isVoter ? .addVoter(node) : .addLearner(node))
+  }
+
+  /// Replaces a voter, alive or dead, with a running node, which may be a learner already.
+  package func replace(_ old: NodeID, with newcomer: KnownNode) async throws -> ChangeResult {
+    let goal = MembershipGoal.replace(old, with: newcomer.node)
+    guard try await configuration(withMember: old).isVoter(old) else { throw GroupProblem.membership(.notVoter(old)) }
+    // A learner that was there before stays if this fails.
+    if try await check(newcomer).isLearner(newcomer.node) { return try await reach(goal) }
+    return try await join(newcomer, goal)
+  }
+
+  /// The leader's configuration; throws if the node votes already, or can never join.
+  private func check(_ newcomer: KnownNode) async throws -> Configuration {
     let leader = try await electedLeader().status
     if let trouble = await trouble(of: newcomer, by: leader), trouble.isForGood {
-      throw GroupProblem.cannotJoin(node, trouble)
+      throw GroupProblem.cannotJoin(newcomer.node, trouble)
     }
-    if let configuration = leader.configuration {
-      guard !configuration.isVoter(node) else { throw GroupProblem.votesAlready(node) }
-      guard !configuration.isLearner(node) else { throw GroupProblem.learnsAlready(node) }
-    }
+    guard let configuration = leader.configuration else { throw GroupProblem.misunderstood("status") }
+    guard !configuration.isVoter(newcomer.node) else { throw GroupProblem.votesAlready(newcomer.node) }
+    return configuration
+  }
+
+  private func join(_ newcomer: KnownNode, _ goal: MembershipGoal) async throws -> ChangeResult {
     await introduce(newcomer)
-    do {
-      let status = try await change([.addLearner(node)])
-      guard isVoter else { return status }
-      try await waitUntilCaughtUp(newcomer)
-      return try await change([.addVoter(node)])
-    } catch let refusal as GroupProblem {
-      // A refused change left no trace.
-      if case .refused = refusal, (try? await self.leader())?.status.configuration?.isLearner(node) == false {
-        throw refusal
+    var procedure = procedure(goal)
+    do { return try await run(&procedure) } catch {
+      var failure: JoinFailure? = Task.isCancelled ? .interrupted : nil
+      switch error as? GroupProblem {
+      // These left no trace.
+      case .refused, .membership(.invalid): throw error
+      case .membership(.timedOut), .membership(.unconfirmed): failure = .notInForce
+      default: break
       }
-      throw await takeOut(newcomer, Task.isCancelled ? .interrupted : refusal == .notInForce ? .notInForce : nil)
-    } catch {
-      throw await takeOut(newcomer, Task.isCancelled ? .interrupted : nil)
-    }
-  }
-
-  /// Waits until a learner has caught up. It may take its time as long as it gets on.
-  private func waitUntilCaughtUp(_ newcomer: KnownNode) async throws {
-    var (end, progress) = (ContinuousClock.now + timeout, Progress())
-    // Each look asks all nodes, and catching up may take hours.
-    var pause = Duration.milliseconds(100)
-    while ContinuousClock.now < end {
-      if let status = try? await leader().status {
-        if hasCaughtUp(newcomer.node, by: status) { return }
-        let new = Progress(of: newcomer.node, by: status)
-        if new != progress { (end, progress) = (ContinuousClock.now + timeout, new) }
+      guard let rollback = procedure.rollback else {
+        throw error as? GroupProblem ?? .interrupted
       }
-      try await Task.sleep(for: pause)
-      pause = min(pause * 2, .seconds(2))
-    }
-    throw GroupProblem.unheard(newcomer.node)
-  }
-
-  /// How much a learner has.
-  private struct Progress: Equatable {
-    var match = LogIndex.zero
-    var received: UInt64 = 0
-
-    init() {}
-
-    init(of node: NodeID, by leader: NodeStatus) {
-      guard let member = leader.members.first(where: { $0.node == node }) else { return }
-      match = member.match
-      if case .snapshot(let received, _) = member.sending { self.received = received }
+      throw await takeOut(newcomer, rollback, failure)
     }
   }
 
-  /// Takes a node out that was half added; what to tell of it.
-  private func takeOut(_ newcomer: KnownNode, _ known: JoinFailure?) async -> GroupProblem {
+  /// Removes a node that was half added; what to tell of it.
+  private func takeOut(_ newcomer: KnownNode, _ rollback: MembershipGoal, _ known: JoinFailure?) async -> GroupProblem {
     // Also when the task that adds the node was cancelled.
     await Task {
-      let node = newcomer.node
       var trouble = known
       if trouble == nil, let leader = try? await self.electedLeader().status {
         trouble = await self.trouble(of: newcomer, by: leader)
       }
       do {
-        _ = try await self.change([.remove(node)])
-        return .takenOut(node, trouble ?? .unheard)
-      } catch GroupProblem.refused(_, .configuration(.invalidStep)) {
-        return .takenOut(node, trouble ?? .unheard)
+        _ = try await self.reach(rollback)
+        return .takenOut(newcomer.node, trouble ?? .unheard)
       } catch {
-        return .leftBehind(node, trouble ?? .notInForce, file: self.file)
+        return .leftBehind(newcomer.node, trouble ?? .notInForce, file: self.file)
       }
     }.value
   }

@@ -179,6 +179,26 @@ package final class AdministeredGroup: Sendable {
     throw GroupProblem.unknownNode(node, known: others)
   }
 
+  /// The statuses of those of the nodes that reply within two seconds.
+  func statuses(of nodes: [NodeID]) async -> [NodeStatus] {
+    enum Outcome { case status(NodeStatus?), timeout }
+    let places = directory.withLock { directory in nodes.flatMap { directory.places(of: $0) } }
+    return await withTaskGroup(of: Outcome.self) { tasks in
+      for place in places { tasks.addTask { .status(try? await self.status(of: place)) } }
+      tasks.addTask {
+        try? await Task.sleep(for: .seconds(2))
+        return .timeout
+      }
+      var (found, outstanding) = ([NodeStatus](), places.count)
+      while outstanding > 0, found.count < nodes.count, case .status(let status) = await tasks.next() {
+        outstanding -= 1
+        if let status { found.append(status) }
+      }
+      tasks.cancelAll()
+      return found
+    }
+  }
+
   /// The storage that other nodes know a member by; nil when none of them says.
   func storage(of node: NodeID) -> UInt64? { directory.withLock { $0.storage(of: node) } }
 
@@ -192,17 +212,6 @@ package final class AdministeredGroup: Sendable {
   }
 
   // MARK: Waiting
-
-  /// Waits until the leader's status is as wished; throws the problem when that takes too long.
-  @discardableResult
-  package func wait(
-    orThrow problem: GroupProblem, until isDone: (NodeStatus) -> Bool
-  ) async throws -> NodeStatus {
-    try await poll(orThrow: problem) {
-      guard let status = try? await leader().status, isDone(status) else { return nil }
-      return status
-    }
-  }
 
   /// Looks for something until it is there; throws the problem when that takes too long.
   func poll<Found>(orThrow problem: GroupProblem, _ look: () async -> Found?) async throws -> Found {
@@ -232,11 +241,6 @@ package final class AdministeredGroup: Sendable {
 extension AdminRefusal {
   /// Whether a leader may do later, or another one now, what this one refused.
   fileprivate var isForNow: Bool {
-    switch self {
-    case .configuration(.proposal), .configuration(.changePending), .configuration(.mustLeaveJointFirst),
-      .transfer(.notLeader):
-      true
-    default: false
-    }
+    if case .transfer(.notLeader) = self { true } else { false }
   }
 }

@@ -28,14 +28,14 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   case noMember(NodeID, members: [NodeID])
   /// The leader does not hear from the node, which therefore cannot lead.
   case unheard(NodeID)
-  /// The node would not keep the lead; what is wrong with its disk.
+  /// The node would not keep the lead; why.
   case unfit(NodeID, String)
   /// The node did not take over in time.
   case notLeading(NodeID)
-  /// The node went on leading.
-  case stillLeading(NodeID)
-  /// A change was taken, and did not take effect in time.
-  case notInForce
+  /// The membership procedure failed.
+  case membership(MembershipFailure)
+  /// The administrator gave up after a replacement had been proposed.
+  case interrupted
   /// The node cannot join, and the group was not changed.
   case cannotJoin(NodeID, JoinFailure)
   /// The node did not become a voter, and was taken out again.
@@ -85,10 +85,10 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
     case .unfit(let node, let trouble): "node \(node.rawValue) would not keep the lead: \(trouble)"
     case .notLeading(let node):
       "node \(node.rawValue) did not take over in time: `eraft admin status` shows how it stands"
-    case .stillLeading(let node):
-      "node \(node.rawValue) did not hand leadership over in time: `eraft admin status` shows who could take over"
-    case .notInForce:
-      "the change did not take effect in time: it needs a majority of the voters, whom `eraft admin status` shows"
+    case .membership(let failure):
+      if case .wouldLoseQuorum = failure { "\(failure); `--force` overrides this check" } else { "\(failure)" }
+    case .interrupted:
+      "interrupted after the change was proposed: keep both machines running until `eraft admin status` shows the result"
     case .cannotJoin(let node, let trouble): "node \(node.rawValue) cannot join: \(trouble)"
     case .takenOut(let node, let trouble):
       "node \(node.rawValue) did not join, and was taken out again: \(trouble)"

@@ -17,7 +17,7 @@ struct AdminCommand: AsyncParsableCommand {
       """,
     subcommands: [
       NewGroupCommand.self, StatusCommand.self, AddCommand.self, PromoteCommand.self, RemoveCommand.self,
-      TransferCommand.self,
+      ReplaceCommand.self, TransferCommand.self,
       SnapshotCommand.self, HireCommand.self, DismissCommand.self, NoticeCommand.self, StopCommand.self,
       BackupCommand.self, RestoreCommand.self, RecoverCommand.self,
     ],

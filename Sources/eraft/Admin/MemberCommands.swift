@@ -22,23 +22,7 @@ struct AddCommand: GroupCommand {
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
     let node = try newcomer.known(role: learner ? .learner : .voter, in: group)
-    let status = try await stoppable { try await group.add(node, asVoter: !learner) }
-    return CommandOutcome(output: [Render.configuration(of: status)])
-  }
-
-  /// Does something that Ctrl-C cancels, so that it ends in good order.
-  private func stoppable<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
-    let interruption = Interruption()
-    let work = Task { try await work() }
-    let watch = Task {
-      while !interruption.wasAsked { try await Task.sleep(for: .milliseconds(100)) }
-      work.cancel()
-    }
-    defer { watch.cancel() }
-    do { return try await work.value } catch let problem as GroupProblem { throw problem } catch {
-      guard interruption.wasAsked else { throw error }
-      throw CommandProblem(text: "interrupted before the group was changed")
-    }
+    return CommandOutcome(try await stoppable { try await group.add(node, asVoter: !learner) })
   }
 }
 
@@ -52,23 +36,47 @@ struct PromoteCommand: GroupCommand {
   var node: UInt32
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
-    let status = try await group.promote(NodeID(node))
-    return CommandOutcome(output: [Render.configuration(of: status)])
+    CommandOutcome(try await group.promote(NodeID(node)))
   }
 }
 
 /// `eraft admin remove`: a member leaves.
 struct RemoveCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "remove", abstract: "Remove a member; its machine may be switched off afterwards.")
+    commandName: "remove", abstract: "Remove a member; its machine may be switched off afterwards.",
+    discussion: """
+      A leader transfers leadership first. The command succeeds when a majority of the remaining voters knows of the \
+      removal, and is rejected if no such majority is reachable.
+      """)
 
   @OptionGroup var options: AdminOptions
   @Argument(help: "The node's number.")
   var node: UInt32
+  @Flag(help: "Remove it even if no majority of the remaining voters is reachable.")
+  var force = false
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
-    let status = try await group.remove(NodeID(node))
-    return CommandOutcome(output: [Render.configuration(of: status)])
+    CommandOutcome(try await group.remove(NodeID(node), isForced: force))
+  }
+}
+
+/// `eraft admin replace`: a new voter takes the place of another.
+struct ReplaceCommand: GroupCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "replace", abstract: "Replace a voter, alive or dead, with a new node.",
+    discussion: """
+      The new node must be running, as for `eraft admin add`. It catches up as a learner, and then takes over the old \
+      voter's vote in one change. The old machine may be shut down when the command has succeeded.
+      """)
+
+  @OptionGroup var options: AdminOptions
+  @Argument(help: "The ID of the voter to replace.")
+  var old: UInt32
+  @OptionGroup var newcomer: NewcomerOptions
+
+  func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
+    let (old, node) = (NodeID(old), try newcomer.known(role: .voter, in: group))
+    return CommandOutcome(try await stoppable { try await group.replace(old, with: node) })
   }
 }
 
@@ -86,5 +94,33 @@ struct TransferCommand: GroupCommand {
     guard leader.node.node != NodeID(node) else { return CommandOutcome(output: ["node \(node) leads already"]) }
     let term = try await group.transfer(to: NodeID(node))
     return CommandOutcome(output: ["node \(node) leads in term \(term)"])
+  }
+}
+
+extension GroupCommand {
+  /// Does something that Ctrl-C cancels, so that it ends in good order.
+  fileprivate func stoppable<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws
+    -> Value
+  {
+    let interruption = Interruption()
+    let work = Task { try await work() }
+    let watch = Task {
+      while !interruption.wasAsked { try await Task.sleep(for: .milliseconds(100)) }
+      work.cancel()
+    }
+    defer { watch.cancel() }
+    do { return try await work.value } catch let problem as GroupProblem { throw problem } catch {
+      guard interruption.wasAsked else { throw error }
+      throw CommandProblem(text: "interrupted before the group was changed")
+    }
+  }
+}
+
+extension CommandOutcome {
+  fileprivate init(_ result: AdministeredGroup.ChangeResult) {
+    self.init(output: ["configuration: \(Render.text(result.configuration))"])
+    if !result.isConfirmed {
+      errors.append("eraft: warning: no majority of these voters is reachable; the group is down until one is")
+    }
   }
 }

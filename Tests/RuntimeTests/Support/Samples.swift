@@ -170,9 +170,9 @@ extension GroupProblem: Enumerated {
     case .noMember: .unheard(four)
     case .unheard: .unfit(four, "its disk is nearly full")
     case .unfit: .notLeading(four)
-    case .notLeading: .stillLeading(four)
-    case .stillLeading: .notInForce
-    case .notInForce: .cannotJoin(four, .otherStorage)
+    case .notLeading: .membership(.wouldLoseQuorum(two, unreachable: [four]))
+    case .membership: .interrupted
+    case .interrupted: .cannotJoin(four, .otherStorage)
     case .cannotJoin: .takenOut(four, .unheard)
     case .takenOut: .leftBehind(four, .notInForce, file: "g/node-1.yaml")
     case .leftBehind: nil

@@ -1,0 +1,88 @@
+/// What a ``MembershipProcedure`` sees of a group: the leader's status, and the status of each member that replied.
+package struct GroupView: Sendable {
+  /// A member as the leader knows it.
+  package struct Member: Sendable {
+    package var node: NodeID
+    /// The last entry known to be durable there.
+    package var match: LogIndex
+    /// Whether the leader heard from it recently.
+    package var isActive: Bool
+    /// How many bytes of a snapshot it has received; nil unless it is being sent one.
+    package var snapshotBytes: Int?
+
+    package init(node: NodeID, match: LogIndex, isActive: Bool, snapshotBytes: Int? = nil) {
+      self.node = node
+      self.match = match
+      self.isActive = isActive
+      self.snapshotBytes = snapshotBytes
+    }
+  }
+
+  /// What a member says of itself. A node applies a configuration only when its commit is durable there.
+  package struct Report: Sendable {
+    package var configuration: Configuration
+    package var appliedIndex: LogIndex
+    /// False when its machine is about to be shut down, or its disk is in trouble.
+    package var isFitToLead: Bool
+
+    package init(configuration: Configuration, appliedIndex: LogIndex, isFitToLead: Bool) {
+      self.configuration = configuration
+      self.appliedIndex = appliedIndex
+      self.isFitToLead = isFitToLead
+    }
+  }
+
+  package var leader: NodeID
+  package var term: Term
+  /// The configuration that the leader has applied.
+  package var configuration: Configuration
+  /// The end of the leader's log.
+  package var lastIndex: LogIndex
+  /// All members, the leader included.
+  package var members: [Member]
+  /// By member, the leader included.
+  package var reports: [NodeID: Report] = [:]
+  /// Whether another change is known to be in flight.
+  package var isChangePending = false
+
+  package init(leader: NodeID, term: Term, configuration: Configuration, lastIndex: LogIndex, members: [Member]) {
+    self.leader = leader
+    self.term = term
+    self.configuration = configuration
+    self.lastIndex = lastIndex
+    self.members = members
+  }
+
+  func member(_ node: NodeID) -> Member? { members.first { $0.node == node } }
+
+  /// Whether the leader hears from a member, and it replied just now. The first alone holds for a while after a crash, and the
+  /// second alone for a node that is cut off from the leader.
+  func isReachable(_ node: NodeID) -> Bool { reports[node] != nil && member(node)?.isActive == true }
+}
+
+extension GroupView {
+  /// The view of a node that leads, without reports; for hosts that have the node at hand.
+  package init(leader node: RaftNode) {
+    let members = node.configuration.members.map { id in
+      guard let progress = node.memberProgress(of: id) else {
+        return Member(node: id, match: node.durableIndex, isActive: true)
+      }
+      var member = Member(node: id, match: progress.match, isActive: node.hasRecentReply(from: id))
+      if case .snapshot(_, let received) = progress.replication { member.snapshotBytes = received }
+      return member
+    }
+    self.init(
+      leader: node.id, term: node.term, configuration: node.configuration, lastIndex: node.lastPosition.index,
+      members: members)
+    isChangePending = !node.pendingConfigurations.isEmpty
+  }
+}
+
+extension GroupView.Report {
+  /// The report of a node that is at hand.
+  package init(of node: RaftNode) {
+    self.init(
+      configuration: node.configuration, appliedIndex: node.appliedIndex,
+      isFitToLead: !node.isLeaving && node.storageCondition == .sound && !node.isStorageSlow)
+  }
+}

@@ -1,0 +1,39 @@
+/// Why a ``MembershipProcedure`` did not reach its goal.
+package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertible {
+  /// The node to promote or demote is not a member.
+  case notMember(NodeID)
+  /// The node to replace is not a voter.
+  case notVoter(NodeID)
+  /// The change is impossible in this configuration.
+  case invalid(ConfigurationRefusal)
+  /// Without the node's vote, the voters that are reachable would be no majority.
+  case wouldLoseQuorum(NodeID, unreachable: [NodeID])
+  /// The learner does not respond.
+  case unreachable(NodeID)
+  /// The learner responds, and has stopped catching up.
+  case stalled(NodeID, lag: Int)
+  /// No leader committed the change within this time. One that was proposed may still take effect.
+  case timedOut
+  /// The leader has applied the change, and no majority of the new voters is known to have.
+  case unconfirmed
+
+  package var description: String { description { "node \($0.rawValue)" } }
+
+  /// What is wrong and what to do, with the caller's names for nodes.
+  package func description(naming name: (NodeID) -> String) -> String {
+    switch self {
+    case .notMember(let node): return "\(name(node)) is not a member of the group"
+    case .notVoter(let node): return "\(name(node)) is not a voter, and only voters are replaced"
+    case .invalid(let refusal): return refusal.description
+    case .wouldLoseQuorum(let node, let unreachable):
+      let names = unreachable.map(name).joined(separator: " and ")
+      return "without \(name(node)) no majority of the voters would be reachable: first restart, replace or remove "
+        + "\(names), which \(unreachable.count == 1 ? "does" : "do") not respond"
+    case .unreachable(let node): return "\(name(node)) does not respond, so it cannot be promoted"
+    case .stalled(let node, let lag): return "\(name(node)) lags by \(lag) entries and has stopped catching up"
+    case .timedOut: return "the change was not committed in time, which needs a leader and a majority of the voters"
+    case .unconfirmed:
+      return "the change is committed, but no majority of the new voters has confirmed it: keep all machines running"
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/// What a ``MembershipProcedure`` is to bring about.
+package enum MembershipGoal: Hashable, Sendable {
+  /// The node is a member. A new one joins as a learner.
+  case addLearner(NodeID)
+  /// The node votes. A new one joins as a learner, and is promoted when it has caught up.
+  case addVoter(NodeID)
+  /// The learner votes.
+  case promote(NodeID)
+  /// The voter is a learner.
+  case demote(NodeID)
+  /// The node is not a member, and its machine may be shut down.
+  case remove(NodeID)
+  /// A new voter, or a learner, takes the place of a voter, which may be alive or dead.
+  case replace(NodeID, with: NodeID)
+
+  /// The node that is added if it is not a member.
+  package var joining: NodeID? {
+    switch self {
+    case .addLearner(let node), .addVoter(let node), .replace(_, let node): node
+    case .promote, .demote, .remove: nil
+    }
+  }
+
+  /// The node that gains a vote.
+  package var promoted: NodeID? {
+    switch self {
+    case .addVoter(let node), .promote(let node), .replace(_, let node): node
+    case .addLearner, .demote, .remove: nil
+    }
+  }
+
+  /// The node that leaves the group.
+  package var removed: NodeID? {
+    switch self {
+    case .remove(let node), .replace(let node, _): node
+    case .addLearner, .addVoter, .promote, .demote: nil
+    }
+  }
+
+  /// The node that loses its vote, if it has one.
+  package var retiring: NodeID? {
+    if case .demote(let node) = self { node } else { removed }
+  }
+
+  /// Whether a configuration meets the goal.
+  package func isReached(in configuration: Configuration) -> Bool {
+    !configuration.isJoint && joining.map(configuration.members.contains) != false
+      && remainingSteps(in: configuration).isEmpty
+  }
+
+  /// The steps that remain once a new node has joined as a learner; none when the goal is reached.
+  func remainingSteps(in configuration: Configuration) -> [ConfigurationChange.Step] {
+    var steps: [ConfigurationChange.Step] = []
+    if let promoted, !configuration.isVoter(promoted) { steps.append(.addVoter(promoted)) }
+    if let removed, configuration.members.contains(removed) { steps.append(.remove(removed)) }
+    if case .demote(let node) = self, configuration.isVoter(node) { steps.append(.addLearner(node)) }
+    return steps
+  }
+}

@@ -1,0 +1,208 @@
+/// Brings about one ``MembershipGoal`` without costing the group its quorum. Sans-I/O: the host looks at the group, calls
+/// ``nextStep(_:at:)``, executes the step, and repeats after a short pause.
+///
+/// The rules:
+///
+/// * A new node joins as a learner. It is promoted when it is reachable and has the log.
+/// * A change is proposed only when a majority knows the configuration before it, and a majority of the one after it is reachable.
+/// * A leader transfers leadership before it loses its vote.
+/// * The goal is reached when a majority of the new voters has applied it. Configurations take effect when they are applied, so
+///   until then the voters may need a node of the old configuration to elect a leader.
+///
+/// Each step follows from the view, so the host need not report what became of a proposal: a rejected or lost one is repeated,
+/// and a procedure that was interrupted can be started again. Run one procedure per group at a time, or set
+/// ``GroupView/isChangePending`` while another one ``isChanging`` the group.
+package struct MembershipProcedure: Sendable {
+  /// What the host is to do.
+  package enum Step: Hashable, Sendable {
+    case wait
+    /// Propose this to the leader of the view.
+    case propose(ConfigurationChange)
+    /// Ask the leader of the view for this transfer.
+    case transferLeadership(to: NodeID)
+    /// The goal is reached. Only a forced change ends without confirmation by a majority.
+    case done(isConfirmed: Bool)
+    case failed(MembershipFailure)
+  }
+
+  /// After so many transfers the leader removes itself. A successor that is less fit hands leadership straight back.
+  private static let mostTransfers = 2
+
+  package let goal: MembershipGoal
+  /// Whether the last step was a proposal.
+  package private(set) var isChanging = false
+
+  private let isForced: Bool
+  private let promotionLag: Int
+  /// How long a node may be unreachable before that fails the procedure: a new leader has heard from nobody yet.
+  private let gracePeriod: TimeSpan
+  private let timeout: TimeSpan?
+
+  private var lastProgress: Instant
+  private var progress: Progress?
+  /// What a timeout would be blamed on.
+  private var obstacle = MembershipFailure.timedOut
+  private var unreachableSince: Instant?
+  /// The end of the leader's log when the learner was first seen. A lag in entries says nothing while the log is short.
+  private var catchUpTarget: LogPosition?
+  /// The end of the leader's log when the goal was first seen. It covers changes that were still in flight then.
+  private var confirmationTarget: LogPosition?
+  private var transfers: [(target: NodeID, at: Instant)] = []
+  private var hasProposedPromotion = false
+
+  /// What moves while the procedure gets on.
+  private struct Progress: Equatable {
+    var configuration: Configuration
+    var match: LogIndex?
+    var snapshotBytes: Int?
+  }
+
+  /// Starts a procedure for a group with these settings. It fails after `timeout` without progress, and never with nil; a
+  /// learner may take any time as long as it catches up. `isForced` removes or demotes a voter even if that costs the quorum.
+  package init(_ goal: MembershipGoal, settings: Settings, timeout: TimeSpan?, isForced: Bool = false, at now: Instant)
+  {
+    self.goal = goal
+    self.isForced = isForced
+    self.timeout = timeout
+    promotionLag = settings.promotionLag
+    gracePeriod = settings.electionTimeout.upperBound
+    lastProgress = now
+  }
+
+  /// What undoes a procedure that failed or was cancelled; nil when there is nothing to undo. A replacement that may have
+  /// taken effect is not undone, since the group would be left with a voter less.
+  package var rollback: MembershipGoal? {
+    if case .replace = goal, hasProposedPromotion { return nil }
+    return goal.joining.map { .remove($0) }
+  }
+
+  /// The next step; `view` is nil when no leader replied.
+  package mutating func nextStep(_ view: GroupView?, at now: Instant) -> Step {
+    var step = Step.wait
+    if let view {
+      recordProgress(view, at: now)
+      step = decide(view, at: now)
+    } else {
+      unreachableSince = nil
+      if obstacle != .unconfirmed { obstacle = .timedOut }
+    }
+    switch step {
+    case .done, .failed: break
+    case .wait, .propose, .transferLeadership:
+      if let timeout, now - lastProgress >= timeout { step = .failed(obstacle) }
+    }
+    if case .propose = step { isChanging = true } else { isChanging = false }
+    return step
+  }
+
+  private mutating func recordProgress(_ view: GroupView, at now: Instant) {
+    var current = Progress(configuration: view.configuration)
+    if let node = goal.promoted, view.configuration.isLearner(node), let learner = view.member(node) {
+      // A new leader starts from a match of zero, which is no progress.
+      current.match = max(learner.match, progress?.match ?? .zero)
+      current.snapshotBytes = learner.snapshotBytes ?? progress?.snapshotBytes
+    }
+    if progress != nil, current != progress { lastProgress = now }
+    progress = current
+  }
+
+  private mutating func decide(_ view: GroupView, at now: Instant) -> Step {
+    let configuration = view.configuration
+    let since = unreachableSince.take() ?? now
+    obstacle = .timedOut
+    if configuration.isJoint {
+      return configuration.leavesAutomatically ? .wait : .failed(.invalid(.mustLeaveJointFirst))
+    }
+    if let failure = misfit(configuration) { return .failed(failure) }
+
+    var steps = goal.remainingSteps(in: configuration)
+    if let node = goal.joining, !configuration.members.contains(node) { steps = [.addLearner(node)] }
+    guard !steps.isEmpty else { return confirm(view) }
+    confirmationTarget = nil
+    guard !view.isChangePending else { return .wait }
+
+    // A leader without a successor gets one first.
+    if steps.count > 1, goal.retiring == view.leader, configuration.voters.count == 1 { steps.removeLast() }
+    let change = ConfigurationChange(steps)
+    let next: Configuration
+    do { next = try configuration.applying(change) } catch { return .failed(.invalid(error)) }
+
+    let learner = goal.promoted.flatMap { configuration.isLearner($0) ? $0 : nil }
+    if let learner, let reason = reasonNotToPromote(learner, view) {
+      obstacle = reason
+      // A node that has just been added may still be starting.
+      return goal.joining == nil && reason == .unreachable(learner) ? failAfterGracePeriod(since, now) : .wait
+    }
+    if !isForced {
+      guard configuration.isQuorum(where: { view.isReachable($0) && view.reports[$0]?.configuration == configuration })
+      else { return .wait }
+      if let retiring = goal.retiring, !next.isQuorum(where: view.isReachable) {
+        obstacle = .wouldLoseQuorum(retiring, unreachable: next.voters.filter { !view.isReachable($0) })
+        return failAfterGracePeriod(since, now)
+      }
+    }
+    if !next.voters.contains(view.leader), let step = transferStep(view, to: next, at: now) { return step }
+    if learner != nil { hasProposedPromotion = true }
+    return .propose(change)
+  }
+
+  /// Why the goal makes no sense in a configuration.
+  private func misfit(_ configuration: Configuration) -> MembershipFailure? {
+    switch goal {
+    case .promote(let node), .demote(let node): configuration.members.contains(node) ? nil : .notMember(node)
+    case .replace(let old, let new) where old == new: .invalid(.invalidStep(.remove(old)))
+    case .replace(let old, let new):
+      configuration.isVoter(old) || (configuration.isVoter(new) && !configuration.isLearner(old)) ? nil : .notVoter(old)
+    case .addLearner, .addVoter, .remove: nil
+    }
+  }
+
+  private mutating func failAfterGracePeriod(_ since: Instant, _ now: Instant) -> Step {
+    unreachableSince = since
+    return now - since >= gracePeriod ? .failed(obstacle) : .wait
+  }
+
+  private mutating func reasonNotToPromote(_ node: NodeID, _ view: GroupView) -> MembershipFailure? {
+    let target = Self.target(&catchUpTarget, view)
+    guard view.isReachable(node), let learner = view.member(node) else { return .unreachable(node) }
+    let lag = max(0, view.lastIndex - learner.match)
+    let hasLog = learner.snapshotBytes == nil && learner.match >= target && lag <= promotionLag
+    return hasLog ? nil : .stalled(node, lag: lag)
+  }
+
+  /// Moves leadership to a voter of `next`; nil when the leader is to propose its own removal. It then stays in office until a
+  /// majority knows of that.
+  private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
+    // A transfer blocks writes, so one that failed is not repeated immediately.
+    if let last = transfers.last, now - last.at < gracePeriod { return .wait }
+    guard transfers.count < Self.mostTransfers else { return nil }
+    func rank(_ node: NodeID) -> (Int, Int, LogIndex) {
+      let wasTried = transfers.contains { $0.target == node }
+      return (view.reports[node]?.isFitToLead == true ? 1 : 0, wasTried ? 0 : 1, view.member(node)?.match ?? .zero)
+    }
+    let candidates = next.voters.filter { view.configuration.isVoter($0) && view.isReachable($0) }
+    guard let successor = candidates.max(by: { rank($0) < rank($1) }) else { return nil }
+    transfers.append((successor, now))
+    return .transferLeadership(to: successor)
+  }
+
+  private mutating func confirm(_ view: GroupView) -> Step {
+    let target = Self.target(&confirmationTarget, view)
+    let configuration = view.configuration
+    // Reports are younger than the leader's status, and may show that a change in flight has undone the goal.
+    func agrees(_ node: NodeID) -> Bool {
+      view.reports[node].map { $0.appliedIndex >= target && goal.isReached(in: $0.configuration) } ?? false
+    }
+    if configuration.isQuorum(where: agrees) { return .done(isConfirmed: true) }
+    if isForced, !configuration.isQuorum(where: view.isReachable) { return .done(isConfirmed: false) }
+    obstacle = .unconfirmed
+    return .wait
+  }
+
+  /// The end of the leader's log when this was first asked in its term. The next leader's log may be shorter.
+  private static func target(_ recorded: inout LogPosition?, _ view: GroupView) -> LogIndex {
+    if let recorded, recorded.term == view.term { return recorded.index }
+    recorded = LogPosition(index: view.lastIndex, term: view.term)
+    return view.lastIndex
+  }
+}
