@@ -36,13 +36,9 @@ extension Server {
   package var term: Term { mutating get { node.term } }
   /// The end of its log.
   package var lastIndex: LogIndex { mutating get { node.lastPosition.index } }
-  /// The voter but this one that has most of the log, if this server leads.
-  package mutating func successor(among present: (NodeID) -> Bool) -> NodeID? {
-    guard node.role == .leader else { return nil }
-    return node.configuration.voters.filter { $0 != node.id && present($0) }.max {
-      node.matchIndex(of: $0) < node.matchIndex(of: $1)
-    }
-  }
+  /// The fittest other voter, if this server leads.
+  package mutating func successor(among present: (NodeID) -> Bool) -> NodeID? { node.fittestVoter(among: present) }
+
   /// All members but this one.
   package var otherMembers: [NodeID] {
     mutating get { node.configuration.members.filter { $0 != node.id } }

@@ -95,7 +95,8 @@ final class GroupTable: @unchecked Sendable {
     for job in effects.jobs { runOffThread(job) }
     host.metrics.operations += UInt64(effects.operations)
     if !effects.discarded.isEmpty { host.sideThread.discard(&effects.discarded) }
-    if let failure = effects.failure { host.fail(failure) }
+    guard let failure = effects.failure else { return }
+    if let fault = effects.fault { host.fail(failure, after: fault) } else { host.fail(failure) }
   }
 
   private func sendMessages() {

@@ -24,13 +24,12 @@ package struct NodeService: Sendable {
     self.started = started
   }
 
-  /// Runs the node; throws ``NodeRefusal`` when it cannot start, ``AddressUnavailable`` when it cannot start yet, and
-  /// ``NodeFailure`` when it stopped by itself.
+  /// Runs the node; throws ``NodeRefusal`` when it cannot start or its directory is rejected,
+  /// ``AddressUnavailable`` when it cannot start yet, and ``NodeFailure`` when it stopped by itself.
   package func run() async throws {
     // Trapped before the node listens: a notice may come while the log is still being read.
     let signals = await UnixSignalsSequence(trapping: .sigusr1, .sigterm, .sigint)
-    // Before the directory is opened: a start that is retried every second must not advance the start counter, by which
-    // peers recognise an old copy of the directory.
+    // Before the directory is opened: a start that is retried every second need not read the log each time.
     try configuration.checkListenAddresses()
     let node = try await RunningNode.start(configuration, creates: creates, mutant: mutant, log: log)
     started(node)
@@ -47,7 +46,11 @@ package struct NodeService: Sendable {
     let end = await node.waitForEnd()
     listener.cancel()
     await node.stop()
-    if case .failed(let reason) = end { throw NodeFailure(reason: reason) }
+    switch end {
+    case .asked: break
+    case .failed(let reason): throw NodeFailure(reason: reason)
+    case .rejected(let reason): throw NodeRefusal.configuration("the data directory is permanently rejected: \(reason)")
+    }
   }
 }
 

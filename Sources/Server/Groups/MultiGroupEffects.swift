@@ -19,6 +19,8 @@ package struct MultiGroupEffects: Sendable {
   package var discarded: ContiguousArray<any Sendable> = []
   /// Why the node has to stop; nil while it can go on.
   package var failure: String?
+  /// The fault of the group whose stop is the failure; nil when the shared log failed.
+  package var fault: NodeFault?
   /// How many client operations were executed.
   package var operations = 0
 
@@ -34,6 +36,6 @@ package struct MultiGroupEffects: Sendable {
     if !snapshots.isEmpty { snapshots.removeAll(keepingCapacity: true) }
     if !jobs.isEmpty { jobs.removeAll(keepingCapacity: true) }
     if !discarded.isEmpty { discarded.removeAll(keepingCapacity: true) }
-    (failure, operations) = (nil, 0)
+    (failure, fault, operations) = (nil, nil, 0)
   }
 }

@@ -212,6 +212,7 @@ package struct MultiGroupServer: ~Copyable {
     effects.operations += drained.operations
     for case .stopped(let fault) in drained.events where effects.failure == nil {
       effects.failure = "group \(group) stopped for good: \(fault)"
+      effects.fault = fault
     }
   }
 
