@@ -40,6 +40,8 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case disturbLinks = "disturb-links"
   /// A change of the configuration, direct or joint.
   case change
+  /// The membership procedure adds, promotes, demotes, removes or replaces a member.
+  case manage
   /// Leadership is handed over.
   case transfer
   /// A secretary or an observer begins to work.
@@ -69,7 +71,7 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   var concernsGroups: Bool { self == .addGroup || self == .removeGroup }
 
   /// Whether the kind belongs to a profile of its own.
-  var isSpecial: Bool { concernsFleet || concernsFiles || concernsGroups }
+  var isSpecial: Bool { concernsFleet || concernsFiles || concernsGroups || self == .manage }
 
   /// Whether the kind concerns disks of files, which only profiles with such disks have.
   var concernsFiles: Bool { self == .crashInsideWrite }

@@ -64,6 +64,19 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
+  /// The membership procedure. No fault here dooms a machine that still runs, which the procedure could not know of.
+  package static let managed: FuzzProfile = {
+    var profile = FuzzProfile(
+      "managed", "the membership procedure: add, promote, demote, remove and replace among crashes and partitions",
+      [
+        (.manage, 20), (.crash, 5), (.crashAtWrite, 3), (.wipe, 5), (.pause, 2), (.slowDisk, 1), (.split, 3),
+        (.isolate, 3), (.oneWay, 3), (.transfer, 2),
+      ])
+    profile.presence = 0.85
+    profile.mostVoters = 5
+    return profile
+  }()
+
   /// Disks.
   package static let disk: FuzzProfile = {
     var profile = FuzzProfile(
@@ -153,7 +166,7 @@ package struct FuzzProfile: Sendable, Hashable {
   }()
 
   /// The profiles that draw a ``FuzzPlan``.
-  package static let all = [standard, elections, membership, disk, storage, reads, elastic, fleet, groups]
+  package static let all = [standard, elections, membership, disk, storage, reads, elastic, fleet, groups, managed]
 
   /// All profiles that can be named, in the order in which they are listed.
   package static let selectable = all + [manyGroups]
@@ -166,7 +179,7 @@ extension FaultKind {
   /// How often the kind is drawn when all are.
   fileprivate var usualWeight: UInt64 {
     switch self {
-    case .crash, .crashAtWrite, .crashInsideWrite, .change: 8
+    case .crash, .crashAtWrite, .crashInsideWrite, .change, .manage: 8
     case .split, .isolate, .oneWay, .bridge, .transfer: 5
     case .pause, .skewClock, .disturbLinks: 4
     case .slowDisk, .stallDisk, .fillDisk, .cutSites, .strandLeader, .deafenAfterTransfer: 3

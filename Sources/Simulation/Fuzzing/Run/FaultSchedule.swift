@@ -29,6 +29,8 @@ struct FaultSchedule {
     case revoke(NodeID)
     /// Put a new member in the place of one that lost its disk.
     case replace(NodeID, by: NodeID)
+    /// Take the next step of the membership procedure.
+    case stepProcedure
   }
 
   private var items: [(at: Instant, item: Item)] = []
@@ -47,10 +49,13 @@ struct FaultSchedule {
     return items.removeFirst().item
   }
 
-  /// Forgets everything but replacements of members, which go on when the faults have stopped.
+  /// Forgets everything but membership changes, which go on when the faults have stopped.
   mutating func endFaults() {
     items.removeAll { entry in
-      if case .replace = entry.item { false } else { true }
+      switch entry.item {
+      case .replace, .stepProcedure: false
+      default: true
+      }
     }
   }
 

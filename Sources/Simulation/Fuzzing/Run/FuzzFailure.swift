@@ -26,6 +26,8 @@ extension FuzzFailure {
     /// Members that applied the same commands hold the same state.
     package static let digests = "equal replicas"
     static let liveness = "liveness after the faults"
+    /// The same where nothing but the membership procedure kept changes from costing the quorum.
+    static let managedLiveness = "liveness of a managed group"
     static let catchingUp = "members catch up after the faults"
     static let nodeFault = "no node stops without a fault of its disk"
     static let recovery = "a sound disk is recovered from"

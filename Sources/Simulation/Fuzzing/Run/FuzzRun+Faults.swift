@@ -29,6 +29,7 @@ extension FuzzRun {
       simulation.stallDisk(node, false)
       simulation.fillDisk(node, false)
     case .replace(let old, let new): replace(old, by: new)
+    case .stepProcedure: stepProcedure()
     case .revoke(let node):
       if simulation.dismiss(node) { timeline?.note("\(node) of the fleet is gone", simulation) }
     }
@@ -79,6 +80,7 @@ extension FuzzRun {
     case .deafenAfterTransfer: return deafenAfterTransfer(to: successor(&random) ?? node, for: fault.span, &random)
     case .disturbLinks: return disturbLinks(for: fault.span, &random)
     case .change: return changeMembership(&random)
+    case .manage: return requestChange(&random)
     case .transfer: return transfer(to: successor(&random) ?? node)
     case .hire, .revoke, .revokeWithNotice, .pauseFleet, .cutOffFleet: return beginFleet(fault, &random)
     case .addGroup: return addGroup(&random)
@@ -197,7 +199,11 @@ extension FuzzRun {
     isWiped[node.slot] = true
     schedule.add(.restart(node), at: simulation.now + span)
     if let new = addMachine(at: simulation.site(of: node)) {
-      schedule.add(.replace(node, by: new), at: simulation.now + plan.setup.raft.electionTimeout.upperBound)
+      if isManaged {
+        request(.replace(node, with: new))
+      } else {
+        schedule.add(.replace(node, by: new), at: simulation.now + plan.setup.raft.electionTimeout.upperBound)
+      }
     }
     return "\(node) crashes and loses its disk"
   }
@@ -211,7 +217,7 @@ extension FuzzRun {
     }
   }
 
-  private mutating func addMachine(at site: SiteID) -> NodeID? {
+  mutating func addMachine(at site: SiteID) -> NodeID? {
     guard
       let new = try? simulation.addMachine(
         SimulationSetup.Node(site: site, machine: plan.setup.nodes[0].machine))

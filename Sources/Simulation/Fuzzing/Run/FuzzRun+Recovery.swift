@@ -44,6 +44,8 @@ extension FuzzRun {
   /// Switches off the machines that the group has removed, as an operator does: without leader stickiness a removed
   /// server that does not know of its removal campaigns for ever (thesis, 4.2.3).
   private mutating func stopFormerMembers() {
+    // The procedure says itself when a machine may go.
+    guard managed.isIdle else { return }
     for group in simulation.groupIDs { stopFormerMembers(of: group) }
   }
 
@@ -162,7 +164,7 @@ extension FuzzRun {
       && simulation.groupIDs.allSatisfy { leader(of: $0) != nil && probedGroups.contains($0) }
   }
 
-  private var hasConverged: Bool { simulation.groupIDs.allSatisfy { hasConverged($0) } }
+  private var hasConverged: Bool { managed.isIdle && simulation.groupIDs.allSatisfy { hasConverged($0) } }
 
   /// Whether every member of a group that can be there has applied its leader's whole log, and no change is under way.
   private func hasConverged(_ group: GroupID) -> Bool {
@@ -186,6 +188,8 @@ extension FuzzRun {
     ]
     for slot in 0..<simulation.machineCount { details.append(simulation.describe(NodeID(UInt32(slot)))) }
     for node in simulation.fleet { details.append(simulation.describe(node)) }
-    fail(property, details)
+    if let goal = managed.procedure?.goal { details.append("the membership procedure has not ended: \(goal.words)") }
+    fail(
+      isManaged && property == FuzzFailure.Check.liveness ? FuzzFailure.Check.managedLiveness : property, details)
   }
 }

@@ -20,6 +20,7 @@ package struct FuzzRun: ~Copyable {
   var isDoomed: [Bool]
   /// By slot: whether the machine's disk lost everything.
   var isWiped: [Bool]
+  var managed = ManagedMembership()
 
   var history: History
   /// For the plan's own check, when it has one.
