@@ -1,15 +1,18 @@
 import Raft
 import RaftDriver
 import RaftKeyValue
+import RaftWire
 import RaftWorkload
 
 /// A group of real processes. Each is complete: a node belongs to one group alone.
 struct ProcessGroup {
   /// The members that it began with.
   let first: [NodeID]
-  /// The newest configuration that any node reported, and where it stands in the log.
+  /// The newest configuration that a majority of its voters has applied.
   var configuration: Configuration
-  var configurationIndex = LogIndex.zero
+  var confirmations: ConfigurationConfirmations
+  /// The last status of each member, and when it arrived; asked for only while the membership changes.
+  var statuses: [NodeID: (status: NodeStatus, at: Instant)] = [:]
   /// The newest leader that any node reported.
   var leader: NodeID?
   var leaderTerm = Term.zero
@@ -20,6 +23,7 @@ struct ProcessGroup {
   init(_ configuration: Configuration) {
     first = configuration.members
     self.configuration = configuration
+    confirmations = ConfigurationConfirmations(configuration)
   }
 
   /// Takes note of a node's part in it.

@@ -19,12 +19,27 @@ extension ProcessWorld {
         case .success: break
         }
       }
-    case .propose(let task):
-      ask(.change(task.change), of: leader.slot) { world, answer in
-        var refusal: ConfigurationRefusal?
-        if case .success(.refused(.configuration(let reason))) = answer { refusal = reason }
-        world.events.append(.proposalAnswered(task, refusal))
+    case .propose(let change, _): ask(.change(change), of: leader.slot)
+    }
+  }
+
+  /// The view is reported when the leader replies, with what the others said lately: one that hangs must not hold it up.
+  func requestView(of group: GroupID) {
+    guard let leader = memberGroups[group.place].leader, nodes[leader.slot].status == .running else {
+      return events.append(.groupViewed(group, nil))
+    }
+    for node in nodes where node.group == group && node.role.isMember && node.status == .running && node.id != leader {
+      ask(.status, of: node.id.slot) { world, answer in
+        guard case .success(.status(let status)) = answer else { return }
+        world.memberGroups[group.place].statuses[status.node.node] = (status, world.now)
       }
+    }
+    ask(.status, of: leader.slot) { world, answer in
+      guard case .success(.status(let status)) = answer else { return world.events.append(.groupViewed(group, nil)) }
+      let recent = world.memberGroups[group.place].statuses.filter { node, last in
+        world.nodes[node.slot].status == .running && world.now - last.at <= .seconds(2)
+      }
+      world.events.append(.groupViewed(group, GroupView(leader: status, others: recent.values.map(\.status))))
     }
   }
 
@@ -74,11 +89,15 @@ extension ProcessWorld {
     }
   }
 
-  /// A configuration took effect for the first time on any node.
-  func configurationApplied(_ new: Configuration, at index: LogIndex, in group: GroupID) {
-    let removed = memberGroups[group.place].configuration.members.filter { !new.members.contains($0) }
-    (memberGroups[group.place].configuration, memberGroups[group.place].configurationIndex) = (new, index)
-    tellServers(of: group)
-    events.append(.configurationApplied(new, removed: removed, at: now))
+  /// A node has applied a configuration.
+  func configurationApplied(_ configuration: Configuration, at index: LogIndex, by node: NodeID) {
+    let group = nodes[node.slot].group
+    for entry in memberGroups[group.place].confirmations.record(configuration, at: index, appliedBy: node) {
+      let new = entry.configuration
+      let removed = memberGroups[group.place].configuration.members.filter { !new.members.contains($0) }
+      memberGroups[group.place].configuration = new
+      tellServers(of: group)
+      events.append(.configurationConfirmed(new, in: group, removed: removed, at: now))
+    }
   }
 }

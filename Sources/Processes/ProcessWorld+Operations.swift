@@ -22,7 +22,8 @@ extension ProcessWorld {
 
   func state(of group: GroupID) -> GroupState {
     let group = memberGroups[group.place]
-    return GroupState(leader: group.leader, isChangePending: group.configuration.isJoint)
+    return GroupState(
+      leader: group.leader, isChangePending: group.configuration.isJoint || group.confirmations.hasPending)
   }
 
   func state(of id: NodeID) -> NodeState {

@@ -153,9 +153,7 @@ extension ProcessWorld {
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
     case .failed(let reason): failures.append("\(nodes[slot].name): \(reason)")
     case .role(let role, let term, _): memberGroups[nodes[slot].group.place].note(role, of: id, in: term)
-    case .configuration(let new, let index, _)
-    where index > memberGroups[nodes[slot].group.place].configurationIndex:
-      configurationApplied(new, at: index, in: nodes[slot].group)
+    case .configuration(let new, let index, _): configurationApplied(new, at: index, by: id)
     case .notice(let timeLeft, let at): noteNotice(slot, timeLeft, at: .zero + (at - (origin ?? at)))
     default: break
     }

@@ -224,7 +224,7 @@ struct ReportMerger {
       traces.recorder.campaignStarted(group: group, node: node, term: term, at: now, campaign: campaign)
     case .configuration(let configuration, let index, _):
       groups[group].watch.took(configuration, at: index)
-      _ = groups[group].membership.applied(configuration, at: index, time: now, into: traces)
+      _ = groups[group].membership.applied(configuration, at: index, by: node, time: now, into: traces)
     default: break
     }
     return []

@@ -49,7 +49,7 @@ import Testing
     let changes = try rows(MembershipRow.self, outcome)
     for fault in faults where fault.fault == "remove" && fault.outcome == .injected {
       let change = try #require(changes.first { $0.change == .remove && $0.node == fault.resolved })
-      #expect(change.at == fault.until && change.role == .leader)
+      #expect(change.at == fault.until && change.role == .follower, "it transferred leadership first")
       #expect(change.at - fault.at < .seconds(1))
     }
     #expect(changes.last?.counts.voters == 2)

@@ -28,6 +28,9 @@ package final class ExperimentRun {
   var lostMembers: [NodeID] = []
   /// Members whose removal is in progress.
   var removing: Set<NodeID> = []
+  var membershipTasks: [MembershipTask] = []
+  /// Groups whose next poll is scheduled or in flight.
+  var polledGroups: Set<GroupID> = []
   /// The instances of a new group, until all of them have booted.
   var bootingGroup: [Int] = []
   /// Whether something happened to a member that a policy may want to react to before the epoch ends.
@@ -132,9 +135,9 @@ package final class ExperimentRun {
       pinFirstLeader()
       watchHome(of: group)
       evacuateLeader(of: group)
-    case .configurationApplied(let configuration, let removed, let at):
-      configurationApplied(configuration, removing: removed, at: at)
-    case .proposalAnswered(let task, let refusal): proposalAnswered(task, refusal)
+    case .configurationConfirmed(let configuration, let group, let removed, let at):
+      configurationConfirmed(configuration, of: group, removing: removed, at: at)
+    case .groupViewed(let group, let view): advanceMembership(of: group, view)
     case .transferRejected(let effect, let reason): failed(effect, reason)
     case .groupAdded(let group, let at):
       isRegrouping = false

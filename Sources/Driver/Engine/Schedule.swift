@@ -9,8 +9,8 @@ package struct Schedule {
     case strike(fault: Int)
     /// A fault that lasts is over.
     case undo(FaultInForce)
-    /// A change of the membership is pursued.
-    case pursue(MembershipTask)
+    /// The membership procedures of a group take their next step.
+    case pollGroup(GroupID)
     /// A node of the fleet that was sent away goes.
     case dismiss(instance: Int)
     /// A fault's notice is over.

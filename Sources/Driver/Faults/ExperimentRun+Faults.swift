@@ -10,7 +10,7 @@ extension ExperimentRun {
     switch action {
     case .strike(let fault): strike(fault)
     case .undo(let fault): undo(fault)
-    case .pursue(let task): pursue(task)
+    case .pollGroup(let group): poll(group)
     case .dismiss(let place): endService(of: place)
     case .interrupt(let place): interrupt(place)
     case .giveBack(let node): giveBack(node)
@@ -55,8 +55,8 @@ extension ExperimentRun {
     case .heal: healEverything(fault)
     case .transfer(let target): transfer(to: target, fault)
     case .add(let site, let membership, let market): add(site, membership, on: market, fault, place)
-    case .remove(let target): enroll(target, fault, .remove)
-    case .promote(let target): enroll(target, fault, .promote)
+    case .remove(let target): remove(target, fault)
+    case .promote(let target): promote(target, fault)
     case .revoke(let target, let notice): revoke(target, notice: notice, fault)
     }
   }

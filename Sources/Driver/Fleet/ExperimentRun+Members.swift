@@ -50,10 +50,9 @@ extension ExperimentRun {
     guard let node = try? world.launch(request) else { return withdraw(place, because: "its node did not start") }
     assign(node, to: place)
     namedMembers[name([node])] = node
-    pursue(
-      MembershipTask(
-        node: node, group: wanted.group, step: .addLearner, becomesVoter: wanted.role == .voter,
-        effect: .hasJoined(wanted.instance), at: now))
+    changeMembership(
+      of: wanted.group, wanted.role == .voter ? .addVoter(node) : .addLearner(node), effect: .hasJoined(wanted.instance)
+    )
   }
 
   /// Requests the instances of a new group, which starts when all of them have booted.

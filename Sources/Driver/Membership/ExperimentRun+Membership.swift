@@ -7,20 +7,27 @@ import RaftPolicies
 import RaftSimulation
 import RaftTraces
 
-/// Changes of the group that a spec or a policy asks for: proposed to the leader, again and again until they are in force.
+/// Changes of the group that a spec or a policy asks for: each is a ``MembershipProcedure``.
 extension ExperimentRun {
-  /// Removes or promotes the nodes that a target stands for.
-  func enroll(_ target: Target, _ fault: Fault, _ step: MembershipTask.Step) {
-    let configuration = configuration
-    let nodes = resolve(
-      target,
-      where: { node, _ in step == .promote ? configuration.isLearner(node) : configuration.members.contains(node) })
-    guard !nodes.isEmpty else { return note(fault, "\(target)", nil, .skipped, "nothing to do it to") }
-    for node in nodes {
-      let effect: ActionLog.Effect = step == .promote ? .isVoter(node) : .isNoMember(node)
-      begin(fault, "\(target)", name([node]), .change(effect))
-      pursue(MembershipTask(node: node, group: .first, step: step, effect: effect, at: now))
+  /// A fault promotes the learners that a target stands for.
+  func promote(_ target: Target, _ fault: Fault) {
+    for node in resolve(target, for: fault, among: configuration.learners) {
+      begin(fault, "\(target)", name([node]), .change(.isVoter(node)))
+      changeMembership(of: .first, .promote(node), effect: .isVoter(node))
     }
+  }
+
+  /// A fault removes the members that a target stands for.
+  func remove(_ target: Target, _ fault: Fault) {
+    for node in resolve(target, for: fault, among: configuration.members) {
+      begin(fault, "\(target)", name([node]), .change(remove(node, from: .first)))
+    }
+  }
+
+  private func resolve(_ target: Target, for fault: Fault, among eligible: [NodeID]) -> [NodeID] {
+    let nodes = resolve(target, where: { node, _ in eligible.contains(node) })
+    if nodes.isEmpty { note(fault, "\(target)", nil, .skipped, "nothing to do it to") }
+    return nodes
   }
 
   /// A fault transfers leadership; it is over when the target leads.
@@ -60,14 +67,15 @@ extension ExperimentRun {
   /// Starts to remove a member; returns what is seen when it is out.
   @discardableResult
   func remove(_ node: NodeID, from group: GroupID) -> ActionLog.Effect {
-    let task = MembershipTask(node: node, group: group, step: .remove, effect: .isNoMember(node), at: now)
-    // Scheduled, so that the action is on record before it can be done.
-    if removing.insert(node).inserted { timeline.add(.pursue(task), at: now) }
-    return task.effect
+    if removing.insert(node).inserted { changeMembership(of: group, .remove(node), effect: .isNoMember(node)) }
+    return .isNoMember(node)
   }
 
-  /// A configuration took effect for the first time on any node.
-  func configurationApplied(_ configuration: Configuration, removing removed: [NodeID], at time: Instant) {
+  /// A majority of its voters has applied a configuration.
+  func configurationConfirmed(
+    _ configuration: Configuration, of group: GroupID, removing removed: [NodeID], at time: Instant
+  ) {
+    membershipTasks.removeAll { $0.group == group && $0.goal.isReached(in: configuration) }
     isMemberReviewDue = true
     for node in configuration.members {
       let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
@@ -75,9 +83,7 @@ extension ExperimentRun {
       guard let place = fleet.place(of: node) else {
         // Its instance was revoked while the change was in flight.
         if !lostMembers.contains(node) { lostMembers.append(node) }
-        if role == .learner, let group = groups.first(where: { $0.configuration.isLearner(node) }) {
-          remove(node, from: group.id)
-        }
+        if role == .learner { remove(node, from: group) }
         continue
       }
       guard fleet.fleetInstances[place].hasJoined || fleet.fleetInstances[place].role == role else { continue }
@@ -88,50 +94,9 @@ extension ExperimentRun {
       removing.remove(node)
       lostMembers.removeAll { $0 == node }
       seen(.isNoMember(node), at: time)
-      // It may have to tell others that it is out.
+      // Its clients have time to go elsewhere.
       timeline.add(.giveBack(node), at: now + plan.grace)
     }
-  }
-
-  /// Retries a change until it is in force: a leader that accepted a proposal may be lost, and the proposal with it.
-  func pursue(_ task: MembershipTask) {
-    var task = task
-    guard let configuration = groups.first(where: { $0.id == task.group })?.configuration,
-      task.step == .remove || fleet.place(of: task.node) != nil
-    else { return giveUp(task, "its instance is gone") }
-    if task.isDone(in: configuration) {
-      guard task.step == .addLearner, task.becomesVoter else { return }
-      task.step = .promote
-    }
-    if now >= task.deadline {
-      let received = world.counters(of: task.node).bytesIn
-      guard task.step == .promote, received - task.bytesReceived >= MembershipTask.progressBytes else {
-        return giveUp(task, "it was refused for \(DurationText.format(MembershipTask.timeout))")
-      }
-      (task.deadline, task.bytesReceived) = (now + MembershipTask.timeout, received)
-    }
-    // A new node must listen before the leader looks for it.
-    guard let leader = leader(of: task.group), status(of: task.node) != .starting else { return pursueLater(task) }
-    world.send(.propose(task), to: leader)
-  }
-
-  private func pursueLater(_ task: MembershipTask) {
-    timeline.add(.pursue(task), at: now + MembershipTask.retryInterval)
-  }
-
-  /// Most rejections are temporary; removing the last voter is not.
-  func proposalAnswered(_ task: MembershipTask, _ refusal: ConfigurationRefusal?) {
-    if case .noVotersLeft = refusal { giveUp(task, "it would leave no voter") } else { pursueLater(task) }
-  }
-
-  /// A change will not be made. A new member that did not get its role gives its instance back.
-  private func giveUp(_ task: MembershipTask, _ why: String) {
-    failed(task.effect, why)
-    if task.step == .remove { removing.remove(task.node) }
-    guard case .hasJoined = task.effect, let place = fleet.place(of: task.node) else { return }
-    if task.step == .addLearner { return giveBack(task.node) }
-    (fleet.fleetInstances[place].role, fleet.fleetInstances[place].hasJoined) = (.learner, true)
-    remove(task.node, from: task.group)
   }
 
   /// Something was seen that policies or faults may have asked for.

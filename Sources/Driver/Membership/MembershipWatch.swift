@@ -1,12 +1,13 @@
 import Raft
 import RaftTraces
 
-/// Turns configurations, as they take effect for the first time anywhere, into membership rows.
+/// Turns configurations, as a majority of their voters confirms them, into membership rows.
 ///
 /// Times are simulated; the rows have them by the run's clock.
 package struct MembershipWatch {
-  private var current: Configuration
-  private var lastIndex = LogIndex.zero
+  /// The newest confirmed configuration.
+  package private(set) var current: Configuration
+  private var confirmations: ConfigurationConfirmations
   private let group: Int
   /// Who decided that the group comes, when it was not there from the start.
   private let decidedBy: String
@@ -15,6 +16,7 @@ package struct MembershipWatch {
 
   package init(_ configuration: Configuration, group: Int, decidedBy: String = "spec") {
     current = configuration
+    confirmations = ConfigurationConfirmations(configuration)
     self.group = group
     self.decidedBy = decidedBy
   }
@@ -45,12 +47,21 @@ package struct MembershipWatch {
     for node in current.learners { report(.initial, node, .learner, at: .zero, reason: nil, into: traces) }
   }
 
-  /// Takes a configuration in; the members that it removed, or nil when it is not news.
+  /// Whether a configuration waits for its confirmation.
+  var isChangePending: Bool { confirmations.hasPending }
+
+  /// Records that a node applied a configuration; returns those that this confirms, each with the members that it removed.
   package mutating func applied(
+    _ configuration: Configuration, at index: LogIndex, by node: NodeID, time: Instant, into traces: RunTraces
+  ) -> [(configuration: Configuration, removed: [NodeID])] {
+    confirmations.record(configuration, at: index, appliedBy: node).map { entry in
+      (entry.configuration, report(entry.configuration, at: entry.index, time: time, into: traces))
+    }
+  }
+
+  private mutating func report(
     _ configuration: Configuration, at index: LogIndex, time: Instant, into traces: RunTraces
-  ) -> [NodeID]? {
-    guard index > lastIndex else { return nil }
-    lastIndex = index
+  ) -> [NodeID] {
     let before = current
     current = configuration
     let reason = "configuration at index \(index)"

@@ -11,14 +11,18 @@ extension SimulatedWorld {
   // MARK: State
 
   var groups: [(id: GroupID, configuration: Configuration)] {
-    simulation.groupIDs.map { ($0, simulation.configuration(of: $0)) }
+    simulation.groupIDs.map { ($0, memberships[$0.place].current) }
   }
 
   func state(of group: GroupID) -> GroupState {
-    guard let leader = simulation.leader(of: group) else { return GroupState(leader: nil, isChangePending: false) }
+    let isUnconfirmed = memberships[group.place].isChangePending
+    guard let leader = simulation.leader(of: group) else {
+      return GroupState(leader: nil, isChangePending: isUnconfirmed)
+    }
     return GroupState(
       leader: leader,
-      isChangePending: simulation.hasPendingConfiguration(leader) || simulation.configuration(of: leader).isJoint)
+      isChangePending: isUnconfirmed || simulation.hasPendingConfiguration(leader)
+        || simulation.configuration(of: leader).isJoint)
   }
 
   func state(of node: NodeID) -> NodeState {
@@ -113,16 +117,20 @@ extension SimulatedWorld {
       do throws(TransferRefusal) { try simulation.transferLeadership(from: leader, to: node) } catch {
         events.append(.transferRejected(effect, reason: "\(error)"))
       }
-    case .propose(let task):
-      do throws(ConfigurationRefusal) { _ = try simulation.propose(task.change, to: leader) } catch {
-        return events.append(.proposalAnswered(task, error))
+    case .propose(let change, let group):
+      guard (try? simulation.propose(change, to: leader)) != nil, case .addLearner(let node) = change.steps.first else {
+        return
       }
-      if task.step == .addLearner {
-        let members = simulation.configuration(of: task.group).members
-        tellClients(of: task.group, members.contains(task.node) ? members : members + [task.node])
-      }
-      events.append(.proposalAnswered(task, nil))
+      let members = simulation.configuration(of: group).members
+      tellClients(of: group, members.contains(node) ? members : members + [node])
     }
+  }
+
+  func requestView(of group: GroupID) {
+    let view = simulation.leader(of: group).flatMap { simulation.view(from: $0) }
+    // A learner that catches up is a transient.
+    if view != nil { disturb(.planned) }
+    events.append(.groupViewed(group, view))
   }
 
   /// Tells all clients which nodes serve a group.

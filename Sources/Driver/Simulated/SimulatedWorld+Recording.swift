@@ -16,10 +16,13 @@ extension SimulatedWorld {
     for event in simulation.observations.events {
       guard case .configurationApplied(let configuration, let index) = event.event else { continue }
       let group = simulation.group(of: event.node)
-      let removed = memberships[group.place].applied(configuration, at: index, time: event.at, into: traces)
-      guard let removed else { continue }
-      if !removed.isEmpty { tellClients(of: group, configuration.members) }
-      events.append(.configurationApplied(configuration, removed: removed, at: traces.clock.run(event.at)))
+      let confirmed = memberships[group.place].applied(
+        configuration, at: index, by: event.node, time: event.at, into: traces)
+      for (configuration, removed) in confirmed {
+        if !removed.isEmpty { tellClients(of: group, configuration.members) }
+        events.append(
+          .configurationConfirmed(configuration, in: group, removed: removed, at: traces.clock.run(event.at)))
+      }
     }
     for groupChange in simulation.observations.groupChanges { note(groupChange) }
     for observation in simulation.observations.applied {

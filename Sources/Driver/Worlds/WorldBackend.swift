@@ -32,7 +32,7 @@ package protocol WorldBackend: AnyObject {
 
   // MARK: State
 
-  /// The groups in the order of their numbers, with the newest configuration of each.
+  /// The groups in the order of their numbers, with the newest confirmed configuration of each.
   var groups: [(id: GroupID, configuration: Configuration)] { get }
   func state(of group: GroupID) -> GroupState
   func state(of node: NodeID) -> NodeState
@@ -49,6 +49,8 @@ package protocol WorldBackend: AnyObject {
   func perform(_ operation: NodeOperation, on node: NodeID)
   /// The answer, if any, is an event.
   func send(_ command: LeaderCommand, to leader: NodeID)
+  /// Asks the members of a group for their status. Exactly one ``WorldEvent/groupViewed(_:_:)`` follows.
+  func requestView(of group: GroupID)
   /// Adds a group whose voters are placed like those of the first, and starts to move keys to it.
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
     throws(RunRefusal) -> GroupID

@@ -35,7 +35,7 @@ package enum NodeOperation {
 
 /// What the engine asks of a group's leader.
 package enum LeaderCommand {
-  case propose(MembershipTask)
+  case propose(ConfigurationChange, in: GroupID)
   /// `effect` identifies the request if it is rejected.
   case transferLeadership(to: NodeID, effect: ActionLog.Effect)
 }
@@ -52,10 +52,10 @@ package enum WorldEvent {
   /// A process that was launched accepts connections. Simulated nodes run from the moment of their launch.
   case started(NodeID)
   case elected(NodeID, in: GroupID, at: Instant)
-  /// A configuration took effect for the first time on any node.
-  case configurationApplied(Configuration, removed: [NodeID], at: Instant)
-  /// The leader accepted a proposal, rejected it, or could not be reached.
-  case proposalAnswered(MembershipTask, ConfigurationRefusal?)
+  /// A majority of its voters has applied a configuration.
+  case configurationConfirmed(Configuration, in: GroupID, removed: [NodeID], at: Instant)
+  /// The reply to ``WorldBackend/requestView(of:)``; nil when no leader replied.
+  case groupViewed(GroupID, GroupView?)
   case transferRejected(ActionLog.Effect, reason: String)
   /// A new group has its share of the keys.
   case groupAdded(GroupID, at: Instant)
