@@ -258,9 +258,10 @@ extension ProcessWorld {
   /// Tells all nodes and clients how to reach a node.
   private func introduce(_ slot: Int) {
     let node = nodes[slot]
+    // Only a member knows which storage it has: peers that were told of another would reject it.
     let address = PeerAddress(
       node: NodeIntroduction(
-        node: node.id, incarnation: 1, role: node.role, locality: Locality(node.site.rawValue),
+        node: node.id, incarnation: node.role.isMember ? 0 : 1, role: node.role, locality: Locality(node.site.rawValue),
         site: plan.spec.sites[node.site.slot]),
       host: node.address.host, port: node.address.port)
     for other in nodes.indices where other != slot && nodes[other].status.isUp && nodes[other].group == node.group {
