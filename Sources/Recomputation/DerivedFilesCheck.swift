@@ -75,7 +75,7 @@ package struct DerivedFilesCheck {
       check(.elections) { try ElectionCheck.check(path: $0, facts) },
       check(.membership) { try MembershipCheck.check(path: $0) },
       check(.traffic) { try TrafficCheck.check(path: $0, facts) },
-      check(.faults) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("until_s", "at_s")) },
+      check(.faults) { try TimeOrderCheck.checkFaults(path: $0) },
       check(.revocations) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s")) },
       check(.actions) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s")) },
       check(.cost, from: [.traffic, .membership, .prices], gap: whyPricesAreMissing(facts)) {

@@ -20,6 +20,15 @@ struct TimeOrderCheck {
     }
   }
 
+  /// Checks the order of `faults.csv`. A fault that failed is written when that becomes known, a time that its row lacks.
+  static func checkFaults(path: String) throws {
+    let rows = try FieldReader(path: path)
+    var order = TimeOrderCheck("until_s", "at_s")
+    while try rows.next() {
+      if try rows.text("outcome") != "failed" { try order.check(rows) }
+    }
+  }
+
   /// Holds all rows of a file against each other.
   static func check(path: String, _ order: TimeOrderCheck) throws {
     let rows = try FieldReader(path: path)
