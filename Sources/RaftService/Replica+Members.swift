@@ -166,9 +166,17 @@ extension Replica {
       goal, settings: try configuration.nodeConfiguration().group.settings, timeout: nil, isForced: isForced,
       at: MonotonicClock.now)
     var leader: NodeID?
+    var lastAsked: NodeID?
     while true {
       let node = try await calls.running(&attempt)
       let view = await view(of: group, from: node, leader: &leader)
+      // A leader steps down when a forced change has cost it the quorum.
+      if isForced, view == nil, let lastAsked,
+        case .status(let status) = await node.carryOut(.status, in: group, at: lastAsked),
+        status.configuration.map(goal.isReached) == true
+      {
+        return
+      }
       var order: AdminOrder?
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
@@ -178,6 +186,7 @@ extension Replica {
       case .failed(let failure): throw ReplicaError(.refused("\(failure)"))
       }
       if let order, let view {
+        lastAsked = view.leader
         if case .refused(let refusal) = await node.carryOut(order, in: group, at: view.leader) {
           guard refusal.isFromRaft else { throw ReplicaError(.refused("\(refusal)")) }
         } else {

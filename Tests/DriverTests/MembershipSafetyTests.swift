@@ -30,6 +30,7 @@ import Testing
       sites: [a, b, c]
       links: {matrix: {a: {b: 100ms, c: 100ms}, b: {c: 100ms}}}
       group: {\(group), leader: a}
+      spot: {start_up: 0s, boot: 0s}
       workload: [{rate: 10/s, sites: [a]}]
       faults: [\(faults.map { "{\($0)}" }.joined(separator: ", "))]
       """

@@ -136,6 +136,15 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func aForcedRemovalIsReportedAsUnconfirmed() async throws {
+    let group = try await TestGroup.voters(3)
+    try await waitUntilConnected(group)
+    await group.stop(third)
+    let result = try await group.administered(by: first).remove(second, isForced: true)
+    #expect(result.configuration.voters == [first, third] && !result.isConfirmed)
+    await group.stopAll()
+  }
+
   @Test(arguments: [false, true]) func aVoterIsReplaced(isDead: Bool) async throws {
     let group = try await TestGroup.voters(3)
     try await waitUntilConnected(group)

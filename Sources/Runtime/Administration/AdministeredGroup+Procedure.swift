@@ -21,12 +21,13 @@ extension AdministeredGroup {
 
   func reach(_ goal: MembershipGoal, isForced: Bool = false) async throws -> ChangeResult {
     var procedure = procedure(goal, isForced: isForced)
-    return try await run(&procedure)
+    return try await run(&procedure, isForced: isForced)
   }
 
   /// Throws ``GroupProblem/membership(_:)`` when the procedure fails.
-  func run(_ procedure: inout MembershipProcedure) async throws -> ChangeResult {
+  func run(_ procedure: inout MembershipProcedure, isForced: Bool = false) async throws -> ChangeResult {
     var lastOrder = ContinuousClock.now
+    var lastAsked: KnownNode?
     while true {
       let leader = try? await leader()
       var view: GroupView?
@@ -34,6 +35,12 @@ extension AdministeredGroup {
         view = GroupView(leader: status, others: await statuses(of: status.activePeers))
       }
       try Task.checkCancellation()
+      // A leader steps down when a forced change has cost it the quorum.
+      if isForced, view == nil, let lastAsked, let applied = try? await status(of: lastAsked).configuration,
+        procedure.goal.isReached(in: applied)
+      {
+        return ChangeResult(configuration: applied, isConfirmed: false)
+      }
       var order: AdminOrder?
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
@@ -43,7 +50,7 @@ extension AdministeredGroup {
       case .failed(let failure): throw GroupProblem.membership(failure)
       }
       if let order, let leader {
-        lastOrder = ContinuousClock.now
+        (lastOrder, lastAsked) = (ContinuousClock.now, leader.node)
         if case .refused(let refusal) = try? await ask(order, of: leader.node), !refusal.isFromRaft {
           throw GroupProblem.refused("change of the configuration", refusal)
         }

@@ -120,7 +120,9 @@ extension CommandOutcome {
   fileprivate init(_ result: AdministeredGroup.ChangeResult) {
     self.init(output: ["configuration: \(Render.text(result.configuration))"])
     if !result.isConfirmed {
-      errors.append("eraft: warning: no majority of these voters is reachable; the group is down until one is")
+      errors.append(
+        "eraft: warning: no majority of these voters has confirmed the change; the group is down unless one is reachable"
+      )
     }
   }
 }
