@@ -18,6 +18,7 @@ struct Leadership: Sendable {
   var ahead = 0
   /// Bytes appended in this term and not committed yet.
   var uncommittedBytes = 0
+  var messageSize = MessageSize()
   /// No configuration may be proposed before this index is applied.
   var pendingConfiguration: LogIndex = .zero
   @usableFromInline var transfer: Transfer?

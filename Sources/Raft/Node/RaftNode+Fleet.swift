@@ -129,10 +129,28 @@ extension RaftNode {
     if plays(.relayNeverTakenOver) { return }
     var place = 0
     while place < leadership.fleet.secretaries.count {
-      if leadership.fleet[place].lastHeard + settings.relayTimeout <= now { dismiss(place) } else { place += 1 }
+      let served = leadership.fleet[place].served
+      if leadership.fleet[place].lastHeard + settings.relayTimeout > now {
+        place += 1
+      } else if !served.isEmpty, served.allSatisfy({ isDirectPathStalled(to: $0) }) {
+        leadership.fleet[place].lastHeard = now
+        place += 1
+      } else {
+        dismiss(place)
+      }
     }
-    for slot in peers where progress[slot].relayedSince <= now - settings.relayTimeout { takeOver(slot) }
+    for slot in peers where progress[slot].relayedSince <= now - settings.relayTimeout {
+      if isDirectPathStalled(to: slot) { progress[slot].relayedSince = now } else { takeOver(slot) }
+    }
     watchFleet()
+  }
+
+  /// Whether a follower has lately stopped answering heartbeats, which go directly. Then the link is slow or full and the secretary
+  /// is not to blame: a copy for each follower would only add to the queue. After an election timeout the follower counts as down.
+  private func isDirectPathStalled(to slot: Int) -> Bool {
+    let silence = now - progress[slot].lastHeard
+    return silence > settings.heartbeatInterval + settings.heartbeatInterval / 2
+      && silence < settings.electionTimeout.lowerBound
   }
 
   /// Sets the time at which somebody will have been silent for too long.

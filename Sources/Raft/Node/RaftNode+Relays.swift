@@ -43,8 +43,14 @@ extension RaftNode {
     for slot in leadership.fleet[place].served where progress[slot].via != secretary && relay(of: slot) == place {
       // What is compacted away could not be sent again.
       guard progress[slot].inflights.count > 0, log.term(at: progress[slot].match) != nil else { continue }
-      progress[slot].beginAgain(via: secretary)
+      if !isDraining(slot, for: place) { progress[slot].beginAgain(via: secretary) }
     }
+  }
+
+  /// Whether more than one message's worth is in flight to a follower on another route. Sending it again through the secretary
+  /// would double the load of a full link, so the follower gets nothing new until most of it is acknowledged.
+  private func isDraining(_ slot: Int, for place: Int) -> Bool {
+    progress[slot].via != leadership.fleet[place].node && progress[slot].inflights.bytes > leadership.messageSize.limit
   }
 
   /// The first entry that some follower of a secretary lacks and has room for; nil also while most of those that lack
@@ -53,7 +59,7 @@ extension RaftNode {
     var lowest: LogIndex?
     var ready = 0
     var full = 0
-    for slot in leadership.fleet[place].served where relay(of: slot) == place {
+    for slot in leadership.fleet[place].served where relay(of: slot) == place && !isDraining(slot, for: place) {
       if wantsRelay(slot) {
         ready += 1
         lowest = min(lowest ?? progress[slot].next, progress[slot].next)
@@ -84,7 +90,7 @@ extension RaftNode {
     defer { leadership.fleet[place].targets = targets }
     targets.removeAll(keepingCapacity: true)
     targets.reserveCapacity(leadership.fleet[place].served.count)
-    for slot in leadership.fleet[place].served where relay(of: slot) == place {
+    for slot in leadership.fleet[place].served where relay(of: slot) == place && !isDraining(slot, for: place) {
       let next = progress[slot].next
       guard next > batch.previous.index else { continue }
       let isNews =

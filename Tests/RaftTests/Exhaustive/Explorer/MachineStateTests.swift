@@ -52,7 +52,7 @@ import Testing
         "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "isLeaseForfeited", "fleet",
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
-        "assignedReads", "gathering", "thrift",
+        "assignedReads", "gathering", "thrift", "messageSize",
         "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor", "nextHandover",
       ])
     #expect(
