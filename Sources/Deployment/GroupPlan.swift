@@ -27,6 +27,11 @@ package struct GroupPlan: Hashable, Sendable {
   package var leaderHomeAfter: TimeSpan? = .seconds(5)
   /// How old the state may be that answers a bounded read.
   package var boundedAge = TimeSpan.seconds(1)
+  /// The queueing delay beyond which nodes reject requests as overloaded; nil admits all. The default is the clients' timeout:
+  /// below it a queue causes no retries, and is fairer than rejections are.
+  package var maximumQueueing: TimeSpan? = .seconds(1)
+  /// The least time between two pipelined ReadIndex requests of an observer.
+  package var readIndexInterval = TimeSpan.milliseconds(5)
   /// For how long after a turn a real node looks for input instead of sleeping, while input comes that soon; zero: never.
   package var busyPoll = TimeSpan.zero
 

@@ -58,6 +58,9 @@ struct Attempt {
       return nil
     case .answered(.sessionExpired): throw error(.forgotten)
     case .answered(.redirect), .answered(.busy), .answered(.moved), .answered(.sharded): return nil
+    case .answered(.overloaded(let retryAfter)):
+      wait = max(wait, .nanoseconds(retryAfter.nanoseconds))
+      return nil
     case .late:
       mayHaveHappened = true
       longestWait = longestWait * 2

@@ -6,14 +6,41 @@ import RaftKeyValue
 struct PendingWrites: Sendable {
   struct Waiting: Sendable {
     var position: LogPosition
+    var admitted: Instant
     var address: ClientAddress
     var client: ClientID
     var sequence: SequenceNumber
   }
 
+  /// So many writes are always admitted: a few large or slow ones are not overload.
+  static let leastLimit = 32
+
   private var waiting = Deque<Waiting>()
+  private let maximumQueueing: TimeSpan?
+  private var admission: ConcurrencyLimit
+
+  init(maximumQueueing: TimeSpan?) {
+    self.maximumQueueing = maximumQueueing
+    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
+  }
 
   var count: Int { waiting.count }
+
+  /// When to retry a write that cannot be admitted now, by which time half of the queue is gone; nil if it can.
+  @inline(__always)
+  var retryHint: TimeSpan? { waiting.count < admission.limit ? nil : maximumQueueing.map { $0 / 2 } }
+
+  /// Records the commit of a write that was just removed.
+  @inline(__always)
+  mutating func recordCommit(of write: Waiting, at now: Instant) {
+    guard maximumQueueing != nil else { return }
+    admission.recordCompletion(sent: write.admitted, inFlight: waiting.count + 1, at: now)
+  }
+
+  /// Forgets the measured latencies, which say nothing about a later term.
+  mutating func resetAdmission() {
+    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
+  }
 
   mutating func append(_ entry: Waiting) { waiting.append(entry) }
 
@@ -99,11 +126,13 @@ struct PendingReads: Sendable {
     return hasExpired
   }
 
-  /// Whether no batch waits for its index.
-  var isIdle: Bool {
-    !batches.contains { batch in
-      if case .asked = batch.state { true } else { false }
-    }
+  /// Gives up every batch.
+  mutating func expireAll() { _ = expire(at: .distantFuture) }
+
+  /// When the newest batch asked for its index, if it is still waiting for it.
+  var newestUnanswered: Instant? {
+    guard let last = batches.last, case .asked = last.state else { return nil }
+    return last.asked
   }
 
   /// Whether a read may be served without an index of its own: one that need not be fresh, or one for which the last

@@ -36,6 +36,7 @@ extension Server {
       while let waiting = writes.popFirst() {
         reply(.unknown(leader: node.leader), to: waiting.address, waiting.client, waiting.sequence)
       }
+      writes.resetAdmission()
       reads.refuseAll()
     case .leaderChanged: if node.role != .leader { reads.refuseAll() }
     default: break
@@ -70,6 +71,7 @@ extension Server {
   /// Answers whoever waits for a position of the log or one before it, where something else was committed.
   mutating func answerWriters(at position: LogPosition, _ outcome: ClientReply.Outcome) {
     while let waiting = writes.popFirst(through: position.index) {
+      writes.recordCommit(of: waiting, at: clock)
       let isOurs = waiting.position == position || node.plays(.answersOverwritten)
       reply(
         isOurs ? outcome : .unknown(leader: node.leader), to: waiting.address, waiting.client, waiting.sequence)

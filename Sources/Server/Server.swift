@@ -26,7 +26,9 @@ package struct Server: Sendable {
   /// counts until the first transaction is applied.
   package var transactionObstacle: String?
 
-  var writes = PendingWrites()
+  var writes: PendingWrites
+  /// The time of the latest request or turn.
+  var clock: Instant
   var reads: PendingReads
   /// Commands that a user's state machine is about to be given; empty between turns.
   var batch = MachineBatch()
@@ -57,6 +59,8 @@ package struct Server: Sendable {
     random: RandomSource, incarnation: UInt64, now: Instant
   ) throws(ServerRefusal) {
     self.settings = settings
+    clock = now
+    writes = PendingWrites(maximumQueueing: settings.maximumQueueing)
     reads = PendingReads(firstID: incarnation << 40)
     if let snapshot {
       let save = SnapshotSave(description: state.snapshot, content: snapshot, replacesLog: false)
@@ -135,6 +139,7 @@ package struct Server: Sendable {
   /// Takes a client's request; the answer goes to `address`.
   package mutating func receive(_ request: ClientRequest, from address: ClientAddress, at now: Instant) {
     guard node.fault == nil else { return }
+    clock = now
     if let query = request.operation.query {
       takeRead(request, query, from: address, at: now)
     } else {
@@ -145,6 +150,7 @@ package struct Server: Sendable {
   /// Ends a turn: batches leave, what is committed is applied, and what can be answered is.
   package mutating func endTurn(at now: Instant) {
     guard node.fault == nil else { return fallSilent() }
+    clock = now
     if let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)) {
       node.requestReadIndex(id, at: now)
     }
@@ -254,10 +260,12 @@ package struct Server: Sendable {
     guard writes.count < settings.maximumPending, !node.isStorageNearlyFull else {
       return reply(.busy, to: address, client, sequence)
     }
+    if let hint = writes.retryHint { return reply(.overloaded(retryAfter: hint), to: address, client, sequence) }
     do {
       let position = try node.propose(command())
       writes.append(
-        PendingWrites.Waiting(position: position, address: address, client: client, sequence: sequence))
+        PendingWrites.Waiting(position: position, admitted: clock, address: address, client: client, sequence: sequence)
+      )
     } catch {
       switch error {
       case .notLeader(let hint): reply(.redirect(to: hint), to: address, client, sequence)

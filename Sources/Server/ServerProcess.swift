@@ -125,6 +125,24 @@ extension ServerProcess {
     }
   }
 
+  /// Rejects a request that the host's queues delay by `delay`, more than `limit`, without executing it.
+  package func reject(_ request: ClientRequest, from address: ClientAddress, delay: TimeSpan, limit: TimeSpan) {
+    let role: Responder
+    switch self {
+    case .member(let server):
+      guard server.pointee.node.fault == nil else { return }
+      role = .member(server.pointee.node.role)
+    case .secretary: role = .secretary
+    case .observer: role = .observer
+    }
+    // By then the queue is at half of its limit.
+    let outcome = ClientReply.Outcome.overloaded(retryAfter: delay - limit / 2)
+    effects.replies.append(
+      AddressedReply(
+        to: address,
+        reply: ClientReply(client: request.client, sequence: request.sequence, outcome: outcome, role: role)))
+  }
+
   /// Takes a request of whoever moves keys, which members alone know what to do with.
   package func take(_ request: ShardRequest, from address: ClientAddress, at local: Instant) {
     if case .member(let server) = self { server.pointee.receive(request, from: address, at: local) }

@@ -18,6 +18,11 @@ package struct ServerSettings: Hashable, Sendable {
   package var maximumSnapshots = 3
   /// The most requests that may wait for an answer; further ones are turned away as busy.
   package var maximumPending = 65_536
+  /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
+  /// of writes, and a host to its own queues.
+  package var maximumQueueing: TimeSpan?
+  /// The least time between two ReadIndex requests of an observer while an earlier one is in flight.
+  package var readIndexInterval: TimeSpan = .milliseconds(5)
   /// The most bytes of a snapshot that may arrive, and be kept in memory. Those that lie in files may have
   /// ``largestStoredSnapshot``.
   package var maximumSnapshotBytes = 1 << 30

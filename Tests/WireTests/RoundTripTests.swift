@@ -1,4 +1,5 @@
 import Raft
+import RaftServer
 import Testing
 
 @testable import RaftWire
@@ -65,6 +66,8 @@ import Testing
     var frames = RandomFrames(seed: UInt64(kind.rawValue))
     for _ in 0..<50 {
       let frame = frames.frame(kind)
+      // What follows `busy` is a known field, the retry hint.
+      if case .clientReply(let reply) = frame, reply.outcome == .busy { continue }
       let later: [UInt8] = [9, 8, 7, 6, 5].dropLast(frames.below(5)) + [1]
       let bytes = (FrameEncoder.bytes(of: frame, group: .first) + later).resized
       #expect(try decode(bytes) == frame)

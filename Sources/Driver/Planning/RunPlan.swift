@@ -52,6 +52,8 @@ package struct RunPlan {
     settings.servesFollowerReads = spec.clients.linearizableReads == .nearest
     settings.reportsApplied = spec.record.checks != .none
     settings.boundedAge = spec.group.boundedAge
+    settings.maximumQueueing = spec.group.maximumQueueing
+    settings.readIndexInterval = spec.group.readIndexInterval
     return settings
   }
 

@@ -43,12 +43,20 @@ enum GroupKeys {
         "max_uncommitted", .positiveSize, \.raft.maximumUncommittedBytes,
         "The most payload that may wait to be committed; beyond it writes are refused as busy."),
       Field(
+        "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
+        "Admission control: the queueing delay beyond which a node rejects requests with a retry hint. A leader limits its "
+          + "uncommitted writes while their latency rises further than this above its minimum."),
+      Field(
         "read_confirmation", readConfirmation, \.raft.readConfirmation,
         "How a leader makes sure that it still leads before it serves a read: `round` asks a quorum; `lease` trusts "
           + "clocks that drift apart by at most the bound."),
       Field(
         "read_batch", .duration, \.raft.readBatchInterval,
         "The least time between two rounds for reads alone; reads that arrive in between share the next one."),
+      Field(
+        "read_index_interval", .positiveDuration, \.readIndexInterval,
+        "The least time between two ReadIndex requests of an observer while an earlier one is in flight; reads that arrive in "
+          + "between share the next one."),
       Field(
         "write_batch", .duration, \.raft.writeBatchInterval,
         "How long after entries were sent the next ones may wait for those to be committed and for the clients that were "

@@ -23,9 +23,9 @@ enum RunKeys {
       Field("max_backoff", .positiveDuration, \.longestBackoff, "The longest pause after a refusal."),
       Field(
         "read_from", .words(), \.linearizableReads,
-        "Where linearizable reads go: to the `leader`, or in equal shares to the voters and learners at the `nearest` "
-          + "site, which ask the leader for a read index. Observers at the clients' site take the leader's "
-          + "place, and join in with `nearest`."),
+        "Where linearizable reads go. `leader`: to the observers at the clients' site, and to the leader if there are none. "
+          + "`leader-only`: always to the leader. `nearest`: in equal shares to the voters, learners and observers at the "
+          + "nearest site. Every node but the leader asks it for a read index."),
       Field(
         "avoid_silent", .duration, \.serverAvoidance,
         "How long a server that did not answer in time is passed over when another one will do."),
@@ -35,6 +35,11 @@ enum RunKeys {
       Field(
         "queue_limit", .integer(1...1 << 24), \.queueLimit,
         "Open loop: the operations of a site that wait at most; one more fails at once."),
+      Field(
+        "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
+        "Overload control. While latency rises further than this above its minimum, an open loop limits its requests in flight; "
+          + "if its queue then grows for a second, arrivals that have waited half as long are shed and count as failed. A request "
+          + "that is queued at a working server is not retried."),
       Field("longest_scan", .integer(1...1_000), \.longestScan, "The most keys that a scan reads; uniform from 1."),
     ])
   }

@@ -18,6 +18,7 @@ extension NodeHost {
   /// Executes a request of a client that speaks frames. An observer passes writes on as it does for clients of RESP; members
   /// name the leader, whom such a client then asks itself.
   func execute(_ request: ClientRequest, for address: ClientAddress, at now: Instant) {
+    if rejectIfCardIsOverloaded(request, from: address) { return }
     guard case .observer = process, !isLeaving, configuration.writes == .forward, let leader = leaderToAsk(for: request)
     else { return take(request, from: address, at: now) }
     pass(request, to: leader, for: address, at: now)

@@ -3,6 +3,7 @@ import Raft
 import RaftBase
 import RaftDeployment
 import RaftEmulation
+import RaftKeyValue
 import RaftServer
 import RaftWire
 
@@ -45,7 +46,21 @@ extension NodeHost {
     let start = connection.outgoing.writerIndex - bytes
     let frame = allocator.buffer(bytes: connection.outgoing.readableBytesView.suffix(bytes))
     connection.outgoing.moveWriterIndex(to: start)
+    guard egress!.hasCapacity else { return }
     egress!.append(.client(connection, frame), bytes: bytes, isUrgent: false, at: now)
+    egress!.replyBytes += bytes
+  }
+
+  /// Rejects a read whose reply would wait too long for the card. Returns whether it did.
+  func rejectIfCardIsOverloaded(_ request: ClientRequest, from address: ClientAddress) -> Bool {
+    guard let bytes = egress?.replyBytes, bytes > 0, let limit = configuration.group.maximumQueueing,
+      request.operation.isRead
+    else { return false }
+    let delay = egress!.time(forBytes: bytes)
+    guard delay > limit else { return false }
+    process.reject(request, from: address, delay: delay, limit: limit)
+    scheduleTurn()
+    return true
   }
 
   /// Moves what card and links let through by now to the connections.
@@ -74,6 +89,7 @@ extension NodeHost {
       switch frame {
       case .peer(let link, let frame): enterLink(frame, to: link, at: departure)
       case .client(let connection, let bytes):
+        egress!.replyBytes -= bytes.readableBytes
         connection.outgoing.writeImmutableBuffer(bytes)
         touch(connection)
       }

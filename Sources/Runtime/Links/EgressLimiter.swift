@@ -5,16 +5,24 @@ import RaftEmulation
 struct EgressLimiter<Payload> {
   private let rate: Bandwidth
   private var queue = TransmitQueue<Payload>()
+  /// The bytes of the replies to clients that wait; the host keeps count.
+  var replyBytes = 0
 
   init(rate: Bandwidth) { self.rate = rate }
 
   /// When to call ``popDeparting(at:)`` next, once it has returned nil.
   var nextDeparture: Instant { queue.nextDeparture }
 
+  /// How long the card takes for so many bytes.
+  func time(forBytes bytes: Int) -> TimeSpan { rate.time(forPayload: bytes) }
+
   /// Accounts for a frame that can leave immediately; false if it has to be queued.
   mutating func bypass(bytes: Int, at now: Instant) -> Bool {
     queue.bypass(taking: rate.time(forPayload: bytes), at: now)
   }
+
+  /// Whether another frame can be queued; otherwise it is dropped.
+  var hasCapacity: Bool { queue.waitingBytes < TransmitQueue<Payload>.byteLimit }
 
   /// Queues a frame.
   mutating func append(_ payload: Payload, bytes: Int, isUrgent: Bool, at now: Instant) {

@@ -3,8 +3,8 @@ import RaftKeyValue
 
 /// An observer that answers reads: its side of the protocol and a copy of the committed state (elastic Raft, 4.3).
 ///
-/// The host treats it as it treats ``Server``. Nothing of it is durable. Reads that arrive while a batch waits for its
-/// index form the next one: the leader's cost grows with observers, not with reads.
+/// The host treats it as it treats ``Server``. Nothing of it is durable. ReadIndex requests are pipelined, one for each
+/// ``ServerSettings/readIndexInterval`` at most: the leader's cost grows with observers, not with reads.
 @usableFromInline
 package struct ObserverServer: Sendable {
   /// The observer's side of the protocol.
@@ -62,7 +62,10 @@ package struct ObserverServer: Sendable {
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
     // Reads that waited in vain show that the leader or the source is not what it seems.
-    if reads.expire(at: now) { node.noteLagging(at: now) }
+    guard reads.expire(at: now) else { return }
+    // The batches behind them asked the same leader, and each would change the source again.
+    reads.expireAll()
+    node.noteLagging(at: now)
   }
 
   /// Takes a client's request; the answer goes to `address`. Writes are for the leader.
@@ -94,15 +97,26 @@ package struct ObserverServer: Sendable {
 
   /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
   package mutating func endTurn(at now: Instant) {
-    // Reads that waited for the batch before theirs ask as soon as that has its index.
+    // An index that arrived in this turn lets the next request leave.
     repeat {
-      if reads.isIdle, let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)) {
+      if nextReadIndexRequest <= now,
+        let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds))
+      {
         node.requestReadIndex(id, at: now)
       }
       while !node.effects.isEmpty { takeNodeEffects(at: now) }
       answerReads()
-    } while reads.isIdle && reads.unasked > 0
-    nextDeadline = min(node.nextDeadline, reads.deadline)
+    } while nextReadIndexRequest <= now
+    nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
+  }
+
+  /// When the reads without a batch may ask for their index.
+  private var nextReadIndexRequest: Instant {
+    mutating get {
+      guard reads.unasked > 0 else { return .distantFuture }
+      guard let asked = reads.newestUnanswered else { return Instant(nanoseconds: .min) }
+      return node.settings.readIndex == .quorum ? .distantFuture : asked + settings.readIndexInterval
+    }
   }
 
   // MARK: From the feed to the state

@@ -52,6 +52,8 @@ package struct ClientReply: Hashable, Sendable {
     indirect case moved(KeyRouter)
     /// The server did nothing and will not now: try again later.
     case busy
+    /// The server did nothing, since the request would queue for too long: try again after this time, not before.
+    case overloaded(retryAfter: TimeSpan)
     /// The server did nothing now, since it no longer knows the session: whether an earlier attempt took effect is
     /// unknown. The client goes on with numbers above the one named.
     case sessionExpired(above: SequenceNumber)

@@ -61,6 +61,8 @@ struct Machine {
   /// Since when the machine stands still, and what its CPU had to do then.
   var pausedAt = Instant.zero
   var cpuLeft = TimeSpan.zero
+  /// When its last pause ended. Waiting during a pause is not overload.
+  var resumedAt = Instant.zero
   var card = NetworkCard()
   /// For when the timer event is that counts; an earlier one that replaced another leaves that one behind.
   var timerArmed = Instant.distantFuture
@@ -72,7 +74,14 @@ struct Machine {
   struct Arrival: Sendable {
     var place: UInt32
     var bytes: UInt32
+    /// When it arrived; for one that overtook others, when the first of those did.
+    var since: Instant
+    var hasOvertaken = false
   }
+
+  /// Urgent messages overtake what has waited this long for the CPU. A real node polls all sockets in each turn, so its peers never
+  /// wait behind a backlog of clients.
+  static let overtakingDelay = TimeSpan.milliseconds(50)
 
   init(
     identity: StorageIdentity, group: GroupID, site: SiteID, endpoint: EndpointID, model: MachineModel,
@@ -110,6 +119,15 @@ struct Machine {
   /// Whether something waits for the CPU.
   var hasWork: Bool { !inbox.isEmpty || hasDiskNews }
 
+  /// Queues an urgent message ahead of the backlog, behind the current turn and earlier urgent messages.
+  mutating func insertAheadOfBacklog(_ arrival: Arrival) {
+    var index = turnSize
+    while index < inbox.count, inbox[index].hasOvertaken { index += 1 }
+    guard index < inbox.count else { return inbox.append(arrival) }
+    inbox.insert(
+      Arrival(place: arrival.place, bytes: arrival.bytes, since: inbox[index].since, hasOvertaken: true), at: index)
+  }
+
   // MARK: Work
 
   /// What the machine has done by now. Work is booked when it begins, and counts when it is done.
@@ -133,6 +151,7 @@ struct Machine {
   mutating func continueCPU(at now: Instant) -> TimeSpan {
     counters.cpuBusy = counters.cpuBusy + cpuLeft
     cpuFree = now + cpuLeft
+    resumedAt = now
     return now - pausedAt
   }
 }

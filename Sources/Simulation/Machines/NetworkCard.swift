@@ -37,20 +37,29 @@ struct NetworkCard {
   private var sendingSince = Instant.zero
   private var urgent = Deque<QueuedMessage>()
   private var others = Deque<QueuedMessage>()
+  /// The bytes of the replies to clients that wait.
+  private(set) var replyBytes = 0
   /// In the order in which they leave; those that have left are forgotten now and then.
   private var departures: ContiguousArray<Departure> = []
 
   // MARK: Waiting
 
   mutating func add(_ message: consuming QueuedMessage) {
+    if message.event.answered != nil { replyBytes += message.bytes }
     if message.event.isUrgent { urgent.append(message) } else { others.append(message) }
   }
 
   /// Takes out the message that leaves next: of those that could begin first, an urgent one.
   mutating func next() -> QueuedMessage? {
-    guard let first = urgent.first else { return others.popFirst() }
+    guard let first = urgent.first else { return popOther() }
     guard let other = others.first, max(other.ready, free) < max(first.ready, free) else { return urgent.popFirst() }
-    return others.popFirst()
+    return popOther()
+  }
+
+  private mutating func popOther() -> QueuedMessage? {
+    guard let message = others.popFirst() else { return nil }
+    if message.event.answered != nil { replyBytes -= message.bytes }
+    return message
   }
 
   /// A message begins to leave.
@@ -73,6 +82,7 @@ struct NetworkCard {
     _ = end()
     urgent.removeAll()
     others.removeAll()
+    replyBytes = 0
     return worked
   }
 

@@ -20,7 +20,7 @@ extension Simulation {
 
   /// For how many nanoseconds a message occupies a machine's card. Headers matter on a saturated card, whose segments are full.
   @inline(__always)
-  private func cardTime(_ slot: Int, bytes: Int) -> Int64 {
+  func cardTime(_ slot: Int, bytes: Int) -> Int64 {
     machines[slot].times.nic(bytes: usesTCP ? TCPSegment.wireBytes(inFullSegments: bytes) : bytes)
   }
 

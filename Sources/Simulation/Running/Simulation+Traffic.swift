@@ -20,7 +20,7 @@ extension Simulation {
     if machine.pointee.times.hasInstantCPU, machine.pointee.cpuFree <= now, machine.pointee.inbox.isEmpty,
       !machine.pointee.isTurnScheduled, machine.pointee.status == .running, !machine.pointee.hasDiskNews
     {
-      takeIn(place, slot, at: machine.pointee.clock.local(now))
+      takeIn(place, slot, waited: .zero, at: machine.pointee.clock.local(now))
       endTurn(slot)
       return
     }
@@ -29,18 +29,32 @@ extension Simulation {
       _ = queue.take(place)
       return
     }
-    machine.pointee.inbox.append(Machine.Arrival(place: UInt32(truncatingIfNeeded: place), bytes: bytes))
+    let arrival = Machine.Arrival(place: UInt32(truncatingIfNeeded: place), bytes: bytes, since: now)
+    if let oldest = machine.pointee.inbox.first, now - oldest.since > Machine.overtakingDelay,
+      setup.server.maximumQueueing != nil, machine.pointee.status == .running, queue.payload(place).pointee.isUrgent
+    {
+      machine.pointee.insertAheadOfBacklog(arrival)
+    } else {
+      machine.pointee.inbox.append(arrival)
+    }
     if !machine.pointee.isTurnScheduled { serve(slot) }
   }
 
   /// Gives what arrived to whatever runs on the machine.
   @inline(__always)
-  mutating func takeIn(_ place: Int, _ slot: Int, at local: Instant) {
+  mutating func takeIn(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
     let process = machines[slot].process
     switch queue.take(place) {
     case .deliver(let envelope, _, _): process.take(envelope, at: local)
     case .request(let request, _, let from, _, _):
-      process.take(request, from: ClientAddress(UInt64(from)), at: local)
+      let address = ClientAddress(UInt64(from))
+      if let limit = setup.server.maximumQueueing {
+        var delay = waited
+        let backlog = machines[slot].card.replyBytes
+        if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(cardTime(slot, bytes: backlog)) }
+        if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
+      }
+      process.take(request, from: address, at: local)
     case .order(let request, _, _, _): process.take(request, from: Simulation.moverAddress, at: local)
     case .reply, .answer, .mover, .depart, .tcp, .cpu, .timer, .disk, .clients: break
     }

@@ -52,7 +52,7 @@ extension Simulation {
     machine.pointee.turnSize = 0
     while left > 0, let arrival = machine.pointee.inbox.popFirst() {
       left -= 1
-      takeIn(Int(arrival.place), slot, at: local)
+      takeIn(Int(arrival.place), slot, waited: now - max(arrival.since, machine.pointee.resumedAt), at: local)
     }
     endTurn(slot)
   }

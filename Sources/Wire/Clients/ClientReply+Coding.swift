@@ -21,6 +21,7 @@ extension ClientReply {
     case .redirect, .unknown: 18 + 4
     case .moved(let router): 18 + router.encodedSize
     case .busy: 18
+    case .overloaded: 18 + 4
     case .sessionExpired: 18 + 8
     case .sharded(let answer): 18 + answer.encodedSize
     }
@@ -43,6 +44,10 @@ extension ClientReply {
       router.write(to: &writer)
     case .busy:
       writer.byte(Kind.busy.rawValue)
+    case .overloaded(let retryAfter):
+      // Older readers skip the hint and see `busy`.
+      writer.byte(Kind.busy.rawValue)
+      writer.number(UInt32(clamping: retryAfter.nanoseconds / 1_000))
     case .sessionExpired(let number):
       writer.byte(Kind.sessionExpired.rawValue)
       writer.number(number.rawValue)
@@ -72,7 +77,9 @@ extension ClientReply {
       try reader.need(4, .outcome)
       outcome = .redirect(to: reader.optionalNode())
     case .moved: outcome = .moved(try KeyRouter(from: &reader))
-    case .busy: outcome = .busy
+    case .busy:
+      outcome =
+        reader.remaining >= 4 ? .overloaded(retryAfter: .microseconds(Int64(reader.number(UInt32.self)))) : .busy
     case .sessionExpired:
       try reader.need(8, .outcome)
       outcome = .sessionExpired(above: SequenceNumber(reader.number(UInt64.self)))

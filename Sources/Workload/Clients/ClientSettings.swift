@@ -17,6 +17,10 @@ package struct ClientSettings: Hashable, Sendable {
   package var openLoopSessions = 1_024
   /// The most operations of an open loop that wait for a session; one more fails at once. In 1 ... 2^24.
   package var queueLimit = 100_000
+  /// The queueing delay that clients put up with; positive, or nil for no overload control. While latency rises further than this
+  /// above that of an idle server, an open loop limits its requests in flight. While its own queue then keeps growing, it sheds
+  /// the arrivals that have waited for half as long.
+  package var maximumQueueing: TimeSpan? = .milliseconds(100)
   /// The most keys that a scan reads; their number is uniform from 1. In 1 ... 1,000. YCSB's workload E has 100.
   package var longestScan = 100
   /// Whom linearizable reads ask.
@@ -29,8 +33,10 @@ package struct ClientSettings: Hashable, Sendable {
 
   /// Whom linearizable reads ask.
   package enum ReadRouting: String, Hashable, Sendable, CaseIterable {
-    /// The server believed to lead.
+    /// The site's observers, each of which asks the leader for a read index; without any, the server believed to lead.
     case leader
+    /// The server believed to lead, even if the site has observers.
+    case leaderOnly = "leader-only"
     /// The replicas at the nearest site in equal shares, each of which asks the leader for a read index.
     case nearest
   }
@@ -38,7 +44,7 @@ package struct ClientSettings: Hashable, Sendable {
   /// The settings that may be out of range.
   package enum Name: String, Hashable, Sendable {
     case attemptTimeout, operationDeadline, maximumAttempts, firstBackoff, longestBackoff, openLoopSessions, queueLimit
-    case longestScan, serverAvoidance
+    case longestScan, serverAvoidance, maximumQueueing
   }
 
   /// The documented defaults.
@@ -54,5 +60,6 @@ package struct ClientSettings: Hashable, Sendable {
     guard (1...1 << 24).contains(queueLimit) else { throw .badSetting(.queueLimit) }
     guard (1...1_000).contains(longestScan) else { throw .badSetting(.longestScan) }
     guard serverAvoidance >= .zero else { throw .badSetting(.serverAvoidance) }
+    if let maximumQueueing, maximumQueueing <= .zero { throw .badSetting(.maximumQueueing) }
   }
 }

@@ -1,10 +1,12 @@
 import Raft
 import RaftEmulation
 import RaftKeyValue
+import RaftServer
 
 /// Which replicas share the reads of a site.
 ///
-/// The site's observers always do. With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site without
+/// The site's observers do, unless linearizable reads are to go to the leader only.
+/// With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site without
 /// any replica spreads its reads over the members at the nearest site.
 extension SiteClients {
   /// How long a replica is avoided after it rejected a read. Short, since trying it again costs one local round trip.
@@ -49,6 +51,7 @@ extension SiteClients {
   mutating func replica(for slot: Int, at now: Instant) -> NodeID? {
     let place = Int(slots[slot].group.rawValue)
     guard !replicas[place].isEmpty, slots[slot].skipped == 0 else { return nil }
+    if settings.linearizableReads == .leaderOnly, slots[slot].consistency == .linearizable { return nil }
     // Sessions that act together ask different ones.
     let spread = slots[slot].sequence.rawValue &+ UInt64(slot)
     return slots[slot].attempts == 0

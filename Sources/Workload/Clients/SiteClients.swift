@@ -23,7 +23,7 @@ package struct ClientSend: Hashable, Sendable {
 ///
 /// **Outcomes.** A command is `ok` when a server said so. A read without an answer has `failed`: it has no effect.
 /// A write has `failed` only if it certainly takes no effect: every attempt was answered, each with a refusal
-/// (`redirect`, `moved`, `busy`, `sessionExpired`). Otherwise, after a timeout or an answer `unknown`, it is `unknown` and may
+/// (`redirect`, `moved`, `busy`, `overloaded`, `sessionExpired`). Otherwise, after a timeout or an answer `unknown`, it is `unknown` and may
 /// take effect at any later time.
 ///
 /// **Exactly once.** All attempts of one command have the same number. A session goes on after a command that
@@ -40,6 +40,9 @@ package struct ClientSend: Hashable, Sendable {
 /// keeps its intended start, from which its latency and its deadline count. When the deadline passes in the queue, or
 /// the queue is full, the operation has failed with no attempt; its record bears the site's reserved client, of which
 /// no command exists.
+///
+/// **Overload.** Arrivals also wait while a server has as many requests in flight as it can take (``RequestLanes``). If the queue
+/// keeps growing, they are shed early (``QueueShedding``) and recorded like those whose deadline passed.
 ///
 /// The inputs cost no allocation but for keys, values and the growth of buffers.
 package struct SiteClients: Sendable {
@@ -83,6 +86,9 @@ package struct SiteClients: Sendable {
   /// Idle sessions that no closed loop owns; the last one is taken next.
   var free: ContiguousArray<Int> = []
   var queue = ArrivalQueue()
+  var lanes: RequestLanes
+  var shedding = QueueShedding()
+  var retryBudget = RetryBudget()
   /// Numbers the operations that were never sent.
   var unsent = SequenceNumber(0)
 
@@ -131,6 +137,7 @@ package struct SiteClients: Sendable {
     self.phases = phases
     self.settings = settings
     duration = stop
+    lanes = RequestLanes(target: settings.maximumQueueing ?? .zero)
     routes = GroupRoutes(first: servers)
     var random = random
     arrivalRandom = random.split()

@@ -25,6 +25,7 @@ extension SiteClients {
     routeAnew(slot)
     let target = target ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
+    enterLane(slot, server: target)
     deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(
@@ -60,7 +61,7 @@ extension SiteClients {
   @inline(__always)
   private func asksLeader(_ slot: Int) -> Bool {
     guard slots[slot].isRead else { return true }
-    return slots[slot].consistency == .linearizable && settings.linearizableReads == .leader
+    return slots[slot].consistency == .linearizable && settings.linearizableReads != .nearest
   }
 
   private mutating func bestServer(for slot: Int, at now: Instant) -> NodeID {
@@ -110,7 +111,7 @@ extension SiteClients {
 
   /// Waits a while before the next attempt: twice as long each time, and less by a random part so that clients that
   /// were refused together do not come back together.
-  mutating func pause(_ slot: Int, at now: Instant) {
+  mutating func pause(_ slot: Int, atLeast hint: TimeSpan = .zero, at now: Instant) {
     guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
     let doublings = Int64(min(slots[slot].pauses, 40))
     let (doubled, overflow) = settings.firstBackoff.nanoseconds.multipliedReportingOverflow(by: 1 << doublings)
@@ -118,7 +119,7 @@ extension SiteClients {
     slots[slot].pauses += 1
     slots[slot].redirects = 0
     slots[slot].state = .pausing
-    let end = now + pauseRandom.next(in: (longest / 2)...longest)
+    let end = now + pauseRandom.next(in: max(longest / 2, hint)...max(longest, hint * 2))
     deadlines.set(slot, min(end, slots[slot].intended + settings.operationDeadline))
   }
 
@@ -139,6 +140,7 @@ extension SiteClients {
       guard let phase else { return rest(slot) }
       begin(slot, phase: phase, intended: slots[slot].intended, at: now)
     case .waiting:
+      if extendTimeoutIfQueued(slot, at: now) { return }
       // An attempt that the operation's deadline cut short says nothing about the server.
       if now >= slots[slot].asked + settings.attemptTimeout {
         routes[slots[slot].group].noteSilence(
@@ -196,6 +198,7 @@ extension SiteClients {
         server: slots[slot].server, role: slots[slot].role,
         attempts: slots[slot].repetitions + slots[slot].attempts, outcome: outcome))
     busyCount -= 1
+    leaveLane(slot)
     release(slot, at: now)
   }
 }

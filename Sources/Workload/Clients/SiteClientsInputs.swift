@@ -46,6 +46,7 @@ extension SiteClients {
         enterNextPhase(at: now)
       } else if deadlines.earliest == next, let slot = deadlines.earliestSlot {
         reachDeadline(of: slot, at: now)
+        startQueuedArrivals(at: now)
       } else if nextArrival == next {
         arrive(at: now)
       } else {
@@ -79,6 +80,7 @@ extension SiteClients {
     switch reply.outcome {
     case .done(let result):
       if reply.role == .leader { routes.noteLeader(server, of: slots[slot].group) }
+      recordResult(of: slot, isAwaited: isAwaited, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
       noteRedirect(from: server, to: hint, slot, at: now)
@@ -88,6 +90,8 @@ extension SiteClients {
       if isAwaited { followRouting(slot, at: now) }
     case .busy, .sharded:
       if isAwaited { pause(slot, at: now) }
+    case .overloaded(let retryAfter):
+      if isAwaited { backOff(slot, retryAfter: retryAfter, at: now) }
     case .unknown(let hint):
       slots[slot].isUncertain = true
       noteRedirect(from: server, to: hint, slot, at: now)
@@ -95,5 +99,6 @@ extension SiteClients {
     case .sessionExpired(let watermark):
       giveUp(slot, at: now, goingOnAbove: watermark)
     }
+    startQueuedArrivals(at: now)
   }
 }

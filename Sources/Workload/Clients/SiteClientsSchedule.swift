@@ -14,7 +14,13 @@ extension SiteClients {
   }
 
   @inline(__always)
-  var queueDeadline: Instant { queue.first.map { $0.intended + settings.operationDeadline } ?? .distantFuture }
+  var queueDeadline: Instant {
+    guard let first = queue.first else { return .distantFuture }
+    guard shedding.isActive, let queueing = settings.maximumQueueing else {
+      return first.intended + settings.operationDeadline
+    }
+    return first.intended + min(queueing / 2, settings.operationDeadline)
+  }
 
   /// How many sessions, from the first on, are owned by closed loops.
   private var loops: Int {
@@ -78,7 +84,7 @@ extension SiteClients {
     guard let phase else { return }
     let intended = nextArrival
     drawNextArrival(after: intended)
-    if queue.count == 0, let slot = free.popLast() {
+    if queue.count == 0, lanes.haveCapacity, let slot = free.popLast() {
       begin(slot, phase: phase, intended: intended, at: now)
     } else if queue.count < settings.queueLimit {
       queue.append(ArrivalQueue.Waiting(intended: intended, phase: phase))
@@ -91,6 +97,7 @@ extension SiteClients {
   mutating func dropFirstOfQueue(at now: Instant) {
     guard let first = queue.first else { return }
     queue.removeFirst()
+    shedding.recordShed(at: now)
     recordUnsent(phase: first.phase, intended: first.intended, at: now)
   }
 
@@ -104,16 +111,18 @@ extension SiteClients {
         attempts: 0, outcome: .failed))
   }
 
+  /// Gives a session the oldest arrival that has not waited too long; false if there is none.
+  mutating func startQueuedArrival(in slot: Int, at now: Instant) -> Bool {
+    while queue.count > 0, queueDeadline <= now { dropFirstOfQueue(at: now) }
+    guard let first = queue.first else { return false }
+    queue.removeFirst()
+    begin(slot, phase: first.phase, intended: first.intended, at: now)
+    return true
+  }
+
   /// A session's operation ended: it takes one from the queue, or goes round its loop, or is free.
   mutating func release(_ slot: Int, at now: Instant) {
-    while let first = queue.first {
-      if queueDeadline <= now {
-        dropFirstOfQueue(at: now)
-      } else {
-        queue.removeFirst()
-        return begin(slot, phase: first.phase, intended: first.intended, at: now)
-      }
-    }
+    if queue.count > 0, lanes.haveCapacity, startQueuedArrival(in: slot, at: now) { return }
     if let phase, slot < loops, case .closed(_, let think) = phases[phase].arrival {
       let jitter = phases[phase].thinkJitter
       let thought = now + think

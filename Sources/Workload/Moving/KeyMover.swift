@@ -121,7 +121,7 @@ package struct KeyMover: Sendable {
     case .redirect(nil), .unknown(nil):
       tables[group]?.leader = nil
       askAnother(at: now)
-    case .busy, .done, .moved, .sessionExpired:
+    case .busy, .overloaded, .done, .moved, .sessionExpired:
       pause(at: now)
     }
   }

@@ -195,7 +195,7 @@ import Testing
     #expect(fed.replies.map(\.outcome) == [.done(.value([2]))])
   }
 
-  @Test("However many reads come, one question is under way; those that come meanwhile share the next") func batches() {
+  @Test("Reads that arrive within the interval share the next request") func batches() {
     var fed = Fed()
     for sequence in 1...50 as ClosedRange<UInt64> {
       fed.ask(sequence, .linearizable)
@@ -208,6 +208,24 @@ import Testing
     fed.answer(fed.questions[1], LogIndex(1))
     #expect(fed.replies.count == 50 && fed.questions.count == 2)
     #expect(Set(fed.questions).count == 2)
+  }
+
+  @Test("Requests for an index are pipelined, one for each interval") func pipelining() {
+    var fed = Fed()
+    let (start, interval) = (fed.now, ServerSettings().readIndexInterval)
+    for sequence in 1...5 as ClosedRange<UInt64> {
+      fed.ask(sequence, .linearizable)
+      fed.settle()
+    }
+    #expect(fed.questions.count == 1 && fed.server.nextDeadline == start + interval)
+    fed.now = start + interval
+    fed.server.advance(to: fed.now)
+    fed.settle()
+    #expect(fed.questions.count == 2 && fed.replies.isEmpty)
+    fed.answer(fed.questions[0], LogIndex(1))
+    #expect(fed.replies.count == 1)
+    fed.answer(fed.questions[1], LogIndex(1))
+    #expect(fed.replies.count == 5)
   }
 
   @Test("Bounded reads are served at once for as long as an index that was waited for is recent") func bounded() {

@@ -97,15 +97,15 @@ import Testing
   }
 
   @Test("What reads cost the leader grows with observers and not with reads") func costOfReads() throws {
-    // A batch is under way per observer, so that 25 a second come from 40 ms away; each of them may need a round of its
-    // own, which two followers answer.
-    let few = try leaderMessages(observers: 4, reads: 1_000)
-    let many = try leaderMessages(observers: 4, reads: 4_000)
-    let wide = try leaderMessages(observers: 8, reads: 2_000)
-    print("leader's messages/s for reads: \(few) for 1000 reads/s, \(many) for 4000, \(wide) over twice the observers")
+    // Each observer sends one request every 5 ms at most, and reaches that with 1,000 reads/s. Each request may need a round of
+    // its own, which two followers answer.
+    let few = try leaderMessages(observers: 2, reads: 2_000)
+    let many = try leaderMessages(observers: 2, reads: 8_000)
+    let wide = try leaderMessages(observers: 4, reads: 4_000)
+    print("leader's messages/s for reads: \(few) for 2000 reads/s, \(many) for 8000, \(wide) over twice the observers")
     #expect(abs(many - few) < 0.05 * few)
     #expect(wide > 1.5 * few && wide < 2.1 * few)
-    #expect(many <= 4 * 25 * 3 * 1.05)
+    #expect(many <= 2 * 200 * 3 * 1.05)
   }
 
   /// How often the leader sends its log while observers are fed.

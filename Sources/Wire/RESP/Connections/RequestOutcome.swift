@@ -32,7 +32,7 @@ package enum RequestOutcome: Hashable, Sendable {
     case .done(let result): self = .done(result)
     case .redirect(let node): self = node.flatMap(endpoint).map { .moved(to: $0) } ?? .noLeader
     case .moved(let router): self = group(router).map { .moved(to: $0) } ?? .busy
-    case .busy: self = .busy
+    case .busy, .overloaded: self = .busy
     // No request of a connection has a session, and none asks for keys to be moved.
     case .unknown, .sessionExpired, .sharded: self = .unknown
     }

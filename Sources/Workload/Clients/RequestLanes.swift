@@ -1,0 +1,76 @@
+import Raft
+import RaftServer
+
+/// The requests of one site in flight, by lane: the reads, or the writes, at one server.
+///
+/// Each lane has its own latency without load, and so its own ``RaftServer/ConcurrencyLimit``.
+struct RequestLanes: Sendable {
+  /// The lowest limit of a lane.
+  static let floor = 4
+
+  private struct Lane: Sendable {
+    var limit: ConcurrencyLimit
+    var inFlight = 0
+    /// When the last result arrived, and the latest time at which a request with a result was sent.
+    var lastResult: Instant?
+    var newestCompleted = Instant.zero
+
+    var isFull: Bool { inFlight >= limit.limit }
+  }
+
+  private let target: TimeSpan
+  private var lanes: ContiguousArray<Lane> = []
+  /// The index of each lane at twice the server's slot, plus one for reads; -1 for a lane that was never used.
+  private var indices: ContiguousArray<Int32> = []
+  private var fullLanes = 0
+
+  init(target: TimeSpan) { self.target = target }
+
+  /// Whether another operation may start. Its kind and server are not drawn yet, so any full lane holds it back.
+  var haveCapacity: Bool { fullLanes == 0 }
+
+  /// Counts a request, and returns its lane.
+  @inline(__always)
+  mutating func enter(server: NodeID, isRead: Bool) -> Int {
+    let key = 2 * min(server, .largest).slot + (isRead ? 1 : 0)
+    if key >= indices.count || indices[key] < 0 { addLane(key) }
+    let index = Int(indices[key])
+    update(index) { $0.inFlight += 1 }
+    return index
+  }
+
+  @inline(never)
+  private mutating func addLane(_ key: Int) {
+    while indices.count <= key { indices.append(-1) }
+    indices[key] = Int32(lanes.count)
+    lanes.append(Lane(limit: ConcurrencyLimit(target: target, floor: Self.floor)))
+  }
+
+  @inline(__always)
+  mutating func leave(_ index: Int) { update(index) { $0.inFlight -= 1 } }
+
+  @inline(__always)
+  mutating func recordResult(in index: Int, sent: Instant, at now: Instant) {
+    update(index) { lane in
+      lane.lastResult = now
+      lane.newestCompleted = max(lane.newestCompleted, sent)
+      lane.limit.recordCompletion(sent: sent, inFlight: lane.inFlight, at: now)
+    }
+  }
+
+  mutating func recordRejection(in index: Int) { update(index) { $0.limit.recordRejection(inFlight: $0.inFlight) } }
+
+  /// Until when a request without a reply counts as queued and not as lost: the server is still completing requests, and none
+  /// that was sent later. TCP detects loss in the same way (RACK, RFC 8985).
+  func queuedUntil(in index: Int, sent: Instant, timeout: TimeSpan) -> Instant {
+    guard let last = lanes[index].lastResult, lanes[index].newestCompleted <= sent else { return .zero }
+    return last + (lanes[index].limit.isActive ? timeout : timeout / 2)
+  }
+
+  @inline(__always)
+  private mutating func update(_ index: Int, _ change: (inout Lane) -> Void) {
+    if lanes[index].isFull { fullLanes -= 1 }
+    change(&lanes[index])
+    if lanes[index].isFull { fullLanes += 1 }
+  }
+}

@@ -1,0 +1,18 @@
+/// A token bucket that keeps a site's retries after `overloaded` replies to a share of its successful commands.
+struct RetryBudget: Sendable {
+  /// The successful commands that pay for one retry.
+  static let successesPerRetry = 10
+  /// The most retries that can be saved up.
+  static let burst = 100
+
+  private var balance = burst * successesPerRetry
+
+  mutating func recordSuccess() { balance = min(balance + 1, Self.burst * Self.successesPerRetry) }
+
+  /// Pays for one retry; false if the budget is used up.
+  mutating func withdraw() -> Bool {
+    guard balance >= Self.successesPerRetry else { return false }
+    balance -= Self.successesPerRetry
+    return true
+  }
+}

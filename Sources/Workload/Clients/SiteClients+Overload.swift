@@ -1,0 +1,55 @@
+import Raft
+import RaftServer
+
+/// What clients do about overload; see ``ClientSettings/maximumQueueing``.
+extension SiteClients {
+  /// Counts the session's request in the lane of the server that it is sent to. It stays there while it waits to be retried.
+  @inline(__always)
+  mutating func enterLane(_ slot: Int, server: NodeID) {
+    guard settings.maximumQueueing != nil else { return }
+    leaveLane(slot)
+    slots[slot].lane = lanes.enter(server: server, isRead: slots[slot].isRead)
+  }
+
+  @inline(__always)
+  mutating func leaveLane(_ slot: Int) {
+    if let lane = slots[slot].lane.take() { lanes.leave(lane) }
+  }
+
+  /// Records a result. Its latency is known only if it answers the latest attempt and no other is unanswered (Karn's rule).
+  @inline(__always)
+  mutating func recordResult(of slot: Int, isAwaited: Bool, at now: Instant) {
+    retryBudget.recordSuccess()
+    guard let lane = slots[slot].lane else { return }
+    if isAwaited, slots[slot].unanswered == 0 { lanes.recordResult(in: lane, sent: slots[slot].asked, at: now) }
+    shedding.recordCompletion(queueLength: queue.count, at: now)
+  }
+
+  /// Retries a rejected command after the server's hint. Without budget it fails if the site is shedding anyway, and otherwise
+  /// waits for the longest backoff.
+  mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
+    if let lane = slots[slot].lane { lanes.recordRejection(in: lane) }
+    if retryBudget.withdraw() { return pause(slot, atLeast: retryAfter, at: now) }
+    if shedding.isActive { return giveUp(slot, at: now) }
+    pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)
+  }
+
+  /// Extends the timeout of an attempt that is queued at a working server, where a retry would only add load. Returns whether it did.
+  mutating func extendTimeoutIfQueued(_ slot: Int, at now: Instant) -> Bool {
+    guard let lane = slots[slot].lane else { return false }
+    let end = min(
+      lanes.queuedUntil(in: lane, sent: slots[slot].asked, timeout: settings.attemptTimeout),
+      slots[slot].intended + settings.operationDeadline)
+    guard end > now else { return false }
+    deadlines.set(slot, end)
+    return true
+  }
+
+  /// Starts queued arrivals while there are free sessions and the lanes have capacity.
+  @inline(__always)
+  mutating func startQueuedArrivals(at now: Instant) {
+    while queue.count > 0, lanes.haveCapacity, let slot = free.popLast() {
+      guard startQueuedArrival(in: slot, at: now) else { return free.append(slot) }
+    }
+  }
+}
