@@ -26,6 +26,7 @@ package struct ConcurrencyLimit: Sendable {
   private var rise: Rise?
   private var reductions: Reductions?
   private var slackRounds = 0
+  private var nextStart = Instant.zero
 
   private struct Round {
     var start: Instant
@@ -34,6 +35,7 @@ package struct ConcurrencyLimit: Sendable {
     var completions = 0
     var peakInFlight = 0
     var hasRejection = false
+    var wasPaced = false
   }
 
   /// The rounds since the latency exceeded the target, while there is no limit.
@@ -71,6 +73,17 @@ package struct ConcurrencyLimit: Sendable {
     round.minimum = min(round.minimum, now - sent)
     if round.end == .distantFuture { round.end = now + Self.roundLength }
     if now >= round.end { endRound(at: now) }
+  }
+
+  /// Records that a request is sent under an active limit, and returns when the next one may be.
+  ///
+  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
+  /// while that batch is on the network. The pace is a quarter above the limit's rate, as in Linux TCP, with room for short bursts.
+  package mutating func pace(at now: Instant) -> Instant {
+    let gap = (base + min(previousMinimum - base, target)) / Int64(limit + limit / 4)
+    nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
+    if nextStart > now { round.wasPaced = true }
+    return nextStart
   }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
@@ -119,7 +132,7 @@ package struct ConcurrencyLimit: Sendable {
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
     reductions = nil
-    guard round.peakInFlight >= limit else {
+    guard round.peakInFlight >= limit || round.wasPaced else {
       slackRounds += 1
       if slackRounds >= Self.settlingRounds { limit = .max }
       return

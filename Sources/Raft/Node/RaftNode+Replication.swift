@@ -65,7 +65,7 @@ extension RaftNode {
     if leadership.fleet.isEmpty, let previousTerm = log.term(at: first.previous),
       let bytes = log.batches.bytes(
         ofLastFrom: first, maximumCount: settings.maximumEntriesPerMessage,
-        maximumBytes: settings.maximumBytesPerMessage)
+        maximumBytes: bytesPerMessage)
     {
       sendLastBatch(after: LogPosition(index: first.previous, term: previousTerm), bytes: bytes)
     } else {
@@ -75,11 +75,22 @@ extension RaftNode {
 
   /// Sends every member the next entries that it lacks, or else the commit index, directly or by its secretary.
   mutating func sendWhatEachLacks() {
-    for slot in peers where relay(of: slot) == nil {
-      sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
-    }
+    for slot in peers where relay(of: slot) == nil { sendWave(to: slot) }
     if !leadership.fleet.isEmpty { relayAll() }
   }
+
+  /// Sends a member the next entries, or else the commit index. A wave that ``MessageSize`` splits still leaves in one turn.
+  mutating func sendWave(to slot: Int) {
+    sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
+    if progress[slot].next <= log.lastIndex, bytesPerMessage < settings.maximumBytesPerMessage,
+      leadership.slice.count < settings.maximumEntriesPerMessage
+    {
+      sendBacklog(to: slot)
+    }
+  }
+
+  @inline(__always)
+  private var bytesPerMessage: Int { min(settings.maximumBytesPerMessage, leadership.messageSize.limit) }
 
   /// Sends the log's last batch, which takes so many bytes, to all members that have what is before it, and others what they lack.
   private mutating func sendLastBatch(after previous: LogPosition, bytes: Int) {
@@ -121,7 +132,7 @@ extension RaftNode {
   mutating func cutSlice(from first: LogIndex) {
     if leadership.sliceFirst == first && leadership.sliceLogEnd == log.lastIndex { return }
     (leadership.slice, leadership.sliceBytes) = log.cut(
-      from: first, maximumCount: settings.maximumEntriesPerMessage, maximumBytes: settings.maximumBytesPerMessage)
+      from: first, maximumCount: settings.maximumEntriesPerMessage, maximumBytes: bytesPerMessage)
     leadership.sliceFirst = first
     leadership.sliceLogEnd = log.lastIndex
   }
@@ -197,6 +208,7 @@ extension RaftNode {
   /// Shows every member that the leader is at work, and commits what each is known to hold.
   mutating func sendHeartbeats() {
     leadership.heartbeatDeadline = now + settings.heartbeatInterval
+    leadership.messageSize.update(settings)
     sendHeartbeatRound()
     noteLags()
   }
@@ -350,11 +362,13 @@ extension RaftNode {
     let before = commitIndex
     advanceCommit(to: reached)
     let first = max(before.next, leadership.termStart)
+    let waiting = leadership.uncommittedBytes
     if reached == log.lastIndex {
       leadership.uncommittedBytes = 0
     } else if first <= reached {
       leadership.uncommittedBytes -= log.cost(from: first, through: reached)
     }
+    leadership.messageSize.committedBytes += waiting - leadership.uncommittedBytes
     leadership.commitToAnnounce = true
     recountAhead()
     if settings.thriftInterval > .zero { noteSparesOfCommit() }

@@ -26,7 +26,7 @@ extension RaftNode {
       if progress[slot].mayWait(forEntriesFrom: owed) {
         leavesOut = true
       } else {
-        sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
+        sendWave(to: slot)
       }
     }
     guard leavesOut else { return true }

@@ -214,6 +214,8 @@ extension NodeConfiguration {
     settings.keepEntries = group.keepEntries
     settings.maximumRetainedBytes = group.maximumRetainedBytes
     settings.boundedAge = group.boundedAge
+    settings.maximumQueueing = group.maximumQueueing
+    settings.readIndexInterval = group.readIndexInterval
     settings.servesFollowerReads = followerReads
     return settings
   }

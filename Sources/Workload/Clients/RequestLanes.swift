@@ -23,19 +23,22 @@ struct RequestLanes: Sendable {
   /// The index of each lane at twice the server's slot, plus one for reads; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
   private var fullLanes = 0
+  private var pacedUntil = Instant.zero
 
   init(target: TimeSpan) { self.target = target }
 
-  /// Whether another operation may start. Its kind and server are not drawn yet, so any full lane holds it back.
-  var haveCapacity: Bool { fullLanes == 0 }
+  /// When another operation may start. Its kind and server are not drawn yet, so every lane can hold it back.
+  @inline(__always)
+  var nextStart: Instant { fullLanes == 0 ? pacedUntil : .distantFuture }
 
   /// Counts a request, and returns its lane.
   @inline(__always)
-  mutating func enter(server: NodeID, isRead: Bool) -> Int {
+  mutating func enter(server: NodeID, isRead: Bool, at now: Instant) -> Int {
     let key = 2 * min(server, .largest).slot + (isRead ? 1 : 0)
     if key >= indices.count || indices[key] < 0 { addLane(key) }
     let index = Int(indices[key])
     update(index) { $0.inFlight += 1 }
+    if lanes[index].limit.isActive { pacedUntil = max(pacedUntil, lanes[index].limit.pace(at: now)) }
     return index
   }
 

@@ -5,10 +5,10 @@ import RaftServer
 extension SiteClients {
   /// Counts the session's request in the lane of the server that it is sent to. It stays there while it waits to be retried.
   @inline(__always)
-  mutating func enterLane(_ slot: Int, server: NodeID) {
+  mutating func enterLane(_ slot: Int, server: NodeID, at now: Instant) {
     guard settings.maximumQueueing != nil else { return }
     leaveLane(slot)
-    slots[slot].lane = lanes.enter(server: server, isRead: slots[slot].isRead)
+    slots[slot].lane = lanes.enter(server: server, isRead: slots[slot].isRead, at: now)
   }
 
   @inline(__always)
@@ -45,10 +45,14 @@ extension SiteClients {
     return true
   }
 
+  /// When the oldest queued arrival can start in a free session.
+  @inline(__always)
+  var nextQueuedStart: Instant { queue.count == 0 || free.isEmpty ? .distantFuture : lanes.nextStart }
+
   /// Starts queued arrivals while there are free sessions and the lanes have capacity.
   @inline(__always)
   mutating func startQueuedArrivals(at now: Instant) {
-    while queue.count > 0, lanes.haveCapacity, let slot = free.popLast() {
+    while queue.count > 0, lanes.nextStart <= now, let slot = free.popLast() {
       guard startQueuedArrival(in: slot, at: now) else { return free.append(slot) }
     }
   }

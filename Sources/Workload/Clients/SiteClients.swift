@@ -159,7 +159,7 @@ package struct SiteClients: Sendable {
 
   /// What is to come next. Inlined, as are the parts of it: a getter that is called gets a copy of all clients.
   @inline(__always)
-  var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, queueDeadline) }
+  var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, min(queueDeadline, nextQueuedStart)) }
 
   /// How many operations are under way.
   package var outstanding: Int { busyCount }

@@ -25,7 +25,7 @@ extension SiteClients {
     routeAnew(slot)
     let target = target ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
-    enterLane(slot, server: target)
+    enterLane(slot, server: target, at: now)
     deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(

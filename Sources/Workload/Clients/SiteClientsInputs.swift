@@ -46,6 +46,7 @@ extension SiteClients {
         enterNextPhase(at: now)
       } else if deadlines.earliest == next, let slot = deadlines.earliestSlot {
         reachDeadline(of: slot, at: now)
+      } else if nextQueuedStart == next {
         startQueuedArrivals(at: now)
       } else if nextArrival == next {
         arrive(at: now)

@@ -84,7 +84,7 @@ extension SiteClients {
     guard let phase else { return }
     let intended = nextArrival
     drawNextArrival(after: intended)
-    if queue.count == 0, lanes.haveCapacity, let slot = free.popLast() {
+    if queue.count == 0, lanes.nextStart <= now, let slot = free.popLast() {
       begin(slot, phase: phase, intended: intended, at: now)
     } else if queue.count < settings.queueLimit {
       queue.append(ArrivalQueue.Waiting(intended: intended, phase: phase))
@@ -122,7 +122,7 @@ extension SiteClients {
 
   /// A session's operation ended: it takes one from the queue, or goes round its loop, or is free.
   mutating func release(_ slot: Int, at now: Instant) {
-    if queue.count > 0, lanes.haveCapacity, startQueuedArrival(in: slot, at: now) { return }
+    if queue.count > 0, lanes.nextStart <= now, startQueuedArrival(in: slot, at: now) { return }
     if let phase, slot < loops, case .closed(_, let think) = phases[phase].arrival {
       let jitter = phases[phase].thinkJitter
       let thought = now + think
