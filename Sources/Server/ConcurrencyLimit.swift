@@ -114,20 +114,29 @@ package struct ConcurrencyLimit: Sendable {
 
   private mutating func detectOverload(_ latency: TimeSpan, at now: Instant) {
     guard var rise = rise.take() else {
+      // Far beyond capacity each further round would admit seconds of work. It shows in far more requests in flight than this
+      // throughput and latency account for.
+      let throughput = Double(round.completions) / (now - (round.end - Self.roundLength)).seconds
+      if Double(round.peakInFlight) > max(Double(4 * floor), 3 * throughput * latency.seconds) {
+        return activate(throughput: throughput)
+      }
       rise = Rise(start: now, latency: latency, isStep: latency - previousMinimum > target / 2)
       return
     }
     rise.rounds += 1
     rise.completions += round.completions
     if latency > rise.latency + target / 2, latency > previousMinimum {
-      let throughput = Double(rise.completions) / (now - rise.start).seconds
-      limit = max(floor, Int(throughput * setPoint.seconds))
-      slackRounds = 0
+      activate(throughput: Double(rise.completions) / (now - rise.start).seconds)
     } else if rise.isStep, rise.rounds >= Self.settlingRounds {
       base = min(latency, rise.latency)
     } else {
       self.rise = rise
     }
+  }
+
+  private mutating func activate(throughput: Double) {
+    limit = max(floor, Int(throughput * setPoint.seconds))
+    slackRounds = 0
   }
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
@@ -139,7 +148,9 @@ package struct ConcurrencyLimit: Sendable {
     }
     slackRounds = 0
     let probe = limit + limit / 20 + 1
-    limit = round.hasRejection ? probe : max(probe, scale(limit, from: latency))
+    // Without a queue the latency says nothing about how much more would fit.
+    let estimate = latency - base < target / 4 ? limit * 2 : scale(limit, from: latency)
+    limit = round.hasRejection ? probe : max(probe, estimate)
   }
 
   private mutating func reduceLimit(_ latency: TimeSpan) {

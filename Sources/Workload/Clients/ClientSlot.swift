@@ -74,8 +74,9 @@ struct ClientSlot: Sendable {
   var skipped = 0
   /// When the attempt under way was sent.
   var asked = Instant.zero
-  /// The lane in which the latest attempt counts; nil for none.
+  /// The lane in which the command counts, and since when; nil for none.
   var lane: Int?
+  var enteredLane = Instant.zero
   var redirects = 0
   var pauses = 0
   /// Who answered last, and in which role.

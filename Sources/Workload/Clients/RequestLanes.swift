@@ -9,10 +9,12 @@ struct RequestLanes: Sendable {
   static let floor = 4
 
   private struct Lane: Sendable {
+    let server: NodeID
     var limit: ConcurrencyLimit
     var inFlight = 0
-    /// When the last result arrived, and the latest time at which a request with a result was sent.
+    /// When the last result arrived, its latency, and the latest time at which a request with a result was sent.
     var lastResult: Instant?
+    var lastLatency = TimeSpan.zero
     var newestCompleted = Instant.zero
 
     var isFull: Bool { inFlight >= limit.limit }
@@ -35,7 +37,7 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func enter(server: NodeID, isRead: Bool, at now: Instant) -> Int {
     let key = 2 * min(server, .largest).slot + (isRead ? 1 : 0)
-    if key >= indices.count || indices[key] < 0 { addLane(key) }
+    if key >= indices.count || indices[key] < 0 { addLane(key, server: server) }
     let index = Int(indices[key])
     update(index) { $0.inFlight += 1 }
     if lanes[index].limit.isActive { pacedUntil = max(pacedUntil, lanes[index].limit.pace(at: now)) }
@@ -43,19 +45,22 @@ struct RequestLanes: Sendable {
   }
 
   @inline(never)
-  private mutating func addLane(_ key: Int) {
+  private mutating func addLane(_ key: Int, server: NodeID) {
     while indices.count <= key { indices.append(-1) }
     indices[key] = Int32(lanes.count)
-    lanes.append(Lane(limit: ConcurrencyLimit(target: target, floor: Self.floor)))
+    lanes.append(Lane(server: server, limit: ConcurrencyLimit(target: target, floor: Self.floor)))
   }
 
   @inline(__always)
   mutating func leave(_ index: Int) { update(index) { $0.inFlight -= 1 } }
 
+  /// Records a result, unless it is from another server than the lane's.
   @inline(__always)
-  mutating func recordResult(in index: Int, sent: Instant, at now: Instant) {
+  mutating func recordResult(in index: Int, from server: NodeID, sent: Instant, at now: Instant) {
+    guard lanes[index].server == server else { return }
     update(index) { lane in
       lane.lastResult = now
+      lane.lastLatency = now - sent
       lane.newestCompleted = max(lane.newestCompleted, sent)
       lane.limit.recordCompletion(sent: sent, inFlight: lane.inFlight, at: now)
     }
@@ -67,7 +72,9 @@ struct RequestLanes: Sendable {
   /// that was sent later. TCP detects loss in the same way (RACK, RFC 8985).
   func queuedUntil(in index: Int, sent: Instant, timeout: TimeSpan) -> Instant {
     guard let last = lanes[index].lastResult, lanes[index].newestCompleted <= sent else { return .zero }
-    return last + (lanes[index].limit.isActive ? timeout : timeout / 2)
+    // The longer the queue, the longer the gaps between results.
+    let latency = min(lanes[index].lastLatency, timeout)
+    return last + max(lanes[index].limit.isActive ? timeout : timeout / 2, latency * 2)
   }
 
   @inline(__always)

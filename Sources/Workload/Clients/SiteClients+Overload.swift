@@ -3,11 +3,13 @@ import RaftServer
 
 /// What clients do about overload; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {
-  /// Counts the session's request in the lane of the server that it is sent to. It stays there while it waits to be retried.
+  /// Counts the session's request in the lane of the server that it is sent to. It stays there while it waits to be retried,
+  /// and while that attempt is unanswered: it may still be queued there.
   @inline(__always)
   mutating func enterLane(_ slot: Int, server: NodeID, at now: Instant) {
-    guard settings.maximumQueueing != nil else { return }
+    guard settings.maximumQueueing != nil, slots[slot].unanswered == 1 else { return }
     leaveLane(slot)
+    slots[slot].enteredLane = now
     slots[slot].lane = lanes.enter(server: server, isRead: slots[slot].isRead, at: now)
   }
 
@@ -16,12 +18,12 @@ extension SiteClients {
     if let lane = slots[slot].lane.take() { lanes.leave(lane) }
   }
 
-  /// Records a result. Its latency is known only if it answers the latest attempt and no other is unanswered (Karn's rule).
+  /// Records a result.
   @inline(__always)
-  mutating func recordResult(of slot: Int, isAwaited: Bool, at now: Instant) {
+  mutating func recordResult(of slot: Int, from server: NodeID, at now: Instant) {
     retryBudget.recordSuccess()
     guard let lane = slots[slot].lane else { return }
-    if isAwaited, slots[slot].unanswered == 0 { lanes.recordResult(in: lane, sent: slots[slot].asked, at: now) }
+    lanes.recordResult(in: lane, from: server, sent: slots[slot].enteredLane, at: now)
     shedding.recordCompletion(queueLength: queue.count, at: now)
   }
 
@@ -38,7 +40,7 @@ extension SiteClients {
   mutating func extendTimeoutIfQueued(_ slot: Int, at now: Instant) -> Bool {
     guard let lane = slots[slot].lane else { return false }
     let end = min(
-      lanes.queuedUntil(in: lane, sent: slots[slot].asked, timeout: settings.attemptTimeout),
+      lanes.queuedUntil(in: lane, sent: slots[slot].enteredLane, timeout: settings.attemptTimeout),
       slots[slot].intended + settings.operationDeadline)
     guard end > now else { return false }
     deadlines.set(slot, end)

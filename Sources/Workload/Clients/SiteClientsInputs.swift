@@ -81,7 +81,7 @@ extension SiteClients {
     switch reply.outcome {
     case .done(let result):
       if reply.role == .leader { routes.noteLeader(server, of: slots[slot].group) }
-      recordResult(of: slot, isAwaited: isAwaited, at: now)
+      recordResult(of: slot, from: server, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
       noteRedirect(from: server, to: hint, slot, at: now)
