@@ -29,60 +29,61 @@ extension ObserverNode {
   mutating func askQuorum(_ id: ReadID) {
     let asked = knownVoters.isEmpty ? sources.map(\.node) : knownVoters
     guard !asked.isEmpty else { return askLeader(id) }
-    quorumRead = QuorumRead(id: id, asked: asked, since: now)
+    quorumReads.append(QuorumRead(id: id, asked: asked, since: now))
     for node in asked { send(.quorumReadRequest(QuorumReadRequest(id: id)), to: node) }
   }
 
   mutating func take(_ message: QuorumReadResponse, from: NodeID) {
-    guard var read = quorumRead, read.id == message.id, case .none = read.bound, read.asked.contains(from),
-      !read.replies.contains(where: { $0.from == from })
+    guard let index = quorumReads.firstIndex(where: { $0.id == message.id }) else { return }
+    var read = quorumReads[index]
+    guard case .none = read.bound, read.asked.contains(from), !read.replies.contains(where: { $0.from == from })
     else { return }
     read.replies.append((from, message))
-    quorumRead = read
+    quorumReads[index] = read
     if let configuration = message.configuration {
       let agreeing = read.replies.filter { $0.said.configuration == configuration && configuration.isVoter($0.from) }
       if agreeing.count > configuration.voters.count / 2 {
         knownVoters = configuration.voters
-        return settle(agreeing.map(\.said))
+        return setBound(ofReadAt: index, from: agreeing.map(\.said))
       }
     }
     #if Mutants
       if trustsAnyVoter, !knownVoters.isEmpty, read.replies.count > read.asked.count / 2 {
-        return settle(read.replies.map(\.said))
+        return setBound(ofReadAt: index, from: read.replies.map(\.said))
       }
     #endif
-    if read.replies.count == read.asked.count { askLeaderAfterAll() }
+    if read.replies.count == read.asked.count { askLeaderAfterAll(forReadAt: index) }
   }
 
-  private mutating func settle(_ said: [QuorumReadResponse]) {
+  private mutating func setBound(ofReadAt index: Int, from said: [QuorumReadResponse]) {
     var bound = QuorumRead.Bound(index: .zero, term: .zero)
     for response in said {
       bound.index = max(bound.index, response.last)
       bound.term = max(bound.term, response.term)
     }
-    quorumRead?.bound = bound
+    quorumReads[index].bound = bound
     resolveQuorumRead()
   }
 
-  /// Gives the read its index once the state reflects everything that the quorum may have acknowledged.
+  /// Gives each read its index once the state reflects everything that its quorum may have acknowledged.
   mutating func resolveQuorumRead() {
-    guard let read = quorumRead, let bound = read.bound, last.index >= bound.index || last.term > bound.term else {
-      return
+    var index = 0
+    while index < quorumReads.count {
+      if let bound = quorumReads[index].bound, last.index >= bound.index || last.term > bound.term {
+        effects.reads.append(ReadOutcome(id: quorumReads.remove(at: index).id, index: last.index))
+      } else {
+        index += 1
+      }
     }
-    quorumRead = nil
-    effects.reads.append(ReadOutcome(id: read.id, index: last.index))
   }
 
   /// Goes to the leader when a quorum does not come about, be it that voters are silent or that they change.
   mutating func giveUpQuorum() {
-    guard let read = quorumRead, now >= read.since + settings.sourceTimeout else { return }
-    askLeaderAfterAll()
+    while let read = quorumReads.first, now >= read.since + settings.sourceTimeout { askLeaderAfterAll(forReadAt: 0) }
   }
 
-  private mutating func askLeaderAfterAll() {
-    guard let read = quorumRead else { return }
-    quorumRead = nil
+  private mutating func askLeaderAfterAll(forReadAt index: Int) {
     knownVoters = []
-    askLeader(read.id)
+    askLeader(quorumReads.remove(at: index).id)
   }
 }

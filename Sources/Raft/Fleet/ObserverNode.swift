@@ -43,8 +43,8 @@ public struct ObserverNode: Sendable {
   var unaskedBytes = 0
   var requestDeadline: Instant
   var now: Instant
-  /// The read that waits for a quorum, and the voters when one answered last.
-  var quorumRead: QuorumRead?
+  /// The reads that wait for a quorum, oldest first, and the voters when one answered last.
+  var quorumReads: ContiguousArray<QuorumRead> = []
   var knownVoters: [NodeID] = []
   #if Mutants
     /// A known-bad variant: whatever voters say of their configuration, most of those asked are a quorum.

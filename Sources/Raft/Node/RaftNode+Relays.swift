@@ -49,7 +49,7 @@ extension RaftNode {
 
   /// Whether more than one message's worth is in flight to a follower on another route. Sending it again through the secretary
   /// would double the load of a full link, so the follower gets nothing new until most of it is acknowledged.
-  private func isDraining(_ slot: Int, for place: Int) -> Bool {
+  func isDraining(_ slot: Int, for place: Int) -> Bool {
     progress[slot].via != leadership.fleet[place].node && progress[slot].inflights.bytes > leadership.messageSize.limit
   }
 

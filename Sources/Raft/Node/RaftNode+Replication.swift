@@ -264,6 +264,8 @@ extension RaftNode {
       now >= progress[slot].lastSent + settings.heartbeatInterval
     else { return }
     if case .probe(awaiting: _?) = progress[slot].state { return askAfterProbe(of: slot) }
+    // More entries would keep a follower that waits for its secretary from ever draining.
+    if let place = relay(of: slot), isDraining(slot, for: place) { return askAfterProbe(of: slot) }
     progress[slot].resume()
     sendAppend(to: slot, evenIfEmpty: true)
   }

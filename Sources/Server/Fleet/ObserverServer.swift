@@ -115,7 +115,7 @@ package struct ObserverServer: Sendable {
     mutating get {
       guard reads.unasked > 0 else { return .distantFuture }
       guard let asked = reads.newestUnanswered else { return Instant(nanoseconds: .min) }
-      return node.settings.readIndex == .quorum ? .distantFuture : asked + settings.readIndexInterval
+      return asked + settings.readIndexInterval
     }
   }
 
