@@ -21,7 +21,7 @@ import Testing
     }
   }
 
-  private func run(_ lines: String, _ overrides: [String] = []) throws -> Run {
+  private func simulate(_ lines: String, _ overrides: [String] = []) throws -> Run {
     let scratch = try Scratch()
     let spec = try SpecLoader.parse(
       """
@@ -35,15 +35,25 @@ import Testing
     return Run(operations: try rows(LatencyRow.self, outcome), elections: try rows(ElectionRow.self, outcome))
   }
 
+  struct Bottleneck: Sendable {
+    var setting: String
+    var mix: String
+    var capacity: Double
+  }
+
   /// A 4 KiB value is about 4,400 bytes on the wire with its headers, so 20 Mbit/s carry 568 of them in a second.
-  @Test(
-    arguments: [
-      ("links.bandwidth=20Mbps", "write-only", 568.0), ("resources.egress=40Mbps", "write-only", 568),
-      ("resources.egress=20Mbps", "read-only", 568), ("resources.cpu_per_operation=2ms", "ycsb-a", 500),
-    ], [2.0, 10])
-  func goodputHoldsBeyondCapacityAndRecovers(bottleneck: (String, String, Double), factor: Double) throws {
-    let (setting, mix, capacity) = bottleneck
-    let run = try run(
+  static let bottlenecks = [
+    Bottleneck(setting: "links.bandwidth=20Mbps", mix: "write-only", capacity: 568),
+    Bottleneck(setting: "resources.egress=40Mbps", mix: "write-only", capacity: 568),
+    Bottleneck(setting: "resources.egress=20Mbps", mix: "read-only", capacity: 568),
+    // A write is received once and sent twice, 4.1 KiB each time.
+    Bottleneck(setting: "resources.cpu_per_kib=150us", mix: "write-only", capacity: 540),
+  ]
+
+  @Test(arguments: bottlenecks, [2.0, 10.0])
+  func goodputHoldsBeyondCapacityAndRecovers(bottleneck: Bottleneck, factor: Double) throws {
+    let (setting, mix, capacity) = (bottleneck.setting, bottleneck.mix, bottleneck.capacity)
+    let run = try simulate(
       """
       duration: 26s
       links: {matrix: aws-2020-06}
@@ -62,7 +72,7 @@ import Testing
   }
 
   @Test func aDelaySpikeOnFullLinksKeepsTheLeaderAndItsSecretaries() throws {
-    let run = try run(
+    let run = try simulate(
       """
       duration: 22s
       system: geo-raft
@@ -71,6 +81,7 @@ import Testing
       fleet: {market: on-demand, secretaries: {us-west-2: 1, eu-central-1: 1}}
       spot: {start_up: 0s}
       resources: measured
+      costs: none
       workload:
         - {sites: [us-east-1], mix: write-only, clients: 1, value: 4KiB, keys: {count: 20}}
         - {from: 6s, clients: 256}
@@ -83,7 +94,7 @@ import Testing
 
   @Test func aReadAtARemoteObserverIsAsFastAsOneAtTheLeader() throws {
     func percentile95(_ routing: String, by role: NodeRole) throws -> Double {
-      let reads = try run(
+      let reads = try simulate(
         """
         duration: 16s
         system: geo-raft
