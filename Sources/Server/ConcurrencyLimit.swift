@@ -86,6 +86,9 @@ package struct ConcurrencyLimit: Sendable {
     return nextStart
   }
 
+  /// Keeps an active limit from being lifted: it is not reached only because something else holds requests back.
+  package mutating func keepActive() { slackRounds = 0 }
+
   /// Records that the server rejected one of `inFlight` requests as overloaded.
   package mutating func recordRejection(inFlight: Int) {
     limit = max(floor, min(limit, inFlight - 1))

@@ -66,6 +66,15 @@ struct RequestLanes: Sendable {
     }
   }
 
+  /// Keeps a lane's limit while the site sheds, whichever lane is the cause.
+  mutating func keepLimit(of index: Int) { lanes[index].limit.keepActive() }
+
+  /// Records a timeout. If the server is overloaded, arrivals are held until `end`, while it is avoided: they would wait at other
+  /// servers, outside its limit, and then reach it all together.
+  mutating func recordTimeout(in index: Int, holdingUntil end: Instant) {
+    if lanes[index].limit.isActive { pacedUntil = max(pacedUntil, end) }
+  }
+
   mutating func recordRejection(in index: Int) { update(index) { $0.limit.recordRejection(inFlight: $0.inFlight) } }
 
   /// Until when a request without a reply counts as queued and not as lost: the server is still completing requests, and none

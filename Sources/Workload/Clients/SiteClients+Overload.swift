@@ -23,6 +23,7 @@ extension SiteClients {
   mutating func recordResult(of slot: Int, from server: NodeID, at now: Instant) {
     retryBudget.recordSuccess()
     guard let lane = slots[slot].lane else { return }
+    if shedding.isActive { lanes.keepLimit(of: lane) }
     lanes.recordResult(in: lane, from: server, sent: slots[slot].enteredLane, at: now)
     shedding.recordCompletion(queueLength: queue.count, at: now)
   }
