@@ -71,8 +71,8 @@ struct RequestLanes: Sendable {
 
   /// Records a timeout. If the server is overloaded, arrivals are held until `end`, while it is avoided: they would wait at other
   /// servers, outside its limit, and then reach it all together.
-  mutating func recordTimeout(in index: Int, holdingUntil end: Instant) {
-    if lanes[index].limit.isActive { pacedUntil = max(pacedUntil, end) }
+  mutating func recordTimeout(of server: NodeID, holdingUntil end: Instant) {
+    if lanes.contains(where: { $0.server == server && $0.limit.isActive }) { pacedUntil = max(pacedUntil, end) }
   }
 
   mutating func recordRejection(in index: Int) { update(index) { $0.limit.recordRejection(inFlight: $0.inFlight) } }

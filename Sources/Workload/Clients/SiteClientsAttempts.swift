@@ -143,9 +143,7 @@ extension SiteClients {
       if extendTimeoutIfQueued(slot, at: now) { return }
       // An attempt that the operation's deadline cut short says nothing about the server.
       if now >= slots[slot].asked + settings.attemptTimeout {
-        if let lane = slots[slot].lane, slots[slot].attempts == 1 {
-          lanes.recordTimeout(in: lane, holdingUntil: now + settings.serverAvoidance)
-        }
+        lanes.recordTimeout(of: slots[slot].target, holdingUntil: now + settings.serverAvoidance)
         routes[slots[slot].group].noteSilence(
           of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
         replicas[Int(slots[slot].group.rawValue)].noteSilence(
