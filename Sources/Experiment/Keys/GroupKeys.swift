@@ -17,31 +17,33 @@ enum GroupKeys {
         "market", .words(), \.market,
         "How the instances of voters and learners are bought. A member whose spot instance is revoked loses its disk."),
       Field(
-        "leader", Codec<String>.siteName.optional(), \.leader, fallback: "whoever wins the first election",
+        "leader", Codec<String>.siteName.optional(), \.leader, fallback: "the winner of the first election",
         "The site of the first leader."),
       Field(
         "heartbeat", .positiveDuration, \.raft.heartbeatInterval,
         "The time between two heartbeats of a leader; shorter than the election timeout."),
       Field(
         "election_timeout", timeout, \.raft.electionTimeout,
-        "How long a follower hears nothing from a leader before it campaigns, drawn anew from this range each time."),
+        "How long a follower waits for a leader before it campaigns; drawn from this range each time."),
       Field("pre_vote", .flag, \.raft.usesPreVote, "Whether a node asks for support before it raises its term."),
       Field(
         "check_quorum", .flag, \.raft.checksQuorum,
         "Whether a leader that hears from no quorum steps down, and voters that hear from a leader ignore candidates."),
       Field(
         "max_inflight", .integer(1...1_000_000), \.raft.maximumInflightMessages,
-        "The most append messages under way to one follower."),
+        "The maximum number of append messages in flight to one follower."),
       Field(
         "max_inflight_bytes", .positiveSize, \.raft.maximumInflightBytes,
-        "The most payload under way to one member or observer, and to all together that are far behind."),
-      Field("max_batch", .integer(1...1_000_000), \.raft.maximumEntriesPerMessage, "The most entries in one message."),
+        "The maximum payload in flight to one member or observer, and in total to those that are far behind."),
+      Field(
+        "max_batch", .integer(1...1_000_000), \.raft.maximumEntriesPerMessage,
+        "The maximum number of entries in one message."),
       Field(
         "max_batch_bytes", .positiveSize, \.raft.maximumBytesPerMessage,
-        "The most payload in one message; a larger entry travels alone."),
+        "The maximum payload of one message; a larger entry is sent alone."),
       Field(
         "max_uncommitted", .positiveSize, \.raft.maximumUncommittedBytes,
-        "The most payload that may wait to be committed; beyond it writes are refused as busy."),
+        "The maximum uncommitted payload; beyond it writes are rejected as busy."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
         "Admission control: the queueing delay beyond which a node rejects requests with a retry hint. A leader limits its "
@@ -52,25 +54,27 @@ enum GroupKeys {
           + "clocks that drift apart by at most the bound."),
       Field(
         "read_batch", .duration, \.raft.readBatchInterval,
-        "The least time between two rounds for reads alone; reads that arrive in between share the next one."),
+        "The minimum interval between heartbeat rounds that only confirm reads; reads that arrive in between "
+          + "share the next one."),
       Field(
         "read_index_interval", .positiveDuration, \.readIndexInterval,
         "The least time between two ReadIndex requests of an observer while an earlier one is in flight; reads that arrive in "
           + "between share the next one."),
       Field(
         "write_batch", .duration, \.raft.writeBatchInterval,
-        "How long after entries were sent the next ones may wait for those to be committed and for the clients that were "
-          + "answered, and a commit index for entries to travel with: fewer and larger messages and writes."),
+        "Group commit: how long new entries may wait for the previous batch to commit and for its clients to send "
+          + "again, and how long a commit index may wait for entries to carry it."),
       Field(
         "thrift", .duration, \.raft.thriftInterval,
-        "How long a busy leader may leave out the members that its last quorum did without: they get its entries in one "
-          + "message for each such time, and no rounds for reads. What that quorum leaves unanswered for a quarter of it goes to all."
+        "How long a busy leader may defer replication to members outside its last quorum: they get one batch per "
+          + "interval, and no read rounds. If the quorum does not ack within a quarter of it, the leader sends to "
+          + "all."
       ),
       Field(
         "busy_poll", busyPoll, \.busyPoll,
-        "For how long a real node looks for more input instead of sleeping, while input comes that soon; at most "
-          + "\(DurationText.format(GroupPlan.longestBusyPoll)). Clients get their answers sooner, and the node takes up to a "
-          + "whole processor meanwhile. Simulated machines wake at once."
+        "How long a real node polls for input instead of sleeping, while input arrives that often; at most "
+          + "\(DurationText.format(GroupPlan.longestBusyPoll)). It lowers latency and uses up to one CPU core. "
+          + "Simulated nodes ignore it."
       ),
       Field(
         "snapshot_every", Codec<Int>.integer(1...1_000_000_000).optional("never"), \.snapshotEvery,
@@ -82,17 +86,18 @@ enum GroupKeys {
         "max_retained", .positiveSize, \.maximumRetainedBytes,
         "The most payload that stays in the log beyond `keep_entries`, for members and observers that are catching up."),
       Field(
-        "snapshot_chunk", .positiveSize, \.raft.snapshotChunkBytes, "The size of the pieces a snapshot travels in."),
+        "snapshot_chunk", .positiveSize, \.raft.snapshotChunkBytes,
+        "The size of the chunks in which a snapshot is sent."),
       Field(
         "promotion_lag", .integer(0...1_000_000_000), \.raft.promotionLag,
         "A learner is promoted once it lags the leader by at most this many entries."),
       Field(
         "leader_home_after", Codec<TimeSpan>.positiveDuration.optional("never"), \.leaderHomeAfter,
-        "With `system: multi-raft`, whose groups are led from the sites with voters in turn: how long after an election "
-          + "a group that is led from elsewhere hands leadership back to its own site, and how often it tries."),
+        "With `system: multi-raft`, each group has a home site, assigned round-robin. How long after an election "
+          + "a leader at another site transfers leadership home, and how often it retries."),
       Field(
         "bounded_age", .positiveDuration, \.boundedAge,
-        "How old the state may be that answers a read with `read: bounded`."),
+        "The maximum staleness of a read with `read: bounded`."),
       Field("relay", relay, \.relay, fallback: "see the keys below", "Replication through secretaries."),
     ])
   }
@@ -110,14 +115,15 @@ enum GroupKeys {
       Section(fields: [
         Field(
           "reach", .choice([("site", .locality), ("group", .group)]), \.reach,
-          "Whom secretaries serve: followers at their `site`, or first those and then the rest of the `group`."),
+          "Which followers a secretary serves: those at its `site`, or first those and then the rest of the "
+            + "`group`."),
         Field(
           "timeout", .positiveDuration, \.timeout,
-          "How long what a secretary was to pass on may stay unanswered, and a secretary silent, before the leader goes "
-            + "on directly; less than half of the shortest election timeout."),
+          "How long the leader waits for an ack of relayed entries, or for a silent secretary, before it replicates "
+            + "directly; less than half of the shortest election timeout."),
         Field(
           "acknowledgements", .words(), \.acknowledgements,
-          "Which way followers answer what a secretary passed on: `direct`, or `carried` by it."),
+          "How followers ack relayed entries: `direct` to the leader, or `carried` by the secretary."),
       ])
     }, initial: { RelayPlan() })
 

@@ -11,16 +11,17 @@ enum RunKeys {
     Section(fields: [
       Field(
         "timeout", .positiveDuration, \.attemptTimeout,
-        "How long an attempt waits for its answer before the next one is made."),
+        "How long a client waits for a reply before it retries."),
       Field(
         "deadline", .positiveDuration, \.operationDeadline,
-        "How long after its intended start an operation is given up, with an unknown outcome if it may take effect."),
+        "How long after its intended start an operation is abandoned; its outcome is unknown if it may still take "
+          + "effect."),
       Field(
-        "max_attempts", .integer(1...1_000_000), \.maximumAttempts, "The most attempts of one command of an operation."),
+        "max_attempts", .integer(1...1_000_000), \.maximumAttempts, "The maximum number of attempts per command."),
       Field(
         "backoff", .positiveDuration, \.firstBackoff,
-        "The pause after the first refusal; it doubles with each further one of the command."),
-      Field("max_backoff", .positiveDuration, \.longestBackoff, "The longest pause after a refusal."),
+        "The delay after the first rejection of a command; it doubles with each further one."),
+      Field("max_backoff", .positiveDuration, \.longestBackoff, "The maximum delay after a rejection."),
       Field(
         "read_from", .words(), \.linearizableReads,
         "Where linearizable reads go. `leader`: to the observers at the clients' site, and to the leader if there are none. "
@@ -28,19 +29,21 @@ enum RunKeys {
           + "nearest site. Every node but the leader asks it for a read index."),
       Field(
         "avoid_silent", .duration, \.serverAvoidance,
-        "How long a server that did not answer in time is passed over when another one will do."),
+        "How long a server that timed out is avoided, if another one can serve the request."),
       Field(
         "sessions", .integer(1...SiteClients.maximumSessions), \.openLoopSessions,
-        "Open loop: the operations of a site that are under way at most; further ones wait in a queue."),
+        "Open loop: the maximum number of operations in flight per site; further ones are queued."),
       Field(
         "queue_limit", .integer(1...1 << 24), \.queueLimit,
-        "Open loop: the operations of a site that wait at most; one more fails at once."),
+        "Open loop: the maximum number of queued operations per site; further ones fail immediately."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
         "Overload control. While latency rises further than this above its minimum, an open loop limits its requests in flight; "
           + "if its queue then grows for a second, arrivals that have waited half as long are shed and count as failed. A request "
           + "that is queued at a working server is not retried."),
-      Field("longest_scan", .integer(1...1_000), \.longestScan, "The most keys that a scan reads; uniform from 1."),
+      Field(
+        "longest_scan", .integer(1...1_000), \.longestScan,
+        "The maximum number of keys in a scan; lengths are uniform from 1."),
     ])
   }
 
