@@ -46,8 +46,8 @@ import Testing
   func unheardLearner() throws {
     let result = try run("voters: {a: 1}", for: 40, "at: 4s, partition: [[a, c], [b]]", "at: 5s, add: b")
     #expect(result.changes.map(\.change) == [.addLearner, .remove] && result.succeeds(from: 3))
-    #expect(
-      result.faults.last?.outcome == .failed && result.faults.last?.detail?.hasPrefix("b.0 does not respond") == true)
+    let add = try #require(result.faults.first { $0.fault == "add" })
+    #expect(add.outcome == .failed && add.detail?.hasPrefix("b.0 does not respond") == true)
   }
 
   @Test("A live voter is not removed while another is down")

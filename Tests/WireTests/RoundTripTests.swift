@@ -65,7 +65,14 @@ import Testing
   func laterFields(kind: FrameKind) throws {
     var frames = RandomFrames(seed: UInt64(kind.rawValue))
     for _ in 0..<50 {
-      let frame = frames.frame(kind)
+      var frame = frames.frame(kind)
+      // What follows a heartbeat response without flags is a known field, the flags.
+      if case .message(var envelope) = frame, case .heartbeatResponse(var response) = envelope.message {
+        let flags = 1 + frames.below(3)
+        (response.isStorageSlow, response.isLeaving) = (flags != 2, flags != 1)
+        envelope.message = .heartbeatResponse(response)
+        frame = .message(envelope)
+      }
       // What follows `busy` is a known field, the retry hint.
       if case .clientReply(let reply) = frame, reply.outcome == .busy { continue }
       let later: [UInt8] = [9, 8, 7, 6, 5].dropLast(frames.below(5)) + [1]

@@ -40,7 +40,7 @@ import Testing
         // Left out.
         "settings", "effects", "pendingConfigurations", "earlierConfigurations", "quorum", "random", "now",
         "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
-        "mutantTag", "isStorageNearlyFull", "timeoutsPassed", "votes",
+        "mutantTag", "isStorageNearlyFull", "isLeaving", "timeoutsPassed", "votes",
         // Nothing is in them without secretaries and observers.
         "localities", "feeds", "fed",
       ])
@@ -61,7 +61,7 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "storage", "isSpareForWrites", "isSpareForReads",
+        "handicap", "isSpareForWrites", "isSpareForReads",
         // Nothing is in them without secretaries.
         "via", "relayedSince", "relaySnooze", "relayBackoff",
       ])
@@ -76,7 +76,7 @@ import Testing
     #expect(
       fields(leader.node.writes) == [
         "issued", "completed", "durableIndex", "durableCommit", "isHardStateDirty", "pending", "gated",
-        "lastProgress",
+        "lastProgress", "lastWriteTime", "previousWriteTime",
       ])
   }
 
