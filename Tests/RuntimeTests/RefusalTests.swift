@@ -84,9 +84,10 @@ import Testing
     await group.stop(wiped)
     try group.removeData(of: wiped)
     try await group.start(wiped, .voter, creates: true)
-    // It hears from nobody, however long it tries.
-    try await Task.sleep(for: .seconds(1))
-    let status = try await group.status(of: wiped)
+    // It is rejected before it has heard from a leader.
+    let node = try #require(group.nodes[wiped])
+    #expect(await node.waitForEnd().failure?.contains("under a new node ID") == true)
+    let status = try await group.ownStatus(of: wiped)
     #expect(status.lastIndex == .zero)
     #expect(status.leader == nil)
     await group.stopAll()
