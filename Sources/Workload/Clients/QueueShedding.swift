@@ -8,6 +8,9 @@ struct QueueShedding: Sendable {
   static let interval = TimeSpan.milliseconds(500)
   /// The consecutive checks without a shorter queue after which shedding starts.
   static let checksBeforeShedding = 2
+  /// For this long after the last arrival was shed, a new queue resumes shedding without checks, as in CoDel. Otherwise every lull
+  /// in a mild overload would be followed by a second of queueing.
+  static let memory = interval * 16
 
   /// Whether arrivals are shed.
   private(set) var isActive = false
@@ -16,6 +19,7 @@ struct QueueShedding: Sendable {
   private var checks = 0
   private var lastCompletion = Instant.zero
   private var lastShed = Instant.zero
+  private var resumesUntil = Instant.zero
 
   /// Records a successful command, and the length of the queue.
   @inline(__always)
@@ -25,6 +29,8 @@ struct QueueShedding: Sendable {
       isActive = queueLength > 0 || now < lastShed + Self.interval
     } else if queueLength == 0 {
       nextCheck = .distantFuture
+    } else if now < resumesUntil {
+      isActive = true
     } else if nextCheck == .distantFuture || now > lastCompletion + Self.interval {
       (checks, lengthAtCheck, nextCheck) = (0, queueLength, now + Self.interval)
     } else if now >= nextCheck {
@@ -35,5 +41,5 @@ struct QueueShedding: Sendable {
   }
 
   /// Records that an arrival was shed.
-  mutating func recordShed(at now: Instant) { lastShed = now }
+  mutating func recordShed(at now: Instant) { (lastShed, resumesUntil) = (now, now + Self.memory) }
 }
