@@ -10,6 +10,9 @@ struct Fleet: Sendable {
     var isRetiring: Bool
     /// From behind which entry on it is sent everything for observers; nil while none wants a feed of it.
     var feedStart: LogIndex?
+    /// Until when its feed is not sent again after a large resend, and how long that pause was.
+    var feedSnooze = Instant.zero
+    var feedBackoff = TimeSpan.zero
     var lastHeard: Instant
     /// The slots of the followers that it serves, in order.
     var served: ContiguousArray<Int> = []

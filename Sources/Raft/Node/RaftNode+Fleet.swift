@@ -71,7 +71,9 @@ extension RaftNode {
       // Nothing was sent for observers so far. What it holds is continued only if nothing committed lies between.
       return resumeFeed(place, held, unlessBefore: commitIndex)
     }
-    guard now >= leadership.fleet[place].lastSent + settings.heartbeatInterval else { return }
+    guard now >= leadership.fleet[place].lastSent + settings.heartbeatInterval,
+      now >= leadership.fleet[place].feedSnooze
+    else { return }
     resumeFeed(place, held, unlessBefore: start)
   }
 
@@ -89,7 +91,20 @@ extension RaftNode {
       leadership.fleet[place].sentThrough = commitIndex
       leadership.fleet[place].sentCommit = .zero
     }
+    snoozeFeedIfLarge(place)
     feedThrough(place)
+  }
+
+  /// Backs off exponentially when more than a message is about to be sent again. The first copy may only be queued, and a copy for
+  /// each enlistment would keep the link full forever.
+  private mutating func snoozeFeedIfLarge(_ place: Int) {
+    let first = max(leadership.fleet[place].sentThrough.next, log.firstIndex)
+    guard first <= log.lastIndex, log.cost(from: first, through: log.lastIndex) > MessageSize.least else { return }
+    let previous = leadership.fleet[place].feedBackoff
+    let isRepeated = now < leadership.fleet[place].feedSnooze + previous
+    let backoff = isRepeated ? min(previous * 2, .seconds(30)) : settings.electionTimeout.lowerBound
+    leadership.fleet[place].feedBackoff = backoff
+    leadership.fleet[place].feedSnooze = now + backoff
   }
 
   /// Takes what a secretary found out about its paths to members. Those that it cannot reach are served otherwise at once,

@@ -33,8 +33,26 @@ import Testing
     #expect(elastic.batches.isEmpty)
     elastic.isLost = { _ in false }
     elastic.run(for: .seconds(1))
-    #expect(elastic.batches.map(\.batch.append.entries.count) == [1])
+    // Only the entry behind the term's first one and the three large ones.
+    #expect(Set(elastic.batches.map(\.batch.append.previous.index)) == [LogIndex(4)])
     #expect(elastic.group.commands(4).count == 4)
+  }
+
+  @Test("A large feed that has not reached a secretary is not sent again for each enlistment")
+  func feedBackoff() throws {
+    var elastic = ElasticGroup(voters: 3)
+    let secretary = elastic.hire(1)
+    elastic.observe([secretary])
+    elastic.begin()
+    try elastic.propose("a")
+    elastic.run(for: .seconds(1))
+    elastic.isLost = { if case .relayAppend = $0.message { true } else { false } }
+    elastic.seen = []
+    for _ in 0..<3 { try elastic.propose(large) }
+    elastic.run(for: .seconds(2))
+    // The original, a copy at the next enlistment, and another after one election timeout.
+    let sent = elastic.batches.reduce(0) { $0 + $1.batch.append.entries.count }
+    #expect(sent > 3 && sent <= 9)
   }
 
   @Test("A burst is split into messages that heartbeats can overtake, and all of them leave in the same turn")
