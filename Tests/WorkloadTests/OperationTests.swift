@@ -17,6 +17,8 @@ import Testing
         $0.openLoopSessions = sessions
         $0.longestScan = longestScan
         $0.operationDeadline = deadline
+        // One test queues twice what its session can do, which would be shed.
+        $0.maximumQueueing = nil
       })
   }
 
