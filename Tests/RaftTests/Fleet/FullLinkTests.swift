@@ -42,8 +42,8 @@ import Testing
   func feedBackoff() throws {
     var elastic = ElasticGroup(voters: 3)
     let secretary = elastic.hire(1)
-    elastic.observe([secretary])
     elastic.begin()
+    elastic.observe([secretary, n(1)])
     try elastic.propose("a")
     elastic.run(for: .seconds(1))
     elastic.isLost = { if case .relayAppend = $0.message { true } else { false } }
