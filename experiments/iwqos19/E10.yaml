@@ -1,37 +1,34 @@
-# E10, footprint increments: a day of load in one region that each system grows for by its own policy, step by step.
-# Multi-Raft adds a group with a voter in each of the five regions; ours hires an observer where the load is. The
-# published 5 to 7 fits the number of sites, and five are what is here. Plain Raft has no policy that grows it, so that
-# its step is not shown.
-#
-# Both policies grow above a busy ratio of 0.45 and practically never shrink, so that there are several steps to see;
-# Multi-Raft's clients read from the leaders, ours from whoever is nearest. Values are of 32 KiB,
-# so that the network card is scarce: a t3.medium sends some 970 of them per second. Sessions are for 1500 reads per
-# second that take half a second each, as they do where the leader is far from the load (seed 2).
+# E10, scaling steps: the load rises in one region, as in the paper's motivation, and each system grows by its own policy with
+# the default thresholds. The reference set-up is in docs/reproduction.md.
 name: E10
-duration: 24h
-warmup: 2h
-sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1]
-links: {matrix: aws-2020-06}
-group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1, eu-west-1: 1, ap-northeast-1: 1}}
-resources: t3.medium
-fleet: {instance: t3.medium}
-sampling: {epoch: 1h, window: 2s}
-clients: {read_from: nearest, deadline: 1s, sessions: 4000}
-workload:
-  - {sites: [us-east-1], mix: {read: 995, update: 5}, rate: 300/s, value: 32KiB, keys: {count: 100}, read: linearizable}
-  - {from: 5h, rate: 600/s}
-  - {from: 9h, rate: 900/s}
-  - {from: 13h, rate: 1200/s}
-  - {from: 17h, rate: 1500/s}
+duration: 6h
+warmup: 1h
+sampling: {epoch: 1h, window: 1s}
+sites: [us-east-1, us-west-2, eu-central-1]
+links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
+group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: us-east-1}
+resources: t3.micro
+fleet: {instance: t3.micro}
+spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 7d}, start_up: 30s}
+costs: {transfer: true}
+clients: {read_from: nearest, deadline: 2s, sessions: 4000}
 slo: {read: 400ms, write: 400ms}
 record: {latency: none, history: false, windows: 1h}
+workload:
+  - {sites: [eu-central-1], mix: ycsb-b, rate: 400/s, value: 8KiB, keys: {distribution: uniform, count: 1000}}
+  - {from: 1h, rate: 600/s}
+  - {from: 2h, rate: 800/s}
+  - {from: 3h, rate: 1100/s}
+  - {from: 4h, rate: 1500/s}
 sweep:
-  system:
-    multi-raft:
+  design:
+    geo-raft: {system: geo-raft, policy.name: reactive}
+    multi-raft: {system: multi-raft, policy.name: multi-raft, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 1}}
+    learners: {policy.name: reactive}
+    geo-raft-paper: {system: geo-raft, policy.name: reactive, "workload[0].read": local}
+    multi-raft-paper:
       system: multi-raft
-      clients.read_from: leader
       policy.name: multi-raft
-      policy.high: 0.45
-      policy.low: 0.01
-    geo-raft: {system: geo-raft, policy.name: reactive, policy.high: 0.45, policy.low: 0.01}
-  seed: 1..3
+      clients.read_from: leader
+      group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 1}
+  seed: 1..5

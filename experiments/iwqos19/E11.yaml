@@ -1,49 +1,61 @@
-# E11, goodput against the objective: the members, the network and the mix of E7 (size M), at seven rates. Operations that
-# end within the objective are goodput. The published objective is unknown, so that all are shown. What has not ended
-# after 10 s has failed.
+# E11 and E24, goodput at equal cost: every design at every offered rate. The reference set-up is in docs/reproduction.md.
 #
-# raft, multi-raft and geo-raft differ in their members alone (fair): reads are linearizable in all. In geo-raft-paper
-# observers answer reads from what they have, as the published prototype did while its baseline confirmed them.
-#
-# Raft's leader and ours is in us-east-1 for all seeds, Multi-Raft has one in each region. The load comes when the fleet
-# is at work: one that comes before it fills the links with the leader's own copies, and what the secretaries are sent
-# is then so late that they count as lost and the leader sends more: at 700/s geo-raft then serves next to nothing.
+# Each design that scales has two sizes: 2 or 3 replicas per site, or 2 or 3 groups. Only us-west-2 has two remote followers, so
+# only there does a secretary save a copy of the log. larger-machines and local-quorum are plain Raft with follower reads, configured
+# to beat geo-raft; local-quorum does not survive the loss of us-east-1. The load starts when every replica has the state.
 name: E11
-duration: 25s
-warmup: 10s
+duration: 17s
+warmup: 14s
 sites: [us-east-1, us-west-2, eu-central-1]
-links: {matrix: aws-2020-06, bandwidth: 20Mbps}
-group: {voters: {us-east-1: 3, us-west-2: 2, eu-central-1: 2}}
-fleet: {market: on-demand}
-spot: {start_up: 0s}
+links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
+group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: us-east-1}
+resources: t3.micro
+fleet: {instance: t3.micro}
+spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 7d}, start_up: 0s}
+costs: {transfer: true}
+clients: {read_from: nearest, deadline: 2s, sessions: 4000}
+slo: {read: 400ms, write: 400ms}
+record: {latency: none, history: false}
 workload:
-  - {mix: ycsb-a, rate: 50/s, value: 4KiB, keys: {count: 1000}, read: linearizable}
-  - {from: 5s, rate: 300/s}
-clients: {sessions: 4000}       # enough for 1500/s from three sites until each gives up
-record: {history: false, windows: 5s}
+  - {mix: ycsb-b, rate: 10/s, value: 8KiB, keys: {distribution: uniform, count: 1000}}
+  - {from: 12s, rate: 250/s}
 sweep:
-  system:
-    raft: {system: raft, faults: [{at: 3s, transfer: us-east-1.0}]}
-    multi-raft: {system: multi-raft, group.count: 3}    # a group led from each region
-    geo-raft:
+  design:
+    raft: {clients.read_from: leader}
+    follower-reads: {}
+    learners-2: {faults: [{at: 2s, add: eu-central-1, as: learner, market: spot}]}
+    learners-3:
+      faults:
+        - {at: 2s, add: us-east-1, as: learner, market: spot}
+        - {at: 4s, add: us-west-2, as: learner, market: spot}
+        - {at: 6s, add: eu-central-1, as: learner, market: spot}
+        - {at: 8s, add: eu-central-1, as: learner, market: spot}
+    secretaries: {system: geo-raft, fleet.secretaries: {us-west-2: 1}}
+    observers-2: {system: geo-raft, fleet.observers: {eu-central-1: 1}}
+    observers-3: {system: geo-raft, fleet.observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 2}}
+    geo-raft-2: {system: geo-raft, fleet.secretaries: {us-west-2: 1}, fleet.observers: {eu-central-1: 1}}
+    geo-raft-3: {system: geo-raft, fleet.secretaries: {us-west-2: 1}, fleet.observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 2}}
+    multi-raft-2: {system: multi-raft, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 2}}
+    multi-raft-3: {system: multi-raft, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 3}}
+    geo-raft-paper-2: {system: geo-raft, fleet.secretaries: {us-west-2: 1}, fleet.observers: {eu-central-1: 1}, "workload[0].read": local}
+    geo-raft-paper-3:
       system: geo-raft
-      faults: [{at: 3s, transfer: us-east-1.0}]
-      clients.read_from: nearest
-      fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      fleet.observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
-    geo-raft-paper:
-      system: geo-raft
-      faults: [{at: 3s, transfer: us-east-1.0}]
-      clients.read_from: nearest
-      fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      fleet.observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
+      fleet.secretaries: {us-west-2: 1}
+      fleet.observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 2}
       "workload[0].read": local
+    multi-raft-paper-2: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 2}}
+    multi-raft-paper-3: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 3}}
+    larger-machines: {resources: t3.medium}
+    local-quorum: {resources: t3.medium, group.voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}}
   rate:
-    100: {"workload[1].rate": 100/s}
-    200: {"workload[1].rate": 200/s}
-    300: {"workload[1].rate": 300/s}
-    450: {"workload[1].rate": 450/s}
-    700: {"workload[1].rate": 700/s}
+    250: {"workload[1].rate": 250/s}
+    500: {"workload[1].rate": 500/s}
     1000: {"workload[1].rate": 1000/s}
     1500: {"workload[1].rate": 1500/s}
-  seed: 1..3
+    2000: {"workload[1].rate": 2000/s}
+    2500: {"workload[1].rate": 2500/s}
+    3200: {"workload[1].rate": 3200/s}
+    4000: {"workload[1].rate": 4000/s}
+    5000: {"workload[1].rate": 5000/s}
+    6400: {"workload[1].rate": 6400/s}
+  seed: 1..5

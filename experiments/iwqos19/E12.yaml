@@ -1,25 +1,24 @@
-# E12, six months: nine voters and a fleet of up to 40 for 180 days, voters that crash, and spot machines that
-# live a day on average; half a second of each steady state stands for the rest. Logs are kept short: some 6,500 new
-# observers have to read what is left of them.
+# E12, six months. The reference set-up is in docs/reproduction.md. To fit the CPU budget the load is light and the state small. Spot instances
+# live two days on average, and a node crashes every three days. Every transient is simulated and checked; steady states are skipped.
 name: E12
 duration: 180d
-warmup: 4h
+warmup: 12h
+sampling: {epoch: 12h, window: 1s}
 sites: [us-east-1, us-west-2, eu-central-1]
-links: {matrix: aws-2020-06}
+links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
+group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: us-east-1}
+resources: t3.micro
 system: geo-raft
-group: {voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}, snapshot_every: 500, keep_entries: 100}
-fleet:
-  secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-  observers: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
-  instance: c5.large
-spot: {revocation: {model: exponential, mean: 24h}, notice: 120s, notice_lost: 10%, start_up: 30s}
+fleet: {instance: t3.micro, secretaries: {us-west-2: 1}, observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 2}}
 policy: {name: static}
-sampling: {epoch: 1h, window: 500ms}
-workload:
-  - {mix: ycsb-a, rate: 60/s, value: 128B, keys: {count: 1000}}
-faults:
-  - {every: 36h, from: 12h, crash: any, restart_after: 1s}
+spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 2d}, start_up: 30s}
+costs: {transfer: true}
+clients: {read_from: nearest, deadline: 2s, sessions: 4000}
 slo: {read: 400ms, write: 400ms}
-record: {latency: none, windows: 1h}
+record: {latency: none, windows: 12h}
+workload:
+  - {mix: ycsb-a, rate: 40/s, value: 128B, keys: {distribution: uniform, count: 20}}
+faults:
+  - {every: 3d, from: 30h, crash: any, restart_after: 5s}
 sweep:
-  seed: 1..3
+  seed: 1..5

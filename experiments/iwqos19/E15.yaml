@@ -28,4 +28,4 @@ sweep:
     2: {fleet.secretaries: {us-west-2: 1, eu-central-1: 1}}
     3: {fleet.secretaries: {us-west-2: 1, eu-central-1: 1, ap-northeast-1: 1}}
     4: {fleet.secretaries: {us-west-2: 1, eu-central-1: 1, ap-northeast-1: 1, us-east-1: 1}}
-  seed: 1..3
+  seed: 1..5

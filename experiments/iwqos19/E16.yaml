@@ -32,4 +32,4 @@ sweep:
     5: {group.voters: {us-east-1: 1, us-west-2: 4}}
     7: {group.voters: {us-east-1: 1, us-west-2: 6}}
     9: {group.voters: {us-east-1: 1, us-west-2: 8}}
-  seed: 1..3
+  seed: 1..5

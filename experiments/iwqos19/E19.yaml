@@ -24,4 +24,4 @@ sweep:
     16: {fleet.observers: {us-east-1: 16}}
     24: {fleet.observers: {us-east-1: 24}}
     32: {fleet.observers: {us-east-1: 32}}
-  seed: 1..3
+  seed: 1..5

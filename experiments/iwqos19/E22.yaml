@@ -22,4 +22,4 @@ sweep:
   secretaries:
     0: {}
     2: {fleet.secretaries: {us-east-1: 2}}
-  seed: 1..3
+  seed: 1..5

@@ -14,4 +14,4 @@ sweep:
   demonstration:
     election: {faults: [{at: 8s, crash: leader, restart_after: 4s}]}
     membership: {spot.start_up: 0s, faults: [{at: 8s, add: us-east-1}]}
-  seed: 1..3
+  seed: 1..5

@@ -1,39 +1,30 @@
-# E5, throughput of reads by the number of clients: 25 to 250 clients that wait 15 ms between two operations, at one
-# site. The size of the group is not published; here it is five voters, and ours has a secretary and two observers.
+# E5, read throughput by number of clients. One site, the reference machine, and the prototypes' small values and two secretaries.
 #
-# To have both on one axis, a message costs 50 us of processor time, with which one leader serves some 10,000 reads per
-# second, as the published baseline did, and clients pause as long as those of BW-Raft did at the peak.
+# Raft has two learners for geo-raft's two observers. As in the prototypes, raft-paper sends reads through the log, so they are run as
+# writes, and geo-raft-paper reads local state.
 name: E5
-duration: 3s
-warmup: 2s
+duration: 4200ms
+warmup: 4s
 sites: [us-east-1]
-links: {matrix: aws-2020-06}
 group: {voters: {us-east-1: 5}}
-fleet: {market: on-demand}
+resources: t3.micro
+fleet: {instance: t3.micro, market: on-demand}
 spot: {start_up: 0s}
 costs: none
-resources: {preset: c5.large, cpu_per_message: 50us}
+clients: {read_from: nearest}
+record: {latency: none, history: false}
 workload:
-  - {mix: ycsb-c, clients: 25, think: 15ms, value: 128B, keys: {count: 1000}, read: linearizable}
-record: {latency: none, history: false, windows: 500ms}
+  - {mix: ycsb-c, rate: 10/s, value: 128B, keys: {count: 100}}
+  - {from: 3950ms, clients: 25}
 sweep:
   system:
-    raft: {}
-    geo-raft: {system: geo-raft, clients.read_from: nearest, fleet.secretaries: {us-east-1: 1}, fleet.observers: {us-east-1: 2}}
-    geo-raft-local:
-      system: geo-raft
-      clients.read_from: nearest
-      fleet.secretaries: {us-east-1: 1}
-      fleet.observers: {us-east-1: 2}
-      "workload[0].read": local
+    raft: {group.learners: {us-east-1: 2}}
+    geo-raft: {system: geo-raft, fleet.secretaries: {us-east-1: 2}, fleet.observers: {us-east-1: 2}}
+    raft-paper: {"workload[0].mix": write-only}
+    geo-raft-paper: {system: geo-raft, fleet.secretaries: {us-east-1: 2}, fleet.observers: {us-east-1: 2}, "workload[0].read": local}
   clients:
-    25: {"workload[0].clients": 25}
-    50: {"workload[0].clients": 50}
-    75: {"workload[0].clients": 75}
-    100: {"workload[0].clients": 100}
-    125: {"workload[0].clients": 125}
-    150: {"workload[0].clients": 150}
-    175: {"workload[0].clients": 175}
-    200: {"workload[0].clients": 200}
-    250: {"workload[0].clients": 250}
-  seed: 1..3
+    25: {"workload[1].clients": 25}
+    100: {"workload[1].clients": 100}
+    200: {"workload[1].clients": 200}
+    250: {"workload[1].clients": 250}
+  seed: 1..5
