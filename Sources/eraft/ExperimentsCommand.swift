@@ -6,7 +6,7 @@ struct ExperimentsCommand: ParsableCommand {
     commandName: "experiments",
     abstract: "List the paper's experiments with their questions, published results and specs.",
     discussion: """
-      `make reproduce` runs all of them, `make reproduce IDS="E1 E15"` runs a subset, and `eraft sweep SPEC` runs \
+      `eraft reproduce` runs all of them, `eraft reproduce E1 E15` runs a subset, and `eraft sweep SPEC` runs \
       one without evaluating its claims. IWQoS: "Elastic, Geo-Distributed RAFT", 2019; Whitewater: its manuscript; \
       BW-Raft: its successor, arXiv 2203.07920.
       """
@@ -43,29 +43,31 @@ struct PaperExperiment {
 
   /// All of them in the order of their numbers.
   static let all = [
-    PaperExperiment("E1", "election time by size of the group", "BW-Raft, figure electTime"),
-    PaperExperiment("E2", "time to consensus by size of the group", "BW-Raft, figure consensusTime"),
-    PaperExperiment("E3", "read latency by size of the group", "BW-Raft, figure delay-read"),
-    PaperExperiment("E4", "write latency by size of the group", "BW-Raft, figure delay-write", shares: "E3"),
+    PaperExperiment("E1", "election time by group size", "BW-Raft, figure electTime"),
+    PaperExperiment("E2", "time to consensus by group size", "BW-Raft, figure consensusTime"),
+    PaperExperiment("E3", "read latency by group size", "BW-Raft, figure delay-read"),
+    PaperExperiment("E4", "write latency by group size", "BW-Raft, figure delay-write", shares: "E3"),
     PaperExperiment("E5", "read throughput by number of clients", "BW-Raft, figure throughput-read"),
     PaperExperiment("E6", "write throughput by number of clients", "BW-Raft, figure throughput-write"),
     PaperExperiment("E7", "read latency over 50 days", "Whitewater, figure 7"),
     PaperExperiment("E8", "write latency over 50 days", "Whitewater, figure 7", shares: "E7"),
     PaperExperiment("E9", "cost", "IWQoS: 84.5 % less than Multi-Raft"),
-    PaperExperiment("E10", "steps of growth", "IWQoS: 5 to 7 times smaller than Multi-Raft's"),
-    PaperExperiment("E11", "goodput within an objective", "IWQoS: 9 times; BW-Raft: 9.4 times"),
+    PaperExperiment("E10", "scaling steps", "IWQoS: 5 to 7 times smaller than Multi-Raft's"),
+    PaperExperiment("E11", "goodput within an SLO", "IWQoS: 9 times; BW-Raft: 9.4 times"),
     PaperExperiment("E12", "six months of operation", "IWQoS: no data lost, no crash"),
     PaperExperiment("E13", "number of nodes", "BW-Raft: 50 times as many as Raft"),
     PaperExperiment("E14", "the workloads of YCSB", "used, without published figures"),
-    PaperExperiment("E15", "what secretaries take off the leader", "Geo-Raft's README, a formula"),
+    PaperExperiment("E15", "leader offload", "Geo-Raft's README, a formula"),
     PaperExperiment("E16", "writes over a distance", "Geo-Raft's scripts, without figures"),
     PaperExperiment("E17", "loss of a secretary", "Geo-Raft's README, in words"),
-    PaperExperiment("E18", "loss of the leader beside live secretaries", "Geo-Raft's README, in words"),
+    PaperExperiment("E18", "loss of the leader with live secretaries", "Geo-Raft's README, in words"),
     PaperExperiment("E19", "reads by number of observers", "Geo-Raft's README, a formula"),
-    PaperExperiment("E20", "whom observers take their feed from", "Geo-Raft's README, in words"),
-    PaperExperiment("E21", "which way acknowledgements go", "two prototypes, without figures"),
+    PaperExperiment("E20", "observer feed source", "Geo-Raft's README, in words"),
+    PaperExperiment("E21", "ack routes", "two prototypes, without figures"),
     PaperExperiment("E22", "an early prototype's benchmark", "its code, without figures"),
     PaperExperiment("E23", "election and membership change", "eraft's README, two recordings"),
+    PaperExperiment("E24", "ablation at equal cost", "nothing", shares: "E11"),
+    PaperExperiment("E25", "the cheapest design, by workload and network", "nothing"),
   ]
 
   /// The same as a table of `docs/reproduction.md`.

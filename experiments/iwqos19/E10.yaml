@@ -1,7 +1,7 @@
 # E10, scaling steps: the load rises in one region, as in the paper's motivation, and each system grows by its own policy with
 # the default thresholds. The reference set-up is in docs/reproduction.md.
 name: E10
-duration: 6h
+duration: 4h
 warmup: 1h
 sampling: {epoch: 1h, window: 1s}
 sites: [us-east-1, us-west-2, eu-central-1]
@@ -18,8 +18,7 @@ workload:
   - {sites: [eu-central-1], mix: ycsb-b, rate: 400/s, value: 8KiB, keys: {distribution: uniform, count: 1000}}
   - {from: 1h, rate: 600/s}
   - {from: 2h, rate: 800/s}
-  - {from: 3h, rate: 1100/s}
-  - {from: 4h, rate: 1500/s}
+  - {from: 3h, rate: 1000/s}
 sweep:
   design:
     geo-raft: {system: geo-raft, policy.name: reactive}

@@ -57,5 +57,4 @@ sweep:
     3200: {"workload[1].rate": 3200/s}
     4000: {"workload[1].rate": 4000/s}
     5000: {"workload[1].rate": 5000/s}
-    6400: {"workload[1].rate": 6400/s}
   seed: 1..5

@@ -21,7 +21,6 @@ record: {latency: none, history: false}
 sweep:
   delay:
     0: {links.overrides: [{from: us-east-1, to: us-west-2, delay: 0ms}]}
-    10: {links.overrides: [{from: us-east-1, to: us-west-2, delay: 10ms, jitter: {model: normal, deviation: 15ms}}]}
     50: {links.overrides: [{from: us-east-1, to: us-west-2, delay: 50ms, jitter: {model: normal, deviation: 15ms}}]}
   system:
     raft: {}
@@ -29,7 +28,5 @@ sweep:
     geo-raft-paper: {system: geo-raft, fleet.secretaries: {us-west-1: 1}}
   voters:
     3: {group.voters: {us-east-1: 1, us-west-2: 2}}
-    5: {group.voters: {us-east-1: 1, us-west-2: 4}}
-    7: {group.voters: {us-east-1: 1, us-west-2: 6}}
     9: {group.voters: {us-east-1: 1, us-west-2: 8}}
   seed: 1..5

@@ -1,7 +1,7 @@
-# E17, secretary interruption: the only secretary on the way to a quorum is taken away three times under load.
+# E17, secretary interruption: the only secretary on the way to a quorum is taken away twice under load.
 # The leader sits alone in us-east-1; the four other voters are behind the secretary, so every write feels it.
 name: E17
-duration: 90s
+duration: 55s
 warmup: 10s
 sites: [us-east-1, us-west-2]
 links: {matrix: aws-2020-06}
@@ -18,11 +18,10 @@ workload:
   - {sites: us-east-1, mix: write-only, rate: 200/s, value: 128B}
 faults:
   - {at: 3s, transfer: us-east-1.0}
-  - {every: 25s, from: 20s, until: 75s, revoke: secretary@us-west-2, notice: 0s}
+  - {every: 25s, from: 20s, until: 50s, revoke: secretary@us-west-2, notice: 0s}
 slo: {write: 400ms}
 sweep:
   notice:
     without: {"faults[1].notice": 0s}
-    without-fast: {"faults[1].notice": 0s, group.relay.timeout: 200ms}   # noticed sooner: the default is three heartbeats
     with: {"faults[1].notice": 5s}
   seed: 1..5

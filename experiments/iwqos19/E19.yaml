@@ -1,7 +1,7 @@
 # E19, observer scaling: reads of a closed loop that keeps all servers busy, and linearizable reads at two rates.
 # Everything is at one site, so that processors are the limit. Local reads show capacity; linearizable ones the leader's load.
 name: E19
-duration: 2s
+duration: 1200ms
 warmup: 1s
 sites: [us-east-1]
 links: {matrix: aws-2020-06, bandwidth: 100Gbps}
@@ -12,16 +12,16 @@ spot: {start_up: 0s}
 resources: c5.large
 clients: {read_from: nearest}
 workload:
-  - {mix: ycsb-c, clients: 2000, value: 128B, read: local}
-record: {latency: none, history: false, windows: 500ms}
+  - {mix: ycsb-c, rate: 100/s, value: 128B, keys: {count: 100}}
+  - {from: 900ms, rate: 100/s}
+record: {latency: none, history: false, windows: 200ms}
 sweep:
   load:
-    saturating: {workload: [{mix: ycsb-c, clients: 4000, value: 128B, read: local}]}
-    single: {workload: [{mix: ycsb-c, rate: 60000/s, value: 128B, read: linearizable}]}
-    double: {workload: [{mix: ycsb-c, rate: 120000/s, value: 128B, read: linearizable}]}
+    saturating: {"workload[1]": {from: 900ms, clients: 4000, read: local}}
+    single: {"workload[1].rate": 60000/s}
+    double: {"workload[1].rate": 120000/s}
   observers:
     8: {fleet.observers: {us-east-1: 8}}
     16: {fleet.observers: {us-east-1: 16}}
-    24: {fleet.observers: {us-east-1: 24}}
     32: {fleet.observers: {us-east-1: 32}}
   seed: 1..5

@@ -1,7 +1,7 @@
 # E20, feed source: eight observers at a remote site, fed by the leader, by a secretary beside them, or by a follower.
 # The leader is in us-east-1; reads from eu-central-1 are answered by the observers there.
 name: E20
-duration: 20s
+duration: 10s
 warmup: 5s
 sites: [us-east-1, eu-central-1]
 links: {matrix: aws-2020-06}

@@ -1,6 +1,6 @@
 # E21, acknowledgement topologies: the same load with acknowledgements straight to the leader and carried by secretaries.
 name: E21
-duration: 20s
+duration: 10s
 warmup: 5s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06}

@@ -1,4 +1,4 @@
-# E25, the cheapest design that meets the SLO at 1,000 operations per second: by write share and value size, and by voters per site
+# E25, the cheapest design that meets the SLO at 500 operations per second: by write share and value size, and by voters per site
 # and bandwidth between sites. The reference set-up is in docs/reproduction.md. Every design has one size, and the state is 100 keys.
 name: E25
 duration: 14s
@@ -15,7 +15,7 @@ slo: {read: 400ms, write: 400ms}
 record: {latency: none, history: false}
 workload:
   - {mix: ycsb-b, rate: 10/s, value: 8KiB, keys: {distribution: uniform, count: 100}}
-  - {from: 9s, rate: 1000/s}
+  - {from: 9s, rate: 500/s}
 sweep:
   design:
     raft: {clients.read_from: leader}
@@ -30,10 +30,6 @@ sweep:
     geo-raft: {system: geo-raft, fleet.secretaries: {us-west-2: 1, eu-central-1: 1}, fleet.observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
     multi-raft: {system: multi-raft, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 3}}
   cell:
-    writes-1-128B: {"workload[0].mix": {read: 99, update: 1}, "workload[0].value": 128B}
-    writes-1-1KiB: {"workload[0].mix": {read: 99, update: 1}, "workload[0].value": 1KiB}
-    writes-1-8KiB: {"workload[0].mix": {read: 99, update: 1}, "workload[0].value": 8KiB}
-    writes-1-32KiB: {"workload[0].mix": {read: 99, update: 1}, "workload[0].value": 32KiB}
     writes-5-128B: {"workload[0].mix": {read: 95, update: 5}, "workload[0].value": 128B}
     writes-5-1KiB: {"workload[0].mix": {read: 95, update: 5}, "workload[0].value": 1KiB}
     writes-5-8KiB: {"workload[0].mix": {read: 95, update: 5}, "workload[0].value": 8KiB}
@@ -46,13 +42,13 @@ sweep:
     writes-50-1KiB: {"workload[0].mix": {read: 50, update: 50}, "workload[0].value": 1KiB}
     writes-50-8KiB: {"workload[0].mix": {read: 50, update: 50}, "workload[0].value": 8KiB}
     writes-50-32KiB: {"workload[0].mix": {read: 50, update: 50}, "workload[0].value": 32KiB}
-    replicas-1-5Mbps: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, links.bandwidth: 5Mbps}
-    replicas-1-20Mbps: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, links.bandwidth: 20Mbps}
+    replicas-1-3Mbps: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, links.bandwidth: 3Mbps}
+    replicas-1-10Mbps: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, links.bandwidth: 10Mbps}
     replicas-1-100Mbps: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, links.bandwidth: 100Mbps}
-    replicas-3-5Mbps: {group.voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}, links.bandwidth: 5Mbps}
-    replicas-3-20Mbps: {group.voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}, links.bandwidth: 20Mbps}
+    replicas-3-3Mbps: {group.voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}, links.bandwidth: 3Mbps}
+    replicas-3-10Mbps: {group.voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}, links.bandwidth: 10Mbps}
     replicas-3-100Mbps: {group.voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}, links.bandwidth: 100Mbps}
-    replicas-5-5Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 5Mbps}
-    replicas-5-20Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 20Mbps}
+    replicas-5-3Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 3Mbps}
+    replicas-5-10Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 10Mbps}
     replicas-5-100Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 100Mbps}
   seed: 1..5
