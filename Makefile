@@ -88,11 +88,7 @@ plots: python ## Plot a run: make plots RUN=runs/quickstart-simulated-1
 	@$(PYTHON) -m eraft_analysis plot $(RUN) --formats $(FORMATS) $(PLOT_ARGS)
 
 reproduce: ready ## Rerun the paper's experiments and compare with its claims (IDS="E15 E17" for a subset).
-	@code=0; scripts/reproduce.sh $(IDS) || code=$$?; \
-	  if ((code > 1)); then exit $$code; fi; \
-	  printf '\n== %s\n' 'Writing a self-contained HTML report on all claims'; \
-	  $(ERAFT) report runs/reproduce; \
-	  exit $$code
+	@scripts/reproduce.sh $(IDS)
 
 policies: ready ## Compare the policies under one load; writes a table and a plot of goodput against cost.
 	$(call say,Sweeping the policies of experiments/elastic/policies.yaml)

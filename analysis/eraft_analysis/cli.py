@@ -10,7 +10,7 @@ import argparse
 import gc
 import os
 import sys
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -28,11 +28,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Run one command; returns the exit code."""
     options = _parser().parse_args(arguments)
     try:
-        options.command(options)
+        return options.command(options) or 0
     except AnalysisError as error:
         print(f"error: {error}", file=sys.stderr)
         return 2
-    return 0
 
 
 def plot(run: Run, out: Path, formats: Sequence[str], only: Sequence[str]) -> list[Path]:
@@ -157,13 +156,18 @@ def _compare(options: argparse.Namespace) -> None:
     print(*compare.draw_comparisons(compared, _out(options, options.others[-1]), options.formats), sep="\n")
 
 
-def _reproduce(options: argparse.Namespace) -> None:
-    from eraft_analysis.reproduce.command import chosen, reproduce
-    from eraft_analysis.reproduce.report import as_text
+def _reproduce(options: argparse.Namespace) -> int:
+    from eraft_analysis.reproduce.command import reproduce
+    from eraft_analysis.reproduce.runner import Runner
 
-    rows, written = reproduce(options.directory, options.formats, _warn, options.only)
-    print(as_text(chosen(rows, options.only)))
-    print(*written, sep="\n")
+    settings = {name: getattr(options, name) for name in ("jobs", "fresh", "full", "slurm")}
+    runner = None
+    if options.eraft is not None and options.specs is not None:
+        runner = Runner(options.eraft, options.specs, **settings)
+    elif any((options.eraft, options.specs, options.check, options.world == "local", *settings.values())):
+        raise AnalysisError("running experiments needs both --eraft and --specs; `eraft reproduce` passes them")
+    ids = [*options.ids, *options.only]
+    return reproduce(options.directory, ids, options.formats, _warn, runner, options.world, options.check)
 
 
 def _sweep(options: argparse.Namespace) -> None:
@@ -171,22 +175,6 @@ def _sweep(options: argparse.Namespace) -> None:
 
     columns = (options.x, options.y, options.by, options.panels)
     print(*draw_sweep(options.directory, *columns, options.formats, _warn), sep="\n")
-
-
-class _Experiments(Collection[str]):
-    """The experiments' ids, which are looked up when one is asked for."""
-
-    def __iter__(self) -> Iterator[str]:
-        from eraft_analysis.reproduce.experiments import EXPERIMENTS
-
-        return (experiment.id for experiment in EXPERIMENTS)
-
-    def __contains__(self, name: object) -> bool:
-        return any(name == each for each in self)
-
-    def __len__(self) -> int:
-        # A list would ask for the length first.
-        return sum(1 for _ in self)
 
 
 def _out(options: argparse.Namespace, run_dir: Path) -> Path:
@@ -198,7 +186,7 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="eraft_analysis", description=__doc__)
     commands = parser.add_subparsers(required=True)
 
-    def add(name: str, command: Callable[[argparse.Namespace], None], text: str) -> argparse.ArgumentParser:
+    def add(name: str, command: Callable[[argparse.Namespace], int | None], text: str) -> argparse.ArgumentParser:
         added = commands.add_parser(name, help=text)
         added.set_defaults(command=command)
         return added
@@ -250,18 +238,19 @@ def _parser() -> argparse.ArgumentParser:
     )
     comparing.add_argument("--csv", metavar="FILE", type=Path, help="also write the table as CSV")
     _add_output(comparing, "figures of the last run")
-    reproducing = add("reproduce", _reproduce, "compare sweeps with the published results: verdicts and plots")
+    reproducing = add("reproduce", _reproduce, "compare sweeps with the published claims: verdicts, plots and a report")
+    reproducing.add_argument("directory", metavar="DIR", type=Path, help="where the sweeps are, each under its id")
     reproducing.add_argument(
-        "directory", metavar="DIR", type=Path, help="the directory with one sweep per experiment id"
+        "ids", metavar="ID", nargs="*", help="the experiments to run, print and plot (default: all)"
     )
-    reproducing.add_argument(
-        "--only",
-        metavar="ID",
-        action="append",
-        choices=_Experiments(),
-        default=[],
-        help="print and draw this experiment; can be repeated (default: all that have results)",
-    )
+    reproducing.add_argument("--only", metavar="ID", action="append", default=[], help="the same as an ID")
+    running = reproducing.add_argument_group("to run the sweeps first; see `eraft reproduce --help`")
+    running.add_argument("--eraft", metavar="PROGRAM")
+    running.add_argument("--specs", metavar="DIR", type=Path)
+    running.add_argument("--world", choices=("simulated", "local"), default="simulated")
+    running.add_argument("--jobs", metavar="N", type=int)
+    for flag in ("--fresh", "--full", "--slurm", "--check"):
+        running.add_argument(flag, action="store_true")
     _add_formats(reproducing)
     sweeping = add("sweep", _sweep, "draw one column of a sweep's table against another")
     sweeping.add_argument("directory", metavar="DIR", type=Path, help="the sweep's directory")

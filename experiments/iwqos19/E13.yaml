@@ -38,10 +38,18 @@ sweep:
       system: geo-raft
       fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       fleet.observers: {us-east-1: 19, us-west-2: 19, eu-central-1: 19}
+    geo-raft-95:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      fleet.observers: {us-east-1: 29, us-west-2: 29, eu-central-1: 29}
     geo-raft-125:
       system: geo-raft
       fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       fleet.observers: {us-east-1: 39, us-west-2: 39, eu-central-1: 39}
+    geo-raft-185:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
+      fleet.observers: {us-east-1: 58, us-west-2: 58, eu-central-1: 58}
     geo-raft-250:
       system: geo-raft
       fleet.secretaries: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
@@ -50,19 +58,25 @@ sweep:
       system: geo-raft
       fleet.secretaries: {us-east-1: 6, us-west-2: 6, eu-central-1: 6}
       fleet.observers: {us-east-1: 159, us-west-2: 159, eu-central-1: 159}
-    geo-raft-1000:
-      system: geo-raft
-      fleet.secretaries: {us-east-1: 11, us-west-2: 11, eu-central-1: 11}
-      fleet.observers: {us-east-1: 320, us-west-2: 321, eu-central-1: 321}
     geo-raft-paper-65:
       system: geo-raft
       fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       fleet.observers: {us-east-1: 19, us-west-2: 19, eu-central-1: 19}
       "workload[0].read": local
+    geo-raft-paper-95:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      fleet.observers: {us-east-1: 29, us-west-2: 29, eu-central-1: 29}
+      "workload[0].read": local
     geo-raft-paper-125:
       system: geo-raft
       fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       fleet.observers: {us-east-1: 39, us-west-2: 39, eu-central-1: 39}
+      "workload[0].read": local
+    geo-raft-paper-185:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
+      fleet.observers: {us-east-1: 58, us-west-2: 58, eu-central-1: 58}
       "workload[0].read": local
     geo-raft-paper-250:
       system: geo-raft
@@ -73,10 +87,5 @@ sweep:
       system: geo-raft
       fleet.secretaries: {us-east-1: 6, us-west-2: 6, eu-central-1: 6}
       fleet.observers: {us-east-1: 159, us-west-2: 159, eu-central-1: 159}
-      "workload[0].read": local
-    geo-raft-paper-1000:
-      system: geo-raft
-      fleet.secretaries: {us-east-1: 11, us-west-2: 11, eu-central-1: 11}
-      fleet.observers: {us-east-1: 320, us-west-2: 321, eu-central-1: 321}
       "workload[0].read": local
   seed: 1..5

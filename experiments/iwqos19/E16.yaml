@@ -1,4 +1,4 @@
-# E16, writes over a distance: 3 to 9 voters whose leader is 0, 10 or 50 ms away from all others, one way, and up to
+# E16, writes over a distance: 3 or 9 voters whose leader is 0 or 50 ms away from all others, one way, and up to
 # some 25 ms more at random, as the prototype slept before each call.
 #
 # geo-raft has a secretary beside the followers, and what it is sent takes as long as anything else (fair). The

@@ -1,5 +1,5 @@
 # E19, observer scaling: reads of a closed loop that keeps all servers busy, and linearizable reads at two rates.
-# Everything is at one site, so that processors are the limit. Local reads show capacity; linearizable ones the leader's load.
+# Everything is at one site, so that NICs are the limit. Local reads show capacity; linearizable ones the leader's load.
 name: E19
 duration: 1200ms
 warmup: 1s
@@ -7,17 +7,17 @@ sites: [us-east-1]
 links: {matrix: aws-2020-06, bandwidth: 100Gbps}
 system: geo-raft
 group: {voters: {us-east-1: 3}, heartbeat: 20ms, election_timeout: [100ms, 200ms], relay: {timeout: 45ms}}
-fleet: {market: on-demand, instance: c5.large}
+fleet: {market: on-demand, instance: t3.micro}
 spot: {start_up: 0s}
-resources: c5.large
+resources: t3.micro
 clients: {read_from: nearest}
 workload:
-  - {mix: ycsb-c, rate: 100/s, value: 128B, keys: {count: 100}}
+  - {mix: ycsb-c, rate: 100/s, value: 128B, keys: {count: 10}}
   - {from: 900ms, rate: 100/s}
 record: {latency: none, history: false, windows: 200ms}
 sweep:
   load:
-    saturating: {"workload[1]": {from: 900ms, clients: 4000, read: local}}
+    saturating: {"workload[1]": {from: 900ms, clients: 400, read: local}, "workload[0].value": 8KiB}
     single: {"workload[1].rate": 60000/s}
     double: {"workload[1].rate": 120000/s}
   observers:

@@ -1,5 +1,5 @@
 # E7 and E8, latency over 50 days. The reference set-up is in docs/reproduction.md. The load rises when the published curves do. Its
-# level is not published; here the last step is close to what one leader's NIC can serve. The figure's sizes S, M and L are not defined
+# level is not published; here the last step is about 80 % of what one leader's NIC can serve. The figure's sizes S, M and L are not defined
 # in the available material, so there is one size.
 name: E7
 duration: 1200h
@@ -18,7 +18,7 @@ record: {latency: none, history: false, windows: 24h}
 workload:
   - {mix: ycsb-b, rate: 250/s, value: 8KiB, keys: {distribution: uniform, count: 1000}}
   - {from: 480h, rate: 500/s}
-  - {from: 840h, rate: 750/s}
+  - {from: 840h, rate: 650/s}
 sweep:
   design:
     raft: {}

@@ -1,4 +1,4 @@
-"""What the page says of a reproduction: each claim, what was published, what came out, and the figures."""
+"""The report on a reproduction: a card per headline claim, the map, a table per source, and the figures."""
 
 from __future__ import annotations
 
@@ -10,25 +10,17 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.reproduce import controls, reference
+from eraft_analysis.reproduce.experiment import NOT_RUN, SOURCES, Headline
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
+from eraft_analysis.reproduce.verdicts import NOT_COMPARABLE, NOT_REPRODUCED, REPRODUCED, kind
 
 FILE = "verdicts.csv"
-_NOT_RUN = "not comparable: not run"
-#: How verdicts begin, the tone of each, and what the head of the page calls it; the first that fits counts.
-_VERDICTS = (
-    ("reproduced if", "partly", "reproduced under another assumption"),
-    ("reproduced", "good", "reproduced"),
-    ("cannot hold", "bad", "cannot hold"),
-    ("not comparable", "unsure", "not comparable"),
-    ("", "bad", "not reproduced"),
-)
-#: In which order the head of the page counts them.
-_ORDER = ("good", "partly", "bad", "unsure")
-_TITLES = {experiment.id: experiment.title for experiment in EXPERIMENTS}
+_TONES = {REPRODUCED: "good", NOT_REPRODUCED: "bad", NOT_COMPARABLE: "unsure"}
 #: The formats of figures, the better one first.
 _IMAGES = {"svg": "image/svg+xml", "png": "image/png"}
-#: What has a place of its own on the page; other columns are shown as they are.
-_KNOWN = ("id", "claim", "published", "ours", "low", "high", "verdict", "remarks")
+#: The experiments whose figures follow the cards: the map and the ablation.
+_FIRST = ("E25", "E24")
 
 
 @dataclass(frozen=True)
@@ -38,54 +30,45 @@ class Claim:
     cells: dict[str, str]
 
     @property
-    def kind(self) -> tuple[str, str]:
-        """Whether it was borne out: a tone, and a word for it."""
-        return next((tone, name) for begin, tone, name in _VERDICTS if self.cells["verdict"].startswith(begin))
+    def kind(self) -> str:
+        """The verdict without its reason."""
+        return kind(self.cells["verdict"])
 
     @property
-    def ours(self) -> str:
-        """What came out, with its interval."""
+    def tone(self) -> str:
+        """The style of the verdict."""
+        return _TONES.get(self.kind, "unsure")
+
+    @property
+    def interval(self) -> str:
+        """The confidence interval in parentheses, if there is one."""
         low, high = self.cells.get("low"), self.cells.get("high")
-        return f"{self.cells['ours'] or '-'}{f' ({low} to {high})' if low and high else ''}"
-
-    @property
-    def others(self) -> str:
-        """What further columns say."""
-        return "; ".join(f"{name}: {text}" for name, text in self.cells.items() if name not in _KNOWN and text)
+        return f" ({low} to {high})" if low and high else ""
 
 
 @dataclass(frozen=True)
-class Experiment:
-    """The claims of one experiment, and its figure as the address of an image."""
+class Card:
+    """A headline claim, with its result in each mode."""
 
     id: str
-    title: str
+    headline: Headline
     claims: list[Claim]
-    remarks: str
-    figure: str | None
 
 
 class ClaimsSection:
     """A reproduction, ready for its template."""
 
     template = "claims.html"
-    title = "Published and ours"
+    title = reference.TITLE
+    reference = reference
 
     def __init__(self, directory: Path, number: int) -> None:
         """Read the table of verdicts."""
-        path = directory / FILE
-        try:
-            with path.open(encoding="utf-8", newline="") as file:
-                rows = [{name: text or "" for name, text in row.items() if name} for row in csv.DictReader(file)]
-        except (OSError, UnicodeDecodeError, csv.Error) as error:
-            raise AnalysisError(f"{path}: cannot be read: {error}") from error
-        for name in ("id", "claim", "published", "ours", "verdict"):
-            if rows and name not in rows[0]:
-                raise AnalysisError(f"{path}: line 1: the column {name} is missing from the header")
+        rows = _read(directory / FILE, ("id", "claim", "published", "ours", "verdict"))
         self.directory = directory
         self.id = f"claims-{number}"
-        self.claims = [Claim(row) for row in rows if row["verdict"] != _NOT_RUN]
-        self.missing = list(dict.fromkeys(row["id"] for row in rows if row["verdict"] == _NOT_RUN))
+        self.claims = [Claim(row) for row in rows if row["verdict"] != NOT_RUN]
+        self.missing = list(dict.fromkeys(row["id"] for row in rows if row["verdict"] == NOT_RUN))
 
     @property
     def data(self) -> dict[str, Any]:
@@ -93,28 +76,63 @@ class ClaimsSection:
         return {"kind": "claims", "id": self.id}
 
     @property
-    def counts(self) -> list[tuple[str, str, int]]:
-        """How many claims ended how."""
-        kinds = [claim.kind for claim in self.claims]
-        return [
-            (*kind, kinds.count(kind)) for kind in sorted(set(kinds), key=lambda kind: (_ORDER.index(kind[0]), kind))
-        ]
+    def is_old(self) -> bool:
+        """Whether the table is from a version whose baselines and decision rules were different."""
+        return any("source" not in claim.cells for claim in self.claims)
+
+    @property
+    def cards(self) -> list[Card]:
+        """The headline claims that were run."""
+        cards = []
+        for experiment in EXPERIMENTS:
+            if experiment.headline is not None and not self.is_old:
+                first = (experiment.id, experiment.claims[0].text)
+                claims = [claim for claim in self.claims if (claim.cells["id"], claim.cells["claim"]) == first]
+                cards += [Card(experiment.id, experiment.headline, claims)] if claims else []
+        return cards
+
+    @property
+    def placebo(self) -> str:
+        """The result of the controls; empty without any."""
+        path = self.directory / controls.FILE
+        rows = _read(path, controls.COLUMNS) if path.exists() else []
+        return controls.summary([row["placebo"] for row in rows], [row["swapped"] for row in rows]) if rows else ""
+
+    @property
+    def tables(self) -> list[tuple[str, list[Claim]]]:
+        """The claims by source."""
+        tables: dict[str, list[Claim]] = {title: [] for title in SOURCES.values()}
+        for claim in self.claims:
+            tables.setdefault(SOURCES.get(claim.cells.get("source", ""), "Claims"), []).append(claim)
+        return [(title, claims) for title, claims in tables.items() if claims]
 
     @cached_property
-    def experiments(self) -> list[Experiment]:
-        """The claims by experiment."""
-        found = []
-        for name in dict.fromkeys(claim.cells["id"] for claim in self.claims):
-            claims = [claim for claim in self.claims if claim.cells["id"] == name]
-            remarks = next((text for claim in claims if (text := claim.cells.get("remarks", ""))), "")
-            found.append(Experiment(name, _TITLES.get(name, ""), claims, remarks, _image(self.directory, name)))
-        return found
+    def figures(self) -> list[tuple[str, str, bool]]:
+        """Each figure's title and address, and whether it follows the cards."""
+        ordered = sorted(EXPERIMENTS, key=lambda each: (*_FIRST, each.id).index(each.id))
+        return [
+            (f"{each.id}: {each.title}", image, each.id in _FIRST)
+            for each in ordered
+            if (image := _image(self.directory, each.id))
+        ]
+
+
+def _read(path: Path, columns: tuple[str, ...]) -> list[dict[str, str]]:
+    try:
+        with path.open(encoding="utf-8", newline="") as file:
+            rows = [{name: text or "" for name, text in row.items() if name} for row in csv.DictReader(file)]
+    except (OSError, UnicodeDecodeError, csv.Error) as error:
+        raise AnalysisError(f"{path}: cannot be read: {error}") from error
+    for name in columns:
+        if rows and name not in rows[0]:
+            raise AnalysisError(f"{path}: line 1: the column {name} is missing from the header")
+    return rows
 
 
 def _image(directory: Path, name: str) -> str | None:
-    """The figure of an experiment; the id is a file's name and no path."""
-    for ending, kind in _IMAGES.items():
-        path = directory / f"{Path(name).name}.{ending}"
+    """The figure of an experiment."""
+    for ending, media in _IMAGES.items():
+        path = directory / f"{name}.{ending}"
         if path.is_file():
-            return f"data:{kind};base64,{base64.b64encode(path.read_bytes()).decode()}"
+            return f"data:{media};base64,{base64.b64encode(path.read_bytes()).decode()}"
     return None

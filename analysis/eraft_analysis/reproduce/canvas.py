@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 
 from matplotlib.axes import Axes
+from matplotlib.axis import Axis
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
@@ -12,6 +14,7 @@ from matplotlib.patches import Patch
 from eraft_analysis import frame, theme
 from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.statistics import Interval
+from eraft_analysis.reproduce.verdicts import NotComparableError
 
 MARKERS = ("o", "s", "^", "D", "v", "P", "X")
 #: How published values are drawn, beside ours in colour.
@@ -51,6 +54,22 @@ def points(
     }
     axes.errorbar(xs, [y.mean for y in ys], yerr=[y.half for y in ys], capsize=2, elinewidth=0.8, **style)
     return Line2D([], [], label=label, **style)
+
+
+def curve(axes: Axes, xs: Sequence[float], value: Callable[[float], Interval], label: str, number: int) -> Line2D:
+    """Draw a result against an assumption, without the points that the runs cannot decide."""
+    known = {}
+    for x in xs:
+        with suppress(NotComparableError):
+            known[x] = value(x)
+    return points(axes, list(known), list(known.values()), label, number)
+
+
+def log_axis(axis: Axis, ticks: Sequence[float]) -> None:
+    """Make an axis logarithmic, with plain numbers at these ticks."""
+    axis.axes.set(**{f"{axis.axis_name}scale": "log"})
+    axis.set_ticks(ticks, [f"{tick:g}" for tick in ticks])
+    axis.set_ticks([], minor=True)
 
 
 def bound(axes: Axes, y: float, label: str) -> Line2D:

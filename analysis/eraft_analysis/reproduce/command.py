@@ -1,58 +1,129 @@
-"""`reproduce`: reads what the sweeps left and writes the verdicts and the figures beside them."""
+"""`reproduce`: runs the sweeps if asked to, and writes the verdicts, controls, figures and report."""
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
+from dataclasses import astuple
 from pathlib import Path
 
 from eraft_analysis import theme
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.load import Warn
-from eraft_analysis.reproduce import report
-from eraft_analysis.reproduce.experiment import LOCAL, NOT_RUN, Row, rows
+from eraft_analysis.report.command import report as write_page
+from eraft_analysis.reproduce import controls, report
+from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
 from eraft_analysis.reproduce.results import Results
+from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
 
 
-def chosen(table: Sequence[Row], only: Sequence[str]) -> list[Row]:
-    """The rows of the experiments that were asked for; when none was named, of those that have results."""
-    return [row for row in table if (row.id in only if only else row.verdict != NOT_RUN)]
-
-
 def reproduce(
-    directory: Path, formats: Sequence[str], warn: Warn, only: Sequence[str] = ()
-) -> tuple[list[Row], list[Path]]:
-    """Judge all experiments by the sweeps below a directory; returns the rows and the files that were written.
+    directory: Path,
+    ids: Sequence[str],
+    formats: Sequence[str],
+    warn: Warn,
+    runner: Runner | None = None,
+    world: str = SIMULATED,
+    check: bool = False,
+) -> int:
+    """Run, plot and print the named experiments, or all; returns the exit code.
 
-    An experiment without results has rows that say so, and no figure. The table has all experiments;
-    figures are drawn of those in `only` when any is named.
+    The tables always cover every experiment that has results in the directory.
     """
-    if not directory.is_dir():
-        raise AnalysisError(f"{directory}: there is no such directory")
-    table: list[Row] = []
-    written: list[Path] = []
+    known = [experiment.id for experiment in EXPERIMENTS]
+    for name in ids:
+        if name not in known:
+            raise AnalysisError(f"there is no experiment {name}; expected {known[0]} to {known[-1]}")
+    if runner is not None and world == LOCAL and (check or runner.full or runner.slurm or runner.jobs is not None):
+        raise AnalysisError("--world local cannot be combined with --check, --full, --slurm or --jobs")
+    chosen = [experiment for experiment in EXPERIMENTS if not ids or experiment.id in ids]
     try:
-        with theme.applied():
-            for experiment in EXPERIMENTS:
-                results = Results.read(directory / experiment.source, warn)
-                real = Results.planned(directory / LOCAL / experiment.source)
-                table += rows(experiment, results, real)
-                if results is None or (only and experiment.id not in only):
-                    continue
-                try:
-                    figure = experiment.draw(results.sound())
-                except (NotComparableError, AnalysisError) as reason:
-                    warn(f"{experiment.id} has no figure: {reason}")
-                    continue
-                written += theme.save(figure, directory / experiment.id, formats)
-        for name, text in (
-            ("verdicts.csv", report.as_csv(table)),
-            ("verdicts.md", report.as_markdown(table)),
-        ):
-            path = directory / name
-            path.write_text(text, encoding="utf-8")
-            written.append(path)
+        failures = [] if runner is None else _run(runner, chosen, directory, world)
+        if not directory.is_dir():
+            raise AnalysisError(f"{directory}: there is no such directory")
+        table, found = _evaluate(directory, chosen, formats, warn)
+        print(report.as_text([row for row in table if (row.id in ids if ids else row.verdict != NOT_RUN)]))
+        print(controls.summary([each.placebo for each in found], [each.swapped for each in found]))
+        failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
+        if runner is not None and check:
+            failures += _repeat(runner, chosen, directory, table, warn)
+        print(write_page([directory], None, warn))
+    except KeyboardInterrupt:
+        print("\ninterrupted; repeat the command to resume", file=sys.stderr)
+        return 130
     except OSError as error:
         raise AnalysisError(f"{error.filename or directory}: cannot be written: {error.strerror}") from error
-    return table, written
+    for failure in failures:
+        print(f"failed: {failure}", file=sys.stderr)
+    return 1 if failures else 0
+
+
+def _sweeps(experiments: Sequence[Experiment]) -> list[str]:
+    """The sweeps to run, those of the abstracts' claims first."""
+    ordered = sorted(experiments, key=lambda each: all(claim.source != ABSTRACT for claim in each.claims))
+    return list(dict.fromkeys(experiment.sweep for experiment in ordered))
+
+
+def _run(runner: Runner, experiments: Sequence[Experiment], directory: Path, world: str) -> list[str]:
+    names, run = _sweeps(experiments), runner.local if world == LOCAL else runner.sweep
+    if world == LOCAL:
+        names, directory = [name for name in names if name in LOCAL_RUNS], directory / LOCAL
+        if not names:
+            raise AnalysisError(f"only the sweeps {', '.join(LOCAL_RUNS)} run with real processes")
+    return [f"runs of {name}; see {directory / name}.log" for name in names if not run(name, directory)]
+
+
+def _evaluate(
+    directory: Path, drawn: Sequence[Experiment], formats: Sequence[str], warn: Warn
+) -> tuple[list[Row], list[controls.Control]]:
+    table: list[Row] = []
+    found: list[controls.Control] = []
+    with theme.applied():
+        for experiment in EXPERIMENTS:
+            results = Results.read(directory / experiment.sweep, warn)
+            judged = rows(experiment, results, Results.planned(directory / LOCAL / experiment.sweep))
+            table += judged
+            if results is None:
+                continue
+            found += controls.controls(judged, results)
+            if experiment not in drawn:
+                continue
+            # A figure from earlier runs must not appear next to these verdicts.
+            for ending in (*theme.FORMATS, "csv"):
+                (directory / f"{experiment.id}.{ending}").unlink(missing_ok=True)
+            try:
+                theme.save(experiment.draw(results), directory / experiment.id, formats)
+                if experiment.table is not None:
+                    _write(directory / f"{experiment.id}.csv", report.as_csv(experiment.table(results)))
+            except (NotComparableError, AnalysisError) as reason:
+                warn(f"{experiment.id} has no figure: {reason}")
+    _write(directory / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, table)]))
+    _write(directory / "verdicts.md", report.as_markdown(table))
+    _write(directory / controls.FILE, report.as_csv([controls.COLUMNS, *map(astuple, found)]))
+    return table, found
+
+
+def _repeat(
+    runner: Runner, experiments: Sequence[Experiment], directory: Path, table: Sequence[Row], warn: Warn
+) -> list[str]:
+    """Run again with other seeds and with a doubled window; returns what failed or changed."""
+    experiments = [experiment for experiment in experiments if experiment.claims]
+    before = [row for row in table if row.id in {experiment.id for experiment in experiments}]
+    failures = []
+    for how, doubled in (("other seeds", False), ("a doubled window", True)):
+        out = directory / ("doubled-window" if doubled else "other-seeds")
+        for name in _sweeps(experiments):
+            if not runner.sweep(name, out, other_seeds=not doubled, doubled=doubled):
+                failures.append(f"runs of {name}; see {out / name}.log")
+        again = [row for each in experiments for row in rows(each, Results.read(out / each.sweep, warn))]
+        _write(out / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, again)]))
+        changed = controls.changes(before, again, how)
+        print(f"With {how}, {len(changed)} of {len(before)} verdicts change.")
+        failures += changed
+    return failures
+
+
+def _write(path: Path, text: str) -> None:
+    path.write_text(text, encoding="utf-8")

@@ -10,12 +10,19 @@ from matplotlib.figure import Figure
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.remarks import remarks
 from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.verdicts import CANNOT_HOLD, IF, Finding, NotComparableError, number, spread
+from eraft_analysis.reproduce.verdicts import SEEDS, Finding, NotComparableError, number, spread
 
-#: All systems have the same durability, consistency and network.
+#: All systems have the same machines, prices, read path and consistency.
 FAIR = "fair"
 #: The systems differ as the published prototypes did.
 PAPER = "paper"
+#: Where a claim comes from, and the title of its table.
+ABSTRACT, FIGURE, OURS = "abstract", "figure", "ours"
+SOURCES = {
+    ABSTRACT: "Claims of the abstracts",
+    FIGURE: "Figures from the authors' repositories",
+    OURS: "Our own checks, with no published measurement",
+}
 #: Where verdicts come from. Results of real processes lie in a directory of that name, beside the simulated ones.
 SIMULATED, LOCAL = "simulated", "local"
 #: The verdict on claims whose experiment has no results.
@@ -23,29 +30,24 @@ NOT_RUN = "not comparable: not run"
 
 
 @dataclass(frozen=True)
-class Assumption:
-    """A change of what our runs assume, under which a claim may hold."""
+class Claim:
+    """A statement, and the rule that decides it."""
 
-    #: Ends the sentence "reproduced if ...".
     text: str
-    #: Holds the runs that were made under it against the claim; raises NotComparableError when they cannot be.
+    #: The published value, or what we expect where none was published.
+    published: str
+    #: Raises NotComparableError when the runs cannot decide. A claim of a difference must be a `Comparison`.
     judge: Callable[[Results], Finding]
+    mode: str = FAIR
+    source: str = OURS
 
 
 @dataclass(frozen=True)
-class Claim:
-    """One thing that was published or is implied, and how our runs are held against it."""
+class Headline:
+    """A claim that the report opens with: the first claim of its experiment, in each mode."""
 
-    text: str
-    #: The published value, or the rule where only a shape was published.
-    published: str
-    #: Holds the runs of the experiment against the claim; raises NotComparableError when they cannot be.
-    judge: Callable[[Results], Finding]
-    mode: str = FAIR
-    #: What is tried when the claim does not hold, from the smallest change to the largest.
-    assumptions: tuple[Assumption, ...] = ()
-    #: Why no assumption can make the claim hold; ends the sentence "cannot hold, because ...".
-    impossible: str | None = None
+    title: str
+    conditions: str
 
 
 @dataclass(frozen=True)
@@ -55,14 +57,17 @@ class Experiment:
     id: str
     title: str
     claims: tuple[Claim, ...]
-    #: Draws the figure from sound results; raises NotComparableError when they lack what it needs.
+    #: Draws the figure; raises NotComparableError when the results lack what it needs.
     draw: Callable[[Results], Figure]
     #: The experiment whose sweep holds the results, when it is another one.
     shares: str | None = None
+    headline: Headline | None = None
+    #: The numbers behind the figure, header first.
+    table: Callable[[Results], list[list[str]]] | None = None
 
     @property
-    def source(self) -> str:
-        """The name of the directory that holds the results."""
+    def sweep(self) -> str:
+        """The name of its spec, and of the directory that holds the results."""
         return self.shares or self.id
 
 
@@ -74,7 +79,7 @@ class Row:
     claim: Claim
     finding: Finding | None
     verdict: str
-    #: What makes the figures of the runs say less than they seem to.
+    #: Absolute values and caveats.
     remarks: str = ""
     #: The world that the verdict comes from; empty without a run.
     world: str = ""
@@ -100,40 +105,30 @@ def rows(experiment: Experiment, results: Results | None, real: Results | None =
 def _beside(claim: Claim, simulated: Results, real: Results) -> str:
     """How far real processes and the simulation of the same settings are apart; empty if the claim needs more runs."""
     try:
-        ours, alike = (claim.judge(results).ours for results in (real, simulated.like(real)))
-    except (NotComparableError, AnalysisError):
+        found, twin = (decide(claim.judge, results)[0] for results in (real, simulated.like(real)))
+    except NotComparableError:
         return ""
+    if found is None or twin is None:
+        return ""
+    ours, alike = found.ours, twin.ours
     apart = f" ({100 * (ours.mean / alike.mean - 1):+.0f} %)" if alike.mean else ""
     return f"{spread(ours)}, simulated {number(alike.mean)}{apart}"
 
 
 def _row(experiment: Experiment, claim: Claim, results: Results, said: str) -> Row:
+    finding, verdict = decide(claim.judge, results)
+    remarks = "; ".join(text for text in (finding.note if finding else "", said) if text)
+    return Row(experiment.id, claim, finding, verdict, remarks)
+
+
+def decide(judge: Callable[[Results], Finding], results: Results) -> tuple[Finding | None, str]:
+    """Apply a rule; returns what it measured, and the verdict."""
     try:
-        finding = claim.judge(results)
-        if len({row.cells.get("seed") for row in results}) < 2:
-            raise NotComparableError("there is one seed alone, which does not show what chance does", finding.ours)
+        finding = judge(results)
     except AnalysisError as error:
-        return Row(experiment.id, claim, None, f"not comparable: {error}", said)
+        return None, f"not comparable: {error}"
     except NotComparableError as reason:
-        known = None if reason.ours is None else Finding(reason.ours)
-        verdict = f"not comparable: {reason}" if reason.holds_if is None else f"{IF}{reason.holds_if}"
-        return Row(experiment.id, claim, known, verdict, said)
-    return Row(experiment.id, claim, finding, _verdict(claim, finding, results), said)
-
-
-def _verdict(claim: Claim, finding: Finding, results: Results) -> str:
-    """What is said of a claim, with the smallest change under which it holds when it does not hold as it is."""
-    if finding.why is None:
-        return finding.verdict
-    for assumption in claim.assumptions:
-        try:
-            found = assumption.judge(results)
-        except NotComparableError as reason:
-            if reason.holds_if is not None:
-                return f"{IF}{assumption.text}, and {reason.holds_if}"
-            continue
-        if found.why is None:
-            return f"{IF}{assumption.text}: {spread(found.ours)}"
-    if claim.impossible is not None:
-        return f"{CANNOT_HOLD}{claim.impossible}"
-    return finding.verdict
+        return None if reason.ours is None else Finding(reason.ours), f"not comparable: {reason}"
+    if finding.ours.count < SEEDS:
+        return finding, f"not comparable: a verdict needs {SEEDS} seeds, and there are {finding.ours.count}"
+    return finding, finding.verdict

@@ -1,4 +1,4 @@
-"""What makes the figures of a sweep's runs say less than they seem to."""
+"""Caveats on the runs of a sweep."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import polars as pl
 
 from eraft_analysis.manifest import OLD
-from eraft_analysis.reproduce.results import Results
+from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.run import ALL, READS, Run
 
 _VOTERS = ("leader", "follower", "candidate", "voter")
@@ -21,16 +21,23 @@ def remarks(results: Results) -> list[str]:
     bad = sum(row["verdict"] in ("fail", "error") for row in results)
     made = [row for row in results if row["verdict"] != "error"]
     for row in made:
-        run = row.traces
-        for remark in [*run.manifest.remarks, *(seen(run) if run.manifest.is_old else ())]:
+        for remark in _of(row):
             found[remark.rstrip(".")] = found.get(remark.rstrip("."), 0) + 1
     told = [f"{remark} ({count} of {len(results)} runs)" for remark, count in list(found.items())[:_MOST]]
     if len(found) > _MOST:
         told.append(f"and {len(found) - _MOST} more")
-    old = sum(row.traces.manifest.is_old for row in made)
+    old = sum("remarks" not in row.cells and row.traces.manifest.is_old for row in made)
     if bad:
-        told.insert(0, f"{bad} of {len(results)} runs failed or broke a check, and their numbers are left out")
+        told.insert(0, f"{bad} of {len(results)} runs failed or broke a check")
     return [*told, *([f"{old} of {len(results)} runs {OLD}"] if old else [])]
+
+
+def _of(row: RunRow) -> list[str]:
+    # Reading a thousand manifests takes longer than everything else.
+    if "remarks" in row.cells:
+        return [remark for remark in row["remarks"].split("; ") if remark]
+    run = row.traces
+    return [*run.manifest.remarks, *(seen(run) if run.manifest.is_old else ())]
 
 
 def seen(run: Run) -> Iterator[str]:

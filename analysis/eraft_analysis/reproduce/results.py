@@ -152,6 +152,14 @@ class Results:
             raise NotComparableError(f"no run with {wanted}")
         return Results(self.directory, rows)
 
+    def split(self, axis: str, first: str, second: str) -> Results:
+        """These runs with two more columns, from an axis whose cases are named like `geo-raft-5`."""
+        rows = []
+        for row in self.rows:
+            name, _, value = row[axis].rpartition("-")
+            rows.append(RunRow(row.directory, {**row.cells, first: name, second: value}))
+        return Results(self.directory, rows)
+
     def like(self, others: Results) -> Results:
         """The runs whose settings others have, too; seeds do not count.
 

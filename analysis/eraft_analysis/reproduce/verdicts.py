@@ -1,6 +1,4 @@
-"""What is said of a claim: `reproduced`, `reproduced if ...`, `cannot hold, because ...`, `not reproduced: why` or
-`not comparable: why`.
-"""
+"""The decision rules. A verdict is `reproduced`, `not reproduced: why` or `not comparable: why`."""
 
 from __future__ import annotations
 
@@ -8,45 +6,64 @@ from dataclasses import dataclass
 
 from eraft_analysis.reproduce.statistics import Interval
 
-REPRODUCED = "reproduced"
-#: How the verdict on a claim begins that holds once one assumption is another one.
-IF = "reproduced if "
-#: How the verdict on a claim begins that no assumption can make hold.
-CANNOT_HOLD = "cannot hold, because "
+REPRODUCED, NOT_REPRODUCED, NOT_COMPARABLE = "reproduced", "not reproduced", "not comparable"
+#: A verdict needs this many seeds.
+SEEDS = 5
+#: The bounds for one of our own claims that a mechanism helps: by at least 5 %.
+HELPS = (1.05, float("inf"))
+
+
+def claimed(ratio: float) -> tuple[float, float]:
+    """The bounds for an advantage that an abstract claims: at least 80 % of it."""
+    return 1 + 0.8 * (ratio - 1), float("inf")
+
+
+def plotted(ratio: float) -> tuple[float, float]:
+    """The bounds for an advantage that a figure shows: between half of it and twice it."""
+    return 1 + (ratio - 1) / 2, 1 + (ratio - 1) * 2
+
+
+def kind(verdict: str) -> str:
+    """A verdict without its reason."""
+    return verdict.partition(":")[0]
 
 
 class NotComparableError(Exception):
-    """Our runs cannot be held against the claim; the message says why, and `ours` is what they came to, if anything.
+    """The runs cannot decide the claim; the message says why, and `ours` is their result, if any."""
 
-    `holds_if` names what was not published, and a value of it with which they would bear the claim out.
-    """
-
-    def __init__(self, why: str, ours: Interval | None = None, holds_if: str | None = None) -> None:
+    def __init__(self, why: str, ours: Interval | None = None) -> None:
         """Say why."""
         super().__init__(why)
         self.ours = ours
-        self.holds_if = holds_if
 
 
 @dataclass(frozen=True)
 class Finding:
-    """What our runs say of a claim; `why` is None when they bear it out."""
+    """What the runs say of a claim; `why` is None when they support it."""
 
     ours: Interval
     why: str | None = None
+    #: The absolute values behind a ratio.
+    note: str = ""
 
     @property
     def verdict(self) -> str:
         """The verdict in words."""
-        return REPRODUCED if self.why is None else f"not reproduced: {self.why}"
+        return REPRODUCED if self.why is None else f"{NOT_REPRODUCED}: {self.why}"
 
 
 def within(ours: Interval, low: float, high: float, what: str) -> Finding:
-    """Accept a mean that lies within bounds, both included."""
-    if ours.mean < low:
+    """Accept a confidence interval inside the bounds, and reject one outside.
+
+    Raises NotComparableError when it crosses a bound.
+    """
+    least, most = ours.mean - ours.half, ours.mean + ours.half
+    if most < low:
         return Finding(ours, f"{what} is {number(ours.mean)}, below {number(low)}")
-    if ours.mean > high:
+    if least > high:
         return Finding(ours, f"{what} is {number(ours.mean)}, above {number(high)}")
+    if least < low or most > high:
+        raise NotComparableError(f"the interval includes the bound {number(low if least < low else high)}", ours)
     return Finding(ours)
 
 

@@ -1,17 +1,11 @@
-"""The experiments of the reproduction, one module each."""
+"""The experiments of the reproduction."""
 
 from __future__ import annotations
 
 from eraft_analysis.reproduce.experiment import Experiment
 from eraft_analysis.reproduce.experiments import (
-    e01,
-    e02,
-    e03,
-    e04,
-    e05,
-    e06,
+    bwraft,
     e07,
-    e08,
     e09,
     e10,
     e11,
@@ -27,31 +21,13 @@ from eraft_analysis.reproduce.experiments import (
     e21,
     e22,
     e23,
+    e24,
+    e25,
 )
 
-_MODULES = (
-    e01,
-    e02,
-    e03,
-    e04,
-    e05,
-    e06,
-    e07,
-    e08,
-    e09,
-    e10,
-    e11,
-    e12,
-    e13,
-    e14,
-    e15,
-    e16,
-    e17,
-    e18,
-    e19,
-    e20,
-    e21,
-    e22,
-    e23,
+_MODULES = (e09, e10, e11, e12, e13, e14, e15, e16, e17, e18, e19, e20, e21, e22, e23, e24, e25)
+EXPERIMENTS: tuple[Experiment, ...] = (
+    *bwraft.EXPERIMENTS,
+    *e07.EXPERIMENTS,
+    *(module.EXPERIMENT for module in _MODULES),
 )
-EXPERIMENTS: tuple[Experiment, ...] = tuple(module.EXPERIMENT for module in _MODULES)

@@ -3,69 +3,57 @@
 from __future__ import annotations
 
 from itertools import pairwise
+from statistics import fmean
 
-import polars as pl
 from matplotlib.figure import Figure
 
 from eraft_analysis import frame
 from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.experiment import Claim, Experiment
+from eraft_analysis.reproduce.comparison import Comparison, mean_of, reduction
+from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
 from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import Interval, interval
-from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, within
-
-# The paper: "resource footprint increments 5-7X smaller than Multi-Raft, and 2X better than original Raft". That fits a
-# step of Multi-Raft that is a group with a voter at each of 5 to 7 sites, one of Raft of two voters, and one of ours of
-# a single node. A step is what joins at one moment, by epochs.csv, after the first epoch.
+from eraft_analysis.reproduce.statistics import interval
+from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
 
 
 def _step(row: RunRow) -> float:
-    columns = ["voters", "learners", "secretaries", "observers"]
-    rows = row.traces.trace("epochs", columns)
-    sizes = rows.select(pl.sum_horizontal(*(pl.col(name).cast(pl.Int64) for name in columns)))["voters"].to_list()
+    """The mean number of nodes that were added, over the epochs in which the system grew."""
+    sizes = [
+        sum(epoch) for epoch in row.traces.trace("epochs", ["voters", "learners", "secretaries", "observers"]).rows()
+    ]
     growth = [after - before for before, after in pairwise(sizes) if after > before]
     if not growth:
         raise NotComparableError(f"{row['run']} never grows")
-    return sum(growth) / len(growth)
+    return fmean(growth)
 
 
-def _ratio(results: Results, other: str) -> Interval:
-    ours = results.where(system="geo-raft").sound()
-    return interval([_step(twin) / _step(row) for row, twin in ours.pairs(results.where(system=other).sound())])
-
-
-def _multi(results: Results) -> Finding:
-    return within(_ratio(results, "multi-raft"), 5, 7, "the ratio of steps")
-
-
-def _raft(results: Results) -> Finding:
-    if "raft" not in results.values("system"):
-        raise NotComparableError("no policy here grows plain Raft, whose step of two voters is a definition")
-    return within(_ratio(results, "raft"), 1.8, 2.2, "the ratio of steps")
+def _steps(ours: str, baseline: str, ratio: float) -> Comparison:
+    return Comparison(mean_of(_step, design=ours), mean_of(_step, design=baseline), reduction, claimed(ratio), "nodes")
 
 
 def _draw(results: Results) -> Figure:
-    made, (axes,) = canvas.figure("E10: footprint increments", results)
-    systems = results.values("system")
-    values = [interval([_step(row) for row in results.where(system=system)]) for system in systems]
-    handles = canvas.bars(axes, systems, [("mean step", values)])
-    if "geo-raft" in systems:
-        for times in (5, 7):
-            height = times * values[systems.index("geo-raft")].mean
-            line = canvas.bound(axes, height, "published: 5 to 7 times ours")
-        axes.set_ylim(top=height * 1.1)
-        handles.append(line)
+    made, (axes,) = canvas.figure("E10: scaling steps", results)
+    names = results.values("design")
+    values = [interval([_step(row) for row in results.where(design=name)]) for name in names]
+    frame.legend(made, canvas.bars(axes, names, [("mean step", values)]))
     axes.set_ylabel("Nodes added by a step")
-    frame.legend(made, handles)
     return made
 
 
+_MULTI = "nodes per scaling step, Multi-Raft / geo-raft"
 EXPERIMENT = Experiment(
     id="E10",
-    title="Footprint increments",
+    title="Scaling steps",
     claims=(
-        Claim("nodes added by a step, Multi-Raft / ours", "5 to 7", _multi),
-        Claim("nodes added by a step, Raft / ours", "2; 1.8 to 2.2", _raft),
+        Claim(_MULTI, "5 to 7", _steps("geo-raft", "multi-raft", 5), FAIR, ABSTRACT),
+        Claim(_MULTI, "5 to 7", _steps("geo-raft-paper", "multi-raft-paper", 5), PAPER, ABSTRACT),
+        # No policy adds voters, so this claim has no mode paper. Two voters at a time would be 2 by definition.
+        Claim("nodes per scaling step, Raft / geo-raft", "2", _steps("geo-raft", "learners", 2), FAIR, ABSTRACT),
     ),
     draw=_draw,
+    headline=Headline(
+        "5 to 7 times smaller scaling steps",
+        "The ratio follows from the group size: Multi-Raft adds five voters on machines of their own, and geo-raft "
+        "adds single nodes. Raft can also add single nodes, as learners.",
+    ),
 )

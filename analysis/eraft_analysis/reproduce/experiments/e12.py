@@ -7,44 +7,26 @@ from matplotlib.figure import Figure
 
 from eraft_analysis import frame, theme
 from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.experiment import Claim, Experiment
+from eraft_analysis.reproduce.experiment import ABSTRACT, Claim, Experiment, Headline
 from eraft_analysis.reproduce.experiments.traces import failed_checks
 from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError
 
-# The paper: "operates key-value services for 6 months without losing data or crash". So nothing may be lost and no
-# check broken; the longest time without writes is reported. That known-bad variants are found is shown by `make
-# mutants`. 180 days are 4320 epochs of an hour.
-_EPOCHS = 4320
-
-
-def _epochs(results: Results) -> None:
-    for row in results:
-        found = len(row.traces.trace("epochs", ["epoch"]))
-        if found < _EPOCHS:
-            raise NotComparableError(f"{row['run']} has {found} epochs, fewer than the {_EPOCHS} of six months")
+_DAYS = 180
 
 
 def _lost(results: Results) -> Finding:
     found = failed_checks(results)
-    if found.why is None:
-        _epochs(results)
-    return found
-
-
-def _longest(results: Results) -> Finding:
-    _epochs(results.sound())
-    found = []
+    if found.why is not None:
+        return found
     for row in results:
-        outages = row.traces.trace("outages", ["kind", "start_s", "end_s", "duration_s"])
-        writes = outages.filter(pl.col("kind") == "write").select("start_s", "end_s", "duration_s")
-        longest = max((row.traces.segments.single(*outage) for outage in writes.iter_rows()), default=None)
-        if longest is None:
-            # An outage is longer than a threshold: without one, the longest time is not known, and it is not 0.
-            raise NotComparableError(f"no value was published, and {row['run']} has no outage of writes to measure")
-        found.append(longest)
-    raise NotComparableError("no value was published", interval(found))
+        if row.traces.load_end < _DAYS * 86400:
+            raise NotComparableError(f"{row['run']} is shorter than {_DAYS} days")
+    revocations, simulated, unavailable = (
+        results.mean(name).mean for name in ("revocations", "simulated_s", "unavailable_ms")
+    )
+    note = f"per run: {revocations:.0f} revocations, {simulated / 60:.0f} minutes simulated in full"
+    return Finding(found.ours, note=f"{note}, {unavailable / 1000:.0f} s unavailable")
 
 
 def _draw(results: Results) -> Figure:
@@ -59,7 +41,7 @@ def _draw(results: Results) -> Figure:
         canvas.Line2D([], [], color=theme.colour(number), label=f"seed {row['seed']}")
         for number, row in enumerate(results)
     ]
-    for axes, label in ((left, "Share that ended well"), (right, "Machines taken back")):
+    for axes, label in ((left, "Share of operations that succeeded"), (right, "Revocations")):
         axes.set_xlabel("Day")
         axes.set_ylabel(label)
         axes.set_ylim(bottom=0)
@@ -70,9 +52,11 @@ def _draw(results: Results) -> Figure:
 EXPERIMENT = Experiment(
     id="E12",
     title="Six months",
-    claims=(
-        Claim("runs of six months that lost a write, broke a check or crashed", "0", _lost),
-        Claim("longest time without a write, s", "none", _longest),
+    claims=(Claim("share of runs that lost a write, broke a check or crashed", "0", _lost, source=ABSTRACT),),
+    headline=Headline(
+        "Six months without data loss",
+        "This tests eraft's implementation in a sampled simulation under light load, not the authors' deployment. "
+        "It has no baseline, and so only one mode.",
     ),
     draw=_draw,
 )

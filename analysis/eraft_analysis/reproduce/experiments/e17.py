@@ -9,7 +9,7 @@ from matplotlib.figure import Figure
 
 from eraft_analysis import frame
 from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.experiment import Assumption, Claim, Experiment
+from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import (
     check_fleet,
     duration_ms,
@@ -114,19 +114,9 @@ EXPERIMENT = Experiment(
             _delay_in(_heartbeat, "with", 1, "the delay in heartbeats"),
         ),
         Claim(
-            "take-over without notice at a relay timeout of 200 ms, in heartbeats",
-            "≤ 2",
-            _delay_in(_heartbeat, "without-fast", 2, "the delay in heartbeats"),
-        ),
-        Claim(
             "take-over without notice at the default relay timeout of 450 ms, in heartbeats",
             "≤ 2",
             _delay_in(_heartbeat, "without", 2, "the delay in heartbeats"),
-            assumptions=(
-                Assumption(
-                    "the relay timeout is 200 ms", _delay_in(_heartbeat, "without-fast", 2, "the delay in heartbeats")
-                ),
-            ),
         ),
         Claim(
             "take-over without notice, as a share of the stated bound (relay timeout and one heartbeat)",

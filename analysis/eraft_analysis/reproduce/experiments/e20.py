@@ -8,11 +8,12 @@ from matplotlib.figure import Figure
 
 from eraft_analysis import frame
 from eraft_analysis.reproduce import canvas
+from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet, counts, site_median_ms
 from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.statistics import Interval, interval
-from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_most, number
+from eraft_analysis.reproduce.verdicts import HELPS, Finding, NotComparableError, number
 
 # The papers and prototypes describe three feeds and measure none. Expected: the leader sends least with a secretary's
 # or a follower's feed, and observers are least behind with the leader's, then a secretary's, then a follower's. A
@@ -23,15 +24,13 @@ _SOURCES = ("leader", "secretary", "follower")
 _TOGETHER = 0.1
 
 
-def _egress(results: Results) -> Finding:
-    leader = results.where(source="leader").sound()
-    for row in results:
+def _egress(source: str) -> Measure:
+    def egress(row: RunRow) -> float:
         check_fleet(row, "observer", "observers")
         check_fleet(row, "secretary", "secretaries")
-    others = [results.where(source=source).sound() for source in _SOURCES[1:]]
-    ratios = [other.ratio(leader, "leader_egress_bytes_per_s") for other in others]
-    worst = max(ratios, key=lambda ratio: ratio.mean)
-    return at_most(worst, 0.999, "the larger ratio of leader egress")
+        return row.number("leader_egress_bytes_per_s") / 1000
+
+    return mean_of(egress, source=source)
 
 
 def _wait(results: Results, source: str) -> Interval:
@@ -48,12 +47,11 @@ def _staleness(results: Results) -> Finding:
     waits = [(source, _wait(results.sound(), source)) for source in _SOURCES]
     means = [wait.mean for _, wait in waits]
     if max(means) - min(means) <= _TOGETHER:
-        why = f"the reads take the same within {_TOGETHER:g} ms: the read index takes longer than any feed"
+        why = f"the reads take the same within {_TOGETHER:g} ms"
         raise NotComparableError(why, waits[-1][1])
     for (earlier, one), (later, other) in pairwise(waits):
         if one.mean > other.mean + _TOGETHER:
             why = f"reads take {number(one.mean)} ms with the {earlier}, {number(other.mean)} ms with the {later}"
-            why += ": the read index takes longer than any feed"
             return Finding(waits[-1][1], why)
     return Finding(waits[-1][1])
 
@@ -82,7 +80,14 @@ EXPERIMENT = Experiment(
     id="E20",
     title="Observer feed source",
     claims=(
-        Claim("leader egress, feed from secretary or follower / from the leader (the larger)", "< 1", _egress),
+        *(
+            Claim(
+                f"leader egress, feed from the leader / from a {source}",
+                "≥ 1.05",
+                Comparison(_egress(source), _egress("leader"), reduction, HELPS, "kB/s"),
+            )
+            for source in _SOURCES[1:]
+        ),
         Claim(
             "median latency of linearizable reads at observers fed by a follower, ms",
             "leader ≤ secretary ≤ follower",

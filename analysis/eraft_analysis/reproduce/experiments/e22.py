@@ -6,11 +6,12 @@ from matplotlib.figure import Figure
 
 from eraft_analysis import frame
 from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.experiment import Assumption, Claim, Experiment
+from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
+from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
 from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.statistics import interval
-from eraft_analysis.reproduce.verdicts import Finding, at_most
+from eraft_analysis.reproduce.verdicts import HELPS
 
 # An early prototype (jiachengh/tender) has a benchmark without published figures: a leader and four followers, no or
 # two secretaries, four threads with 2,000 writes and 2,000 reads of 1 KiB each. It is there to show that secretaries
@@ -23,12 +24,12 @@ def _seconds(row: RunRow) -> float:
     return _OPERATIONS * _CLIENTS * row.number("measured_s") / row.positive("ok")
 
 
-def _ratio(card: str, results: Results) -> Finding:
-    ours, without = (results.where(card=card, secretaries=count).sound() for count in ("2", "0"))
-    for row in ours:
+def _time(card: str, secretaries: str) -> Measure:
+    def seconds(row: RunRow) -> float:
         check_fleet(row, "secretary", "secretaries")
-    found = interval([_seconds(row) / _seconds(twin) for row, twin in ours.pairs(without)])
-    return at_most(found, 1.0, "the ratio")
+        return _seconds(row)
+
+    return mean_of(seconds, card=card, secretaries=secretaries)
 
 
 def _draw(results: Results) -> Figure:
@@ -51,15 +52,13 @@ def _draw(results: Results) -> Figure:
 EXPERIMENT = Experiment(
     id="E22",
     title="An early prototype's benchmark",
-    claims=(
+    claims=tuple(
         Claim(
-            "time for 4,000 operations a client, two secretaries / none",
-            "≤ 1",
-            lambda results: _ratio("free", results),
-            assumptions=(
-                Assumption("the leader's network card sends 50 Mbps", lambda results: _ratio("narrow", results)),
-            ),
-        ),
+            f"time for 4,000 operations per client, no secretary / two, NIC of {name}",
+            "≥ 1.05",
+            Comparison(_time(card, "2"), _time(card, "0"), reduction, HELPS, "s"),
+        )
+        for card, name in (("free", "a c5.large"), ("narrow", "50 Mbps"))
     ),
     draw=_draw,
 )

@@ -116,23 +116,6 @@ def unserved(run: Run, kind: str, start: float, end: float) -> int:
     return int(((rows["failed"] + rows["unknown"]) * rows["weight"]).sum())
 
 
-def epoch_medians(row: RunRow, kind: str) -> list[tuple[int, float]]:
-    """The median latency of the operations of a kind in each epoch: the epoch's number, and the median in ms.
-
-    It is infinite where operations were offered and none of the kind succeeded: to leave such an epoch out would
-    flatter a system that serves nothing.
-    """
-    median = f"{kind}_p50_ms"
-    rows = row.traces.trace("epochs", ["epoch", "start_s", "offered", median])
-    # The first election and its aftermath are no response times.
-    rows = rows.filter(pl.col("start_s") >= row.traces.manifest.warmup_s)
-    never = pl.when(pl.col("offered") > 0).then(float("inf"))
-    rows = rows.select("epoch", pl.col(median).fill_null(never)).drop_nulls()
-    if rows.is_empty():
-        raise NotComparableError(f"{row['run']} has no epochs with a {kind}")
-    return [(int(number), float(median)) for number, median in rows.iter_rows()]
-
-
 def site_median_ms(row: RunRow, kind: str, site: str) -> float:
     """The median latency at a site after the warm-up: that of the windows' medians, weighted by their counts."""
     rows = _windows(row.traces, kind, site).filter(

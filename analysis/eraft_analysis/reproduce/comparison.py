@@ -1,0 +1,90 @@
+"""A claim of a difference between two systems, in a form that lets the placebo replace one of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from statistics import fmean
+
+from eraft_analysis.reproduce.results import Results, RunRow
+from eraft_analysis.reproduce.statistics import Interval, interval
+from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, number, within
+
+#: One system's result for each seed.
+Measure = Callable[[Results], dict[str, float]]
+
+
+def gain(treatment: float, baseline: float) -> float:
+    """The advantage where more is better."""
+    return treatment / baseline
+
+
+def reduction(treatment: float, baseline: float) -> float:
+    """The advantage where less is better."""
+    return baseline / treatment
+
+
+def saving(treatment: float, baseline: float) -> float:
+    """The percentage of the baseline that is saved."""
+    return 100 * (1 - treatment / baseline)
+
+
+def per_seed(results: Results, value: Callable[[Results], float]) -> dict[str, float]:
+    """Evaluate the runs of each seed; raises NotComparableError if one failed: omitting it could favour a side."""
+    if len(results.sound()) < len(results):
+        raise NotComparableError(f"{len(results) - len(results.sound())} runs failed or broke a check")
+    return {seed: value(results.where(seed=seed)) for seed in results.values("seed")}
+
+
+def mean_of(value: Callable[[RunRow], float], **where: str) -> Measure:
+    """The mean of a value over the selected runs of each seed."""
+    return lambda results: per_seed(results.where(**where), lambda rows: fmean(map(value, rows)))
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """The effect of a treatment over a baseline, paired by seed, and the bounds that it must lie in."""
+
+    treatment: Measure
+    baseline: Measure
+    effect: Callable[[float, float], float]
+    bounds: tuple[float, float]
+    unit: str
+    #: Says why the runs understate the treatment, if they do: then they cannot refute the claim.
+    handicap: Callable[[Results], str | None] | None = None
+
+    def __call__(self, results: Results) -> Finding:
+        """Decide the claim."""
+        ours, theirs = self.treatment(results), self.baseline(results)
+        found = within(self._paired(ours, theirs), *self.bounds, "the result")
+        if found.why is not None and self.handicap is not None and (why := self.handicap(results)):
+            raise NotComparableError(f"the result is a lower bound: {why}", found.ours)
+        note = f"{number(fmean(ours.values()))} against the baseline's {number(fmean(theirs.values()))} {self.unit}"
+        return replace(found, note=note)
+
+    def measure(self, results: Results) -> Interval:
+        """The effect, without a verdict."""
+        return self._paired(self.treatment(results), self.baseline(results))
+
+    def _paired(self, ours: dict[str, float], theirs: dict[str, float]) -> Interval:
+        pairs = [(ours[seed], theirs[seed]) for seed in ours if seed in theirs]
+        if not pairs:
+            raise NotComparableError("no two runs have the same seed")
+        try:
+            return interval([self.effect(*pair) for pair in pairs])
+        except ZeroDivisionError:
+            raise NotComparableError(f"one system has 0 {self.unit}, so there is no ratio") from None
+
+    def placebo(self) -> Comparison:
+        """The baseline in place of the treatment. Each seed gets the next seed's result, so that noise remains."""
+
+        def rotated(results: Results) -> dict[str, float]:
+            found = self.baseline(results)
+            values = list(found.values())
+            return dict(zip(found, values[1:] + values[:1], strict=True))
+
+        return replace(self, treatment=rotated, handicap=None)
+
+    def swapped(self) -> Comparison:
+        """The two systems with each other's labels."""
+        return replace(self, treatment=self.baseline, baseline=self.treatment, handicap=None)

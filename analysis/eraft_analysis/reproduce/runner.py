@@ -1,0 +1,128 @@
+"""Runs the sweeps with the `eraft` program, which keeps the runs that are already complete."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import shutil
+import signal
+import subprocess
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO
+
+import yaml
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.manifest import seconds
+from eraft_analysis.reproduce.verdicts import SEEDS
+
+#: The runs whose groups fit on one machine as real processes, and a duration that is long enough for real time.
+LOCAL_RUNS = {
+    "E1": (r"raft-5", "14s"),
+    "E2": (r"raft-5", "8s"),
+    "E3": (r"(raft|paper)-5", "8s"),
+    "E5": (r"clients-200", "8s"),
+    "E6": (r"clients-200", "8s"),
+    "E14": (r"-B", "12s"),
+    "E16": (r"delay-50-.*voters-3", "16s"),
+}
+
+
+@dataclass(frozen=True)
+class Runner:
+    """A program, its specs, and how to run them."""
+
+    program: str
+    specs: Path
+    jobs: int | None = None
+    fresh: bool = False
+    full: bool = False
+    slurm: bool = False
+
+    def sweep(self, name: str, out: Path, other_seeds: bool = False, doubled: bool = False) -> bool:
+        """Run one sweep; returns whether all its runs passed."""
+        count = 2 * SEEDS if self.full else SEEDS
+        first = count + 1 if other_seeds else 1
+        options = [f"--set=sweep.seed={list(range(first, first + count))}"] if other_seeds or self.full else []
+        options += [f"--set={self._doubled(name)}"] if doubled else []
+        options += [f"--jobs={self.jobs}"] if self.jobs is not None else []
+        options += [flag for flag, is_set in (("--fresh", self.fresh), ("--slurm", self.slurm)) if is_set]
+        print(f"== {out / name}", end="", flush=True)
+        began = time.monotonic()
+        # A table of a thousand runs would hide the verdicts. Slurm may ask a question.
+        log = out / f"{name}.log"
+        out.mkdir(parents=True, exist_ok=True)
+        with log.open("w") as file:
+            code = self._run(["sweep", self._spec(name), f"--out={out / name}", *options], None if self.slurm else file)
+        print(f": {time.monotonic() - began:.0f} s", flush=True)
+        if code == 2 and not (out / name / "sweep.csv").exists():
+            raise AnalysisError(f"{name} was not run: {log.read_text().strip()}")
+        return code == 0
+
+    def local(self, name: str, out: Path) -> bool:
+        """Run a sweep's small groups with real processes, one at a time; returns whether all passed."""
+        pattern, duration = LOCAL_RUNS[name]
+        directory = out / name
+        if self.fresh and directory.exists():
+            shutil.rmtree(directory)
+        out.mkdir(parents=True, exist_ok=True)
+        with (out / f"{name}.log").open("w") as log:
+            if self._run(["sweep", self._spec(name), f"--set=duration={duration}", f"--plan={directory}"], log):
+                return False
+            program = hashlib.sha256(Path(shutil.which(self.program) or self.program).read_bytes()).hexdigest()
+            has_passed = True
+            for task in sorted((directory / "tasks").glob("*.yaml")):
+                stamp, content = directory / f"{task.stem}.complete", f"{program}\n{task.read_text()}"
+                if not re.search(f"{pattern}-seed-[12]$", task.stem):
+                    continue
+                if stamp.exists() and stamp.read_text() == content:
+                    continue
+                stamp.unlink(missing_ok=True)
+                print(f"== {directory / task.stem}", flush=True)
+                if self._run(["run", str(task), "--world=local", f"--out={directory / task.stem}"], log):
+                    has_passed = False
+                else:
+                    stamp.write_text(content)
+        return has_passed
+
+    def _spec(self, name: str) -> str:
+        path = self.specs / f"{name}.yaml"
+        if not path.is_file():
+            raise AnalysisError(f"cannot open {path}: no such file")
+        return str(path)
+
+    def _doubled(self, name: str) -> str:
+        """The setting that doubles the sampling window, or the measured time of a run that is not sampled."""
+        spec = yaml.safe_load(Path(self._spec(name)).read_text(encoding="utf-8"))
+        if isinstance(sampling := spec.get("sampling"), dict):
+            return f"sampling.window={2000 * (seconds(sampling.get('window')) or 10):.0f}ms"
+        return (
+            f"duration={1000 * (2 * (seconds(spec.get('duration')) or 60) - (seconds(spec.get('warmup')) or 0)):.0f}ms"
+        )
+
+    def _run(self, arguments: Sequence[str], log: IO[str] | None) -> int:
+        """Run the program to its end; raises KeyboardInterrupt after it has saved its work, on SIGINT or SIGTERM."""
+        try:
+            child = subprocess.Popen([self.program, *arguments], stdout=log, stderr=log)
+        except OSError as error:
+            raise AnalysisError(f"cannot start {self.program}: {error.strerror}") from error
+        received = []
+
+        def interrupt(number: int, _: object) -> None:
+            received.append(number)
+            # Ctrl-C reaches the child by itself, and a second signal would end it before it has saved its work.
+            if number == signal.SIGTERM:
+                child.terminate()
+
+        before = {number: signal.signal(number, interrupt) for number in (signal.SIGINT, signal.SIGTERM)}
+        try:
+            code = child.wait()
+        finally:
+            for number, handler in before.items():
+                signal.signal(number, handler)
+        if received:
+            raise KeyboardInterrupt
+        return code
