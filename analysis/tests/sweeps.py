@@ -8,10 +8,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from matplotlib.backends.backend_agg import FigureCanvasAgg
+from pictures import cut_off, overlaps, words
+
+from eraft_analysis import theme
 from eraft_analysis.reproduce.experiment import Experiment, Row, rows
 from eraft_analysis.reproduce.results import COLUMNS, Results
 from eraft_analysis.schema import COUNT, NUMBER, SCHEMAS
 
+SEEDS = ("1", "2", "3", "4", "5")
 Trace = Sequence[Mapping[str, Any]]
 
 
@@ -24,7 +29,12 @@ class Sweep:
         directory.mkdir(parents=True, exist_ok=True)
 
     def add(
-        self, axes: Mapping[str, str], spec: Mapping[str, Any], traces: Mapping[str, Trace] | None = None, **cells: Any
+        self,
+        axes: Mapping[str, str],
+        spec: Mapping[str, Any],
+        traces: Mapping[str, Trace] | None = None,
+        manifest: Mapping[str, Any] | None = None,
+        **cells: Any,
     ) -> None:
         """Add a run; traces have the columns that are given, and others with a neutral value."""
         name = f"{len(self.rows) + 1:02}-" + "-".join(axes.values())
@@ -37,6 +47,7 @@ class Sweep:
             "seed": 1,
             "complete": True,
             "spec": json.dumps(spec),
+            **(manifest or {}),
         }
         (run / "manifest.json").write_text(json.dumps(manifest))
         for trace, lines in (traces or {}).items():
@@ -86,6 +97,18 @@ def verdicts(experiment: Experiment, results: Results | None) -> list[str]:
 def judged(experiment: Experiment, results: Results | None) -> list[Row]:
     """The rows of the table of an experiment."""
     return rows(experiment, results)
+
+
+def check_figure(experiment: Experiment, results: Results) -> None:
+    """The figure names its experiment, and no text is hidden."""
+    with theme.applied():
+        figure = experiment.draw(results)
+        FigureCanvasAgg(figure).draw()
+        assert experiment.id in words(figure)
+        assert "seeds" in words(figure)
+        assert figure.axes[0].get_ylabel()
+        assert overlaps(figure) == []
+        assert cut_off(figure) == []
 
 
 def _no_warning(message: str) -> None:

@@ -167,9 +167,22 @@ def test_a_table_of_claims_says_what_was_published(tmp_path: Path) -> None:
     page = written(tmp_path, out=tmp_path / "page.html")
     assert "2 (1.5 to 2.5)" in page
     assert "Not run: E2." in page
-    counts = re.findall(r"<dt>(.*?)</dt><dd class=.*?>(\d+)</dd>", page)
-    assert counts == [("reproduced", "1"), ("reproduced under another assumption", "1")]
+    assert "An earlier version wrote these verdicts" in page
     assert 'src="data:image/svg+xml;base64,' in page
+
+
+def test_a_reproduction_opens_with_its_headline_claims(tmp_path: Path) -> None:
+    (tmp_path / "verdicts.csv").write_text(
+        "id,claim,published,ours,low,high,mode,verdict,source\n"
+        "E3,latency,1.3,1,,,fair,not reproduced: below,figure\n"
+        'E9,"saving over Multi-Raft, %",84.5,12.5,,,fair,not reproduced: below,abstract\n'
+        'E9,"saving over Multi-Raft, %",84.5,83.5,,,paper,reproduced,abstract\n'
+    )
+    page = written(tmp_path, out=tmp_path / "page.html")
+    card = ("Only their abstracts", "84.5 % lower cost", "mode fair</dt><dd>12.5", "mode paper</dt><dd>83.5")
+    places = [page.index(text) for text in (*card, ">Claims of the abstracts", ">Figures from the authors")]
+    assert places == sorted(places)
+    assert "An earlier version" not in page
 
 
 def test_what_is_neither_run_nor_sweep(tmp_path: Path) -> None:

@@ -1,0 +1,166 @@
+"""The command `reproduce`: what it runs, writes and prints."""
+
+from __future__ import annotations
+
+import csv
+import shutil
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from mechanisms import acknowledging, crossing, observing
+from sweeps import Sweep, plan, verdicts
+
+from eraft_analysis.cli import main
+from eraft_analysis.reproduce import command
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16
+from eraft_analysis.reproduce.remarks import seen
+
+SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
+
+
+def test_real_processes_are_set_beside_the_simulation(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    acknowledging(tmp_path)
+    plan(acknowledging(tmp_path / "local", added=10))
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    with (tmp_path / "verdicts.csv").open(newline="") as file:
+        rows = {(row["id"], row["claim"]): row for row in csv.DictReader(file)}
+    both = rows["E21", "median write latency, carried / direct"]
+    assert both["world"] == "simulated"
+    assert both["local"].endswith(", simulated 1.011 (+10 %)")
+    assert {row["world"] for (name, _), row in rows.items() if name == "E20"} == {""}
+    (tmp_path / "E21" / "sweep.csv").unlink()
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    out = capsys.readouterr().out
+    assert "; ours 1.1" in out
+    assert "real processes: the verdict comes from them" in out
+
+
+def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
+    results = acknowledging(tmp_path)
+    for row in results.rows[:2]:
+        manifest = row.directory / row["run"] / "manifest.json"
+        remark = '"remarks": ["No read found a value."], "format": 2'
+        manifest.write_text(manifest.read_text().replace('"format": 2', remark))
+    old = results.rows[2].directory / results.rows[2]["run"] / "manifest.json"
+    old.write_text(old.read_text().replace('"format": 2', '"format": 1'))
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    said = "No read found a value (2 of 10 runs); 1 of 10 runs recorded in format 1, by an earlier version"
+    assert f"| {said}" in (tmp_path / "verdicts.md").read_text()
+
+
+def test_runs_of_format_1_are_looked_at_for_voters_that_never_caught_up(tmp_path: Path) -> None:
+    def voter(node: str, second: int, applied: int) -> dict[str, Any]:
+        window = {"start_s": second, "end_s": second + 1, "node": node, "role": "follower"}
+        return {**window, "commit_index": 100 * second, "applied_index": applied}
+
+    sweep = Sweep(tmp_path / "run")
+    traffic = [voter(node, second, applied) for second in (5, 9) for node, applied in (("a", 100 * second), ("b", 7))]
+    counts = {"site": "all", "operation": "read", "offered": 3, "unknown": 3}
+    sweep.add(
+        {"seed": "1"}, {"warmup": "5s"}, {"traffic": traffic, "elections": [{"term": 1}], "availability": [counts]}
+    )
+    run = sweep.write().rows[0].traces
+    assert list(seen(run)) == ["no read succeeded", "b never applied what was committed when the warm-up ended"]
+    sweep.add({"seed": "2"}, {}, {"availability": [{**counts, "ok": 2}]})
+    assert list(seen(sweep.write().rows[1].traces)) == ["no read found a value: nothing was written"]
+
+
+def test_an_experiment_without_results_says_so() -> None:
+    for experiment in EXPERIMENTS:
+        assert verdicts(experiment, None) == ["not comparable: not run"] * len(experiment.claims)
+
+
+def test_the_command_writes_the_table_and_the_figures(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    acknowledging(tmp_path)
+    observing(tmp_path, double=2)
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    out = capsys.readouterr().out
+    lines = (tmp_path / "verdicts.csv").read_text().splitlines()
+    assert lines[0] == "id,claim,published,ours,low,high,mode,verdict,remarks,world,local,source"
+    assert len(lines) == 1 + sum(len(experiment.claims) for experiment in EXPERIMENTS)
+    assert sum(line.endswith(",reproduced,,simulated,,ours") for line in lines) == 3
+    assert sum("not reproduced: " in line for line in lines) == 1
+    assert "== Our own checks" in out
+    assert sorted(path.name for path in tmp_path.glob("*.svg")) == ["E19.svg", "E21.svg"]
+    assert "| E21 | median write latency, carried / direct |" in (tmp_path / "verdicts.md").read_text()
+    first = {path.name: path.read_bytes() for path in tmp_path.iterdir() if path.is_file()}
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    assert {path.name: path.read_bytes() for path in tmp_path.iterdir() if path.is_file()} == first
+
+
+def test_only_what_was_asked_for_is_printed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    acknowledging(tmp_path)
+    observing(tmp_path)
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    assert {line.split()[0] for line in capsys.readouterr().out.splitlines() if line.startswith("E")} == {"E19", "E21"}
+    assert main(["reproduce", str(tmp_path), "--formats", "svg", "--only", "E21"]) == 0
+    out = capsys.readouterr().out
+    assert {line.split()[0] for line in out.splitlines() if line.startswith("E")} == {"E21"}
+    assert "E19" in (tmp_path / "verdicts.csv").read_text()
+    assert main(["reproduce", str(tmp_path), "--formats", "svg", "--only", "E7"]) == 0
+    assert "E7   not comparable: not run" in capsys.readouterr().out
+
+
+def test_a_table_that_is_none_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "E21").mkdir()
+    (tmp_path / "E21" / "sweep.csv").write_text("run,seed\n1,1\n")
+    assert main(["reproduce", str(tmp_path)]) == 2
+    assert "the column measured_s is missing from the header" in capsys.readouterr().err
+    assert main(["reproduce", str(tmp_path / "nowhere")]) == 2
+
+
+def running(path: Path, code: int = 0) -> list[str]:
+    """The command line with a program that only records its arguments, in `calls`."""
+    program = path / "eraft"
+    program.write_text(f'#!/bin/sh\necho "$@" >> "{path}/calls"\nexit {code}\n')
+    program.chmod(0o755)
+    return ["reproduce", f"--eraft={program}", f"--specs={SPECS}", "--formats=svg"]
+
+
+def test_a_shared_sweep_is_run_once_and_headlines_first(tmp_path: Path) -> None:
+    assert main([*running(tmp_path), "--jobs=3", "--fresh", "--", str(tmp_path), "E4", "E3", "E24"]) == 0
+    assert (tmp_path / "calls").read_text().splitlines() == [
+        f"sweep {SPECS}/{name}.yaml --out={tmp_path}/{name} --jobs=3 --fresh" for name in ("E3", "E11")
+    ]
+    (tmp_path / "calls").unlink()
+    assert main([*running(tmp_path), "--full", "--", str(tmp_path), "E1", "E9"]) == 0
+    first, _ = (tmp_path / "calls").read_text().splitlines()
+    assert first.endswith("E9 --set=sweep.seed=[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]")
+
+
+def test_failures_have_exit_codes(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main([*running(tmp_path, code=1), "--", str(tmp_path), "E21"]) == 1
+    assert (tmp_path / "report.html").exists()
+    assert main([*running(tmp_path, code=2), "--", str(tmp_path), "E21"]) == 2
+    assert main([*running(tmp_path), "--", str(tmp_path), "E99"]) == 2
+    assert main([*running(tmp_path), "--world=local", "--", str(tmp_path), "E9"]) == 2
+    assert main(["reproduce", "--fresh", str(tmp_path)]) == 2
+    errors = capsys.readouterr().err
+    for text in ("failed: runs of E21", "E21 was not run", "no experiment E99", "real processes", "needs both"):
+        assert text in errors
+
+
+def test_a_verdict_that_changes_fails_the_check(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    for directory in (tmp_path, tmp_path / "other-seeds", tmp_path / "doubled-window"):
+        crossing(directory)
+    arguments = [*running(tmp_path), "--check", "--", str(tmp_path), "E10", "E16"]
+    assert main(arguments) == 0
+    calls = (tmp_path / "calls").read_text()
+    for option in ("sweep.seed=[6, 7, 8, 9, 10]", "sampling.window=2000ms", "duration=24000ms"):
+        assert f"--set={option}\n" in calls
+    shutil.rmtree(tmp_path / "other-seeds")
+    crossing(tmp_path / "other-seeds", paper=1)
+    assert main(arguments) == 1
+    assert "[paper]: reproduced, but with other seeds not reproduced" in capsys.readouterr().err
+
+
+def test_a_rule_that_passes_the_placebo_fails_the_command(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    crossing(tmp_path)
+    assert main(["reproduce", str(tmp_path), "--formats=svg"]) == 0
+    assert ",paper,reproduced,not reproduced,not reproduced" in (tmp_path / "placebo.csv").read_text()
+    claim: Any = e16.EXPERIMENT.claims[1]
+    lax = replace(claim, judge=replace(claim.judge, bounds=(0.99, 100)))
+    monkeypatch.setattr(command, "EXPERIMENTS", (replace(e16.EXPERIMENT, claims=(lax,)),))
+    assert main(["reproduce", str(tmp_path), "--formats=svg"]) == 1
