@@ -75,10 +75,10 @@ def growing(path: Path) -> Results:
     return sweep.write()
 
 
-def scaling(path: Path, most: int = 250, least_busy: float = 1) -> Results:
+def scaling(path: Path, most: int = 250, least_busy: float = 1, raft: int = 5) -> Results:
     sweep = Sweep(path)
     for cluster in axis("E13", "cluster"):
-        is_fast = int(cluster.rpartition("-")[2]) <= (most if cluster.startswith("geo") else 5)
+        is_fast = int(cluster.rpartition("-")[2]) <= (most if cluster.startswith("geo") else raft)
         traffic = [{"node": f"s{n}", "role": "secretary", "nic_busy_ratio": x} for n, x in enumerate((1, least_busy))]
         cells = {"operations": 9, "read_p95_ms": 100 if is_fast else 900, "write_p95_ms": 100, "within_slo_ratio": 1}
         for seed in SEEDS:
@@ -170,7 +170,7 @@ def test_every_published_claim_of_a_difference_has_a_placebo() -> None:
 def test_the_ablation_credits_only_the_design_that_is_better(tmp_path: Path) -> None:
     results = serving(tmp_path)
     assert [row.verdict == "reproduced" for row in judged(BY_ID["E24"], results)] == [
-        *[False] * 4, True, False, True,
+        *[False] * 4, True, False, True, True,
     ]  # fmt: skip
     check_figure(BY_ID["E24"], results)
 
@@ -204,7 +204,7 @@ def test_goodput_is_limited_by_the_slo_and_by_the_budget(tmp_path: Path) -> None
     [
         ({"most": 125}, "not reproduced"),
         ({"most": 125, "least_busy": 0}, "not comparable"),
-        ({"most": 500}, "not comparable"),
+        ({"most": 500, "raft": 23}, "not comparable"),
     ],
 )
 def test_a_lower_bound_on_the_nodes_refutes_nothing(changes: dict[str, int], expected: str, tmp_path: Path) -> None:

@@ -1,8 +1,10 @@
 # E11 and E24, goodput at equal cost: every design at every offered rate. The reference set-up is in docs/reproduction.md.
 #
 # Each design that scales has two sizes: 2 or 3 replicas per site, or 2 or 3 groups. Only us-west-2 has two remote followers, so
-# only there does a secretary save a copy of the log. larger-machines and local-quorum are plain Raft with follower reads, configured
-# to beat geo-raft; local-quorum does not survive the loss of us-east-1. The load starts when every replica has the state.
+# only there does a secretary save a copy of the log. The load starts when every replica has the state.
+#
+# The last four designs are plain Raft with follower reads, configured to beat geo-raft. local-quorum does not survive the loss of
+# us-east-1, and three-voters survives the loss of any site but not of two voters.
 name: E11
 duration: 17s
 warmup: 14s
@@ -46,7 +48,9 @@ sweep:
     multi-raft-paper-2: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 2}}
     multi-raft-paper-3: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 3}}
     larger-machines: {resources: t3.medium}
-    local-quorum: {resources: t3.medium, group.voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}}
+    local-quorum: {group.voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}}
+    local-quorum-larger: {resources: t3.medium, group.voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}}
+    three-voters: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, faults: [{at: 2s, add: us-east-1, as: learner, market: spot}]}
   rate:
     250: {"workload[1].rate": 250/s}
     500: {"workload[1].rate": 500/s}

@@ -29,6 +29,9 @@ sweep:
     geo-raft-paper-2: {system: geo-raft, fleet.secretaries: {us-west-2: 1}, fleet.observers: {eu-central-1: 1}, "workload[0].read": local}
     multi-raft-paper-2: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 2}}
     multi-raft-paper-3: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 3}}
+    larger-machines: {resources: t3.medium}
+    local-quorum: {group.voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}}
+    three-voters: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, faults: [{at: 2s, add: us-east-1, as: learner, market: spot}]}
     multi-raft-paper-4: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 4}}
     secretaries-paper: {system: geo-raft, fleet.secretaries: {us-west-2: 1}, "workload[0].read": local}
     follower-reads-paper: {"workload[0].read": local}

@@ -38,6 +38,11 @@ def _saving(mode: str, prices: Prices = REFERENCE, day: Mapping[int, int] = DAY)
     return Comparison(ours, multi, saving, (saving(1, least), 100), "USD per day")
 
 
+def _over_raft(voters: str, names: Sequence[str]) -> Claim:
+    comparison = Comparison(_day(_SYSTEMS[FAIR][0]), _day(names), saving, (saving(1, HELPS[0]), 100), "USD per day")
+    return Claim(f"saving over the best Raft with {voters}, %", "≥ 4.8", comparison)
+
+
 _CURVES = [
     (mode, prices, f"{mode}, {label}")
     for mode in _SYSTEMS
@@ -78,17 +83,8 @@ EXPERIMENT = Experiment(
     title="Cost",
     claims=(
         *(Claim("saving over Multi-Raft, %", f"{_PUBLISHED}", _saving(mode), mode, ABSTRACT) for mode in _SYSTEMS),
-        Claim(
-            "saving over Raft with follower reads and learners on spot, %",
-            "≥ 4.8",
-            Comparison(
-                _day(_SYSTEMS[FAIR][0]),
-                _day(("follower-reads", "learners")),
-                saving,
-                (saving(1, HELPS[0]), 100),
-                "USD per day",
-            ),
-        ),
+        _over_raft("the same voters", ("follower-reads", "learners", "larger-machines")),
+        _over_raft("fewer or other voters", ("local-quorum", "three-voters")),
     ),
     draw=_draw,
     headline=Headline(

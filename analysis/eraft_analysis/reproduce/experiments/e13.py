@@ -21,7 +21,8 @@ _SYSTEMS = {FAIR: ("geo-raft", "learners"), PAPER: ("geo-raft-paper", "raft-pape
 
 def _largest(rows: Results) -> float:
     most = max((row.number("nodes") for row in rows if meets_slo(row)), default=0)
-    if most == max(row.number("nodes") for row in rows):
+    # For geo-raft that is a lower bound, which can still confirm the claim.
+    if most == max(row.number("nodes") for row in rows) and not rows.rows[0]["system"].startswith("geo-raft"):
         raise NotComparableError(f"{rows.rows[0]['system']} met the SLO with the most nodes tried, {most:g}")
     if most == 0:
         raise NotComparableError(f"{rows.rows[0]['system']} missed the SLO with the fewest nodes tried")
@@ -32,9 +33,12 @@ def _nodes(system: str) -> Measure:
     return lambda results: per_seed(results.split("cluster", "system", "nodes").where(system=system), _largest)
 
 
-def _idle_secretaries(system: str, results: Results) -> str | None:
-    """Whether the first size that missed the SLO had a saturated secretary and an idle one."""
+def _handicap(system: str, results: Results) -> str | None:
+    """Whether the largest size met the SLO, or the first that missed it had a saturated secretary and an idle one."""
     runs = results.split("cluster", "system", "nodes").where(system=system)
+    most = max(row.number("nodes") for row in runs)
+    if any(meets_slo(row) and row.number("nodes") == most for row in runs):
+        return f"a run met the SLO with the most nodes tried, {most:g}"
     row = min((row for row in runs if not meets_slo(row)), key=lambda row: row.number("nodes"))
     traffic = row.traces.trace("traffic", ["start_s", "node", "role", "nic_busy_ratio"])
     is_measured = pl.col("start_s").is_between(row.traces.manifest.warmup_s, row.traces.load_end, closed="left")
@@ -69,7 +73,7 @@ EXPERIMENT = Experiment(
         Claim(
             "most nodes within the SLO, geo-raft / Raft",
             "50",
-            Comparison(_nodes(ours), _nodes(raft), gain, claimed(50), "nodes", partial(_idle_secretaries, ours)),
+            Comparison(_nodes(ours), _nodes(raft), gain, claimed(50), "nodes", partial(_handicap, ours)),
             mode,
             ABSTRACT,
         )

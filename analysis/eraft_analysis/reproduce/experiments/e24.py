@@ -15,7 +15,8 @@ from eraft_analysis.reproduce.statistics import Interval, interval
 from eraft_analysis.reproduce.verdicts import HELPS, NotComparableError, number
 
 _ABLATION = ("raft", "follower-reads", "learners", "secretaries", "observers", "geo-raft", "multi-raft")
-_CHALLENGERS = ("larger-machines", "local-quorum")
+#: Plain Raft on other machines, and then with other voters, which tolerate fewer faults.
+_CHALLENGERS = ("larger-machines", "local-quorum", "local-quorum-larger", "three-voters")
 
 
 def _goodput(results: Results, design: str, budget: float, prices: Prices = REFERENCE) -> Interval:
@@ -61,7 +62,8 @@ EXPERIMENT = Experiment(
     claims=(
         _claim("follower reads / leader reads", ("follower-reads",), ("raft",)),
         *(_claim(f"{name} / follower reads", (name,), ("follower-reads",)) for name in _ABLATION[2:]),
-        _claim("best of geo-raft / best of plain Raft", GEO_RAFT[FAIR], _ABLATION[:3] + _CHALLENGERS),
+        _claim("geo-raft / the best Raft with the same voters", GEO_RAFT[FAIR], _ABLATION[:3] + _CHALLENGERS[:1]),
+        _claim("geo-raft / the best Raft with fewer or other voters", GEO_RAFT[FAIR], _CHALLENGERS[1:]),
     ),
     draw=_draw,
     shares="E11",
