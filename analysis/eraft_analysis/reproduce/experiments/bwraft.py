@@ -117,8 +117,11 @@ class _Plot:
         known = list(published.curves(self.figure)[published.RAFT].values)
         label = f"published ({published.CREDIT})"
         handles += right.plot(known, [self.advantage((x,)) for x in known], label=label, **canvas.BOUND)
-        for axes, label in ((left, "Operations/s" if self.is_throughput else "Median (ms)"), (right, "Advantage")):
-            axes.set(xlabel=self.axis.capitalize(), ylabel=label, ylim=(0, None))
+        unit = "Operations/s" if self.is_throughput else "Median (ms)"
+        left.set(xlabel=self.axis.capitalize(), ylabel=unit, ylim=(0, 1.05 * left.get_ylim()[1]))
+        right.set(xlabel=self.axis.capitalize(), ylabel="Advantage over Raft")
+        top = max(right.get_ylim()[1], 2)
+        canvas.log_axis(right.yaxis, [tick for tick in (0.5, 1, 2, 5, 10, 20, 50) if tick <= top])
         frame.legend(made, handles)
         return made
 

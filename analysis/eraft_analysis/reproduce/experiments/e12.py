@@ -41,10 +41,11 @@ def _draw(results: Results) -> Figure:
         canvas.Line2D([], [], color=theme.colour(number), label=f"seed {row['seed']}")
         for number, row in enumerate(results)
     ]
-    for axes, label in ((left, "Share of operations that succeeded"), (right, "Revocations")):
+    for axes, label in ((left, "Share that succeeded"), (right, "Revocations")):
         axes.set_xlabel("Day")
         axes.set_ylabel(label)
         axes.set_ylim(bottom=0)
+    left.set_ylim(top=1.05)
     frame.legend(made, handles)
     return made
 

@@ -60,7 +60,7 @@ def _draw(results: Results) -> Figure:
         egress = [interval([row.number("leader_egress_bytes_per_s") * 8e-6 for row in rows]) for rows in groups]
         canvas.points(right, xs, egress, system, number)
     for axes, label in ((left, "Share of operations within 400 ms"), (right, "Leader egress (Mbps)")):
-        canvas.log_axis(axes.xaxis, (5, 20, 100, 500, 2000))
+        canvas.log_axis(axes.xaxis, (5, 20, 100, 500))
         axes.set(xlabel="Nodes", ylabel=label, ylim=(0, None))
     frame.legend(made, handles)
     return made

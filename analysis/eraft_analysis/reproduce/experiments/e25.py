@@ -40,7 +40,7 @@ def _panel(axes: Axes, results: Results, prefix: str) -> None:
     ys, xs = (list(dict.fromkeys(cell[part] for cell in cells)) for part in (0, 1))
     for y, x in cells:
         found = costs(results, f"{prefix}-{y}-{x}")
-        best, text, colour = winner(found), "none meets\nthe SLO", theme.GREY
+        best, text, colour = winner(found), "none meets\nthe SLO", "#E3E3E3"
         if best is not None:
             plain = [found[design] for design in _DESIGNS[:3] if design in found]
             versus = f"Raft ${min(plain):.2f}" if plain else "Raft fails"
