@@ -26,7 +26,10 @@ def _goodput(results: Results, design: str, budget: float, prices: Prices = REFE
 def _draw(results: Results) -> Figure:
     made, panels = canvas.figure("E24: ablation at equal cost", results, columns=2, height=3.3)
     handles = []
-    bills = ((REFERENCE, BUDGETS, "whole bill; no points from 5,000/s on"), (INSTANCES_ONLY, (0.06, 0.12, 0.18, 0.24), "instances only"))
+    bills = (
+        (REFERENCE, BUDGETS, "whole bill; no points from 5,000/s on"),
+        (INSTANCES_ONLY, (0.06, 0.12, 0.18, 0.24), "instances only"),
+    )
     for axes, (prices, budgets, title) in zip(panels, bills, strict=True):
         for position, design in enumerate(_ABLATION + _CHALLENGERS):
 
