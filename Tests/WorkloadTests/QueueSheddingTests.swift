@@ -17,4 +17,24 @@ import Testing
     shedding.recordCompletion(queueLength: 1, at: at(queueFormsAt))
     #expect(shedding.isActive == (queueFormsAt == 3_000))
   }
+
+  @Test("The backlog of an outage is kept, although some arrivals reached their deadline")
+  func outage() {
+    var shedding = QueueShedding()
+    shedding.recordShed(at: at(5_000))
+    for step in 1...30 {
+      shedding.recordCompletion(queueLength: 30 - step, at: at(5_000 + step * 100))
+      #expect(!shedding.isActive)
+    }
+  }
+
+  @Test("A queue that shrinks only because arrivals reach their deadline is shed")
+  func expiring() {
+    var shedding = QueueShedding()
+    for step in 1...11 {
+      shedding.recordShed(at: at(step * 100))
+      shedding.recordCompletion(queueLength: 100 - step, at: at(step * 100))
+    }
+    #expect(shedding.isActive)
+  }
 }

@@ -21,7 +21,7 @@ struct QueueShedding: Sendable {
   private var lastShed = Instant.zero
   private var resumesUntil = Instant.zero
 
-  /// Records a successful command, and the length of the queue.
+  /// Records a result, even one that came too late, and the length of the queue.
   @inline(__always)
   mutating func recordCompletion(queueLength: Int, at now: Instant) {
     defer { lastCompletion = now }
@@ -34,12 +34,16 @@ struct QueueShedding: Sendable {
     } else if nextCheck == .distantFuture || now > lastCompletion + Self.interval {
       (checks, lengthAtCheck, nextCheck) = (0, queueLength, now + Self.interval)
     } else if now >= nextCheck {
-      checks = queueLength < lengthAtCheck ? 0 : checks + 1
+      // A queue that loses arrivals to their deadline is not draining, even if it is shorter.
+      checks = queueLength < lengthAtCheck && lastShed < nextCheck - Self.interval ? 0 : checks + 1
       (lengthAtCheck, nextCheck) = (queueLength, now + Self.interval)
       if checks >= Self.checksBeforeShedding { (isActive, lastShed, nextCheck) = (true, now, .distantFuture) }
     }
   }
 
-  /// Records that an arrival was shed.
-  mutating func recordShed(at now: Instant) { (lastShed, resumesUntil) = (now, now + Self.memory) }
+  /// Records that an arrival was shed, or reached its deadline in the queue.
+  mutating func recordShed(at now: Instant) {
+    lastShed = now
+    if isActive { resumesUntil = now + Self.memory }
+  }
 }

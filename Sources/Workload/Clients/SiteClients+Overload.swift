@@ -28,6 +28,12 @@ extension SiteClients {
     shedding.recordCompletion(queueLength: queue.count, at: now)
   }
 
+  /// Records a result for an operation that has ended. When the queue is as long as the deadline, every operation starts too late
+  /// and there are no other results, so only these can start the shedding that ends this state.
+  mutating func recordLateResult(at now: Instant) {
+    if settings.maximumQueueing != nil { shedding.recordCompletion(queueLength: queue.count, at: now) }
+  }
+
   /// Retries a rejected command after the server's hint. Without budget it fails if the site is shedding anyway, and otherwise
   /// waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {

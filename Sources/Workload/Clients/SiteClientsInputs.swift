@@ -69,6 +69,7 @@ extension SiteClients {
     defer { nextDeadline = nextEvent }
     // An answer to an operation that is over came too late: the server is no better to ask than a silent one.
     guard let slot = slot(of: reply.client), slots[slot].state.isBusy, slots[slot].sequence == reply.sequence else {
+      if case .done = reply.outcome { recordLateResult(at: now) }
       return
     }
     routes[slots[slot].group].noteAnswer(of: server)
