@@ -10,6 +10,7 @@ import Testing
   private struct Run {
     var operations: [LatencyRow]
     var elections: [ElectionRow]
+    var traffic: [TrafficRow]
 
     func operations(from: Double, to: Double) -> [LatencyRow] {
       operations.filter { (from..<to).contains($0.intended.seconds) }
@@ -32,7 +33,9 @@ import Testing
       """, overrides: overrides
     ).spec
     let outcome = try ExperimentRun(spec, directory: scratch.path + "/run").run()
-    return Run(operations: try rows(LatencyRow.self, outcome), elections: try rows(ElectionRow.self, outcome))
+    return Run(
+      operations: try rows(LatencyRow.self, outcome), elections: try rows(ElectionRow.self, outcome),
+      traffic: try rows(TrafficRow.self, outcome))
   }
 
   struct Bottleneck: Sendable {
@@ -90,6 +93,45 @@ import Testing
     #expect(run.elections.count == 1)
     // One copy of each write fills the link at 284/s; a copy for each follower would halve that.
     #expect(Double(run.operations(from: 12, to: 20).count { $0.outcome == .ok }) / 8 >= 0.85 * 284)
+  }
+
+  /// The state transfer fills the follower's NIC for 7 s, and the clients' queue grows as long as their deadline.
+  @Test(arguments: 1...4) func aSiteRecoversFromAQueueAsLongAsItsDeadline(seed: Int) throws {
+    let run = try simulate(
+      """
+      duration: 32s
+      seed: \(seed)
+      system: geo-raft
+      links: {matrix: aws-2020-06}
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+      resources: t3.micro
+      fleet: {instance: t3.micro, market: on-demand, observers: {eu-central-1: 1}}
+      spot: {start_up: 10s}
+      clients: {read_from: nearest, deadline: 2s, sessions: 4000}
+      workload: [{sites: [eu-central-1], mix: ycsb-b, rate: 80/s, value: 8KiB, keys: {count: 7000}}]
+      """)
+    #expect(run.goodput(from: 12, to: 16) < 40)
+    let recovered = run.operations(from: 26, to: 31)
+    #expect(recovered.count > 300 && recovered.allSatisfy { $0.outcome == .ok })
+  }
+
+  @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      system: geo-raft
+      group: {voters: {us-east-1: 3}}
+      fleet: {market: on-demand, secretaries: {eu-central-1: 3}, observers: {eu-central-1: 6}}
+      spot: {start_up: 0s}
+      costs: none
+      workload:
+        - {sites: [eu-central-1], mix: ycsb-a, rate: 2/s, value: 4KiB, keys: {count: 10}}
+        - {from: 8s, rate: 100/s}
+      """)
+    let sent = run.traffic.filter { $0.role == .secretary && $0.start.seconds >= 12 }
+    let totals = Dictionary(grouping: sent, by: \.node).values.map { $0.reduce(0) { $0 + $1.bytesOut } }
+    let (least, most) = (try #require(totals.min()), try #require(totals.max()))
+    #expect(totals.count == 3 && Double(least) > 0.9 * Double(most))
   }
 
   @Test func aReadAtARemoteObserverIsAsFastAsOneAtTheLeader() throws {

@@ -39,7 +39,7 @@ extension NodeHost {
       guard let links = linkTable else { return 1 }
       return max(1, links[siteID(place.locality), siteID(introduction.locality)].delay.nanoseconds)
     }
-    return
+    let ranked =
       places.filter { $0.role != .observer && $0.node != introduction.node }
       .map { (place: $0, distance: distance($0)) }
       .sorted { left, right in
@@ -47,7 +47,9 @@ extension NodeHost {
         let (first, second) = (left.place.role == .secretary, right.place.role == .secretary)
         return first != second ? first : left.place.node < right.place.node
       }
-      .map(\.place.node)
+      .map(\.place)
+    let secretaries = ranked.prefix { $0.role == .secretary && $0.locality == ranked[0].locality }
+    return ObserverServer.spread(ranked.map(\.node), overFirst: secretaries.count, for: introduction.node)
   }
 
   /// The site of a locality; one that a peer made up counts as the last.

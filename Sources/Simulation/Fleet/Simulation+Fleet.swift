@@ -117,7 +117,7 @@ extension Simulation {
     case .observer(let settings):
       var server = ObserverServer(
         id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings,
-        sources: ranked(feeders, from: site), now: now)
+        sources: spread(ranked(feeders, from: site), for: id), now: now)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }
       #endif
@@ -173,6 +173,14 @@ extension Simulation {
       .map(\.node)
   }
 
+  private func spread(_ ranked: [NodeID], for observer: NodeID) -> [NodeID] {
+    let secretaries = ranked.prefix { id in
+      guard case .secretary = machines[id.slot].fleetRole else { return false }
+      return machines[id.slot].site == machines[ranked[0].slot].site
+    }
+    return ObserverServer.spread(ranked, overFirst: secretaries.count, for: observer)
+  }
+
   func delay(from: SiteID, to: SiteID) -> TimeSpan {
     from == to ? .zero : setup.links[from, to].delay
   }
@@ -190,7 +198,7 @@ extension Simulation {
         let site = machines[id.slot].site
         let nearest = sources[site.slot] ?? ranked(feeders, from: site)
         sources[site.slot] = nearest
-        server.pointee.setSources(nearest)
+        server.pointee.setSources(spread(nearest, for: id))
       case .member: break
       }
     }
