@@ -129,7 +129,7 @@ import Testing
         - {from: 8s, rate: 100/s}
       """)
     let sent = run.traffic.filter { $0.role == .secretary && $0.start.seconds >= 12 }
-    let totals = Dictionary(grouping: sent, by: \.node).values.map { $0.reduce(0) { $0 + $1.bytesOut } }
+    let totals = Dictionary(grouping: sent, by: \.node).values.map { $0.reduce(0) { $0 + $1.counters.bytesOut } }
     let (least, most) = (try #require(totals.min()), try #require(totals.max()))
     #expect(totals.count == 3 && Double(least) > 0.9 * Double(most))
   }
