@@ -44,8 +44,8 @@ sweep:
       fleet.observers: {us-east-1: 29, us-west-2: 29, eu-central-1: 29}
     geo-raft-125:
       system: geo-raft
-      fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      fleet.observers: {us-east-1: 39, us-west-2: 39, eu-central-1: 39}
+      fleet.secretaries: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
+      fleet.observers: {us-east-1: 38, us-west-2: 38, eu-central-1: 38}
     geo-raft-185:
       system: geo-raft
       fleet.secretaries: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
@@ -70,8 +70,8 @@ sweep:
       "workload[0].read": local
     geo-raft-paper-125:
       system: geo-raft
-      fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      fleet.observers: {us-east-1: 39, us-west-2: 39, eu-central-1: 39}
+      fleet.secretaries: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
+      fleet.observers: {us-east-1: 38, us-west-2: 38, eu-central-1: 38}
       "workload[0].read": local
     geo-raft-paper-185:
       system: geo-raft

@@ -83,7 +83,6 @@ EXPERIMENT = Experiment(
     headline=Headline(
         "50 times as many nodes",
         "BW-Raft's claim, at 500 operations/s. Raft grows by learners (fair) or voters (paper), geo-raft by observers "
-        "and secretaries. "
-        "eraft's observers do not spread over a site's secretaries, which limits geo-raft here.",
+        "and secretaries. The largest size tried is 500 nodes.",
     ),
 )
