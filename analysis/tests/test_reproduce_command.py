@@ -50,6 +50,16 @@ def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
     assert f"| {said}" in (tmp_path / "verdicts.md").read_text()
 
 
+def test_overloaded_runs_share_one_remark(tmp_path: Path) -> None:
+    results = acknowledging(tmp_path)
+    for number, row in enumerate(results.rows[:4]):
+        manifest = row.directory / row["run"] / "manifest.json"
+        remark = f'"remarks": ["{10 + number} of 20 operations did not succeed"], "format": 2'
+        manifest.write_text(manifest.read_text().replace('"format": 2', remark))
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    assert "many operations did not succeed (4 of 10 runs) |" in (tmp_path / "verdicts.md").read_text()
+
+
 def test_runs_of_format_1_are_looked_at_for_voters_that_never_caught_up(tmp_path: Path) -> None:
     def voter(node: str, second: int, applied: int) -> dict[str, Any]:
         window = {"start_s": second, "end_s": second + 1, "node": node, "role": "follower"}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 import polars as pl
@@ -11,7 +12,9 @@ from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.run import ALL, READS, Run
 
 _VOTERS = ("leader", "follower", "candidate", "voter")
-#: So many different remarks are told.
+#: Every overloaded run has its own counts, which would make each a remark of its own.
+_FAILURES = re.compile(r"^\d+ of \d+ operations")
+#: The most distinct remarks shown.
 _MOST = 3
 
 
@@ -22,7 +25,8 @@ def remarks(results: Results) -> list[str]:
     made = [row for row in results if row["verdict"] != "error"]
     for row in made:
         for remark in _of(row):
-            found[remark.rstrip(".")] = found.get(remark.rstrip("."), 0) + 1
+            general = _FAILURES.sub("many operations", remark.rstrip("."))
+            found[general] = found.get(general, 0) + 1
     told = [f"{remark} ({count} of {len(results)} runs)" for remark, count in list(found.items())[:_MOST]]
     if len(found) > _MOST:
         told.append(f"and {len(found) - _MOST} more")
