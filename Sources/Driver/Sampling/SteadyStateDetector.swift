@@ -23,6 +23,9 @@ struct SteadyStateDetector {
   static let failureTolerance = 0.02
   /// How long a saturated system is watched for a growing queue.
   static let saturatedPatience = TimeSpan.seconds(30)
+  /// How long clients that shed arrivals are watched although no resource is saturated. Their concurrency limits may be recovering
+  /// from an earlier overload, and that begins too slowly for two batches to differ.
+  static let recoveryPatience = TimeSpan.seconds(10)
 
   private struct Batch {
     var start: Instant
@@ -35,6 +38,7 @@ struct SteadyStateDetector {
     var sumOfSquares = 0.0
     var longest: TimeSpan?
     var hasRetries = false
+    var hasShed = false
 
     var mean: Double { sum / count }
     var varianceOfMean: Double { max(0, sumOfSquares / count - mean * mean) / count }
@@ -76,6 +80,7 @@ struct SteadyStateDetector {
     current.longest = max(current.longest ?? .zero, latency)
     if operation.outcome != .ok { current.failures += 1 }
     if operation.attempts > 1 { current.hasRetries = true }
+    if operation.attempts == 0 { current.hasShed = true }
   }
 
   /// Closes the current batch. `patience` is how long after the disturbance the state can be steady at the earliest, given
@@ -83,7 +88,8 @@ struct SteadyStateDetector {
   mutating func closeBatch(at now: Instant, backlog: Int, patience: TimeSpan, isSaturated: Bool) {
     let batch = current
     // Slow growth of a queue takes time to show, unless operations already fail at their deadline.
-    let patience = isSaturated && batch.failures == 0 ? max(patience, Self.saturatedPatience) : patience
+    var patience = isSaturated && batch.failures == 0 ? max(patience, Self.saturatedPatience) : patience
+    if batch.hasShed, !isSaturated { patience = max(patience, Self.recoveryPatience) }
     steadyState = nil
     if let previous, now >= max(earliestSteady, disturbedAt + patience), batch.inherited <= 0,
       batch.agrees(with: previous)
