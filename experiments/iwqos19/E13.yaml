@@ -58,6 +58,14 @@ sweep:
       system: geo-raft
       fleet.secretaries: {us-east-1: 6, us-west-2: 6, eu-central-1: 6}
       fleet.observers: {us-east-1: 159, us-west-2: 159, eu-central-1: 159}
+    geo-raft-1000:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 11, us-west-2: 11, eu-central-1: 11}
+      fleet.observers: {us-east-1: 321, us-west-2: 321, eu-central-1: 320}
+    geo-raft-2000:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 21, us-west-2: 21, eu-central-1: 21}
+      fleet.observers: {us-east-1: 644, us-west-2: 644, eu-central-1: 644}
     geo-raft-paper-65:
       system: geo-raft
       fleet.secretaries: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
@@ -87,5 +95,15 @@ sweep:
       system: geo-raft
       fleet.secretaries: {us-east-1: 6, us-west-2: 6, eu-central-1: 6}
       fleet.observers: {us-east-1: 159, us-west-2: 159, eu-central-1: 159}
+      "workload[0].read": local
+    geo-raft-paper-1000:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 11, us-west-2: 11, eu-central-1: 11}
+      fleet.observers: {us-east-1: 321, us-west-2: 321, eu-central-1: 320}
+      "workload[0].read": local
+    geo-raft-paper-2000:
+      system: geo-raft
+      fleet.secretaries: {us-east-1: 21, us-west-2: 21, eu-central-1: 21}
+      fleet.observers: {us-east-1: 644, us-west-2: 644, eu-central-1: 644}
       "workload[0].read": local
   seed: 1..5

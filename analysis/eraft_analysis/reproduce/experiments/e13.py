@@ -60,7 +60,7 @@ def _draw(results: Results) -> Figure:
         egress = [interval([row.number("leader_egress_bytes_per_s") * 8e-6 for row in rows]) for rows in groups]
         canvas.points(right, xs, egress, system, number)
     for axes, label in ((left, "Share of operations within 400 ms"), (right, "Leader egress (Mbps)")):
-        canvas.log_axis(axes.xaxis, (5, 20, 100, 500))
+        canvas.log_axis(axes.xaxis, (5, 20, 100, 500, 2000))
         axes.set(xlabel="Nodes", ylabel=label, ylim=(0, None))
     frame.legend(made, handles)
     return made
@@ -83,6 +83,6 @@ EXPERIMENT = Experiment(
     headline=Headline(
         "50 times as many nodes",
         "BW-Raft's claim, at 500 operations/s. Raft grows by learners (fair) or voters (paper), geo-raft by observers "
-        "and secretaries. The largest size tried is 500 nodes.",
+        "and secretaries. From 250 nodes on, each size tried is twice the one before.",
     ),
 )
