@@ -75,10 +75,12 @@ def growing(path: Path) -> Results:
     return sweep.write()
 
 
-def scaling(path: Path, most: int = 250, least_busy: float = 1, raft: int = 5) -> Results:
+def scaling(path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, largest: int = 2000) -> Results:
     sweep = Sweep(path)
     for cluster in axis("E13", "cluster"):
-        is_fast = int(cluster.rpartition("-")[2]) <= (most if cluster.startswith("geo") else raft)
+        if (nodes := int(cluster.rpartition("-")[2])) > largest:
+            continue
+        is_fast = nodes <= (most if cluster.startswith("geo") else raft)
         traffic = [{"node": f"s{n}", "role": "secretary", "nic_busy_ratio": x} for n, x in enumerate((1, least_busy))]
         cells = {"operations": 9, "read_p95_ms": 100 if is_fast else 900, "write_p95_ms": 100, "within_slo_ratio": 1}
         for seed in SEEDS:
@@ -204,7 +206,7 @@ def test_goodput_is_limited_by_the_slo_and_by_the_budget(tmp_path: Path) -> None
     [
         ({"most": 125}, "not reproduced"),
         ({"most": 125, "least_busy": 0}, "not comparable"),
-        ({"most": 500, "raft": 23}, "not comparable"),
+        ({"most": 500, "raft": 23, "largest": 500}, "not comparable"),
     ],
 )
 def test_a_lower_bound_on_the_nodes_refutes_nothing(changes: dict[str, int], expected: str, tmp_path: Path) -> None:
