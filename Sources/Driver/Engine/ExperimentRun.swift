@@ -110,7 +110,7 @@ package final class ExperimentRun {
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {
-      RunRemarks.on($0) + remarks
+      RunRemarks.on($0) + faults.remarks + remarks
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,

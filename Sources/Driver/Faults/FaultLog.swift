@@ -10,25 +10,51 @@ package struct FaultLog {
   private var inForce: [FaultInForce] = []
   /// The strikes that asked something of the group and got it.
   private var fulfilled: Set<Int> = []
+  /// How many rows of `faults.csv` have another outcome than `injected`, and the first of them in words.
+  private var missed: (count: Int, first: String)?
 
   /// Nothing came due yet.
   package init() {}
 
+  /// The remark on a run that is milder than its spec says.
+  package var remarks: [String] {
+    guard let missed else { return [] }
+    return [
+      missed.count == 1
+        ? "a fault was not injected: \(missed.first)"
+        : "\(missed.count) faults were not injected (see faults.csv), first \(missed.first)"
+    ]
+  }
+
+  private mutating func recordMiss(_ row: FaultRow) {
+    let reason = row.detail ?? row.outcome.rawValue
+    missed = (
+      (missed?.count ?? 0) + 1, missed?.first ?? "\(row.label) at \(row.at.nanoseconds / 1_000_000_000) s (\(reason))"
+    )
+  }
+
+  private mutating func record(_ row: FaultRow, in traces: RunTraces) {
+    if row.outcome != .injected { recordMiss(row) }
+    traces.recorder.fault(row)
+  }
+
   /// Notes what became of a fault that does not last.
-  package func note(
+  package mutating func note(
     _ fault: Fault, _ target: String, _ resolved: String?, _ outcome: FaultOutcome, _ detail: String?, at now: Instant,
     in traces: RunTraces
   ) {
-    traces.recorder.fault(
+    record(
       FaultRow(
-        at: now, fault: fault.kind.rawValue, target: target, resolved: resolved, outcome: outcome, detail: detail))
+        at: now, fault: fault.kind.rawValue, target: target, resolved: resolved, outcome: outcome, detail: detail),
+      in: traces)
   }
 
   /// Notes that a node that was to start again did not.
-  package func noteRefusedRestart(of node: String, _ detail: String, at now: Instant, in traces: RunTraces) {
-    traces.recorder.fault(
+  package mutating func noteRefusedRestart(of node: String, _ detail: String, at now: Instant, in traces: RunTraces) {
+    record(
       FaultRow(
-        at: now, fault: Fault.Kind.restart.rawValue, target: node, resolved: node, outcome: .failed, detail: detail))
+        at: now, fault: Fault.Kind.restart.rawValue, target: node, resolved: node, outcome: .failed, detail: detail),
+      in: traces)
   }
 
   /// Records a fault that lasts.
@@ -86,6 +112,7 @@ extension FaultLog {
     inForce.removeAll { $0.id == fault.id }
     traces.recorder.faultEnded(fault.id, at: now) { row in
       (row.until, row.outcome, row.detail) = (nil, .failed, why)
+      recordMiss(row)
     }
   }
 
