@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import RaftDeployment
 import RaftEmulation
 import Testing
 
@@ -103,5 +104,18 @@ import Testing
     #expect(loaded.hosts.machines.map(\.address) == ["10.0.0.1", "10.0.0.2"])
     #expect(loaded.hosts.sshConfiguration == folder.appendingPathComponent("keys/config").standardizedFileURL.path)
     #expect(loaded.hosts.machines[0].origin.text.hasPrefix("\(hosts):1:"))
+  }
+
+  @Test func realLinksNeedNoSitesOfTheLatencyMatrix() throws {
+    let machines = "machines: [{address: a, site: us-east-1}, {address: b, site: utah}]"
+    let text = spec("hosts: {\(machines)}").replacing("us-west-2", with: "utah")
+    let loaded = try SpecLoader.parse(text)
+    let ranking = try loaded.spec.rankingMatrix.delays(sites: loaded.spec.sites)
+    #expect(loaded.warnings == [] && ranking.roundTrip(SiteID(1), SiteID(1)) < ranking.roundTrip(SiteID(1), SiteID(0)))
+    #expect(try SpecLoader.parse(loaded.spec.canonicalYAML).spec == loaded.spec)
+    // Whatever would use the distances still needs them.
+    for override in ["hosts.emulate_links=true", "world=simulated"] {
+      #expect(throws: SpecRefusal.self) { try SpecLoader.parse(text, overrides: [override]) }
+    }
   }
 }

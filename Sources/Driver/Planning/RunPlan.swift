@@ -23,7 +23,7 @@ package struct RunPlan {
     self.spec = spec
     nodes = spec.nodes
     links = try spec.laidLinks.table(sites: spec.sites)
-    delays = try spec.links.matrix.delays(sites: spec.sites)
+    delays = try spec.rankingMatrix.delays(sites: spec.sites)
     keys = PreparedKeys(for: spec.workload.map(\.load))
   }
 

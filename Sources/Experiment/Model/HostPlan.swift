@@ -64,4 +64,18 @@ extension ExperimentSpec {
     plan.matrix = .figures(sites.flatMap { from in sites.map { PairDelay(from: from, to: $0, roundTrip: .zero) } })
     return plan
   }
+
+  /// Whether the spec runs on real links between sites that the default latency matrix does not have.
+  var hasUnlistedSites: Bool {
+    world == .remote && !hosts.emulatesLinks && links.matrix == LinkPlan().matrix
+      && (try? links.matrix.delays(sites: sites)) == nil
+  }
+
+  /// The round trips by which clients rank servers. Of unlisted sites they know only that their own is the nearest.
+  package var rankingMatrix: MatrixSource {
+    guard hasUnlistedSites else { return links.matrix }
+    return .figures(
+      sites.flatMap { from in sites.map { PairDelay(from: from, to: $0, roundTrip: from == $0 ? .zero : .seconds(1)) } }
+    )
+  }
 }

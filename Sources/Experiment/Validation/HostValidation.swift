@@ -15,6 +15,14 @@ extension Validation {
     for (machine, key) in zip(spec.hosts.machines, list) { requireSite(machine.site, "\(key).site") }
     guard !reading.blames("hosts") else { return }
     for site in spec.sites { checkRoom(at: site) }
+    guard spec.hasUnlistedSites else { return }
+    for site in spec.busySites.map({ spec.sites[$0] })
+    where !spec.group.voters.contains(where: { $0.site == site && $0.count > 0 }) {
+      reading.warn(
+        "sites",
+        "found clients but no voter at \(site), and no round trips for these sites: the clients cannot prefer the nearest "
+          + "server; set links.matrix to the measured-links.csv of an earlier run")
+    }
   }
 
   private func checkRoom(at site: String) {

@@ -141,7 +141,7 @@ struct Validation {
     }
     let table: LinkTable
     do throws(LatencyError) {
-      table = try spec.links.table(sites: spec.sites)
+      table = try (spec.hasUnlistedSites ? spec.laidLinks : spec.links).table(sites: spec.sites)
     } catch {
       refuse(error)
       return nil
