@@ -19,8 +19,6 @@ struct ProcessNode {
   /// Starting, also, until its process is started for the first time.
   var status = ProcessStatus.starting
   var child: PipedProcess?
-  /// How the clock that its process reads stands to the driver's.
-  var clock = HostClock()
   /// How often its process was started.
   var lives: UInt64 = 0
   /// Whether it was told that it goes.

@@ -35,10 +35,17 @@ extension ProcessWorld {
       for to in nodes.indices where to != from && nodes[to].wasStarted {
         guard let update = news(.node(nodes[from].id), .node(nodes[to].id)) else { continue }
         let key = LinkKey(from: .node(nodes[from].id), to: .node(nodes[to].id))
+        let (life, sent) = (nodes[from].lives, now)
         ask(.setLink(update), of: from) { run, answer in
           // It is told again with the next change.
           if case .success(.done) = answer { return }
           if run.toldLinks[key] == update { run.toldLinks[key] = nil }
+          // A node that was crashed or paused meanwhile gets the update when it runs again.
+          let node = run.nodes[from]
+          guard node.status == .running, node.lives == life, run.missedLinkUpdates[node.id] == nil else { return }
+          let reason = if case .failure(let error) = answer { error.reason } else { "the node rejected it" }
+          run.missedLinkUpdates[node.id] =
+            "a network fault was not injected or not healed at \(node.name) at \(sent.nanoseconds / 1_000_000_000) s (\(reason))"
         }
       }
     }

@@ -29,7 +29,7 @@ extension ProcessWorld {
         [
           executable, "load", "\(directory.path)/spec.yaml", "--config", known, "--site", name, "--driven",
         ], errors: "\(directory.path)/load-\(site).log", for: .clients(here))
-      loads.append((here, child, clock: testbed.clock(of: .clients(here)), isDone: false, told: .zero))
+      loads.append((here, child, clockAhead: testbed.clock(of: .clients(here)).ahead, isDone: false, told: .zero))
     }
     let deadline = MonotonicClock.now + Self.timeout
     while !(nodes.allSatisfy { !$0.wasStarted || merger.isUp($0.id) }
@@ -49,7 +49,7 @@ extension ProcessWorld {
     for node in nodes where node.status == .starting { node.child?.send("go") }
     for load in loads {
       tellReaders(load.site)
-      load.child.send("go \((start + load.clock.ahead).nanoseconds)")
+      load.child.send("go \((start + load.clockAhead).nanoseconds)")
     }
   }
 
@@ -64,7 +64,6 @@ extension ProcessWorld {
     if plan.spec.record.checks != .none { command.append("--report-applied") }
     let child = try testbed.start(command, errors: "\(directory.path)/node-\(id.rawValue).log", for: .node(id))
     nodes[id.slot].child = child
-    nodes[id.slot].clock = testbed.clock(of: .node(id))
     nodes[id.slot].status = .starting
     nodes[id.slot].lives += 1
     if !waits { child.send("go") }
@@ -127,11 +126,13 @@ extension ProcessWorld {
     lastPump = MonotonicClock.now
     for slot in nodes.indices {
       guard let child = nodes[slot].child else { continue }
-      for line in child.takeLines() { hear(line, of: slot) }
+      let ahead = testbed.clock(of: .node(nodes[slot].id)).ahead
+      for line in child.takeLines() { hear(line, of: slot, clockAhead: ahead) }
       if child.output == nil, nodes[slot].child === child { noteEnd(of: slot) }
     }
     for place in loads.indices {
-      for line in loads[place].child.takeLines() { hear(line, ofLoad: place) }
+      let clock = testbed.clock(of: .clients(loads[place].site))
+      for line in loads[place].child.takeLines() { hear(line, ofLoad: place, clock: clock) }
       if loads[place].child.output == nil, !loads[place].isDone {
         loads[place].isDone = true
         if testbed.isLost(.clients(loads[place].site)) {
@@ -145,8 +146,8 @@ extension ProcessWorld {
     }
   }
 
-  private func hear(_ line: String, of slot: Int) {
-    guard let report = NodeReport(line: line, clockAhead: nodes[slot].clock.ahead) else { return }
+  private func hear(_ line: String, of slot: Int, clockAhead: TimeSpan) {
+    guard let report = NodeReport(line: line, clockAhead: clockAhead) else { return }
     let id = nodes[slot].id
     switch report {
     case .ready: noteReady(slot)
@@ -160,9 +161,9 @@ extension ProcessWorld {
     merger.take(report, of: id, life: nodes[slot].lives)
   }
 
-  private func hear(_ line: String, ofLoad place: Int) {
-    let clock = loads[place].clock
-    guard let report = LoadReport(line: line, clockAhead: clock.ahead) else { return }
+  private func hear(_ line: String, ofLoad place: Int, clock: HostClock) {
+    let ahead = loads[place].clockAhead
+    guard let report = LoadReport(line: line, clockAhead: ahead) else { return }
     switch report {
     case .done: loads[place].isDone = true
     case .failed(let reason):
@@ -170,15 +171,24 @@ extension ProcessWorld {
       failures.append("the load of \(plan.spec.sites[loads[place].site.slot]): \(reason)")
     case .up: merger.noteUp(loads[place].site)
     case .command(var command):
-      // As far as the clocks are known, it was under way at both of these moments at most.
-      command.started = max(origin ?? .zero, command.started - clock.error)
-      command.ended = command.ended + clock.error
+      // The checker needs an interval that contains the true one.
+      command.started = max(origin ?? .zero, clock.driverTimes(of: command.started + ahead).lowerBound)
+      command.ended = max(command.started, command.ended, clock.driverTimes(of: command.ended + ahead).upperBound)
       merger.take(command)
-    case .operation(let record): merger.take(record)
+    case .operation(var record):
+      // A new offset must not move an operation before the start of the run.
+      let early = max(.zero, (origin ?? .zero) - record.intended)
+      (record.intended, record.started, record.ended) = (
+        record.intended + early, record.started + early, record.ended + early
+      )
+      merger.take(record)
     case .traffic(let links): merger.take(links, ofClientsAt: loads[place].site)
     case .told(let moment):
-      loads[place].told = .zero + (moment - (origin ?? moment))
-      harness.recordLateness(MonotonicClock.now - moment)
+      // The offset follows the drift only here, and never so far that a later operation would end before an earlier `told`.
+      let told = Instant.zero + (moment - (origin ?? moment))
+      let correction = min(clock.ahead - ahead, max(.zero, told - loads[place].told))
+      (loads[place].clockAhead, loads[place].told) = (ahead + correction, told - correction)
+      harness.recordLateness(MonotonicClock.now - (moment - correction))
     case .stalled(let span):
       harness.recordStall(of: "the load of \(plan.spec.sites[loads[place].site.slot])", for: span)
     case .filled: break

@@ -36,11 +36,14 @@ final class ProcessWorld: WorldBackend {
   /// What the engine has not collected yet.
   var events: [WorldEvent] = []
   var nodes: [ProcessNode] = []
-  /// The load processes, by the site of their clients, and up to when each has told what ended.
-  var loads: [(site: SiteID, child: PipedProcess, clock: HostClock, isDone: Bool, told: Instant)] = []
+  /// The load processes, by the site of their clients, and the clock offset with which their times are converted, and up to when
+  /// each has told what ended.
+  var loads: [(site: SiteID, child: PipedProcess, clockAhead: TimeSpan, isDone: Bool, told: Instant)] = []
   var network: Network
   /// What each pair of ends was told of the link between them.
   var toldLinks: [LinkKey: LinkUpdate] = [:]
+  /// The first link update that each running node did not get, as a remark.
+  var missedLinkUpdates: [NodeID: String] = [:]
   /// What is to be done with answers that have not come.
   var awaited: [Int: (ProcessWorld, AdministrationQueue.Answer) -> Void] = [:]
   var orderCount = 0
@@ -176,7 +179,13 @@ final class ProcessWorld: WorldBackend {
   }
 
   func check() -> (report: CheckReport, remarks: [String]) {
-    (merger.check(failures: failures), notices + testbed.remarks + harness.remarks)
+    var report = merger.check(failures: failures)
+    if loads.contains(where: { testbed.clock(of: .clients($0.site)).exceededDrift }) {
+      report.doubtLinearizability(
+        because: "the clock of a machine with clients jumped or drifted too fast, which can cause a false violation")
+    }
+    let missed = missedLinkUpdates.sorted { $0.key < $1.key }.map(\.value)
+    return (report, missed + notices + testbed.remarks + harness.remarks)
   }
 
   /// Ends all processes and removes what they left.
@@ -192,5 +201,17 @@ final class ProcessWorld: WorldBackend {
     for load in loads { load.child.end() }
     testbed.close()
     directory.remove()
+  }
+}
+
+extension CheckReport {
+  /// Turns a violation of linearizability into `unknown`.
+  fileprivate mutating func doubtLinearizability(because reason: String) {
+    var report = CheckReport()
+    for item in items {
+      let isDoubted = item.check == .linearizability && item.verdict == .fail
+      report.add(item.check, isDoubted ? .unknown : item.verdict, details: (isDoubted ? [reason] : []) + item.details)
+    }
+    self = report
   }
 }

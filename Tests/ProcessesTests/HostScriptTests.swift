@@ -35,18 +35,18 @@ import Testing
     #expect(program.files.map(\.name) == ["eraft"] && program.name.count == 64)
 
     let first = try arrive(program)
-    let facts = lines(1, of: first).first?.split(separator: " ").map(String.init) ?? []
+    let facts = lines(2, of: first).last?.split(separator: " ").map(String.init) ?? []
     #expect(facts.first == "host" && facts.count > 5 && facts[4] == "10.0.0.7", "\(facts)")
     first.send("go")
     #expect(lines(1, of: first) == ["lacks"])
     let text = try String(contentsOfFile: source, encoding: .utf8)
     first.send("\(text.utf8.count) eraft\n\(text)\(program.checksums.utf8.count) files\n\(program.checksums)end 0")
-    #expect(lines(1, of: first) == ["host \(folder)/it's cached/run-1"])
+    #expect(lines(2, of: first) == ["libc own", "host \(folder)/it's cached/run-1"])
 
     let second = try arrive(program)
-    _ = lines(1, of: second)
+    _ = lines(2, of: second)
     second.send("go")
-    #expect(lines(2, of: second) == ["has", "host \(folder)/it's cached/run-1"])
+    #expect(lines(3, of: second) == ["has", "libc own", "host \(folder)/it's cached/run-1"])
   }
 
   @Test func aProgramThatDoesNotArriveWholeIsNotKept() throws {
@@ -56,7 +56,7 @@ import Testing
     try "#!/bin/sh\n".write(toFile: source, atomically: true, encoding: .utf8)
     let program = try RemoteProgram(source)
     let shell = try arrive(program)
-    _ = lines(1, of: shell)
+    _ = lines(2, of: shell)
     shell.send("go")
     #expect(lines(1, of: shell) == ["lacks"])
     shell.send("5 eraft\nother\(program.checksums.utf8.count) files\n\(program.checksums)end 0")

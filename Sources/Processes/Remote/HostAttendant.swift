@@ -11,13 +11,15 @@ import RaftBase
 package final class HostAttendant {
   /// How long a driver may say nothing.
   static let silence = TimeSpan.seconds(30)
-  /// How often a driver says that it is there.
-  static let beat = TimeSpan.seconds(5)
+  /// The file whose modification time shows that a run's directory is in use, and how often it is touched.
+  private static let heartbeat = "heartbeat"
+  private static let heartbeatInterval = TimeSpan.seconds(10)
+  /// The age of a heartbeat, in seconds, from which its directory is abandoned. NFS may cache the time for a minute.
+  private static let abandonedAfter = 600
 
   private let directory: String
   private var unread: [UInt8] = []
-  /// Where other machines measure the way to this one.
-  private var listener: Int32?
+  private var lastHeartbeat = MonotonicClock.now
 
   /// Makes the run's directory, which must not be there yet.
   private init(_ directory: String) throws(SystemError) {
@@ -28,13 +30,14 @@ package final class HostAttendant {
   /// Does what the driver says until it is gone, and then leaves nothing behind.
   package static func run(in directory: String) throws(SystemError) {
     for number in [SIGHUP, SIGPIPE, SIGINT] { signal(number, SIG_IGN) }
-    sweep(beside: directory)
     let attendant = try HostAttendant(directory)
     defer { attendant.leave() }
-    attendant.write("\(getpid())", to: "attendant")
+    attendant.write([], to: heartbeat)
+    attendant.removeAbandonedRuns()
     guard say("ready") else { return }
     while let order = attendant.nextOrder() {
-      if order != "alive", !say(attendant.answer(to: order)) { return }
+      guard say(attendant.answer(to: order)) else { return }
+      attendant.touchHeartbeat()
     }
   }
 
@@ -64,7 +67,7 @@ package final class HostAttendant {
   private func answer(to order: String) -> String {
     let words = order.split(separator: " ").map(String.init)
     switch (words.first, words.count) {
-    case ("clock", 1): return "clock \(MonotonicClock.now.nanoseconds)"
+    case ("clock", 2): return "clock \(words[1]) \(MonotonicClock.now.nanoseconds)"
     case ("file", 3):
       guard let bytes = words[2] == "-" ? [] : Hexadecimal.bytes(words[2][...]) else { break }
       return write(bytes, to: words[1]) ? "done" : "failed \(words[1]): \(SystemError.reason())"
@@ -79,23 +82,46 @@ package final class HostAttendant {
     case ("listen", 2): return listen(at: words[1])
     case ("reach", 4):
       guard let port = UInt16(words[2]), let count = Int(words[3]) else { break }
-      let times = TCPSocket.roundTrips(to: words[1], port: port, count: count)
-      return "reach " + times.map { "\($0.nanoseconds)" }.joined(separator: " ")
+      return reach(words[1], port: port, count: count)
     default: break
     }
     return "failed found the order \(words.first ?? ""), which nobody knows"
   }
 
+  /// Accepts and closes connections from now on, so that others can test the route to this machine.
   private func listen(at host: String) -> String {
-    Descriptor.close(&listener)
     do throws(SystemError) {
       let (descriptor, port) = try FreePorts.take(at: host)
-      listener = descriptor
       guard Glibc.listen(descriptor, 1_024) == 0 else { throw SystemError(host) }
+      Thread.detachNewThread {
+        while true {
+          let connection = accept(descriptor, nil, nil)
+          if connection >= 0 { close(connection) } else { usleep(10_000) }
+        }
+      }
       return "port \(port)"
     } catch {
-      return "failed nobody can listen there: \(error)"
+      return "failed cannot listen: \(error)"
     }
+  }
+
+  /// Measures round trips to the first address of a host that accepts connections. The DNS lookup is not timed.
+  private func reach(_ host: String, port: UInt16, count: Int) -> String {
+    var hints = addrinfo()
+    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+    var list: UnsafeMutablePointer<addrinfo>?
+    let code = getaddrinfo(host, nil, &hints, &list)
+    guard code == 0, let list else { return "failed cannot resolve \(host): \(String(cString: gai_strerror(code)))" }
+    defer { freeaddrinfo(list) }
+    for entry in sequence(first: list, next: { $0.pointee.ai_next }) {
+      var digits = [CChar](repeating: 0, count: 128)
+      guard getnameinfo(entry.pointee.ai_addr, entry.pointee.ai_addrlen, &digits, 127, nil, 0, NI_NUMERICHOST) == 0
+      else { continue }
+      let address = String(decoding: digits.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+      let times = TCPSocket.roundTrips(to: address, port: port, count: count)
+      if !times.isEmpty { return "reach " + times.map { "\($0.nanoseconds)" }.joined(separator: " ") }
+    }
+    return "reach"
   }
 
   @discardableResult
@@ -105,9 +131,6 @@ package final class HostAttendant {
     return FileManager.default.createFile(
       atPath: path.path, contents: Data(bytes), attributes: [.posixPermissions: 0o600])
   }
-
-  @discardableResult
-  private func write(_ text: String, to name: String) -> Bool { write(Array(text.utf8), to: name) }
 
   // MARK: Processes
 
@@ -137,22 +160,31 @@ package final class HostAttendant {
 
   /// Ends all that the run has here.
   private func leave() {
-    Descriptor.close(&listener)
     for place in (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? [] { _ = end(place) }
     try? FileManager.default.removeItem(atPath: directory)
   }
 
-  /// Removes the directories of runs whose attendants are gone without having done it, after the machine lost power.
-  private static func sweep(beside directory: String) {
+  // MARK: Abandoned runs
+
+  private func touchHeartbeat() {
+    guard MonotonicClock.now - lastHeartbeat > Self.heartbeatInterval else { return }
+    lastHeartbeat = MonotonicClock.now
+    utimes("\(directory)/\(Self.heartbeat)", nil)
+  }
+
+  /// Removes the directories of runs whose attendants died without doing so, for example by power loss.
+  ///
+  /// Machines may share the parent directory, so a process ID proves nothing. Ages are relative to this run's heartbeat, which
+  /// has its time from the same file server.
+  private func removeAbandonedRuns() {
+    func heartbeatTime(of run: String) -> Int? {
+      var facts = stat()
+      return stat("\(run)/\(Self.heartbeat)", &facts) == 0 ? facts.st_mtim.tv_sec : nil
+    }
+    guard let now = heartbeatTime(of: directory) else { return }
     let parent = URL(fileURLWithPath: directory).deletingLastPathComponent().path
     for name in (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? [] where name.hasPrefix("run-") {
-      var facts = stat()
-      // One that has just been made may not say yet whose it is.
-      guard stat("\(parent)/\(name)/attendant", &facts) == 0 || stat("\(parent)/\(name)", &facts) == 0,
-        time(nil) - facts.st_mtim.tv_sec > 60,
-        let text = try? String(contentsOfFile: "\(parent)/\(name)/attendant", encoding: .utf8),
-        let number = pid_t(text), kill(number, 0) != 0, errno == ESRCH
-      else { continue }
+      guard let last = heartbeatTime(of: "\(parent)/\(name)"), now - last > Self.abandonedAfter else { continue }
       try? FileManager.default.removeItem(atPath: "\(parent)/\(name)")
     }
   }

@@ -5,7 +5,6 @@ import RaftBase
 import RaftDriver
 import RaftExperiment
 import RaftRuntime
-import Synchronization
 
 /// One machine of a run, over one connection of `ssh` that all of its processes share.
 ///
@@ -14,16 +13,15 @@ import Synchronization
 final class HostConnection {
   /// How long `ssh` may take to connect, and a machine to answer.
   static let timeout = TimeSpan.seconds(20)
-  /// How many processes share a connection: a server takes ten sessions on one unless it is told otherwise.
-  private static let sessions = 8
+  /// How often a login is tried that a busy sshd drops before authentication.
+  private static let loginAttempts = 4
 
   let machine: HostMachine
   /// Where the other machines reach it.
   private(set) var address = ""
-  /// Where the program is there, and the run's directory.
-  private var program = ""
-  private(set) var directory = ""
-  private(set) var clock = HostClock()
+  /// Where processes there listen, and a port on which the attendant accepts connections.
+  private(set) var listeningAddress = ""
+  private(set) var probePort: UInt16 = 0
   /// Why it is not reached any more; nil while it is.
   private(set) var loss: String?
 
@@ -31,31 +29,46 @@ final class HostConnection {
   private let scratch: String
   private let number: Int
   private let run: String
-  private let master: PipedProcess
-  private let line: OrderLine
-  private var lines: [String] = []
+  private let programName: String
+  /// The command that connects and starts the attendant.
+  private let login: [String]
+  private var master: PipedProcess
+  private var channel: AttendantChannel
+  /// The directory there that holds the program and the run, and its free bytes; nil before the login.
+  private var base: (path: String, freeBytes: Int)?
+  /// Which C library the program uses there, as ``HostScript/start`` wants it.
+  private var libc = ""
   /// How many answers are on their way that nobody waits for.
   private var owed = 0
-  /// The connections beside the attendant's, and the processes that were started over each.
+  /// The connections beside the attendant's, and the sessions on all of them.
   private var further: [PipedProcess] = []
-  private var started: [[Started]] = [[]]
+  private var sessions = [Sessions()]
 
-  private struct Started {
-    weak var process: PipedProcess?
+  /// The processes that were started over one connection.
+  private struct Sessions {
+    struct Started {
+      weak var process: PipedProcess?
+    }
+
+    var started: [Started] = []
+    /// sshd allows ten sessions by default (`MaxSessions`). Lowered when it rejects one.
+    var limit = 8
   }
+
+  var clock: HostClock { channel.clock }
 
   /// Begins to connect; `scratch` is a directory with a short path, and `number` tells this machine from others.
   init(_ machine: HostMachine, _ plan: HostPlan, _ program: RemoteProgram, run: String, scratch: String, number: Int)
     throws
   {
     self.machine = machine
-    (self.scratch, self.number, self.run) = (scratch, number, run)
+    (self.scratch, self.number, self.run, programName) = (scratch, number, run, program.name)
     configuration = plan.sshConfiguration
     let arrival = HostScript.line(HostScript.arrival, [plan.directory, program.name, run])
-    master = try PipedProcess(
-      Self.ssh(configuration, "\(scratch)/\(number).0", ["-o", "ControlMaster=yes"]) + [machine.address, arrival],
-      errors: .file("\(scratch)/\(number).log"))
-    line = OrderLine(master.input)
+    login =
+      Self.ssh(configuration, "\(scratch)/\(number).0", ["-o", "ControlMaster=yes"]) + [machine.address, arrival]
+    master = try PipedProcess(login, errors: .file("\(scratch)/\(number).log"))
+    channel = AttendantChannel(master)
   }
 
   private static func ssh(_ configuration: String?, _ control: String, _ options: [String]) -> [String] {
@@ -67,55 +80,86 @@ final class HostConnection {
 
   // MARK: Arriving
 
-  /// Waits until the machine's attendant is there, and gives it the program if it has none.
-  func arrive(with program: RemoteProgram) throws {
-    let words = try words("host", 6)
+  /// Waits until the machine has accepted the login and described itself.
+  func awaitLogin() throws {
+    guard base == nil else { return }
+    for attempt in 1... {
+      do {
+        while try nextLine(within: Self.timeout) != HostScript.marker {}
+        break
+      } catch {
+        // Others may be logging in to the same jump host.
+        let isBusy = said.contains("kex_exchange_identification") || said.contains("banner exchange")
+        guard isBusy, attempt < Self.loginAttempts else { throw error }
+        end()
+        sleep(UInt32(attempt))
+        unlink(log)
+        master = try PipedProcess(login, errors: .file(log))
+        (channel, loss) = (AttendantChannel(master), nil)
+      }
+    }
+    let line = try nextLine(within: Self.timeout)
+    let words = line.split(separator: " ", maxSplits: 5, omittingEmptySubsequences: false).map(String.init)
+    guard words.count == 6, words[0] == "host" else { throw refusal("found the answer \(line)") }
     let own = try ChildProcess.run(["uname", "-sm"]).output.trimmingCharacters(in: .whitespacesAndNewlines)
     guard "\(words[1]) \(words[2])" == own else {
       throw refusal("found \(words[1]) \(words[2]), expected \(own), as this machine is")
     }
-    let room = (Int(words[3]) ?? 0) << 10
-    address = machine.reachedAt ?? words[4]
-    let base = words[5...].joined(separator: " ")
-    (self.program, directory) = ("\(base)/\(program.name)", "\(base)/\(run)")
+    address = machine.reachedAt?.trimmingCharacters(in: ["[", "]"]) ?? words[4]
+    base = (words[5], (Int(words[3]) ?? 0) << 10)
+  }
+
+  /// Copies the program if the machine has none, starts the attendant, and checks that nodes there can be administered.
+  func arrive(with program: RemoteProgram) throws {
+    try awaitLogin()
     // Machines may share the directory: only now does it hold what the one before was given.
-    line.write(Array("go\n".utf8))
-    if try nextLine(within: Self.timeout) == "lacks" {
-      guard room > program.size + 64 << 20 else {
+    try send("go")
+    if try nextLine(within: Self.timeout) == "lacks", let base {
+      guard base.freeBytes > program.size + 64 << 20 else {
         throw refusal(
-          "found \(room >> 20) MiB of room in \(base), expected \((program.size >> 20) + 64) for the program")
+          "found \(base.freeBytes >> 20) MiB of room in \(base.path), expected \((program.size >> 20) + 64) for the program"
+        )
       }
       try send(program)
     }
+    libc = try words("libc", 2, within: .seconds(60))[1]
     guard try nextLine(within: .seconds(60)) == "ready" else { throw refusal("its attendant does not begin: \(said)") }
-    line.beat(every: HostAttendant.beat)
-    clock = try measureClock()
+    channel.beginComparingClocks()
+    // Replies come in order, so the clocks have been compared when this returns.
+    try listen()
+    try checkForwarding()
+  }
+
+  private func listen() throws {
+    // Behind NAT a machine does not have the address at which others reach it. `::` accepts IPv4 too, where IPv6 is enabled.
+    let isIPv4 = address.allSatisfy { $0.isNumber || $0 == "." }
+    listeningAddress = machine.reachedAt == nil ? address : isIPv4 ? "0.0.0.0" : "::"
+    var reply = try? ask("listen \(listeningAddress)", "port", 2)
+    if reply == nil, listeningAddress == "::", !address.contains(":") { listeningAddress = "0.0.0.0" }
+    reply = try reply ?? ask("listen \(listeningAddress)", "port", 2)
+    probePort = reply.flatMap { UInt16($0[1]) } ?? 0
+  }
+
+  /// `ssh -L` succeeds even if the server forbids it, and each connection then fails. `ssh -W` fails immediately.
+  private func checkForwarding() throws {
+    let result = try ChildProcess.run(client(of: 0, ["-W", "\(forwardingTarget(probePort))"]))
+    guard result.end != .exit(code: 0) else { return }
+    throw refusal(
+      "sshd does not forward TCP connections, which the driver needs to reach nodes; check AllowTcpForwarding, "
+        + "DisableForwarding and PermitOpen there (\(Self.lastLines(of: result.errors)))")
   }
 
   private func send(_ program: RemoteProgram) throws {
     for file in program.files {
-      line.write(Array("\(file.size) \(file.name)\n".utf8))
+      channel.write(Array("\(file.size) \(file.name)\n".utf8))
       let handle = try FileHandle(forReadingFrom: URL(fileURLWithPath: file.path))
       defer { try? handle.close() }
       while let chunk = try handle.read(upToCount: 1 << 20), !chunk.isEmpty {
-        guard line.write([UInt8](chunk)) else { throw refusal("it does not take the program: \(said)") }
+        guard channel.write([UInt8](chunk)) else { throw refusal("it does not take the program: \(said)") }
       }
     }
     let sums = Array(program.checksums.utf8)
-    line.write(Array("\(sums.count) files\n".utf8) + sums + Array("end 0\n".utf8))
-  }
-
-  /// Compares the clocks by the quickest of some answers.
-  func measureClock() throws -> HostClock {
-    var best = HostClock(ahead: .zero, error: .seconds(3_600))
-    for _ in 0..<12 {
-      let asked = MonotonicClock.now
-      let shown = try ask("clock", "clock", 2)
-      let half = (MonotonicClock.now - asked) / 2
-      guard let nanoseconds = Int64(shown[1]), half < best.error else { continue }
-      best = HostClock(ahead: Instant(nanoseconds: nanoseconds) - (asked + half), error: half)
-    }
-    return best
+    channel.write(Array("\(sums.count) files\n".utf8) + sums + Array("end 0\n".utf8))
   }
 
   // MARK: Orders
@@ -135,7 +179,7 @@ final class HostConnection {
   /// Sends an order, whose answer ``words(_:_:within:)`` is to take.
   func send(_ order: String) throws {
     if let loss { throw refusal(loss) }
-    if !line.write(Array("\(order)\n".utf8)) { throw refusal("the connection ended: \(said)") }
+    if !channel.write(Array("\(order)\n".utf8)) { throw refusal("the connection ended: \(said)") }
   }
 
   /// Waits for an answer of so many words at least, of which the first is known.
@@ -149,35 +193,31 @@ final class HostConnection {
     let answer = try nextLine(within: span)
     owed = 0
     let words = answer.split(separator: " ").map(String.init)
-    guard words.first == word, words.count >= count else { throw refusal("found the answer \(answer)") }
+    guard words.first == word, words.count >= count else {
+      throw refusal(words.first == "failed" ? String(answer.dropFirst("failed ".count)) : "found the answer \(answer)")
+    }
     return words
   }
 
   private func nextLine(within span: TimeSpan) throws -> String {
     let deadline = MonotonicClock.now + span
     while true {
-      if lines.isEmpty { lines = master.takeLines() }
-      if !lines.isEmpty { return lines.removeFirst() }
-      guard let output = master.output else {
+      let isClosed = channel.isClosed
+      if let line = channel.nextLine() { return line }
+      if isClosed {
         loss = "it does not answer: \(said)"
         throw refusal(loss!)
       }
-      let left = deadline - MonotonicClock.now
-      guard left > .zero else { throw refusal("it gives no answer within \(span): \(said)") }
-      var descriptor = pollfd(fd: output, events: Int16(POLLIN), revents: 0)
-      _ = poll(&descriptor, 1, Int32(clamping: left.nanoseconds / 1_000_000 + 1))
+      guard MonotonicClock.now < deadline else { throw refusal("it gives no answer within \(span): \(said)") }
+      usleep(1_000)
     }
   }
 
   /// Looks whether the machine is still reached.
   func check() {
     guard loss == nil else { return }
-    lines += master.takeLines()
-    while owed > 0, !lines.isEmpty {
-      lines.removeFirst()
-      owed -= 1
-    }
-    if master.output == nil { loss = "the connection ended: \(said)" }
+    while owed > 0, channel.nextLine() != nil { owed -= 1 }
+    if channel.isClosed { loss = "the connection ended: \(said)" }
   }
 
   /// A reason with the place in the spec and the machine's name.
@@ -186,8 +226,15 @@ final class HostConnection {
   }
 
   /// What `ssh` and the machine's shell said last.
-  private var said: String {
-    let text = (try? String(contentsOfFile: "\(scratch)/\(number).log", encoding: .utf8)) ?? ""
+  private var said: String { Self.lastLines(ofFile: log) }
+
+  private var log: String { "\(scratch)/\(number).log" }
+
+  private static func lastLines(ofFile path: String) -> String {
+    lastLines(of: String(decoding: FileManager.default.contents(atPath: path) ?? Data(), as: UTF8.self))
+  }
+
+  private static func lastLines(of text: String) -> String {
     let last = text.split(whereSeparator: \.isNewline).suffix(3).joined(separator: "; ")
     return last.isEmpty ? "ssh said nothing" : last
   }
@@ -203,77 +250,93 @@ final class HostConnection {
 
   /// Starts the program with arguments in a place of the run's directory; its standard streams are those of the result.
   func start(_ arguments: [String], in place: String, errors: String) throws -> PipedProcess {
-    let control = try control()
     let command = HostScript.line(
-      HostScript.start, ["\(directory)/\(place)", program, "\(program)/eraft"] + arguments)
-    // Without its connection it must not open one of its own.
-    let options = ["-o", "ControlMaster=no", "-o", "ProxyCommand=false"]
-    let process = try PipedProcess(
-      Self.ssh(configuration, "\(scratch)/\(number).\(control)", options) + [machine.address, command],
-      errors: .file(errors))
-    started[control].append(Started(process: process))
-    return process
+      HostScript.start, ["\(base?.path ?? ".")/\(run)/\(place)", "../../\(programName)", libc] + arguments)
+    let logged = FileManager.default.contents(atPath: errors)?.count ?? 0
+    while true {
+      let known = sessions.count
+      let connection = try connectionWithRoom()
+      let process = try PipedProcess(client(of: connection) + [command], errors: .file(errors))
+      if try awaitMarker(of: process) {
+        sessions[connection].started.append(Sessions.Started(process: process))
+        return process
+      }
+      guard connection < known else {
+        throw refusal(
+          "cannot start a process, even on a new connection; sshd's MaxSessions must be at least 2 "
+            + "(\(Self.lastLines(ofFile: errors)))")
+      }
+      sessions[connection].limit = sessions[connection].started.count
+      // The rejection is not to be quoted later as the process's last words.
+      truncate(errors, logged)
+    }
   }
 
-  /// A connection that takes one more session.
-  private func control() throws -> Int {
-    for place in started.indices {
-      started[place].removeAll { $0.process?.output == nil }
-      if started[place].count < Self.sessions { return place }
+  /// Discards what a login script prints; false if the session ends before the program begins.
+  private func awaitMarker(of process: PipedProcess) throws -> Bool {
+    guard let output = process.output else { return false }
+    let marker = Array("\(HostScript.marker)\n".utf8)
+    let deadline = MonotonicClock.now + Self.timeout
+    var last: [UInt8] = []
+    while last != marker {
+      guard MonotonicClock.now < deadline else { throw refusal("it starts no process within \(Self.timeout)") }
+      // One byte at a time: what follows the marker is the program's.
+      var byte: UInt8 = 0
+      switch withUnsafeMutableBytes(of: &byte, { Descriptor.read(output, into: $0) }) {
+      case .closed: return false
+      case .wouldWait: usleep(1_000)
+      case .bytes: last = Array(last.suffix(marker.count - 1)) + [byte]
+      }
     }
-    let place = started.count
-    let path = "\(scratch)/\(number).\(place)"
-    let options = ["-o", "ControlMaster=yes"]
-    further.append(
-      try PipedProcess(
-        Self.ssh(configuration, path, options) + [machine.address, "exec cat"],
-        errors: .file("\(scratch)/\(number).log")))
+    return true
+  }
+
+  /// The command that uses an existing connection. Without that connection it must not open one of its own.
+  private func client(of connection: Int, _ options: [String] = []) -> [String] {
+    Self.ssh(
+      configuration, "\(scratch)/\(number).\(connection)",
+      ["-o", "ControlMaster=no", "-o", "ProxyCommand=false"] + options)
+      + [machine.address]
+  }
+
+  /// A connection that is expected to accept one more session.
+  private func connectionWithRoom() throws -> Int {
+    for connection in sessions.indices {
+      sessions[connection].started.removeAll { $0.process?.output == nil }
+      if sessions[connection].started.count < sessions[connection].limit { return connection }
+    }
+    let path = "\(scratch)/\(number).\(sessions.count)"
+    let process = try PipedProcess(
+      Self.ssh(configuration, path, ["-o", "ControlMaster=yes"]) + [machine.address, "exec cat"], errors: .file(log))
     let deadline = MonotonicClock.now + Self.timeout
     while !FileManager.default.fileExists(atPath: path) {
-      guard MonotonicClock.now < deadline, further.last?.output != nil else {
+      _ = process.takeLines()
+      guard MonotonicClock.now < deadline, process.output != nil else {
         throw refusal("it takes no further connection: \(said)")
       }
       usleep(10_000)
     }
-    started.append([])
-    return place
+    further.append(process)
+    sessions.append(Sessions())
+    return sessions.count - 1
+  }
+
+  /// Where sshd there reaches a process that listens on a port.
+  private func forwardingTarget(_ port: UInt16) -> NetworkAddress {
+    NetworkAddress(host: machine.reachedAt == nil ? address : "127.0.0.1", port: port)
   }
 
   /// Has a port of this machine lead to one that a process there listens on.
-  func forward(_ port: UInt16, to address: NetworkAddress) throws {
+  func forward(_ port: UInt16, to target: UInt16) throws {
     let result = try ChildProcess.run(
-      Self.ssh(configuration, "\(scratch)/\(number).0", ["-O", "forward", "-L", "127.0.0.1:\(port):\(address)"]) + [
-        machine.address
-      ])
+      client(of: 0, ["-O", "forward", "-L", "127.0.0.1:\(port):\(forwardingTarget(target))"]))
     guard result.end == .exit(code: 0) else { throw refusal("it forwards no port: \(result.errors)") }
   }
 
   /// Ends all that the run has there, and the connection.
   func end() {
-    line.end()
-    master.finish(within: loss == nil ? .seconds(20) : .zero)
+    channel.endWriting()
+    master.finish(within: loss == nil && base != nil ? .seconds(20) : .zero)
     for connection in further { connection.end() }
   }
-}
-
-/// The way to an attendant, over which a thread says from time to time that the driver is there.
-private final class OrderLine: Sendable {
-  private let descriptor: Mutex<Int32?>
-
-  init(_ descriptor: Int32?) { self.descriptor = Mutex(descriptor) }
-
-  /// Writes all bytes; false when nobody takes them.
-  @discardableResult
-  func write(_ bytes: [UInt8]) -> Bool {
-    descriptor.withLock { descriptor in descriptor.map { Descriptor.send(bytes, over: $0) } ?? false }
-  }
-
-  func beat(every span: TimeSpan) {
-    Thread.detachNewThread {
-      while self.write(Array("alive\n".utf8)) { usleep(UInt32(span.nanoseconds / 1_000)) }
-    }
-  }
-
-  /// Writes nothing more: the descriptor is about to be closed.
-  func end() { descriptor.withLock { $0 = nil } }
 }

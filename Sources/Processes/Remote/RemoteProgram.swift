@@ -3,7 +3,7 @@ import Glibc
 import RaftBase
 import RaftDriver
 
-/// This program as other machines need it: with the libraries that a Linux need not have.
+/// This program as other machines need it: with all its libraries, and the loader.
 struct RemoteProgram {
   /// A file that is copied, under the name that it has there.
   struct File {
@@ -21,10 +21,10 @@ struct RemoteProgram {
   /// How many bytes it has.
   var size: Int { files.reduce(0) { $0 + $1.size } }
 
-  /// Those of the system's C library, which fit its loader and no other.
-  private static let system = [
-    "libc.", "libm.", "libdl.", "libpthread.", "librt.", "libresolv.", "libutil.", "ld-linux",
-  ]
+  /// The name of the copy of the driver's loader.
+  static let loader = "libc/ld.so"
+  /// The parts of the C library, which fit its loader and no other. They go to `libc/`, outside the usual library path.
+  private static let system = ["libc.", "libm.", "libdl.", "libpthread.", "librt.", "libresolv.", "libutil."]
 
   /// Finds out what a program needs.
   init(_ executable: String) throws {
@@ -32,11 +32,14 @@ struct RemoteProgram {
     // A program that needs nothing makes ldd fail.
     let needs = try ChildProcess.run(["ldd", executable]).output
     for line in needs.split(separator: "\n") {
-      let words = line.split(separator: " ").map { $0.trimmingCharacters(in: .whitespaces) }
-      guard words.count >= 3, words[1] == "=>", words[2].hasPrefix("/"),
-        !Self.system.contains(where: { words[0].hasPrefix($0) })
-      else { continue }
-      paths.append((words[0], words[2]))
+      // `name => /path (0x...)`, or `/path (0x...)` for the loader.
+      guard let match = line.wholeMatch(of: /\s*(?:(\S+) => )?(\/.*) \(0x[0-9a-f]+\)/) else { continue }
+      let (name, path) = (String(match.1 ?? ""), String(match.2))
+      if name.isEmpty || name.contains("ld-linux") {
+        paths.append((Self.loader, path))
+      } else {
+        paths.append((Self.system.contains { name.hasPrefix($0) } ? "libc/\(name)" : name, path))
+      }
     }
     var files: [File] = []
     var lines: [String] = []
@@ -46,7 +49,7 @@ struct RemoteProgram {
       let facts = try FileManager.default.attributesOfItem(
         atPath: URL(fileURLWithPath: path).resolvingSymlinksInPath().path)
       files.append(File(name: name, path: path, size: (facts[.size] as? Int) ?? 0))
-      lines.append("\(sum.prefix(64))  \(name)\n")
+      lines.append("\(sum.drop { $0 == "\\" }.prefix(64))  \(name)\n")
     }
     self.files = files
     checksums = lines.joined()

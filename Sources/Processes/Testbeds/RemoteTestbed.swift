@@ -20,6 +20,9 @@ final class RemoteTestbed: Testbed {
   /// The file of the run directory that has the median for each pair of sites.
   private static let matrix = "measured-links.csv"
 
+  /// How many connections may be unauthenticated at a time. An sshd, such as a jump host's, drops some beyond ten (`MaxStartups`).
+  private static let concurrentLogins = 6
+
   private let cluster: ClusterID
   private let executable: String
   private let interruption: InterruptionSource?
@@ -27,6 +30,8 @@ final class RemoteTestbed: Testbed {
   private let authority: CertificateAuthority
   private let administrator: Administrator
   private let hosts: [HostConnection]
+  /// The median for each pair of sites, in nanoseconds.
+  private let roundTrips: [(key: SitePair, value: Int64)]
   private var ports = PortPool()
   private var places: [NetworkEnd: Place] = [:]
   private var ways: [String] = []
@@ -35,6 +40,8 @@ final class RemoteTestbed: Testbed {
   private var losses: [Int: String] = [:]
   /// When the run began; nil before.
   private var origin: Instant?
+  /// The machines' clocks at that time.
+  private var firstClocks: [HostClock] = []
 
   /// Two sites, of which machines measured the way.
   private struct SitePair: Hashable {
@@ -65,12 +72,22 @@ final class RemoteTestbed: Testbed {
     let program = try RemoteProgram(executable)
     var hosts: [HostConnection] = []
     do {
+      var plan = plan
+      // ssh puts this path unquoted into the command for a jump host.
+      if let path = plan.sshConfiguration, ShellWord.quoted(path) != path, FileManager.default.fileExists(atPath: path)
+      {
+        plan.sshConfiguration = "\(scratch.path)/ssh_config"
+        try FileManager.default.createSymbolicLink(atPath: "\(scratch.path)/ssh_config", withDestinationPath: path)
+      }
       for machine in plan.machines {
+        if hosts.count >= Self.concurrentLogins { try hosts[hosts.count - Self.concurrentLogins].awaitLogin() }
         hosts.append(
           try HostConnection(
             machine, plan, program, run: "run-\(cluster)-\(hosts.count)", scratch: scratch.path, number: hosts.count))
       }
+      for host in hosts { try host.awaitLogin() }
       for host in hosts { try host.arrive(with: program) }
+      roundTrips = try Self.measureRoundTrips(between: hosts)
       authority = try CertificateAuthority(days: 30)
       for (name, text) in try Self.makeFiles(for: "admin", by: authority) {
         try Data(text.utf8).write(to: URL(fileURLWithPath: "\(scratch.path)/\(name)"))
@@ -121,8 +138,7 @@ final class RemoteTestbed: Testbed {
       let listening = host.listeningAddress
       place.address.port = UInt16(try host.ask("port \(listening)", "port", 2)[1]) ?? 0
       place.forwarded.port = try ports.take()
-      let target = host.machine.reachedAt == nil ? host.address : "127.0.0.1"
-      try host.forward(place.forwarded.port, to: NetworkAddress(host: target, port: place.address.port))
+      try host.forward(place.forwarded.port, to: place.address.port)
     }
     place.egress = endpoint.egress
     places[endpoint.end] = place
@@ -201,13 +217,12 @@ final class RemoteTestbed: Testbed {
 
   // MARK: The way between them
 
-  /// Measures the ways between the machines, and writes them down as a latency matrix that other runs can take.
-  func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws {
-    let ports = try hosts.map { try $0.ask("listen \($0.listeningAddress)", "port", 2)[1] }
+  /// Throws if a machine cannot reach another.
+  private static func measureRoundTrips(between hosts: [HostConnection]) throws -> [(key: SitePair, value: Int64)] {
     // All machines measure at the same time, each one way after the other.
     for (number, host) in hosts.enumerated() {
       for other in number + 1..<hosts.endIndex {
-        try host.send("reach \(hosts[other].address) \(ports[other]) \(Self.measurements)")
+        try host.send("reach \(hosts[other].address) \(hosts[other].probePort) \(Self.measurements)")
       }
     }
     var taken: [SitePair: [Int64]] = [:]
@@ -220,19 +235,23 @@ final class RemoteTestbed: Testbed {
         taken[SitePair(from: host.machine.site, to: other.machine.site), default: []] += times
       }
     }
-    let medians = taken.mapValues { $0.sorted()[$0.count / 2] }.sorted {
+    return taken.mapValues { $0.sorted()[$0.count / 2] }.sorted {
       ($0.key.from, $0.key.to) < ($1.key.from, $1.key.to)
     }
-    guard !medians.isEmpty else { return }
-    let rows = medians.map { pair, time in "\(pair.from),\(pair.to),\(Self.milliseconds(time))\n" }
+  }
+
+  /// Writes the round trips as a latency matrix that other runs can use.
+  func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws {
+    guard !roundTrips.isEmpty else { return }
+    let rows = roundTrips.map { pair, time in "\(pair.from),\(pair.to),\(Self.milliseconds(time))\n" }
     try Data("from,to,rtt_ms\n\(rows.joined())".utf8).write(to: URL(fileURLWithPath: "\(directory.run)/\(Self.matrix)"))
-    let texts = medians.map { pair, time in "\(pair.from) to \(pair.to) \(Self.milliseconds(time))" }
+    let texts = roundTrips.map { pair, time in "\(pair.from) to \(pair.to) \(Self.milliseconds(time))" }
     ways = ["round trips before the run, in ms (\(Self.matrix)): \(texts.joined(separator: ", "))"]
   }
 
   func adopt(_ network: Network) {}
 
-  func begin() { origin = MonotonicClock.now }
+  func begin() { (origin, firstClocks) = (MonotonicClock.now, hosts.map(\.clock)) }
 
   private static func milliseconds(_ nanoseconds: Int64) -> String { String(format: "%.3f", Double(nanoseconds) / 1e6) }
 
@@ -274,19 +293,17 @@ final class RemoteTestbed: Testbed {
 
   func close() {
     guard !scratch.isRemoved else { return }
-    let clocks = hosts.map { host in
-      let (ahead, error) = (host.clock.ahead.nanoseconds, host.clock.error.nanoseconds)
-      let end = host.loss == nil ? try? host.measureClock() : nil
-      let moved = end.map { ", \(Self.milliseconds(($0.ahead - host.clock.ahead).nanoseconds)) more at the end" } ?? ""
-      return "\(host.machine.address) \(Self.milliseconds(ahead)) ± \(Self.milliseconds(error))\(moved)"
+    let clocks = zip(hosts, firstClocks).map { host, first in
+      let last = host.clock
+      return
+        "\(host.machine.address) \(Self.milliseconds(first.ahead.nanoseconds)) ± \(Self.milliseconds(first.error.nanoseconds)), "
+        + "\(Self.milliseconds((last.ahead - first.ahead).nanoseconds)) more at the end"
     }
     drifts = ["clocks ahead of the driver's, in ms: \(clocks.joined(separator: "; "))"]
+    drifts += hosts.filter(\.clock.exceededDrift).map {
+      "the clock of \($0.machine.address) jumped or drifted by more than \(1_000_000 / HostClock.driftDivisor) ppm, so its times are inexact"
+    }
     for host in hosts { host.end() }
     scratch.remove()
   }
-}
-
-extension HostConnection {
-  /// Where processes there listen: a machine that others reach at another address does not have that itself.
-  var listeningAddress: String { machine.reachedAt == nil ? address : "0.0.0.0" }
 }

@@ -32,7 +32,7 @@ protocol Testbed: AnyObject {
   /// Sends a signal to a process that was started for somebody.
   func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd)
 
-  /// How the clock that somebody's process reads stands to this one's.
+  /// What is known by now of the clock that somebody's process reads.
   func clock(of end: NetworkEnd) -> HostClock
 
   /// Whether the machine on which somebody stands is lost, which is no fault of the process that ended with it.
