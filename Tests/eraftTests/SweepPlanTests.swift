@@ -98,6 +98,64 @@ struct SweepPlanTests {
     #expect(try FileManager.default.contentsOfDirectory(atPath: out).count == 4 + 3)
   }
 
+  private func runs(in directory: String) throws -> [String] {
+    try FileManager.default.contentsOfDirectory(atPath: directory).filter { $0.first?.isNumber == true }.sorted()
+  }
+
+  @Test("A sweep with more values keeps its complete runs under their new numbers")
+  func widened() throws {
+    let out = path("runs")
+    #expect(try sweep(spec, "--out", out, "--set", "sweep.seed=[2, 4]").code == .success)
+    let kept = try [identity("\(out)/1-seed-2"), identity("\(out)/2-seed-4")]
+    #expect(try sweep(spec, "--plan", out, "--set", "sweep.seed=1..10").code == .success)
+    #expect(try runs(in: out) == ["02-seed-2", "04-seed-4"])
+    #expect(try [identity("\(out)/02-seed-2"), identity("\(out)/04-seed-4")] == kept)
+    #expect(try sweep("--plan", out, "--gather").output.contains("missing: 1,3,5-10"))
+
+    // The run of a dropped value stays, and an outdated one is replaced rather than left beside the new one.
+    #expect(try sweep(spec, "--out", out, "--set", "sweep.seed=[4]", "--set", "duration=1s").code == .success)
+    #expect(try runs(in: out) == ["02-seed-2", "1-seed-4"])
+    #expect(try Manifest(directory: "\(out)/1-seed-4").spec.contains("duration: 1s"))
+  }
+
+  @Test("Runs whose names are equal but for their numbers change places")
+  func reordered() throws {
+    let out = path("runs")
+    let (first, second) = (String(repeating: "a", count: 60) + "1", String(repeating: "a", count: 60) + "2")
+    #expect(try sweep(spec, "--out", out, "--set", "sweep={name: [\(first), \(second)]}").code == .success)
+    let kept = try runs(in: out).map { try identity("\(out)/\($0)") }
+    #expect(try sweep(spec, "--plan", out, "--set", "sweep={name: [\(second), \(first)]}").code == .success)
+    #expect(try runs(in: out).map { try identity("\(out)/\($0)") } == kept.reversed())
+    #expect(try sweep("--plan", out, "--gather").code == .success)
+  }
+
+  @Test(
+    "Of the files beside a policy, logs, plots and specs invalidate no run",
+    arguments: [
+      ("sweep.log", false), ("policy.log", false), ("sweep.log.1", false), ("nohup.out", false), ("wider.yaml", false),
+      ("notes.txt", false), ("cost.png", false), (".policy.py.swp", false), ("policy.py", true), ("helper.py", true),
+      ("weights.npz", true), ("settings.yaml", true),
+    ])
+  func besidePolicy(name: String, invalidates: Bool) throws {
+    let policy = try scratch.file("policy.py", "open('settings.yaml'); open('policy.log', 'w')")
+    func checksums() throws -> [String] {
+      let choice = "policy={name: external, command: [python3, '\(policy)']}"
+      let timeout = "group.election_timeout=[1s, 2s]"
+      _ = try sweep(spec, "--plan", path("plan"), "--set", "system=geo-raft", "--set", timeout, "--set", choice)
+      return try SweepPlan(directory: path("plan")).tasks.map(\.checksum)
+    }
+    let before = try checksums()
+    _ = try scratch.file(name, "changed")
+    #expect((try checksums() != before) == invalidates)
+  }
+
+  @Test("A fault that had no target is remarked on")
+  func missedFault() throws {
+    let outcome = try sweep(
+      spec, "--out", path("runs"), "--set", "sweep.seed=[1]", "--set", "faults=[{at: 1s, restart: any}]")
+    #expect(outcome.output.contains { $0.contains("a fault was not injected: restart any at 1 s") }, "\(outcome)")
+  }
+
   @Test("An earlier run is replaced although a process of this number was killed over it", .timeLimit(.minutes(2)))
   func replacement() throws {
     let out = path("runs")
@@ -177,8 +235,10 @@ struct SweepPlanTests {
 
   @Test("An element of an array takes several tasks where there are too many")
   func script() throws {
-    let script = SlurmArray.script(program: "/bin/echo", directory: "/it's here", size: 3, count: 7)
-    for (element, tasks) in [("1", "1..3"), ("3", "7..7")] {
+    let elements = SlurmSubmission.divide([1, 2, 4, 5, 6, 9, 12], among: 3)
+    #expect(elements == [1...2, 4...5, 6...12])
+    let script = SlurmSubmission.script(program: "/bin/echo", directory: "/it's here", elements: elements)
+    for (element, tasks) in [("1", "1..2"), ("3", "6..12")] {
       let process = Process()
       let output = Pipe()
       process.executableURL = URL(fileURLWithPath: "/bin/sh")
@@ -234,7 +294,7 @@ struct SweepPlanTests {
     #expect(try arguments().contains("--array=1-4") && arguments().last == "--partition=long")
     let second = try submit()
     #expect(second.code == 0, "\(second)")
-    #expect(try arguments().contains("--array=3"))
+    #expect(try arguments().contains("--array=1-1"))
     _ = try sweep(spec, "--out", path("plain"))
     // This process is another program than the one that the array ran, and the table does not show it.
     #expect(try table(path("array")) == table(path("plain")))

@@ -1,12 +1,14 @@
 import Foundation
 import RaftBase
 
-/// A job array of Slurm that carries out the tasks of a sweep, by Slurm's own commands.
-struct SlurmArray {
-  /// The number of the job.
+/// A Slurm job array, queried and cancelled with Slurm's own commands.
+struct SlurmArray: Hashable {
+  /// The job ID.
   let job: String
+  /// The cluster that has the job; nil for the default one.
+  let cluster: String?
 
-  /// How many elements of an array are at work, and how many wait.
+  /// How many elements of an array are running, and how many are pending.
   struct Queue: Hashable {
     var running = 0
     var waiting = 0
@@ -14,91 +16,71 @@ struct SlurmArray {
     var isEmpty: Bool { running + waiting == 0 }
   }
 
-  /// Below the directory of the sweep: the number of the job that was submitted last.
-  private static func note(in directory: String) -> String { "\(directory)/\(SweepPlan.unfinished)/slurm-job" }
+  /// The form in which `sbatch --parsable` prints it.
+  var text: String { job + (cluster.map { ";\($0)" } ?? "") }
 
-  /// The array that is still at work on a sweep; nil when there is none.
-  init?(of directory: String) throws {
-    guard let data = FileManager.default.contents(atPath: Self.note(in: directory)) else { return nil }
-    job = Render.trimmed(String(decoding: data, as: UTF8.self))
-    guard job.allSatisfy(\.isWholeNumber), !job.isEmpty, try !queue().isEmpty else { return nil }
-  }
-
-  /// Submits the tasks with these numbers, of which at most `limit` are to be made at a time; `options` go to `sbatch` as
-  /// they are.
-  init(_ plan: SweepPlan, tasks: [Int], in directory: String, limit: Int?, options: [String], program: String) throws {
-    let directory = URL(fileURLWithPath: directory).path
-    let unfinished = "\(directory)/\(SweepPlan.unfinished)"
-    try FileManager.default.createDirectory(atPath: unfinished, withIntermediateDirectories: true)
-    let most = Self.mostElements
-    let size = (plan.tasks.count + most - 1) / most
-    // Where a sweep has more tasks than an array may have elements, each element takes several that follow each other.
-    let elements = Set(tasks.map { ($0 - 1) / size + 1 }).sorted()
-    let script = Self.script(program: program, directory: directory, size: size, count: plan.tasks.count)
-    let answer = try Self.run(
-      [
-        "sbatch", "--parsable", "--array=\(SweepTaskRange.text(elements))\(limit.map { "%\($0)" } ?? "")",
-        "--job-name=\(plan.name)", "--requeue",
-        "--output=\(unfinished.replacing("%", with: "%%"))/slurm-%A_%a.txt",
-      ] + options, input: script)
-    // With several clusters, the cluster's name follows the number.
-    job = String(Render.trimmed(answer).prefix { $0 != ";" })
-    guard !job.isEmpty, job.allSatisfy(\.isWholeNumber) else {
-      throw SweepRefusal("sbatch: found the answer '\(Render.trimmed(answer))', expected the number of a job")
-    }
-    try Data("\(job)\n".utf8).write(to: URL(fileURLWithPath: Self.note(in: directory)), options: .atomic)
-  }
-
-  /// What each element of the array does.
-  static func script(program: String, directory: String, size: Int, count: Int) -> String {
-    let command = "exec \(ShellWord.quoted(program)) sweep --plan \(ShellWord.quoted(directory)) --task"
-    guard size > 1 else { return "#!/bin/sh\n\(command) \"$SLURM_ARRAY_TASK_ID\"\n" }
-    return """
-      #!/bin/sh
-      last=$((SLURM_ARRAY_TASK_ID * \(size)))
-      first=$((last - \(size - 1)))
-      [ "$last" -le \(count) ] || last=\(count)
-      \(command) "$first..$last"
-
-      """
-  }
-
-  /// How many elements an array may have here.
-  private static var mostElements: Int {
-    let lines = ((try? run(["scontrol", "show", "config"])) ?? "").split(separator: "\n")
-    let line = lines.first { $0.hasPrefix("MaxArraySize") }
-    // The highest index is one less; the usual limit is 1001.
-    return max(1, (line?.split(separator: " ").last.flatMap { Int($0) } ?? 1_001) - 1)
-  }
+  var cancelCommand: [String] { ["scancel"] + Self.option(for: cluster) + [job] }
 
   /// How many elements have not ended.
   func queue() throws -> Queue {
-    let answer: String
+    let lines: [Substring]
     do {
-      answer = try Self.run(["squeue", "--noheader", "--array", "--jobs=\(job)", "--format=%t"])
+      lines = try Self.squeue(["--array", "--jobs=\(job)", "--format=%t"], on: cluster)
     } catch let error as SweepRefusal where error.description.contains("Invalid job id") {
       // Slurm forgets jobs some minutes after their end.
       return Queue()
     }
-    let states = answer.split(whereSeparator: \.isWhitespace)
+    let states = lines.filter { $0.wholeMatch(of: /[A-Z]{1,3}/) != nil }
     let running = states.count { $0 == "R" || $0 == "CG" }
     return Queue(running: running, waiting: states.count - running)
   }
 
   /// Ends all elements that have not ended.
-  func cancel() throws { _ = try Self.run(["scancel", job]) }
+  func cancel() throws { _ = try Self.run(cancelCommand) }
 
-  /// Runs a command of Slurm; what it answers.
-  private static func run(_ command: [String], input: String = "") throws -> String {
+  /// One of this user's jobs with a name that has not ended; nil if there is none.
+  static func find(named name: String, on clusters: String?) throws -> SlurmArray? {
+    var cluster: String?
+    for line in try squeue(["--user=\(getuid())", "--name=\(name)", "--format=%F"], on: clusters) {
+      if line.hasPrefix("CLUSTER: ") { cluster = String(line.dropFirst("CLUSTER: ".count)) }
+      if line.allSatisfy(\.isWholeNumber) { return SlurmArray(job: String(line), cluster: cluster ?? clusters) }
+    }
+    return nil
+  }
+
+  static func option(for clusters: String?) -> [String] { clusters.map { ["--clusters=\($0)"] } ?? [] }
+
+  private static func squeue(_ options: [String], on clusters: String?) throws -> [Substring] {
+    try run(["squeue", "--noheader", "--all"] + option(for: clusters) + options).split(whereSeparator: \.isNewline)
+  }
+
+  /// Runs a Slurm command and returns its output.
+  static func run(_ command: [String], input: String = "") throws -> String {
+    // The user's defaults for these commands are filters, which would hide a running job or show one that has ended.
+    let unset = ProcessInfo.processInfo.environment.keys.filter { $0.hasPrefix("SQUEUE_") || $0.hasPrefix("SCANCEL_") }
+    let prefix = unset.isEmpty || command[0] == "sbatch" ? [] : ["env"] + unset.flatMap { ["-u", $0] }
     let result: ChildProcess.Result
     do {
-      result = try ChildProcess.run(command, input: input, usualSignals: [SIGINT, SIGTERM, SIGPIPE])
+      result = try ChildProcess.run(prefix + command, input: input, usualSignals: [SIGINT, SIGTERM, SIGPIPE])
     } catch {
       throw SweepRefusal("\(error); --slurm needs the commands of Slurm")
     }
     guard result.end == .exit(code: 0) else {
-      throw SweepRefusal("\(command[0]): \(result.end): \(Render.trimmed(result.errors))")
+      // A site's wrapper may give its reason on standard output.
+      let reason = (result.errors + "\n" + result.output).split(whereSeparator: \.isNewline).joined(separator: "; ")
+      throw SweepRefusal("\(command[0]): \(result.end): \(reason)")
     }
     return result.output
+  }
+}
+
+extension SlurmArray {
+  /// The job in the output of `sbatch`, which a site's wrapper may surround with other lines; nil unless there is exactly one.
+  init?(sbatchOutput output: String) {
+    let jobs = output.split(whereSeparator: \.isNewline).compactMap {
+      $0.wholeMatch(of: /\s*(?:Submitted batch job )?(\d+)(?:(?:;| on cluster )(\S+))?\s*/)
+    }
+    guard jobs.count == 1 else { return nil }
+    self.init(job: String(jobs[0].1), cluster: jobs[0].2.map(String.init))
   }
 }

@@ -5,8 +5,8 @@ struct SlurmWatch {
   let plan: SweepPlan
   let directory: String
   let array: SlurmArray
-  /// Seconds between two looks at the queue, which all users of a cluster share.
-  var period = 5.0
+  /// The longest time between two queries, in seconds: all users of a cluster share its controller.
+  private static let longestPeriod = 5.0
 
   /// How the wait ended.
   enum End: Hashable {
@@ -19,6 +19,7 @@ struct SlurmWatch {
   func wait(isInterrupted: () -> Bool, progress: (SweepProgress) -> Void) -> End {
     var results = plan.results(in: directory)
     let kept = results.count(where: \.isComplete)
+    var period = 0.5
     while true {
       // The queue first: what is complete when it is empty stays so.
       let queue = Result { try array.queue() }
@@ -30,6 +31,7 @@ struct SlurmWatch {
           kept: Double(kept) / count, remark: Self.remark(queue)))
       if case .success(let queue) = queue, queue.isEmpty { return .done }
       let next = Date(timeIntervalSinceNow: period)
+      period = min(period * 2, Self.longestPeriod)
       while Date() < next {
         if isInterrupted() { return .interrupted }
         usleep(100_000)

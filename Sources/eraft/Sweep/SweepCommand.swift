@@ -235,14 +235,12 @@ struct SweepCommand: ParsableCommand {
     _ seconds: () -> Double, _ ask: (String) -> String?
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
-    let open = zip(plan.tasks, plan.results(in: directory)).filter { !$1.isComplete }.map(\.0.number)
-    var notes: [String] = []
+    let submission = SlurmSubmission(
+      plan: plan, directory: directory, limit: jobs, options: sbatch, program: RunCommand.executable)
+    var (notes, errors) = ([String](), [String]())
     var wasInterrupted = false
-    if !open.isEmpty {
-      // A second command for the same sweep waits for the jobs of the first.
-      let array =
-        try SlurmArray(of: directory)
-        ?? SlurmArray(plan, tasks: open, in: directory, limit: jobs, options: sbatch, program: RunCommand.executable)
+    // A second command for the same sweep waits for the jobs of the first, and then submits what they left.
+    while !wasInterrupted, let (array, elements) = try submission.findOrSubmit() {
       let watch = SlurmWatch(plan: plan, directory: directory, array: array)
       wasInterrupted = watch.wait(isInterrupted: isInterrupted, progress: progress) == .interrupted
       if wasInterrupted {
@@ -252,13 +250,18 @@ struct SweepCommand: ParsableCommand {
           notes.append("job \(array.job) was cancelled")
         } else {
           notes.append(
-            "job \(array.job) goes on; the same command waits for it again, and scancel \(array.job) ends it")
+            "job \(array.job) goes on; the same command waits for it again, and \(array.cancelCommand.joined(separator: " ")) ends it"
+          )
         }
+      } else if let elements {
+        errors = submission.failures(of: array, elements: elements)
+        break
       }
     }
     var outcome = try SweepReport.gather(plan, plan.results(in: directory), in: directory)
       .outcome(wallSeconds: seconds(), wasInterrupted: wasInterrupted)
     outcome.output += notes
+    outcome.errors += errors
     return outcome
   }
 }

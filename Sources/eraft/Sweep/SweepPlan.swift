@@ -31,11 +31,12 @@ struct SweepPlan: Hashable {
     program = try Self.ownProgram.get()
     axes = sweep.axes.map(\.name)
     let names = SweepNaming.names(of: sweep)
+    var policies = PolicyInputs()
     tasks = sweep.runs.indices.map { place in
       let run = sweep.runs[place]
       return SweepTask(
         number: run.number, run: names[place], values: run.choices.map(\.label), seed: run.spec.seed,
-        checksum: Self.checksum(specs[place] + Self.policyFiles(of: run.spec)))
+        checksum: Self.checksum(specs[place] + Self.policyFiles(of: run.spec, &policies)))
     }
   }
 
@@ -54,23 +55,9 @@ struct SweepPlan: Hashable {
     return sum.hexadecimal
   }
 
-  /// What a policy that is a command of its own depends on, as far as one can see: the files that the command names and those
-  /// beside them, by length and time. Who edits a policy wants its runs anew.
-  private static func policyFiles(of spec: ExperimentSpec) -> String {
+  private static func policyFiles(of spec: ExperimentSpec, _ policies: inout PolicyInputs) -> String {
     guard case .external(let command, _, _) = spec.policy.choice else { return "" }
-    let files = FileManager.default
-    var lines: [String] = []
-    for word in command {
-      var isDirectory: ObjCBool = false
-      guard files.fileExists(atPath: word, isDirectory: &isDirectory), !isDirectory.boolValue else { continue }
-      let directory = URL(fileURLWithPath: word).deletingLastPathComponent().path
-      for name in ((try? files.contentsOfDirectory(atPath: directory)) ?? []).sorted() {
-        var facts = stat()
-        guard stat("\(directory)/\(name)", &facts) == 0, facts.st_mode & S_IFMT == S_IFREG else { continue }
-        lines.append("\(name) \(facts.st_size) \(facts.st_mtim.tv_sec).\(facts.st_mtim.tv_nsec)")
-      }
-    }
-    return lines.joined(separator: "\n")
+    return policies.fingerprint(of: command)
   }
 
   // MARK: The directory
@@ -87,6 +74,7 @@ struct SweepPlan: Hashable {
     let table = "\(directory)/\(SweepTable.fileName)"
     if files.fileExists(atPath: table) { try files.removeItem(atPath: table) }
     let old = try? SweepPlan(directory: directory)
+    try plan.renameRuns(in: directory, specs: texts, after: old)
     if fresh {
       // What makes a run one of this sweep; the run itself is replaced when it is made.
       for task in plan.tasks { try? files.removeItem(atPath: "\(directory)/\(task.run)/\(SweepMeasures.fileName)") }

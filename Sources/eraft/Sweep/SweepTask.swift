@@ -31,7 +31,7 @@ struct SweepTask: Hashable, Sendable {
   private func reasonPath(in directory: String) -> String { "\(directory)/\(SweepPlan.unfinished)/\(run).error" }
 
   /// What the results of this task are known by: those of another spec or program are not its own.
-  private func identity(in plan: SweepPlan) -> String { "\(checksum)-\(plan.program)" }
+  func identity(in plan: SweepPlan) -> String { "\(checksum)-\(plan.program)" }
 
   /// What became of it so far; `isPresent` says whether there is a directory of its name.
   func result(of plan: SweepPlan, in directory: String, isPresent: Bool = true) -> SweepResult {
