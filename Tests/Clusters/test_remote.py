@@ -1,0 +1,228 @@
+"""Experiments over a real sshd."""
+
+import itertools
+import json
+import os
+import re
+import shutil
+import signal
+import time
+from pathlib import Path
+
+import pytest
+
+from lab import ERAFT, LIBRARIES, TOOLS, wait_until
+
+#: Most tests share it, so that the program is copied once.
+DIRECTORY = '~/my  dir/it\'s $(touch X) "q" 100% a\\b:c!'
+OLD_GLIBC = TOOLS.parent / "glibc-2.34"
+OWN_PROCESSES = ["unshare", "--pid", "--fork", "--mount-proc"]
+SPEC = {
+    "name": "two",
+    "world": "remote",
+    "duration": "3s",
+    "warmup": "1s",
+    "sites": ["us-east-1", "us-west-2"],
+    "group": {"voters": {"us-east-1": 2, "us-west-2": 1}},
+    "workload": [{"mix": "ycsb-a", "rate": "20/s", "keys": {"count": 2}}],
+}
+
+
+class Hosts:
+    """Servers whose users are root under other names, with one home directory."""
+
+    def __init__(self, lab):
+        self.lab = lab
+        self.home = lab.directory / "home"
+        self.config = lab.directory / "ssh config"
+        self._numbers = itertools.count(23000)
+        self.home.mkdir()
+        (self.home / ".bashrc").write_text('echo "Welcome"; echo "up 3 days"; printf "no newline"\n')
+        users = {"plain": "/bin/sh", "noisy": "/bin/bash", "tcsh": TOOLS / "bin/tcsh"}
+        lab.extend(
+            "/etc/passwd",
+            "sshd:x:60000:65534::/run/sshd:/bin/false\n"
+            + "".join(f"{user}:*:0:0::{self.home}:{shell}\n" for user, shell in users.items()),
+        )
+        lab.extend("/etc/hosts", "\n127.0.0.2 four.test\n::1 six.test\n")
+        lab.run("mkdir", "-m", "755", "/run/sshd")
+        lab.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "key")
+        self.config.write_text(
+            f"IdentityFile {lab.directory}/key\nIdentitiesOnly yes\nUserKnownHostsFile /dev/null\n"
+            "StrictHostKeyChecking no\nKexAlgorithms curve25519-sha256\n"
+        )
+        self.usual = self.server()
+
+    def server(self, *settings, jump=None, wrapper=()):
+        """Start an sshd and return its alias."""
+        port = next(self._numbers)
+        key, log = self.lab.directory / "key", self.lab.directory / f"sshd-{port}.log"
+        own = [f"ListenAddress 127.0.0.1:{port}", f"HostKey {key}", f"AuthorizedKeysFile {key}.pub", "PidFile none"]
+        options = [f"-o{setting}" for setting in (*own, "StrictModes no", *settings)]
+        command = [*wrapper, TOOLS / "usr/sbin/sshd", "-D", "-e", "-f", os.devnull, *options]
+        self.last_server = self.lab.start(*command, env={"LD_LIBRARY_PATH": str(LIBRARIES)}, log=log)
+        wait_until(lambda: "listening" in log.read_text())
+        with self.config.open("a") as file:
+            file.write(f"Host h{port}\nHostName 127.0.0.1\nPort {port}\nUser plain\nProxyJump {jump or 'none'}\n")
+        return f"h{port}"
+
+    def command(self, *machines, directory=DIRECTORY, **keys):
+        """The command that runs `SPEC`, changed by `keys`, on machines that alternate between its sites."""
+        spec = SPEC | keys
+        listed = [
+            {"site": site} | (machine if isinstance(machine, dict) else {"address": machine})
+            for machine, site in zip(machines, itertools.cycle(spec["sites"]))
+        ]
+        spec["hosts"] = {"ssh_config": str(self.config), "directory": directory, "machines": listed}
+        self.out = self.lab.directory / f"run {next(self._numbers)}"
+        self.out.with_suffix(".yaml").write_text(json.dumps(spec))
+        return [ERAFT, "run", self.out.with_suffix(".yaml"), "--out", self.out]
+
+    def run(self, *machines, code=0, **keys):
+        output = self.lab.run(*self.command(*machines, **keys), code=code)
+        assert code != 0 or "verdict: pass" in output
+        return output
+
+
+@pytest.fixture(scope="module")
+def hosts(lab):
+    return Hosts(lab)
+
+
+def test_login_shells_directories_and_site_names(hosts):
+    sites = {"sites": ["utah", "clemson"], "group": {"voters": {"utah": 2, "clemson": 1}}}
+    hosts.run(f"noisy@{hosts.usual}", f"tcsh@{hosts.usual}", **sites)
+    assert "clemson,utah," in (hosts.out / "measured-links.csv").read_text()
+    assert not list(hosts.home.rglob("X"))
+    assert not list(hosts.home.rglob("run-*"))
+
+
+def test_reached_at_is_a_name_or_an_ipv6_address(hosts):
+    addresses = ["four.test", "::1", "six.test"]
+    hosts.run(*({"address": hosts.usual, "reached_at": address} for address in addresses))
+
+
+def test_a_name_that_does_not_resolve_is_named(hosts):
+    output = hosts.run(hosts.usual, {"address": hosts.usual, "reached_at": "nowhere.test"}, code=1)
+    assert "cannot resolve nowhere.test" in output
+
+
+def test_24_hosts_behind_one_jump_host(hosts):
+    jump = hosts.server()
+    hosts.run(*[hosts.server("MaxStartups 100", jump=jump)] * 24)
+    assert "MaxStartups" not in (hosts.lab.directory / f"sshd-{jump[1:]}.log").read_text()
+
+
+def test_two_sessions_per_connection(hosts):
+    server = hosts.server("MaxSessions 2")
+    hosts.run(server, server, faults=[{"at": "1s", "crash": "us-east-1.0", "restart_after": "100ms"}])
+    faults = (hosts.out / "faults.csv").read_text()
+    assert ",injected," in faults
+    assert ",failed," not in faults
+
+
+@pytest.mark.parametrize("setting", ["AllowTcpForwarding no", "MaxSessions 1"])
+def test_a_restriction_fails_before_the_run_with_host_and_cause(hosts, setting):
+    server = hosts.server(setting)
+    output = hosts.run(hosts.usual, server, code=1)
+    assert re.search(f"{server}: .*{setting.split()[0]}", output)
+    assert "verdict" not in output
+
+
+def test_a_partition_that_reaches_no_node_is_remarked_on(hosts):
+    # As if the forwarded ports had been closed after the check.
+    wrapper = hosts.lab.directory / "no-forwarding/ssh"
+    wrapper.parent.mkdir()
+    wrapper.write_text(f'#!/bin/sh\ncase "$*" in *"-O forward"*) exit 0 ;; esac\nexec {shutil.which("ssh")} "$@"\n')
+    wrapper.chmod(0o755)
+    faults = [{"at": "1s", "partition": [["us-east-1"], ["us-west-2"]]}]
+    command = hosts.command(hosts.usual, hosts.usual, faults=faults)
+    output = hosts.lab.run(*command, env={"PATH": f"{wrapper.parent}:{os.environ['PATH']}"})
+    assert "remark: a network fault was not injected" in output
+
+
+DRIFT = """
+#define _GNU_SOURCE
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+int clock_gettime(clockid_t clock, struct timespec *time) {
+  if (syscall(SYS_clock_gettime, clock, time) != 0) return -1;
+  if (clock != CLOCK_MONOTONIC) return 0;
+  long long now = time->tv_sec * 1000000000LL + time->tv_nsec;
+  now += (now - SINCE) * PPM / 1000000;
+  *time = (struct timespec){now / 1000000000, now % 1000000000};
+  return 0;
+}
+"""
+
+
+@pytest.mark.parametrize("ppm", [-900, 900])
+def test_clock_drift_causes_no_violation(hosts, ppm):
+    library = hosts.lab.directory / f"drift{ppm}.so"
+    library.with_suffix(".c").write_text(DRIFT)
+    values = [f"-DPPM={ppm}", f"-DSINCE={time.monotonic_ns()}LL"]
+    hosts.lab.run(shutil.which("cc") or "clang", "-shared", "-fPIC", *values, "-o", library, library.with_suffix(".c"))
+    workload = [{"mix": "ycsb-a", "rate": "200/s", "keys": {"count": 1}}]
+    output = hosts.run(hosts.usual, hosts.server(f"SetEnv LD_PRELOAD={library}"), duration="8s", workload=workload)
+    assert "jumped or drifted" not in output
+    hosts.lab.run(ERAFT, "check", hosts.out)
+
+
+def test_a_run_on_another_machine_removes_only_abandoned_files_from_a_shared_home(hosts):
+    other = hosts.server(wrapper=OWN_PROCESSES)
+    first = hosts.lab.start(*hosts.command(hosts.usual, hosts.usual, duration="1h"))
+    try:
+        base = hosts.home / DIRECTORY[2:]
+        wait_until(lambda: len(list(base.glob("run-*/clients-*/pid"))) == 2)
+        live = list(base.glob("run-*"))
+        (base / "run-abandoned").mkdir()
+        (base / "run-abandoned/heartbeat").touch()
+        long_ago = time.time() - 3600
+        for path in [*live, *base.glob("run-*/*")]:
+            os.utime(path, (long_ago, long_ago))
+        wait_until(lambda: all(beat.stat().st_mtime > long_ago + 1 for run in live for beat in run.glob("heartbeat")))
+        hosts.run(other, other)
+        assert sorted(base.glob("run-*")) == sorted(live)
+    finally:
+        os.killpg(first.pid, signal.SIGINT)
+        hosts.lab.finish(first)
+
+
+def test_a_lost_machine_is_remarked_on(hosts):
+    doomed = {"address": hosts.server(wrapper=OWN_PROCESSES), "roles": ["voter"]}
+    # The pause shows that the run has begun.
+    faults = [{"every": "1s", "pause": "us-west-2.0", "for": "1h"}]
+    driver = hosts.lab.start(*hosts.command(hosts.usual, hosts.usual, doomed, duration="2h", faults=faults))
+    wait_until(lambda: "(stopped)" in hosts.lab.run("sh", "-c", "cat /proc/[0-9]*/status", code=None))
+    os.killpg(hosts.last_server.pid, signal.SIGKILL)
+    wait_until(lambda: doomed["address"] not in hosts.lab.run("sh", "-c", "cat /proc/[0-9]*/cmdline", code=None))
+    os.killpg(driver.pid, signal.SIGINT)
+    output = hosts.lab.finish(driver)
+    for abandoned in list(hosts.home.rglob("run-*")):
+        shutil.rmtree(abandoned)
+    assert f"the machine {doomed['address']} was lost" in output
+
+
+@pytest.mark.skipif(not OLD_GLIBC.exists(), reason="scripts/setup-cluster-tools.sh needs micromamba for glibc 2.34")
+def test_a_host_with_glibc_2_34(hosts):
+    # A root file system with that C library and the few commands that the driver uses.
+    lab, root = hosts.lab, hosts.lab.directory / "old-root"
+    names = ["sh", "cat", "chmod", "df", "head", "mkdir", "mv", "rm", "sha256sum", "tail", "uname"]
+    commands = [shutil.which(name) for name in names]
+    shutil.copytree(OLD_GLIBC, root / "lib64")
+    for directory in ["bin", "proc", "dev", "etc", "usr"]:
+        (root / directory).mkdir()
+    (root / "usr/lib64").symlink_to("../lib64")
+    (root / "etc/hosts").write_text("127.0.0.2 four.test\n")
+    for command in commands:
+        shutil.copy(command, root / "bin")
+    for library in map(Path, re.findall(r"=> (\S+)", lab.run("ldd", *commands))):
+        if not (root / "lib64" / library.name).exists():
+            shutil.copy(library, root / "lib64")
+    mounts = 'mkdir $1 && mount --bind "$0" $1 && mount --rbind /proc $1/proc && mount --rbind /dev $1/dev'
+    lab.run("sh", "-c", mounts, root, "/run/old")
+    server = hosts.server("ChrootDirectory /run/old")
+    assert "version 2.34" in lab.run("ssh", "-F", hosts.config, server, "/lib64/ld-linux* --version")
+    faults = [{"at": "1s", "crash": "us-east-1.0", "restart_after": "100ms"}]
+    hosts.run(server, {"address": server, "reached_at": "four.test"}, directory="/cache", faults=faults)
