@@ -51,7 +51,7 @@ SHELL_SOURCES := $(shell grep -lE '^\#!.*sh$$' scripts/* packaging/* .ci/run 2>/
 
 say = @printf '\n== %s\n' "$(1)"
 
-.PHONY: help ready run netns plots reproduce policies check clients build test test-swift test-python bench fuzz mutants model sanitize lint docs clean system python install uninstall package
+.PHONY: help ready run netns plots reproduce policies check clients build test test-swift test-python test-clusters bench fuzz mutants model sanitize lint docs clean system python install uninstall package
 
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -129,7 +129,7 @@ package: $(if $(filter command,$(origin ERAFT)),,build) $(if $(wildcard $(PYTHON
 	$(call say,Packaging $(ERAFT))
 	@ERAFT='$(ERAFT)' PYTHON='$(PYTHON)' packaging/package.sh
 
-test: test-swift test-python ## Run all tests, Swift and Python.
+test: test-swift test-python test-clusters ## Run all tests, Swift and Python.
 
 test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 	$(call say,Testing the Swift modules)
@@ -141,6 +141,12 @@ test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 test-python: python ## Run only the Python tests.
 	$(call say,Testing the analysis)
 	@cd analysis && ../$(PYTHON) -m pytest $(PYTEST_ARGS)
+
+test-clusters: build python ## Test the remote world and sweeps against a private sshd and Slurm (needs root).
+	$(call say,Testing with sshd and Slurm)
+	@if ((EUID == 0)) && command -v apt-get >/dev/null; then \
+	  scripts/setup-cluster-tools.sh; $(PYTHON) -m pytest -q Tests/Clusters; \
+	else echo 'skipped: needs root and apt'; fi
 
 bench: system ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
 	$(call say,Benchmarking on this machine)
@@ -187,6 +193,8 @@ lint: python ## Check the format and the style of all sources.
 	@cd analysis && ../$(PYTHON) -m ruff check --config pyproject.toml ../Tests/RedisClients
 	@cd analysis && ../$(PYTHON) -m ruff format --check --config pyproject.toml ../Tests/RedisClients
 	@cd analysis && ../$(PYTHON) -m mypy --ignore-missing-imports ../Tests/RedisClients
+	@$(PYTHON) -m ruff check Tests/Clusters
+	@$(PYTHON) -m ruff format --check Tests/Clusters
 	$(call say,Checking the links between pages)
 	@$(PYTHON) scripts/check_links.py $$(git ls-files '*.md')
 	$(call say,Checking shell scripts)

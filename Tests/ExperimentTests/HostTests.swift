@@ -118,4 +118,49 @@ import Testing
       #expect(throws: SpecRefusal.self) { try SpecLoader.parse(text, overrides: [override]) }
     }
   }
+
+  private func load(hostsFile text: String) throws -> LoadedSpec {
+    let folder = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-hosts-\(UUID())").path
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    try spec("hosts: {directory: /data}").write(toFile: "\(folder)/spec.yaml", atomically: true, encoding: .utf8)
+    try text.write(toFile: "\(folder)/hosts.json", atomically: true, encoding: .utf8)
+    return try SpecLoader.load(path: "\(folder)/spec.yaml", hosts: "\(folder)/hosts.json")
+  }
+
+  private func reply(_ instances: (id: Int, state: String, zone: String)...) -> String {
+    let list = instances.map { id, state, zone in
+      """
+      {"InstanceId": "i-\(id)", "State": {"Code": 0, "Name": "\(state)"}, "Placement": {"AvailabilityZone": "\(zone)"},
+       \(state == "running" ? "\"PublicIpAddress\": \"203.0.113.\(id)\"," : "") "PrivateIpAddress": "10.0.0.\(id)",
+       "VpcId": "vpc-\(zone.dropLast())", "Tags": [{"Key": "Name", "Value": "a } { b"}]}
+      """
+    }
+    return "{\n  \"Reservations\": [{\"Groups\": [], \"Instances\": [\(list.joined(separator: ","))]}]\n}\n"
+  }
+
+  @Test(arguments: [false, true])
+  func theOutputOfDescribeInstancesIsReadUnedited(asList: Bool) throws {
+    let replies = [
+      reply((1, "running", "us-east-1a"), (2, "stopped", "us-east-1b")), reply(), reply((3, "running", "us-west-2c")),
+      reply((4, "running", "eu-west-1a")),
+    ]
+    let loaded = try load(hostsFile: asList ? "[\(replies.joined(separator: ","))]" : replies.joined())
+    let machines = loaded.spec.hosts.machines
+    #expect(machines.map(\.address) == ["203.0.113.1", "203.0.113.3"] && machines.map(\.site) == loaded.spec.sites)
+    #expect(machines.allSatisfy { $0.reachedAt == $0.address } && loaded.spec.hosts.directory == "/data")
+    #expect(
+      loaded.warnings.map(\.message) == [
+        "skipped the instances i-2 (stopped), i-4 (eu-west-1a is at none of the spec's sites)"
+      ])
+  }
+
+  @Test func aQueryMayPrintZonesAndStoppedInstances() throws {
+    let loaded = try load(
+      hostsFile: """
+        [{"address": "a", "site": "us-east-1a"}, {"address": null, "reached_at": null, "site": "us-east-1b"},
+         {"address": "b", "site": "us-west-2c"}]
+        """)
+    #expect(loaded.spec.hosts.machines.map(\.site) == ["us-east-1", "us-west-2"] && loaded.warnings.count == 1)
+  }
 }

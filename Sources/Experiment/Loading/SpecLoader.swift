@@ -46,7 +46,7 @@ package enum SpecLoader {
   ) throws(SpecRefusal) -> LoadedSpec {
     let reading = file.reading(policies: policies)
     var root = tree(file.bytes, overrides: overrides, seed: seed, reading)
-    if let hosts, let whole = root { root = put(hosts, into: whole, reading) }
+    if let hosts, let whole = root { root = HostsFile.merge(hosts, into: whole, reading) }
     let spec = root.flatMap { Self.spec(of: $0, reading) }
     let problems = reading.sortedProblems
     let errors = problems.filter { $0.severity == .error }
@@ -87,24 +87,6 @@ package enum SpecLoader {
           .apply(to: &root, reading: reading) == true
       else { return nil }
     }
-    return root
-  }
-
-  /// The values of a spec with the machines that a file lists, which may be a mapping with the key `hosts`, too.
-  private static func put(_ file: SpecFile, into root: SpecNode, _ reading: SpecReading) -> SpecNode? {
-    let place = SpecPlace.file(file.source)
-    guard let text = try? UserText(file.bytes).string else {
-      reading.refuse("hosts", at: place, "found a file that is no text, expected a list of machines")
-      return nil
-    }
-    let found = SpecDocument.read(
-      text, reading: reading, place: { SpecPlace.line(file.source, line: $0, column: $1) })
-    guard let found else { return nil }
-    let hosts = found.entries?.first { $0.key == "hosts" }?.value ?? found
-    var root = root
-    var entries = (root.entries ?? []).filter { $0.key != "hosts" }
-    entries.append(SpecNode.Entry(key: "hosts", keyPlace: place, value: hosts))
-    root.content = .mapping(entries)
     return root
   }
 
