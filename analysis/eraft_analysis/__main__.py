@@ -1,5 +1,6 @@
 """Lets `python -m eraft_analysis` start the command line, and says what to do where a package is missing."""
 
+import os
 import sys
 
 
@@ -8,7 +9,16 @@ def start() -> int:
     try:
         from eraft_analysis.cli import main
 
-        return main()
+        code = main()
+        # Inside the handler: the flush at exit would report a closed pipe as an error.
+        sys.stdout.flush()
+        return code
+    except BrokenPipeError:
+        # The reader, such as `head`, has what it wants. 141 is a shell's code for SIGPIPE.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        return 141
+    except KeyboardInterrupt:
+        return 130
     except ModuleNotFoundError as error:
         if error.name is None or error.name.startswith("eraft_analysis"):
             raise

@@ -6,7 +6,7 @@ from matplotlib.axes import Axes
 
 from eraft_analysis import frame, theme
 from eraft_analysis.alike import State
-from eraft_analysis.comparison import Comparison, world_of
+from eraft_analysis.comparison import Comparison
 from eraft_analysis.run import Election, Run
 from eraft_analysis.timeline import Clock
 
@@ -24,6 +24,8 @@ def account(comparison: Comparison) -> list[str]:
     seconds = [comparison.compared(number) for number in range(len(names))]
     told = f"{seconds[0]:,.1f}" if len(names) == 2 else ", ".join(f"{part:,.1f}" for part in seconds)
     why = "in which the same sites led and the same faults were at work"
+    if not comparison.is_matched:
+        why = "whichever sites led; eraft plot compares systems over seeds"
     lines.append(f"compared: {told} of {total:,.1f} s after the warm-up, {why}")
     if len(names) == 2:
         lines += [f"left out: {start:,.1f} to {end:,.1f} s: {why}" for start, end, why in _left_out(comparison, names)]
@@ -35,18 +37,24 @@ def account(comparison: Comparison) -> list[str]:
 def run_names(comparison: Comparison) -> list[str]:
     """A name for each run, as short as tells them apart."""
     runs = comparison.runs
+    pools = [pool.name for pool in comparison.pools for _ in pool.runs]
     for names in (
-        [world_of(run) for run in runs],
-        [f"{world_of(run)}, seed {run.manifest.seed}" for run in runs],
+        pools,
+        [f"{pool}, seed {run.manifest.seed}" for pool, run in zip(pools, runs, strict=True)],
     ):
         if len(set(names)) == len(names):
             return names
     return [f"{run.path.name} ({number})" for number, run in enumerate(runs, start=1)]
 
 
+def site_colours(comparison: Comparison) -> dict[str, str]:
+    """The colours that the sites have in the first run's own figures."""
+    return theme.colours(list(dict.fromkeys(site for run in comparison.runs for site in run.site_numbers)))
+
+
 def strip(panel: Axes, comparison: Comparison) -> None:
     """Draw who led when, a row for each run; pale where it is not compared."""
-    colours = theme.colours(comparison.pools[0].sites)
+    colours = site_colours(comparison)
     names = run_names(comparison)
     clock = Clock.of(max((span.end for span in comparison.spans), default=1.0))
     for span in comparison.spans:

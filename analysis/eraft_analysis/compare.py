@@ -1,13 +1,14 @@
 """Runs of one spec side by side, such as simulated, local and netns ones: a table, and one figure over the other.
 
-Two runs are held against each other. Of more, those of one spec and world are pooled, whatever their seeds. Latencies
-are compared for the spans in which the same sites led and the same faults were at work.
+Runs that differ only in their seeds are pooled. Across worlds, latencies are compared for the spans in which the same
+sites led and the same faults were at work.
 """
 
 from __future__ import annotations
 
 import csv
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,7 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
 from eraft_analysis import account, frame, theme
+from eraft_analysis.cells import escaped
 from eraft_analysis.comparison import Comparison, Pool, Row, comparisons, rows
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.figures.windows import log_numbers
@@ -67,7 +69,7 @@ def write_csv(compared: Sequence[Comparison], path: Path) -> None:
                         seconds = (
                             f"{sum(map(comparison.compared, comparison.places(number))):.6f}" if row.operation else ""
                         )
-                        writer.writerow([*place, *numbers, seconds])
+                        writer.writerow([*(escaped(str(cell)) for cell in place), *numbers, seconds])
     except OSError as error:
         raise AnalysisError(f"{path}: cannot be written: {error.strerror}") from error
 
@@ -89,15 +91,19 @@ def draw_comparisons(compared: Sequence[Comparison], out: Path, formats: Sequenc
 def figure(comparison: Comparison) -> Figure:
     """Make the figure: a panel for each operation, a colour for each site, a dash for each pool."""
     pools, operations = comparison.pools, comparison.operations
-    if not operations:
-        names = " and ".join(str(run.path) for pool in pools for run in pool.runs)
-        raise AnalysisError(f"{names}: no operation ended well in {'both' if len(pools) == 2 else 'all'}")
+    title = _title(comparison)
+    if not comparison.has_latencies:
+        comparison = replace(comparison, is_matched=False)
+        title = "Latency of the whole runs, which never had the same leaders and faults"
+    if not comparison.has_latencies:
+        names = " and ".join(str(run.path) for run in comparison.runs)
+        raise AnalysisError(f"{names}: nothing to draw: their latency.csv files share no kind of successful operation")
     made = Figure(figsize=(theme.WIDTH, 3.9 + 0.2 * len(comparison.runs)), layout="constrained")
-    made.suptitle(_title(comparison), x=0.012, ha="left", fontsize=10, fontweight="bold")
+    made.suptitle(title, x=0.012, ha="left", fontsize=10, fontweight="bold")
     above, below = made.subfigures(2, 1, height_ratios=[0.2 * len(comparison.runs) + 0.55, 2.9])
     account.strip(above.subplots(), comparison)
     panels = below.subplots(1, len(operations), sharey=True, squeeze=False)[0]
-    colours = theme.colours(pools[0].sites)
+    colours = account.site_colours(comparison)
     styles = list(_TWO) if len(pools) == 2 else [_MORE[number % len(_MORE)] for number in range(len(pools))]
     for panel, operation in zip(panels, operations, strict=True):
         for number, style in enumerate(styles):
@@ -110,7 +116,7 @@ def figure(comparison: Comparison) -> Figure:
                     )
         frame.panel_title(panel, operation)
         if not panel.has_data():
-            frame.say_no_data(panel, "Nothing alike enough to compare")
+            frame.say_no_data(panel, "No operation to compare")
             continue
         panel.set_xscale("log")
         log_numbers(panel.xaxis)
@@ -127,7 +133,7 @@ def figure(comparison: Comparison) -> Figure:
 
 def _title(comparison: Comparison) -> str:
     runs = comparison.runs
-    if len(runs) == 2:
+    if len(runs) == 2 and runs[0].manifest.label != runs[1].manifest.label:
         return f"Latency: {' and '.join(run.manifest.label for run in runs)}"
     return f"Latency: {comparison.spec}, {len(runs)} runs"
 

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 import numpy as np
 import polars as pl
 
+from eraft_analysis import labels
 from eraft_analysis.alike import Span, spans
 from eraft_analysis.reproduce.statistics import Interval, interval
 from eraft_analysis.run import ALL, Run
@@ -21,7 +22,7 @@ _SHARES = (0.5, 0.95)
 
 @dataclass(frozen=True)
 class Pool:
-    """Runs that count as one: all of one spec in one world, or a single run."""
+    """Runs that count as one: all that differ only in their seeds, or a single run."""
 
     name: str
     runs: tuple[Run, ...]
@@ -60,6 +61,8 @@ class Comparison:
 
     spec: str
     pools: tuple[Pool, ...]
+    #: Whether only spans with the same leaders and faults count. Different systems differ in those by design.
+    is_matched: bool = True
 
     @property
     def runs(self) -> list[Run]:
@@ -69,7 +72,14 @@ class Comparison:
     @cached_property
     def spans(self) -> list[Span]:
         """The time after the warm-up, cut where a run changes who leads or which faults are at work."""
-        return spans([pool.runs for pool in self.pools])
+        found = spans([pool.runs for pool in self.pools])
+        return found if self.is_matched else [replace(span, kept=(True,) * len(span.kept)) for span in found]
+
+    @property
+    def has_latencies(self) -> bool:
+        """Whether any operation is compared."""
+        pools = range(len(self.pools))
+        return any(len(self.weighted_latencies(pool, name, None)) for pool in pools for name in self.operations)
 
     @cached_property
     def _intervals(self) -> list[list[tuple[float, float]]]:
@@ -136,19 +146,25 @@ class Row:
 
 
 def comparisons(runs: Sequence[Run]) -> list[Comparison]:
-    """Put runs beside each other: two as they are, more by spec and world; runs of a single world by seed."""
-    if len(runs) == 2:
-        return [Comparison(runs[0].manifest.name, tuple(Pool(world_of(run), (run,)) for run in runs))]
-    specs: dict[str, dict[str, list[Run]]] = {}
+    """Put runs beside each other: two as they are, more by the spec's name."""
+    specs: dict[str, list[Run]] = {}
     for run in runs:
-        specs.setdefault(run.manifest.name, {}).setdefault(world_of(run), []).append(run)
-    made = []
-    for spec, worlds in specs.items():
-        pools = [Pool(world, tuple(members)) for world, members in worlds.items()]
-        if len(specs) == len(pools) == 1:
-            pools = [Pool(f"seed {run.manifest.seed}", (run,)) for run in pools[0].runs]
-        made.append(Comparison(spec, tuple(pools)))
-    return made
+        specs.setdefault(runs[0].manifest.name if len(runs) == 2 else run.manifest.name, []).append(run)
+    return [_comparison(spec, same, is_alone=len(specs) == 1) for spec, same in specs.items()]
+
+
+def _comparison(spec: str, runs: Sequence[Run], is_alone: bool) -> Comparison:
+    """Pool runs by what differs in their specs; if nothing does, the only spec's runs stand apart by seed."""
+    names = labels.names(runs)
+    if is_alone and not any(names):
+        made = Comparison(spec, tuple(Pool(f"seed {run.manifest.seed}", (run,)) for run in runs))
+        return made if made.has_latencies else replace(made, is_matched=False)
+    pools: dict[str, list[Run]] = {}
+    for run, name in zip(runs, names, strict=True):
+        pools.setdefault(name or world_of(run), []).append(run)
+    is_one_spec = all(run.manifest.spec.get("system") == runs[0].manifest.spec.get("system") for run in runs)
+    is_one_spec &= len(pools) == len({world_of(run) for run in runs})
+    return Comparison(spec, tuple(Pool(name, tuple(same)) for name, same in pools.items()), is_one_spec)
 
 
 def rows(comparison: Comparison) -> Iterator[Row]:
@@ -176,7 +192,7 @@ def rows(comparison: Comparison) -> Iterator[Row]:
 
 
 def world_of(run: Run) -> str:
-    """The run's world, by which pools are made; else the name of its directory."""
+    """The run's world; else the name of its directory."""
     return run.manifest.world or run.path.name
 
 

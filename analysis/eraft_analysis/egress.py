@@ -16,6 +16,7 @@ from matplotlib.figure import Figure
 from matplotlib.patches import Patch
 
 from eraft_analysis import frame, theme
+from eraft_analysis.cells import escaped
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.run import Run
 
@@ -145,7 +146,7 @@ def write(rows: Sequence[Egress], out: Path, formats: Sequence[str]) -> list[Pat
                 manifest = row.run.manifest
                 counts = [f"{row.secretaries:.3f}", f"{row.unassigned:.3f}"]
                 sizes = [round(row.log_bytes), round(row.formula_bytes), row.wire_bytes]
-                place = [manifest.name, manifest.world, manifest.seed, f"{row.duration_s:.6f}"]
+                place = [escaped(manifest.name), manifest.world, manifest.seed, f"{row.duration_s:.6f}"]
                 writer.writerow([*place, *counts, *sizes, f"{row.ratio:.6f}"])
         with theme.applied():
             return [table, *theme.save(figure(rows), out / _STEM, formats)]
@@ -187,7 +188,7 @@ def _bars(panel: Axes, rows: Sequence[Egress], scales: Sequence[float]) -> None:
         bars = panel.bar([place + side for place in places], heights, 0.36, **style)
         if len(rows) <= _MOST_NUMBERED:
             panel.bar_label(
-                bars, [f"{height:,.{2 if height < 100 else 0}f}" for height in heights], fontsize=6.5, padding=1.5
+                bars, [f"{height:,.{2 if height < 100 else 0}f}" for height in heights], fontsize=7, padding=1.5
             )
     panel.set_xticks(places, _names(rows, theme.WIDTH / (2 if len(rows) <= _MOST_NUMBERED else 1)))
     panel.tick_params(axis="x", length=0)

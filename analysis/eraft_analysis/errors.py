@@ -28,3 +28,12 @@ class TraceError(AnalysisError):
     def __reduce__(self) -> tuple[type[TraceError], tuple[Path, str, int | None, str | None]]:
         """Let the error pass from one process to another."""
         return type(self), (self.path, self.reason, self.line, self.column)
+
+
+class NothingToDrawError(AnalysisError):
+    """A figure that would be empty, with the reason."""
+
+    def __init__(self, reason: str, is_expected: bool = False) -> None:
+        """`is_expected` says that the figure is for other kinds of study, so that only whoever asks for it is told."""
+        super().__init__(reason)
+        self.is_expected = is_expected

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from bisect import bisect
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import cache
 from typing import Any
 
@@ -11,7 +14,6 @@ import numpy as np
 import polars as pl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
-from matplotlib.cbook import is_math_text
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
 from matplotlib.lines import Line2D
@@ -21,6 +23,26 @@ from eraft_analysis import theme
 from eraft_analysis.run import Run
 
 _INCH = 72.0
+#: The labels of artists that have none, or that stay out of legends. A user's `_baseline` is not among them.
+_UNLABELLED = re.compile(r"|_(child\d+|container\d+|nolegend_|alone)")
+#: The axes whose place the next figure takes.
+_PLACE: ContextVar[Axes | None] = ContextVar("place", default=None)
+
+
+@contextmanager
+def in_place_of(axes: Axes) -> Iterator[None]:
+    """Make the figure that is drawn meanwhile a subfigure that replaces these axes."""
+    token = _PLACE.set(axes)
+    try:
+        yield
+    finally:
+        _PLACE.reset(token)
+
+
+def label_of(artist: Artist) -> str | None:
+    """The label that an artist was given; None if it has none."""
+    label = str(artist.get_label() or "")
+    return None if _UNLABELLED.fullmatch(label) else label
 
 
 def figure(run: Run, title: str, height: float, width: float = theme.WIDTH) -> Figure:
@@ -30,8 +52,13 @@ def figure(run: Run, title: str, height: float, width: float = theme.WIDTH) -> F
 
 def titled(title: str, label: str, height: float, width: float = theme.WIDTH) -> Figure:
     """Make an empty figure with its title at the left and what it shows at the right of the same line."""
-    made = Figure(figsize=(width, height), layout="constrained")
-    made.get_layout_engine().set(w_pad=0.05, h_pad=0.05, hspace=0.04, wspace=0.04)
+    place = _PLACE.get()
+    if place is None:
+        made = Figure(figsize=(width, height), layout="constrained")
+        made.get_layout_engine().set(w_pad=0.05, h_pad=0.05, hspace=0.04, wspace=0.04)
+    else:
+        made = place.figure.add_subfigure(place.get_subplotspec())
+        place.remove()
     made.suptitle(title, x=0.012, ha="left", fontsize=10, fontweight="bold")
     label = shorten(label, width - text_width(title, 10) * 1.15 - 0.4, 8)
     made.text(0.988, 1 - 0.07 / height, label, ha="right", va="top", fontsize=8, color=theme.GREY, gid="run-label")
@@ -45,6 +72,13 @@ def without_data(run: Run, title: str, reasons: Sequence[str]) -> Figure:
     axes.set_axis_off()
     axes.text(0.5, 0.5, f"No data: {'; '.join(reasons)}", ha="center", va="center", color=theme.GREY, gid="no-data")
     return made
+
+
+def why_empty(made: Figure) -> str | None:
+    """The reason that a figure of `without_data` gives; None for any other figure."""
+    if len(made.axes) != 1 or made.axes[0].axison:
+        return None
+    return str(made.axes[0].texts[0].get_text()).removeprefix("No data: ")
 
 
 def say_no_data(axes: Axes, text: str = "No data") -> None:
@@ -67,22 +101,21 @@ def legend(made: Figure, handles: Sequence[Artist]) -> None:
     """Put one legend under all panels, each label once, in as many columns as its text leaves room for."""
     unique: dict[str, Artist] = {}
     for handle in handles:
-        label = str(handle.get_label())
-        if label and not label.startswith("_"):
+        if label := label_of(handle):
             unique.setdefault(label, handle)
     if not unique:
         return
     widest = max(text_width(label, 7.5) for label in unique) + 0.48
-    columns = max(1, min(len(unique), int((made.get_size_inches()[0] - 0.2) / widest)))
+    columns = max(1, min(len(unique), int((made.bbox.width / made.dpi - 0.2) / widest)))
     made.legend(unique.values(), unique.keys(), loc="outside lower center", ncols=columns)
 
 
 @cache
-def text_width(text: str, size: float) -> float:
+def text_width(text: str, size: float, font: str = theme.SCREEN.font) -> float:
     """How wide a text is, in inches, at a size in points."""
     if not text.strip():
         return 0.0
-    width, _, _ = text_to_path.get_text_width_height_descent(text, FontProperties(size=size), is_math_text(text))
+    width, _, _ = text_to_path.get_text_width_height_descent(text, FontProperties(family=[font], size=size), False)
     return float(width) / _INCH
 
 

@@ -9,11 +9,12 @@ from pathlib import Path
 
 import polars as pl
 
+from eraft_analysis.cells import ESCAPED
 from eraft_analysis.clock import RunClock, Sampling
 from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.load import Warn, read_trace
 from eraft_analysis.manifest import Manifest, read_manifest, seconds
-from eraft_analysis.schema import ENDS, MOMENTS, SCHEMAS
+from eraft_analysis.schema import ENDS, MOMENTS, SCHEMAS, TEXT
 from eraft_analysis.segments import Segments
 
 #: The site and the operation that stand for all of them in window rows.
@@ -83,8 +84,16 @@ class Run:
             rows = read_trace(self.path / schema.file, schema, self._warn_once, columns)
             if "weight" in rows.columns:
                 rows = _with_weights(self.path / schema.file, rows)
+            if self.manifest.has_weights:
+                # Cells are escaped since format 3.
+                free = [column.name for column in schema.select(columns) if column.type is TEXT and not column.values]
+                rows = rows.with_columns(pl.col(text).str.replace(ESCAPED, "${1}") for text in free)
             self._frames[key] = self._on_the_clock(name, rows) if self.manifest.is_old else rows
         return self._frames[key]
+
+    def release(self) -> None:
+        """Free the traces that were read; they are read again on demand."""
+        self._frames.clear()
 
     def _warn_once(self, message: str) -> None:
         """A file is read again for each set of columns."""
@@ -200,6 +209,14 @@ class Run:
     def sites(self) -> list[str]:
         """The sites with clients or nodes, in the order in which the traces name them."""
         return self._names("site")
+
+    @cached_property
+    def site_numbers(self) -> dict[str, int]:
+        """The series number of each site, which gives it one look in all figures: its place in the spec."""
+        named = self.manifest.spec.get("sites")
+        sites = [*map(str, named if isinstance(named, list) else []), *self.sites]
+        sites += [election.site for election in self.elections]
+        return {site: number for number, site in enumerate(dict.fromkeys(sites))}
 
     @cached_property
     def operations(self) -> list[str]:

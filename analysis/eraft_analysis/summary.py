@@ -93,7 +93,7 @@ def _slo(run: Run, totals: Totals) -> str:
 
 def _cost(totals: Totals) -> str:
     if totals.cost is None:
-        return "cost       nothing billed"
+        return "cost       unknown: the run was not billed"
     total, instances = totals.cost
     parts = f"instances {dollars(instances)}, data transfer {dollars(max(total - instances, 0))}"
     return f"cost       {dollars(total)} for the whole run ({parts})"

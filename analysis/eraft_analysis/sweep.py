@@ -6,7 +6,7 @@ are three or more of them: the interval of two says nothing.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from matplotlib.figure import Figure
@@ -15,10 +15,11 @@ from matplotlib.lines import Line2D
 from eraft_analysis import frame, theme
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.load import Warn
+from eraft_analysis.quantity import Scale
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.statistics import interval
-from eraft_analysis.reproduce.verdicts import NotComparableError
+from eraft_analysis.sweep_table import column_scale, remarks_of
 
 #: So many seeds give an interval.
 _SEEDS = 3
@@ -47,6 +48,8 @@ def draw_sweep(
     results = Results.read(directory, warn)
     if results is None:
         raise AnalysisError(f"{directory / 'sweep.csv'}: there is no complete run")
+    for remark in remarks_of(results):
+        warn(f"remark: {remark}")
     try:
         with theme.applied():
             return theme.save(figure(results, x, y, by, warn, panels), directory / f"{y}-against-{x}", formats)
@@ -68,7 +71,8 @@ def figure(results: Results, x: str, y: str, by: str, warn: Warn, panels: str | 
     made.suptitle(title, x=0.012, ha="left", fontsize=10, fontweight="bold")
     shown = results.values(panels) if panels else [None]
     every = made.subplots(1, len(shown), sharex=True, sharey=True, squeeze=False)[0]
-    looks = {value: _look(number) for number, value in enumerate(results.values(by))}
+    looks = {value: _look(number) for value, number in theme.numbers(results.values(by)).items()}
+    scales = {name: column_scale(results, name) for name in (x, y)}
     handles: dict[str, Line2D] = {}
     ends = [0.0, 0.0]
     has_intervals = False
@@ -76,7 +80,9 @@ def figure(results: Results, x: str, y: str, by: str, warn: Warn, panels: str | 
         rows = [row for row in results if panels is None or row[panels] == panel]
         for value, look in looks.items():
             points = [
-                (row, point) for row in rows if row[by] == value and (point := _point(row, x, y, warn)) is not None
+                (row, point)
+                for row in rows
+                if row[by] == value and (point := _point(row, x, y, scales, warn)) is not None
             ]
             if not points:
                 continue
@@ -98,12 +104,12 @@ def figure(results: Results, x: str, y: str, by: str, warn: Warn, panels: str | 
                 )
                 ends = [max(ends[0], across.mean + across.half), max(ends[1], up.mean + up.half)]
                 has_intervals = True
-        axes.set_xlabel(_label(x))
+        axes.set_xlabel(_axis_label(x, scales[x]))
         all_runs = f"{_marks(results, has_intervals)}, by {by}"
         frame.panel_title(axes, f"{panels}: {panel}" if panels else all_runs)
     if not handles:
         raise AnalysisError(f"{results.directory / 'sweep.csv'}: no sound run has both {x} and {y}")
-    every[0].set_ylabel(_label(y))
+    every[0].set_ylabel(_axis_label(y, scales[y]))
     every[0].set_ylim(0, ends[1] * (1 + _ROOM) or 1)
     every[0].set_xlim(right=ends[0] + _ROOM * (ends[0] - min(every[0].get_xlim()[0], ends[0])) or 1)
     if panels:
@@ -137,15 +143,19 @@ def _look(number: int) -> dict[str, object]:
     }
 
 
-def _point(row: RunRow, x: str, y: str, warn: Warn) -> tuple[float, float] | None:
+def _point(row: RunRow, x: str, y: str, scales: Mapping[str, Scale], warn: Warn) -> tuple[float, float] | None:
     if row["verdict"] not in ("pass", "unknown"):
         warn(f"{row['run']} is left out: its verdict is {row['verdict']}")
         return None
-    try:
-        return row.number(x), row.number(y)
-    except NotComparableError as reason:
-        warn(f"{row['run']} is left out: {reason}")
-        return None
+    for name in (x, y):
+        if row[name] not in scales[name].values:
+            warn(f"{row['run']} is left out: {row['run']} has no {name}")
+            return None
+    return scales[x].values[row[x]], scales[y].values[row[y]]
+
+
+def _axis_label(column: str, numbers: Scale) -> str:
+    return numbers.label(column) if numbers.unit else _label(column)
 
 
 def _label(column: str, unit: bool = True) -> str:

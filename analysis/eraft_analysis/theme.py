@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -23,6 +24,16 @@ GREY = "#6E6E6E"
 #: Told apart without colour too: a second round through the palette changes the dash.
 DASHES = ("-", (0, (4, 1.5)), (0, (1, 1)))
 
+#: A series differs from its neighbours in dash and marker as well as in colour, so that print in grey tells them apart.
+_LINES = ("-", (0, (4, 1.5)), (0, (1, 1)), (0, (5, 1.2, 1, 1.2)), (0, (2, 2)), (0, (7, 1.2, 1, 1.2, 1, 1.2)))
+_MARKERS = ("o", "s", "^", "D", "v", "P", "X", "<")
+
+#: The systems have the same look in every figure.
+SYSTEMS = ("raft", "multi-raft", "geo-raft", "bw-raft")
+
+#: No text is smaller, in points.
+SMALLEST_TEXT = 7.0
+
 #: A fault's tint and hatch, by its kind; both differ, so that print in grey still tells them apart.
 FAULT_STYLES = {
     "crash": (VERMILLION, ""),
@@ -38,7 +49,7 @@ OTHER_FAULT = (GREY, "----")
 #: How many points an inch has where a figure is made of points.
 _DPI = 200
 
-_SETTINGS = {
+_SETTINGS: dict[str, Any] = {
     "font.family": "DejaVu Sans",
     "font.size": 8,
     "axes.titlesize": 8,
@@ -72,7 +83,39 @@ _SETTINGS = {
     "svg.hashsalt": "eraft",
     "pdf.fonttype": 42,
     "text.usetex": False,
+    # Labels are user text: `$5 to $10` is no formula.
+    "text.parse_math": False,
 }
+
+
+@dataclass(frozen=True)
+class Style:
+    """The type and the widths of figures that are used at their final size."""
+
+    font: str
+    #: Of axis labels, in points; ticks and legends are a little smaller.
+    size: float
+    #: Of one column and of both, in inches.
+    single: float
+    double: float
+    formats: tuple[str, ...]
+
+    @property
+    def zoom(self) -> float:
+        """How much larger than in a paper lines, markers and panels are."""
+        return max(self.size / 8.5, 1.0)
+
+
+#: The fonts come with matplotlib, so figures are the same on every machine. STIX matches Times.
+STYLES = {
+    "acm": Style("STIXGeneral", 8.5, 3.33, 7.0, ("pdf",)),
+    "ieee": Style("STIXGeneral", 8.0, 3.5, 7.16, ("pdf",)),
+    "slides": Style("DejaVu Sans", 16.0, 6.4, 12.8, ("png", "svg")),
+}
+SCREEN = Style("DejaVu Sans", 8.0, WIDTH / 2, WIDTH, ("png", "svg"))
+
+_TEXT_SIZES = ("font.size", "titlesize", "labelsize", "fontsize")
+_ZOOMED = ("axes.linewidth", "grid.linewidth", "hatch.linewidth", "lines.linewidth", "lines.markersize")
 
 #: No date, version or program name, so that equal input gives equal bytes.
 _METADATA = {
@@ -87,13 +130,18 @@ _CANVASES = {"png": ("agg", "FigureCanvasAgg"), "svg": ("svg", "FigureCanvasSVG"
 
 
 @contextmanager
-def applied() -> Iterator[None]:
+def applied(style: Style = SCREEN) -> Iterator[None]:
     """Draw and save with this theme, whatever the user's own matplotlib settings are."""
     # The library takes long to load, and most of what stands here does without it.
     import matplotlib as mpl
 
     defaults = {name: value for name, value in mpl.rcParamsDefault.items() if not name.startswith("backend")}
-    with mpl.rc_context(defaults | _SETTINGS):
+    sized = {
+        name: value * (style.size / SCREEN.size if name.endswith(_TEXT_SIZES) else style.zoom)
+        for name, value in (defaults | _SETTINGS).items()
+        if name in _ZOOMED or (name in _SETTINGS and name.endswith(_TEXT_SIZES))
+    }
+    with mpl.rc_context(defaults | _SETTINGS | sized | {"font.family": style.font}):
         yield
 
 
@@ -110,6 +158,23 @@ def dash(number: int) -> str | tuple[float, tuple[float, ...]]:
 def colours(names: Sequence[str]) -> dict[str, str]:
     """A colour for each name, by its place in the list."""
     return {name: colour(number) for number, name in enumerate(names)}
+
+
+def line_style(number: int) -> dict[str, Any]:
+    """The colour and dash of the series with this number."""
+    return {"color": colour(number), "linestyle": _LINES[number % len(_LINES)]}
+
+
+def marker(number: int) -> str:
+    """The marker of the series with this number."""
+    return _MARKERS[number % len(_MARKERS)]
+
+
+def numbers(names: Sequence[str]) -> dict[str, int]:
+    """A series number for each name: a system has its own, and other names take the free ones in order."""
+    fixed = {name: SYSTEMS.index(name) for name in names if name in SYSTEMS}
+    free = (number for number in range(len(names) + len(SYSTEMS)) if number not in fixed.values())
+    return {name: fixed[name] if name in fixed else next(free) for name in names}
 
 
 def fault_style(kind: str) -> tuple[str, str]:

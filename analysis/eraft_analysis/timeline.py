@@ -22,7 +22,7 @@ _LANE = 0.16
 #: Faults that find no room in so many lanes share one more, without names.
 _MOST_LANES = 5
 _MOST_ELECTION_LINES = 30
-_LABEL_SIZE = 6.5
+_LABEL_SIZE = theme.SMALLEST_TEXT
 #: The part of a figure's width that its panels surely have.
 _PANEL_SHARE = 0.84
 
@@ -97,18 +97,21 @@ def sampled_text(run: Run) -> str:
     if run.is_weighted:
         return f"; estimated from the {_percent(1 - run.segments.skipped / run.duration)} % that was simulated"
     sampling = run.clock.sampling
-    return "" if sampling is None else f"; {sampling.part:g} s of every {_span(sampling.epoch)} are simulated"
+    if sampling is None:
+        return ""
+    epoch = {86400.0: "day", 3600.0: "hour", 60.0: "minute"}.get(sampling.epoch, time_span(sampling.epoch))
+    return f"; {sampling.part:g} s of every {epoch} are simulated"
 
 
 def _percent(share: float) -> str:
     return f"{float(f'{100 * share:.2g}'):g}"
 
 
-def _span(length: float) -> str:
-    """A length of time in the largest unit that it has a whole number of: `hour`, `6 h`, `90 s`."""
-    for unit, name, size in (("d", "day", 86400), ("h", "hour", 3600), ("min", "minute", 60)):
+def time_span(length: float) -> str:
+    """A length of time in the largest unit that it has a whole number of: `6 h`, `90 s`."""
+    for unit, size in (("d", 86400), ("h", 3600), ("min", 60)):
         if length % size == 0:
-            return name if length == size else f"{length / size:g} {unit}"
+            return f"{length / size:g} {unit}"
     return f"{length:g} s"
 
 
@@ -208,4 +211,4 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
             strip.text(place, middle, label, ha=side, va="center_baseline", fontsize=_LABEL_SIZE, gid="fault-label")
     if run.elections:
         times = [election.won / clock.seconds for election in run.elections]
-        strip.plot(times, [rows - 0.5] * len(times), "v", color=theme.BLACK, markersize=4, clip_on=False)
+        strip.plot(times, [rows - 0.5] * len(times), "v", color=theme.BLACK, markersize=4, clip_on=False, gid="won")

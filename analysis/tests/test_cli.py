@@ -10,10 +10,12 @@ from pathlib import Path
 import pytest
 from synthetic import Synthetic
 
-from eraft_analysis.cli import _plot_side_by_side, main
+from eraft_analysis.cli import main
 from eraft_analysis.figures import FIGURES
+from eraft_analysis.outputs import RECORD
+from eraft_analysis.plotting import _plot_side_by_side
 
-SIGNATURES = {"png": b"\x89PNG", "svg": b"<?xml", "pdf": b"%PDF"}
+SIGNATURES = {"png": b"\x89PNG", "svg": b"<?xml", "pdf": b"%PDF", "csv": b"panel,series,"}
 
 
 @pytest.fixture
@@ -23,9 +25,9 @@ def run(tmp_path: Path) -> Path:
 
 def test_plot_writes_every_figure_and_prints_its_path(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["plot", str(run)]) == 0
-    expected = [run / "figures" / f"{name}.{kind}" for name in FIGURES for kind in ("png", "svg")]
+    expected = [run / "figures" / f"{name}.{kind}" for name in FIGURES for kind in ("png", "svg", "csv")]
     assert capsys.readouterr().out.splitlines() == [str(path) for path in expected]
-    assert sorted((run / "figures").iterdir()) == sorted(expected)
+    assert sorted((run / "figures").iterdir()) == sorted([*expected, run / "figures" / RECORD])
     for path in expected:
         assert path.read_bytes().startswith(SIGNATURES[path.suffix[1:]])
 
@@ -37,7 +39,7 @@ def test_one_figure_in_every_format_twice_gives_the_same_bytes(run: Path, tmp_pa
         assert main(arguments) == 0
         written.append({path.name: path.read_bytes() for path in out.iterdir()})
     assert written[0] == written[1]
-    assert sorted(written[0]) == ["elections.pdf", "elections.png", "elections.svg"]
+    assert sorted(written[0]) == [RECORD, "elections.csv", "elections.pdf", "elections.png", "elections.svg"]
     for content in written[0].values():
         for word in (b"CreationDate", b"<dc:date>", b"Matplotlib v", b"matplotlib.org"):
             assert word not in content
@@ -108,7 +110,9 @@ def test_two_processes_draw_what_one_does(run: Path, tmp_path: Path) -> None:
     shared = subprocess.run(
         [sys.executable, "-m", "eraft_analysis", *arguments], capture_output=True, text=True, check=True
     )
-    assert shared.stdout.splitlines() == [str(run / "figures" / f"{name}.svg") for name in names]
+    assert shared.stdout.splitlines() == [
+        str(run / "figures" / f"{name}.{kind}") for name in names for kind in ("svg", "csv")
+    ]
     assert shared.stderr.count("traffic.csv was cut off") == 1
     assert main([*arguments, "--out", str(tmp_path / "alone")]) == 0
     for path in (tmp_path / "alone").iterdir():
@@ -120,8 +124,8 @@ def test_one_process_draws_where_two_cannot_be_had(run: Path, monkeypatch: pytes
         raise PermissionError
 
     monkeypatch.setattr("multiprocessing.synchronize.SemLock.__init__", refuse)
-    paths = _plot_side_by_side(run, run / "figures", ["svg"], ["elections", "traffic"])
-    assert [path.name for path in paths if path.exists()] == ["elections.svg", "traffic.svg"]
+    results = _plot_side_by_side(run, run / "figures", ["svg"], ["elections", "traffic"], pytest.fail)
+    assert [paths[0].name for paths, _ in results if paths[0].exists()] == ["elections.svg", "traffic.svg"]
 
 
 def test_an_error_passes_from_a_process_that_draws(run: Path) -> None:
@@ -169,3 +173,33 @@ def test_an_environment_that_lacks_a_package_is_told_what_to_run(run: Path) -> N
     assert ended.returncode == 2
     assert ended.stderr.startswith("error: jinja2 is missing")
     assert "make python" in ended.stderr
+
+
+def test_a_closed_pipe_gives_no_traceback(run: Path) -> None:
+    reader, writer = os.pipe()
+    os.close(reader)
+    command = [sys.executable, "-m", "eraft_analysis", "summary", run]
+    ended = subprocess.run(command, stdout=writer, stderr=subprocess.PIPE, text=True)
+    os.close(writer)
+    assert (ended.returncode, ended.stderr) == (141, "")
+
+
+def test_an_empty_figure_is_not_written_and_is_an_error_if_asked_for(
+    run: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (run / "latency.csv").unlink()
+    assert main(["plot", str(run), "--only", "latency-cdf"]) == 2
+    assert capsys.readouterr().err == "error: nothing to draw for latency-cdf: the run has no latency.csv\n"
+    assert not (run / "figures").exists()
+
+
+def test_figures_of_an_earlier_run_are_removed_and_other_files_are_not(run: Path) -> None:
+    def plot(name: str) -> set[str]:
+        assert main(["plot", str(run), "--only", name, "--formats", "svg"]) == 0
+        return {path.name for path in (run / "figures").glob("*.svg")}
+
+    assert plot("elections") == {"elections.svg"}
+    (run / "figures" / "mine.svg").write_text("")
+    assert plot("commits") == {"elections.svg", "commits.svg", "mine.svg"}
+    Synthetic(duration=6.0, rate=20.0, faults=[], seed=2).write(run)
+    assert plot("commits") == {"commits.svg", "mine.svg"}

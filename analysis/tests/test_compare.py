@@ -8,8 +8,10 @@ from pathlib import Path
 import pytest
 from synthetic import HEADERS, Synthetic
 
+from eraft_analysis import theme
 from eraft_analysis.alike import spans
 from eraft_analysis.cli import main
+from eraft_analysis.compare import comparisons, figure
 from eraft_analysis.run import Run
 
 
@@ -186,6 +188,10 @@ def test_runs_that_are_never_alike_give_no_numbers_and_say_why(
     assert main(["compare", str(ordinary), str(elsewhere), "--formats", "svg"]) == 0
     out = capsys.readouterr().out
     assert "compared: 0.0 of 55.0 s" in out
+    with theme.applied():
+        drawn = figure(comparisons([Run(ordinary), Run(elsewhere)])[0])
+    assert "never had the same leaders" in drawn.get_suptitle()
+    assert all(axes.lines for axes in drawn.axes[1:])
     assert all(line.split()[-3:] == ["-", "-", "-"] for line in out.splitlines() if line.startswith(("read", "update")))
 
 
@@ -199,3 +205,17 @@ def test_pools_are_mixed_alike(ordinary: Path, elsewhere: Path) -> None:
         (36.988, (True, False, True)),
         (45, (True, False, True)),
     ]
+
+
+def test_systems_are_named_and_compared_whoever_leads(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    paths = []
+    for system, seed in [(system, seed) for system in ("raft", "multi-raft") for seed in (1, 2, 3)]:
+        path = Synthetic(duration=7.0, rate=20.0, seed=seed, faults=[]).write(tmp_path / f"{system}-{seed}")
+        manifest, elections = path / "manifest.json", path / "elections.csv"
+        manifest.write_text(manifest.read_text().replace("warmup: 5s", f"system: {system}\\nwarmup: 5s"))
+        elections.write_text(elections.read_text().replace("g0", system))
+        paths.append(str(path))
+    assert main(["compare", *paths, "--formats", "svg"]) == 0
+    header, first, *_ = capsys.readouterr().out.splitlines()
+    assert " ".join(header.split()) == "what raft (3 runs) multi-raft (3 runs) ratio"
+    assert first.split()[-1] == "1.000"

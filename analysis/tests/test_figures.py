@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import pytest
 from matplotlib.figure import Figure
-from pictures import cut_off, legend_entries, named, overlaps, words
+from pictures import cut_off, legend_entries, named, overlaps, texts, words
 from synthetic import NODES, OPERATIONS, REIGNS, SITES
 
 from eraft_analysis import theme
 from eraft_analysis.figures import FIGURES
+from eraft_analysis.figures.plotted import HEADER, plotted
 
 Figures = dict[str, Figure]
 EVERY = pytest.mark.parametrize("name", list(FIGURES))
@@ -144,3 +145,21 @@ def test_colours_are_those_of_the_palette(figures: Figures) -> None:
         for axes in figures[name].axes:
             for line in axes.get_lines():
                 assert line.get_color() in {*theme.PALETTE, theme.GREY}
+
+
+@EVERY
+def test_no_text_is_below_7_points(figures: Figures, name: str) -> None:
+    assert min(text.get_fontsize() for text in texts(figures[name])) >= 7
+
+
+def test_the_plotted_values_are_named_and_in_the_units_of_the_axes(figures: Figures) -> None:
+    rows = [dict(zip(HEADER, row, strict=True)) for row in plotted(figures["elections"])]
+    stems = [(row["x"], row["y_end"], row["y_axis"]) for row in rows if row["series"] == "leaderless-stem"]
+    assert stems == [(won, ms, "Leaderless (ms)") for won, ms in ((1.312, 1312), (21.645, 1645), (36.988, 1988))]
+    assert {f"cdf: {site}" for site in SITES} <= {row[1] for row in plotted(figures["latency-cdf"])}
+
+
+def test_succeeded_falls_during_an_outage_that_clients_retry_through(figures: Figures) -> None:
+    for line in named(figures["availability"], "success_ratio"):
+        assert line.get_ydata()[10] == 1
+        assert line.get_ydata()[20] < 0.2

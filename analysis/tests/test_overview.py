@@ -40,10 +40,10 @@ def test_roles_are_stacked_and_a_revocation_marks_the_step(tmp_path: Path, drawn
 
 def test_many_changes_are_averaged_over_time(tmp_path: Path, drawn: Drawn) -> None:
     # Four observers for a quarter of the time.
-    changes = [(step / 200 + late, 0, count) for step in range(2000) for late, count in ((0, 4), (1 / 800, 0))]
+    changes = [(step / 180 + late, 0, count) for step in range(1800) for late, count in ((0, 4), (1 / 720, 0))]
     figure = drawn("overview", elastic(tmp_path / "run", changes, [at for at, _, count in changes if not count]))
-    assert named(figure, "observers")[0].get_data().values.tolist() == pytest.approx([4] * 1000)
-    assert "revocation (2,000)" in words(figure)
+    assert named(figure, "observers")[0].get_data().values.tolist() == pytest.approx([4] * 360)
+    assert "revocation (1,800)" in words(figure)
 
 
 def test_the_areas_under_the_rates_are_the_totals(tmp_path: Path, drawn: Drawn) -> None:

@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 import re
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from sweeps import Sweep
 from synthetic import HEADERS, Synthetic, write_csv
 
+from eraft_analysis import explained
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.report import events, panels
@@ -219,3 +221,41 @@ def test_any_sweep_has_its_table_and_a_chart_over_its_numbers(tmp_path: Path) ->
         ("raft", 3, 300),
         ("raft", 5, 500),
     ]
+
+
+def test_succeeded_falls_during_an_outage(ordinary: Path) -> None:
+    offered, succeeded, _ = (one["y"] for one in panels.panels(Run(ordinary))[0]["choices"]["all"]["series"])
+    assert succeeded[20] < 0.2 * offered[20]
+    assert succeeded[21] > offered[21]
+
+
+def test_a_sweep_shows_remarks_units_and_no_cost_of_0(tmp_path: Path) -> None:
+    made = Sweep(tmp_path / "sweep")
+    for rate, cost in (("6000/min", "0.000000000"), ("300/s", "0.0063")):
+        remark = f"none of the {rate[:2]} operations succeeded"
+        made.add({"rate": rate.replace("/", "")}, {}, manifest={"remarks": [remark]}, goodput_per_s=0, cost_usd=cost)
+        made.rows[-1]["rate"] = rate
+    made.write()
+    page = written(made.directory, out=tmp_path / "page.html")
+    assert "none of the 60 operations succeeded (01-6000min, and similarly 1 more run)" in page
+    assert re.findall(r'pass, with remarks</td><td class="number">0</td><td class="number">(.*?)<', page) == [
+        "-",
+        "0.0063",
+    ]
+    (sweep,) = data(page)
+    assert (sweep["x"], [score["x"] for score in sweep["scores"]]) == ("rate (1/min)", [6000, 18000])
+
+
+def test_spikes_are_explained_or_the_page_says_why_not(
+    ordinary: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    parts = (("election", 1500.0), ("network", 500.0))
+    spike = SimpleNamespace(
+        title="<a read>", summary="No leader.", start_s=20.0, latency_ms=2000.0, parts=parts, command="x"
+    )
+    monkeypatch.setattr(explained, "spikes", lambda path: ([spike], None))
+    page = written(ordinary, out=tmp_path / "page.html")
+    assert "<h3>&lt;a read&gt;</h3>" in page
+    assert '<td>election</td><td class="number">1,500.0</td><td class="number">75.0</td>' in page
+    monkeypatch.setattr(explained, "spikes", lambda path: ([], "another build made the run"))
+    assert "Not explained: another build made the run" in written(ordinary, out=tmp_path / "page.html")

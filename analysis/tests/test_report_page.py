@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
+import studies
 from browser import Browser, find
 from synthetic import Synthetic
 
@@ -80,3 +82,13 @@ def test_keys_zoom_all_charts_together(browser: Browser) -> None:
     assert browser.run("new Set(report.views[0].figures.map((figure) => figure.x_range)).size") == 1
     browser.press("0", 48)
     browser.wait("report.views[0].range.end == 60")
+
+
+def test_a_sweep_over_rates_has_its_chart_and_its_remarks(tmp_path: Path) -> None:
+    sweep = studies.three_systems(tmp_path / "sweep")
+    with Browser() as browser:
+        browser.open(report([sweep], None, pytest.fail))
+        browser.wait("window.report && report.ready.then(() => true)")
+        assert not [line for line in browser.console if line.startswith(("error", "warning"))]
+        assert "raft 400, 42" in browser.run("document.querySelector('.scores .plot').ariaLabel")
+        assert "did not succeed" in browser.run("document.querySelector('.remark').innerText")

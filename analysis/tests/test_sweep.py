@@ -175,3 +175,14 @@ def test_a_table_without_numbers_is_refused(tmp_path: Path, capsys: pytest.Captu
 def test_a_directory_without_a_table_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["sweep", str(tmp_path), *COLUMNS]) == 2
     assert "there is no complete run" in capsys.readouterr().err
+
+
+def test_values_with_units_are_numbers_and_a_cost_of_0_is_unknown(tmp_path: Path) -> None:
+    made = sweep(tmp_path)
+    made.rows[0]["cost_usd"] = "0.000000000"
+    for row in made.rows:
+        row["rate"] = f"{row['seed']}00/s"
+    picture, warnings = drawn(made, x="rate", y="cost_usd")
+    assert list(named(picture, "runs-reactive")[0].get_xdata()) == [100, 200]
+    assert picture.axes[0].get_xlabel() == "rate (1/s)"
+    assert warnings == ["01-static-1 is left out: 01-static-1 has no cost_usd"]

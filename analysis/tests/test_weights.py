@@ -151,7 +151,10 @@ def test_figures_have_continuous_lines(run: Run, drawn: Drawn, name: str) -> Non
     assert lines
     for line in lines:
         assert line.get_linestyle() != "None"
-        assert np.isfinite(line.get_ydata()[:900]).all()
+        x, y = line.get_data()
+        before = np.nanargmax(np.where(x < 900, x, 0)) + 1
+        assert before == 180
+        assert np.isfinite(y[:before]).all()
     for line in named(figure, "offered"):
         assert line.get_ydata() == pytest.approx(10)
 

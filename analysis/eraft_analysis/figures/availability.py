@@ -18,7 +18,7 @@ from eraft_analysis.timeline import Clock, timeline
 NAME = "availability"
 TITLE = "Availability over time"
 
-_LABEL_SIZE = 6.5
+_LABEL_SIZE = theme.SMALLEST_TEXT
 _SUCCESS: dict[str, Any] = {"color": theme.BLUE}
 _WITHIN: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.0, "linestyle": (0, (4, 1))}
 _OUTAGE: dict[str, Any] = {"facecolor": (theme.BLACK, 0.30), "edgecolor": "none", "linewidth": 0}
@@ -35,12 +35,12 @@ def draw(run: Run) -> Figure:
     heights = [1.1 if len(operations) > 1 else 1.8] * len(operations) + ([0.18 * len(kinds) + 0.2] if kinds else [])
     made = timeline(run, TITLE, heights)
     for panel, operation in zip(made.panels, operations, strict=False):
-        _ratios(panel, run, bins.availability(run, ALL, operation), made.clock)
+        _ratios(panel, run, bins.served(run, operation, bins.printed_width(run)), made.clock)
         _shade(panel, run, outages, operation, made.clock)
         frame.panel_title(panel, operation)
         panel.set_ylabel("Share")
     handles: list[Line2D | Patch] = [
-        frame.handle(run, "succeeded (share of offered)", **_SUCCESS),
+        frame.handle(run, "succeeded (during an outage: within the window)", **_SUCCESS),
         frame.handle(run, "succeeded within the SLO", **_WITHIN),
     ]
     if kinds:

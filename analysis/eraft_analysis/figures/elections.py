@@ -20,7 +20,7 @@ TITLE = "Leaders, elections and leaderless time"
 #: More rows than this are not told apart; those that led longest are shown.
 _MOST_ROWS = 16
 _ROW = 0.2
-_LABEL_SIZE = 6.5
+_LABEL_SIZE = theme.SMALLEST_TEXT
 
 
 @dataclass(frozen=True)
@@ -45,7 +45,7 @@ def draw(run: Run) -> Figure:
     sites = [site for site in sites if any(reign.site == site for reign in reigns)]
     made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False)
     above, below = made.panels
-    palette = theme.colours(sites)
+    palette = {site: theme.colour(run.site_numbers[site]) for site in sites}
     clock = made.clock
     for reign in reigns:
         if reign.row not in rows:

@@ -36,22 +36,20 @@ def draw(run: Run) -> Figure:
     down = -(-len(operations) // across)
     made = frame.figure(run, TITLE, height=2.15 * down + 0.85)
     grid = made.subplots(down, across, sharex=True, sharey=True, squeeze=False)
-    handles = [
-        Line2D([], [], color=theme.colour(number), linestyle=theme.dash(number), label=site)
-        for number, site in enumerate(sites)
-    ]
+    styles = {site: theme.line_style(run.site_numbers.get(site, number)) for number, site in enumerate(sites)}
+    handles = [Line2D([], [], label=site, **style) for site, style in styles.items()]
     for number, panel in enumerate(grid.flat):
         if number >= len(operations):
             panel.set_visible(False)
             continue
         operation = operations[number]
         count = 0
-        for place, site in enumerate(sites):
+        for site in sites:
             if (operation, site) not in curves:
                 continue
             values, size = curves[operation, site]
             count += size
-            panel.step(values, _SHARES, where="post", color=theme.colour(place), linestyle=theme.dash(place), gid="cdf")
+            panel.step(values, _SHARES, where="post", gid="cdf", **styles[site])
         limit = run.slo_ms(operation)
         if limit is not None:
             handles.append(panel.axvline(limit, color=theme.BLACK, linewidth=0.9, dashes=(1, 1.2), label="SLO"))

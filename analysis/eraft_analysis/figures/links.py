@@ -33,7 +33,7 @@ _LOOKS = {
 _MOST_NAMED = 3
 #: Errors up to so many microseconds are drawn to scale, larger ones logarithmically.
 _TO_SCALE = 100.0
-_LABEL_SIZE = 6.5
+_LABEL_SIZE = theme.SMALLEST_TEXT
 #: A logarithmic axis has no zero: delays are drawn from so many milliseconds on.
 _LEAST_MS = 0.01
 

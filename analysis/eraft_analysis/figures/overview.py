@@ -14,7 +14,7 @@ from matplotlib.ticker import MaxNLocator
 
 from eraft_analysis import bins, frame, theme
 from eraft_analysis.figures.windows import lengths, log_milliseconds, rate_axis
-from eraft_analysis.fleet import fleet_sizes
+from eraft_analysis.fleet import fleet_sizes, time_averages
 from eraft_analysis.run import ALL, READS, Run
 from eraft_analysis.timeline import timeline
 
@@ -49,7 +49,7 @@ def draw(run: Run) -> Figure:
 
 def _load(panel: Axes, run: Run, unit: float) -> list[Artist]:
     """Both rates are by intended start, so the gap between them is the operations that missed the SLO."""
-    rows = bins.availability(run, ALL, ALL).filter(pl.col("start_s") < run.load_end)
+    rows = bins.served(run, ALL, bins.printed_width(run)).filter(pl.col("start_s") < run.load_end)
     if rows.is_empty():
         return []
     rows = rows.with_columns(pl.col("end_s").clip(upper_bound=run.load_end))
@@ -63,7 +63,7 @@ def _load(panel: Axes, run: Run, unit: float) -> list[Artist]:
         starts, ends = (rows[name].to_numpy() / unit for name in ("start_s", "end_s"))
         (x, low), (_, high) = (frame.with_gaps(starts, ends, rate.to_numpy()) for rate in (good, offered))
         panel.fill_between(x, 0, low, color=theme.GREEN, alpha=0.15, linewidth=0)
-        missed = "failed or too slow" if run.manifest.slo_ms else "failed"
+        missed = "failed or too slow" if run.manifest.slo_ms else "failed or stalled"
         handles.append(panel.fill_between(x, low, high, color=theme.VERMILLION, alpha=0.4, linewidth=0, label=missed))
     frame.series(panel, run, unit, rows, good, gid="goodput", **_GOOD)
     frame.series(panel, run, unit, rows, offered, gid="offered", **_OFFERED)
@@ -78,8 +78,8 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
         return []
     changed, counts = sizes["at_s"].to_numpy(), sizes.select(roles).to_numpy().T
     edges, heights = np.append(changed, max(run.duration, changed[-1])), counts
-    if len(changed) > bins.MOST_BINS:
-        edges, heights = _time_averages(edges, counts)
+    if len(changed) > bins.MOST_PRINTED:
+        edges, heights = time_averages(edges, counts, np.linspace(edges[0], edges[-1], bins.MOST_PRINTED + 1))
     handles: list[Artist] = []
     below = np.zeros(heights.shape[1])
     for role, height in zip(roles, heights, strict=True):
@@ -105,18 +105,11 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
     return handles
 
 
-def _time_averages(edges: np.ndarray, counts: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """The mean of each row of step values in equal bins, with the bins' edges."""
-    even = np.linspace(edges[0], edges[-1], bins.MOST_BINS + 1)
-    areas = [np.interp(even, edges, np.append(0, np.cumsum(row * np.diff(edges)))) for row in counts]
-    return even, np.diff(areas, axis=1) / np.diff(even)
-
-
 def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
     handles: list[Artist] = []
     for operation in _most_frequent(run):
         colour = theme.BLUE if operation in READS else theme.VERMILLION
-        rows = bins.latencies(run, ALL, operation)
+        rows = bins.latencies(run, ALL, operation, bins.printed_width(run))
         for name, style in _PERCENTILES.items():
             if run.has_gaps and name == "p50":
                 style = {"linestyle": "--"}

@@ -27,16 +27,16 @@ def draw(run: Run) -> Figure:
         return frame.without_data(run, TITLE, [run.why_empty("latency_windows")])
     sites = shown_sites(run, windows)
     made = timeline(run, TITLE, [1.7, 1.4] if sites else [2.0])
-    clock = made.clock
+    clock, width = made.clock, bins.printed_width(run)
     above = made.panels[0]
     handles: list[Line2D] = []
-    asked = bins.availability(run, ALL, ALL)
+    asked = bins.availability(run, ALL, ALL, width)
     if not asked.is_empty():
         frame.series(
             above, run, clock.seconds, asked, asked["offered"] / lengths(run, asked), gid="offered", **_OFFERED
         )
         handles.append(frame.handle(run, "offered (by intended start)", **_OFFERED))
-    total = bins.completions(run, ALL, ALL)
+    total = bins.completions(run, ALL, ALL, width)
     frame.series(above, run, clock.seconds, total, total["count"] / lengths(run, total), gid="throughput", **_DONE)
     if not run.has_gaps:
         starts, ends = (total[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
@@ -52,9 +52,9 @@ def draw(run: Run) -> Figure:
     rate_axis(above)
     if sites:
         below = made.panels[1]
-        for number, site in enumerate(sites):
-            rows = bins.completions(run, site, ALL)
-            style = {"color": theme.colour(number), "linestyle": theme.dash(number), "linewidth": 1.0}
+        for site in sites:
+            rows = bins.completions(run, site, ALL, width)
+            style = {**theme.line_style(run.site_numbers[site]), "linewidth": 1.0}
             frame.series(below, run, clock.seconds, rows, rows["goodput_per_s"], **style)
             handles.append(frame.handle(run, f"goodput, {site}", **style))
         frame.panel_title(below, "goodput by client site")

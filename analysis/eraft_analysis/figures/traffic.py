@@ -35,10 +35,10 @@ def draw(run: Run) -> Figure | None:
     above, below = made.panels
     handles = []
     for number, node in enumerate(nodes):
-        part = bins.node_traffic(run, rows.filter(pl.col("node") == node))
+        part = bins.node_traffic(run, rows.filter(pl.col("node") == node), bins.printed_width(run))
         part = part.with_columns((part["bytes_out"] * 8 / 1e6 / lengths(run, part)).alias("egress"))
         led = part.filter(pl.col("role") == "leader")
-        style = {"color": theme.colour(number), "linestyle": theme.dash(number), "linewidth": 0.9}
+        style = {**theme.line_style(number), "linewidth": 0.9}
         for panel, column in ((above, "egress"), (below, "cpu_busy_ratio")):
             frame.series(panel, run, made.clock.seconds, part, part[column], gid="node", **style)
             frame.series(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import Any
 
 import polars as pl
@@ -11,7 +12,7 @@ from matplotlib.ticker import FuncFormatter, LogLocator, NullFormatter
 
 from eraft_analysis import bins, frame, theme
 from eraft_analysis.run import ALL, Run
-from eraft_analysis.timeline import Clock
+from eraft_analysis.timeline import Clock, time_span
 
 #: The percentiles over time, and how they are drawn; the last one is on top.
 PERCENTILES: dict[str, dict[str, Any]] = {
@@ -35,10 +36,8 @@ def lengths(run: Run, rows: pl.DataFrame) -> pl.Series:
 
 def span_text(run: Run, windows: pl.DataFrame) -> str:
     """The usual length of a window, such as `1 s`."""
-    if run.is_weighted:
-        width = bins.bin_width(run)
-        clock = Clock.of(width * 3)
-        return f"{width / clock.seconds:.3g} {'h' if clock.unit == 'hours' else clock.unit}"
+    if width := bins.printed_width(run):
+        return time_span(width)
     length = lengths(run, windows).median()
     return f"{round(length, 6):g} s" if isinstance(length, float) else "no"
 
@@ -57,7 +56,7 @@ def shown_sites(run: Run, windows: pl.DataFrame) -> list[str]:
 
 def percentile_lines(panel: Axes, run: Run, site: str, operation: str, clock: Clock) -> None:
     """Draw the median and the 99th percentile of one site and operation, with the space between them filled."""
-    rows = bins.latencies(run, site, operation)
+    rows = bins.latencies(run, site, operation, bins.printed_width(run))
     if rows.is_empty():
         frame.say_no_data(panel)
         return
@@ -86,12 +85,21 @@ def log_milliseconds(panel: Axes) -> None:
     log_numbers(panel.yaxis)
 
 
-def log_numbers(axis: Axis) -> None:
-    """Label a logarithmic axis with plain numbers: 1, 2 and 5 of each decade, or decades alone when there are many."""
+def log_numbers(axis: Axis, room: float = 8) -> None:
+    """Label a logarithmic axis with plain numbers: 1, 2 and 5 of each decade, or decades alone when there are many.
+
+    The axis has `room` for about so many numbers.
+    """
     low, high = axis.get_view_interval()
     # Within half a decade 1, 2 and 5 would leave an axis with a single number.
+    steps: tuple[float, ...]
     steps = (1, 1.5, 2, 3, 5, 7) if high / low < 5 else (1, 2, 5) if high / low < 100 else (1,)
-    axis.set_major_locator(LogLocator(base=10, subs=steps, numticks=8))
+    if room < 8:
+        decades = math.log10(high / low)
+        steps = next(
+            (some for some in (max(steps, (1, 2, 5), key=len), (1, 2, 5), (1, 3)) if len(some) * decades <= room), (1,)
+        )
+    axis.set_major_locator(LogLocator(base=10, subs=steps, numticks=8 if len(steps) > 1 else math.ceil(room)))
     axis.set_major_formatter(FuncFormatter(lambda value, _: f"{value:,.10g}"))
     axis.set_minor_locator(LogLocator(base=10, subs=tuple(range(2, 10)), numticks=8))
     axis.set_minor_formatter(NullFormatter())

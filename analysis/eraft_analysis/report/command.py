@@ -18,6 +18,8 @@ def report(paths: Sequence[Path], out: Path | None, warn: Warn) -> Path:
     """Write one page on runs and sweeps; returns its path, by default `report.html` in the first of them."""
     sections = [section for number, path in enumerate(paths, 1) for section in _sections(path, number, warn)]
     runs = [section for section in sections if isinstance(section, RunSection)]
+    if len(sections) == len(runs) == 1:
+        runs[0].explain_spikes()
     text = page.render(title=_title(sections), sections=sections, runs=runs, beside=_beside(runs))
     place = out or paths[0] / "report.html"
     try:

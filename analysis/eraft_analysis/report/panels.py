@@ -107,43 +107,19 @@ def _limits(run: Run, operations: Sequence[str], points: int) -> list[dict[str, 
 
 
 def _requests(run: Run) -> dict[str, Any] | None:
-    """What clients asked for and got, per second."""
-    rows = bins.availability(run, ALL, ALL)
-    good = (pl.col("within_slo_ratio").fill_null(0) * pl.col("offered")).alias("good")
-    counts = rows.select("start_s", "end_s", pl.col("offered", "ok").cast(pl.Float64), good)
-    # Operations that end after the load have begun before; nothing begins there.
-    counts = pl.concat([counts, _unfinished(run, rows["end_s"].max())]).filter(pl.col("start_s") < run.load_end)
+    """What clients asked for by when it began, and what they got by when it ended: that falls during an outage.
+
+    While a run goes on, how many were offered is not known for the windows in which operations may still end.
+    """
+    asked = bins.availability(run, ALL, ALL).select("start_s", "end_s", pl.col("offered").cast(pl.Float64))
+    good = pl.col("goodput_per_s") * (pl.col("end_s") - pl.col("start_s"))
+    ended = bins.completions(run, ALL, ALL).select("start_s", "end_s", ok=pl.col("count").cast(pl.Float64), good=good)
+    counts = asked.join(ended, on=["start_s", "end_s"], how="full", coalesce=True).sort("start_s")
+    counts = counts.filter(pl.col("start_s") < run.load_end)
     if counts.is_empty():
         return None
     lengths = np.maximum((counts["end_s"] - counts["start_s"]).to_numpy(), 1e-6)
     return _rates(run, counts, lengths, *(counts[name].to_numpy() for name in ("offered", "ok", "good")))
-
-
-def _unfinished(run: Run, since: Any) -> pl.DataFrame:
-    """Of a run that goes on: the windows in which operations may still end, with those that have ended well.
-
-    How many were offered is not known yet.
-    """
-    schema = dict.fromkeys(("start_s", "end_s", "offered", "ok", "good"), pl.Float64)
-    if run.is_sampled:
-        return pl.DataFrame(schema=schema)
-    first = float(since or 0.0)
-    windows = run.trace("latency_windows").select("start_s", "end_s").unique().sort("start_s")
-    windows = windows.filter(pl.col("start_s") >= first)
-    if windows.is_empty():
-        return pl.DataFrame(schema=schema)
-    ended = run.trace("latency", ["intended_s", "operation", "latency_ms", "outcome"])
-    ended = ended.filter((pl.col("intended_s") >= first) & (pl.col("outcome") == "ok"))
-    if ended.is_empty():
-        return pl.DataFrame(schema=schema)
-    limits = {name: run.slo_ms(name) or math.inf for name in ended["operation"].unique()}
-    is_good = (ended["latency_ms"] <= ended["operation"].replace_strict(limits, return_dtype=pl.Float64)).to_numpy()
-    borders = [*windows["start_s"], windows["end_s"][-1]]
-    intended = ended["intended_s"].to_numpy()
-    ok, good = (np.histogram(times, borders)[0].astype(float) for times in (intended, intended[is_good]))
-    return windows.with_columns(
-        pl.lit(None, pl.Float64).alias("offered"), pl.Series("ok", ok), pl.Series("good", good)
-    ).select(list(schema))
 
 
 def _rates(

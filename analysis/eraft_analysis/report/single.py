@@ -11,6 +11,7 @@ from typing import Any
 
 import polars as pl
 
+from eraft_analysis import explained
 from eraft_analysis.report import events
 from eraft_analysis.report.events import Event, milliseconds, moment, span
 from eraft_analysis.report.panels import panels
@@ -67,6 +68,18 @@ class RunSection:
         self.totals = Totals(run)
         self.title = (replace(run.manifest, complete=True) if is_going_on else run.manifest).label
         self._content = _content(run)
+        #: The largest latency spikes, or why they are not explained; see `explain_spikes`.
+        self.spikes: list[explained.Explanation] = []
+        self.without_spikes: str | None = None
+
+    def explain_spikes(self) -> None:
+        """Replay a finished run to explain its largest spikes, which may take as long as the run did."""
+        self.spikes, self.without_spikes = explained.spikes(self.run.path)
+
+    @staticmethod
+    def spike_parts(spike: explained.Explanation) -> list[tuple[str, str, str]]:
+        """Each part of a spike's latency, in ms and as a percentage."""
+        return [(name, f"{ms:,.1f}", f"{100 * ms / (spike.latency_ms or 1):.1f}") for name, ms in spike.parts]
 
     @property
     def verdict(self) -> tuple[str, str, str]:

@@ -7,11 +7,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from eraft_analysis import theme
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.load import Warn
 from eraft_analysis.report.events import milliseconds
 from eraft_analysis.report.single import Figure, RunSection
 from eraft_analysis.reproduce.results import Results, RunRow
+from eraft_analysis.sweep_table import column_scale, remarks_of
+from eraft_analysis.totals import dollars
 
 #: So many rows of the table are shown.
 _MOST_ROWS = 400
@@ -70,6 +73,7 @@ class SweepSection:
         self.id = f"sweep-{number}"
         self.axes = results.rows[0].axes
         self.title = f"{directory.resolve().name}: {len(results)} runs"
+        self.remarks = remarks_of(results)
         self.is_of_policies = "policy" in self.axes and any(_number(row, "cost_usd") for row in results)
         self.scores = self._scores()
         self.stories = list(self._stories(warn)) if self.is_of_policies else []
@@ -90,7 +94,7 @@ class SweepSection:
     def meaning(self) -> str:
         """The same for somebody who has not seen such a page before."""
         if self.tone == "good":
-            return "Every check of every run passed"
+            return "Every correctness check of every run passed" + ", but see the remarks" * bool(self.remarks)
         return "Runs that did not pass are left out of the chart and of the means"
 
     @property
@@ -103,7 +107,7 @@ class SweepSection:
             cheapest = max(here, key=lambda score: score.y / score.x if score.x else 0.0)
             for title, score in (("Most goodput", most), ("Most goodput per $", cheapest)):
                 label = f"{title} ({panel})" if panel else title
-                found.append(Figure(label, score.name, f"{score.y:,.0f} operations/s for ${score.x:,.2f}"))
+                found.append(Figure(label, score.name, f"{score.y:,.0f} operations/s for {dollars(score.x)}"))
         return found
 
     @property
@@ -120,8 +124,10 @@ class SweepSection:
     def rows(self) -> list[list[str]]:
         """A row for each run."""
         shown = [name for name in _SHOWN if self._has(name)]
+        remarked = {run for remark in self.remarks for run in remark.runs}
+        verdicts = {row["run"]: row["verdict"] + ", with remarks" * (row["run"] in remarked) for row in self.results}
         return [
-            [*(row[name] for name in self.axes), row["verdict"], *(_short(row, name) for name in shown)]
+            [*(row[name] for name in self.axes), verdicts[row["run"]], *(_short(row, name) for name in shown)]
             for row in self.results.rows[:_MOST_ROWS]
         ]
 
@@ -135,7 +141,7 @@ class SweepSection:
         """The scorecard: the frontier first, by cost."""
         order = sorted(self.scores, key=lambda score: (score.panel, not score.is_best, score.x))
         return [
-            [score.panel, score.name, f"{score.x:,.2f}", f"{score.y:,.0f}", "yes" if score.is_best else ""]
+            [score.panel, score.name, dollars(score.x)[1:], f"{score.y:,.0f}", "yes" if score.is_best else ""]
             for score in order
         ]
 
@@ -149,6 +155,7 @@ class SweepSection:
             "y": "Goodput (operations/s)",
             "frontier": self.is_of_policies,
             "names": list(dict.fromkeys(score.name for score in self.scores)),
+            "numbers": theme.numbers(list(dict.fromkeys(score.name for score in self.scores))),
             "scores": [
                 {"panel": one.panel, "name": one.name, "x": one.x, "y": one.y, "runs": one.runs, "best": one.is_best}
                 for one in self.scores
@@ -157,7 +164,9 @@ class SweepSection:
         }
 
     def _has(self, name: str) -> bool:
-        return any(_number(row, name) for row in self.results)
+        """Whether any run has a value other than 0; a goodput of 0 is a result, too."""
+        values = {_number(row, name) for row in self.results} - {None}
+        return bool(values if name == "goodput_per_s" else values - {0})
 
     def _scores(self) -> list[Score]:
         """What the chart shows: cost against goodput of policies, else goodput over an axis of numbers."""
@@ -166,14 +175,15 @@ class SweepSection:
             self._across = "Cost ($)"
         else:
             x = next((name for name in self.axes if name != "seed" and _is_numeric(self.results, name)), "")
-            self._across = x
             by = next((name for name in self.axes if name not in (x, "seed")), "")
+            self._across = column_scale(self.results, x).label(x) if x else ""
             if not x:
                 return []
+        numbers = column_scale(self.results, x).values
         others = [name for name in self.axes if name not in (by, x, "seed")]
         groups: dict[tuple[str, str, str], list[tuple[float, float]]] = {}
         for row in self.results:
-            across, up = _number(row, x), _number(row, "goodput_per_s")
+            across, up = numbers.get(row[x]), _number(row, "goodput_per_s")
             if across is None or up is None or row["verdict"] not in ("pass", "unknown"):
                 continue
             panel = ", ".join(f"{name}: {row[name]}" for name in others)
@@ -197,9 +207,10 @@ class SweepSection:
                 warn(f"{self.directory}: the runs of {name} are gone: the report omits its actions")
                 continue
             section = RunSection(row.traces, place, prefix=self.id)
-            cost, goodput = _number(row, "cost_usd") or 0.0, _number(row, "goodput_per_s") or 0.0
+            cost, goodput = _number(row, "cost_usd"), _number(row, "goodput_per_s") or 0.0
             where = ", ".join(f"{axis} {row[axis]}" for axis in self.axes if axis != "policy")
-            yield Story(name, f"${cost:,.2f}, {goodput:,.0f} operations/s ({where})", section)
+            bill = "unknown cost" if cost is None else dollars(cost)
+            yield Story(name, f"{bill}, {goodput:,.0f} operations/s ({where})", section)
 
 
 def _judged(score: Score, scores: Sequence[Score]) -> Score:
@@ -219,13 +230,15 @@ def _mean(values: Sequence[float]) -> float:
 
 def _number(row: RunRow, name: str) -> float | None:
     try:
-        return float(row.cells.get(name) or "")
+        value = float(row.cells.get(name) or "")
     except ValueError:
         return None
+    # Old tables have a cost of 0 for runs that were not billed.
+    return None if name == "cost_usd" and value == 0 else value
 
 
 def _is_numeric(results: Results, name: str) -> bool:
-    return len(results.values(name)) > 1 and all(_number(row, name) is not None for row in results)
+    return 1 < len(results.values(name)) == len(column_scale(results, name).values)
 
 
 def _short(row: RunRow, name: str) -> str:
@@ -240,4 +253,4 @@ def _text(name: str, value: float) -> str:
         return f"{100 * value:.2f}"
     if name == "unavailable_ms":
         return milliseconds(value)
-    return f"{value:,.2f}" if name == "cost_usd" else f"{value:,.1f}" if value % 1 else f"{value:,.0f}"
+    return dollars(value)[1:] if name == "cost_usd" else f"{value:,.1f}" if value % 1 else f"{value:,.0f}"

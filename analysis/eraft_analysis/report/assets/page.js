@@ -748,7 +748,7 @@
         place.append(make("figure", {}, make("figcaption", {}, make("strong", {}, panel || data.y)), plot));
         places.push(plot);
       }
-      place.after(make("p", { class: "legend hint" }, ...data.names.map((name, index) => key(series(index), name, "block"))));
+      place.after(make("p", { class: "legend hint" }, ...data.names.map((name) => key(series(data.numbers[name]), name, "block"))));
       this.ready = embed(page, places);
     }
 
@@ -760,7 +760,7 @@
       figure.xaxis.axis_label = data.x.replaceAll("$$", "$ $");
       figure.yaxis.axis_label = data.y;
       scores.sort((one, other) => one.x - other.x);
-      const tone = (score) => series(data.names.indexOf(score.name));
+      const tone = (score) => series(data.numbers[score.name]);
       if (data.frontier) {
         const best = scores.filter((score) => score.best);
         const line = figure.line(best.map((score) => score.x), best.map((score) => score.y), { line_width: 5, line_alpha: 0.25 });
@@ -771,7 +771,7 @@
         for (const score of mine)
           for (const [x, y] of score.runs) paint(figure.line([score.x, x], [score.y, y], { line_width: 1 }).glyph, { line_color: tone(score) });
         if (!data.frontier) paint(figure.line(mine.map((score) => score.x), mine.map((score) => score.y), { line_width: 2 }).glyph, { line_color: tone(mine[0]) });
-        const index = data.names.indexOf(name);
+        const index = data.numbers[name];
         const source = new Bokeh.ColumnDataSource({ data: { x: mine.map((score) => score.x), y: mine.map((score) => score.y), name: mine.map(() => name) } });
         const marks = figure.scatter({ x: { field: "x" }, y: { field: "y" }, source, size: 13, marker: ["circle", "square", "triangle", "diamond", "inverted_triangle"][index % 5] });
         paint(marks.glyph, { fill_color: tone(mine[0]), line_color: "surface" });

@@ -1,0 +1,119 @@
+"""The Python API: load runs and sweeps into data frames, and draw built-in figures onto your own axes.
+
+docs/plots.md describes it, and analysis/examples/study.ipynb uses it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+import numpy as np
+import polars as pl
+from matplotlib.axes import Axes
+from matplotlib.figure import FigureBase
+
+from eraft_analysis import frame, theme
+from eraft_analysis.charts import CHARTS, make
+from eraft_analysis.charts.model import Chart
+from eraft_analysis.charts.render import draw_onto, figure
+from eraft_analysis.charts.view import view
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.figures import FIGURES
+from eraft_analysis.study import Study, load
+
+if TYPE_CHECKING:
+    from contextlib import AbstractContextManager
+
+    import pandas as pd
+
+__all__ = ["AnalysisError", "Study", "draw", "load", "style", "to_pandas", "values"]
+
+
+def draw(
+    study: Study,
+    name: str,
+    axes: Axes | Sequence[Axes] | None = None,
+    *,
+    panel: str | None = None,
+    by: str | None = None,
+    x: str | None = None,
+    at: str | None = None,
+) -> FigureBase:
+    """Draw a built-in figure onto one Axes per panel, or onto a new figure; returns the figure.
+
+    `panel` selects one panel by its title. `by`, `x` and `at` are the options of `eraft plot`. A diagnostic figure of a
+    single run replaces its one Axes with a subfigure. Raises AnalysisError, with the reason, if it would be empty.
+    """
+    places = [] if axes is None else list(np.ravel(np.array(axes, dtype=object)))
+    if name in FIGURES:
+        if len(study) > 1 or len(places) > 1 or any((panel, by, x, at)):
+            raise AnalysisError(f"{name} takes a single run, at most one Axes, and no options")
+        return _diagnostic(study, name, places[0] if places else None)
+    chart = _chart(study, name, panel, by, x, at)
+    if not places:
+        with theme.applied():
+            return figure(chart, theme.SCREEN, theme.SCREEN.double)
+    if len(places) != len(chart.panels):
+        titles = ", ".join(repr(one.title) for one in chart.panels)
+        raise AnalysisError(f"{name}: found {len(places)} Axes, expected one for each of {titles}, or panel=")
+    draw_onto(chart, places)
+    return places[0].figure
+
+
+def values(
+    study: Study,
+    name: str,
+    *,
+    panel: str | None = None,
+    by: str | None = None,
+    x: str | None = None,
+    at: str | None = None,
+) -> pl.DataFrame:
+    """The values that a chart plots, as in its CSV file."""
+    return _chart(study, name, panel, by, x, at).values()
+
+
+def style(name: str) -> AbstractContextManager[None]:
+    """A context in which matplotlib has the fonts and sizes of `acm`, `ieee` or `slides`."""
+    if name not in theme.STYLES:
+        raise AnalysisError(f"found no style {name}, expected one of {', '.join(theme.STYLES)}")
+    return theme.applied(theme.STYLES[name])
+
+
+def to_pandas(rows: pl.DataFrame) -> pd.DataFrame:
+    """Convert a frame, keeping nullable integers and the order of an axis's names. It needs pandas, but no pyarrow."""
+    import pandas as pd
+
+    def converted(column: pl.Series) -> object:
+        if isinstance(column.dtype, pl.Enum):
+            return pd.Categorical(column.to_list(), column.dtype.categories.to_list(), ordered=True)
+        if column.dtype.is_float():
+            return column.to_numpy()
+        if column.dtype.is_integer():
+            return pd.arrays.IntegerArray(column.fill_null(0).to_numpy().copy(), column.is_null().to_numpy().copy())
+        return pd.array(column.to_list(), "boolean" if column.dtype == pl.Boolean else "string")
+
+    return pd.DataFrame({column.name: converted(column) for column in rows})
+
+
+def _chart(study: Study, name: str, panel: str | None, by: str | None, x: str | None, at: str | None) -> Chart:
+    if name not in CHARTS:
+        raise AnalysisError(f"found no chart {name}, expected one of {', '.join(CHARTS)}")
+    chart, *others = make(name, view(study.sound(), by, x, at))
+    if others:
+        raise AnalysisError(f"{name} has {len(others) + 1} cases, such as {chart.context}: select one with where()")
+    return chart if panel is None else chart.only(panel)
+
+
+def _diagnostic(study: Study, name: str, place: Axes | None) -> FigureBase:
+    with theme.applied():
+        # First on its own, so that the user's axes survive an error.
+        made = FIGURES[name](study.runs[0])
+        reason = "the run did not record it" if made is None else frame.why_empty(made)
+        if reason is not None:
+            raise AnalysisError(f"{name}: {reason}")
+        if place is None:
+            return made
+        with frame.in_place_of(place):
+            return FIGURES[name](study.runs[0])

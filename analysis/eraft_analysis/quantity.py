@@ -1,0 +1,49 @@
+"""Numbers with the units of a spec, such as `100/s` or `4KiB`, as the values of an axis."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+#: The units of each dimension, as multiples of its base unit.
+_DIMENSIONS: tuple[dict[str, float], ...] = (
+    {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400},
+    {"/s": 1, "/min": 1 / 60, "/h": 1 / 3600},
+    {"B": 1, "kB": 1e3, "KiB": 2**10, "MB": 1e6, "MiB": 2**20, "GB": 1e9, "GiB": 2**30},
+    {"bps": 1, "kbps": 1e3, "Mbps": 1e6, "Gbps": 1e9, "Tbps": 1e12},
+    {"": 1, "%": 1e-2, "ppm": 1e-6},
+)
+_QUANTITY = re.compile(r"\s*([+-]?(?:\d[\d_]*\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*")
+
+
+@dataclass(frozen=True)
+class Scale:
+    """The values of an axis in one unit."""
+
+    unit: str
+    #: By their text, in the unit.
+    values: dict[str, float]
+    #: One unit in seconds, operations per second, bytes, bits per second, or as a plain number.
+    factor: float
+
+    def label(self, name: str) -> str:
+        """The name of an axis with this unit."""
+        unit = f"1{self.unit}" if self.unit.startswith("/") else self.unit
+        return f"{name} ({unit})" if unit else name
+
+
+def scale(texts: Iterable[str]) -> Scale | None:
+    """Read texts in the unit of the smallest one above 0; None unless all are numbers of one dimension."""
+    parsed = {}
+    for text in texts:
+        match = _QUANTITY.fullmatch(text)
+        if match is None:
+            return None
+        parsed[text] = (float(match[1].replace("_", "")), match[2])
+    units = next((units for units in _DIMENSIONS if all(unit in units for _, unit in parsed.values())), None)
+    if units is None or not parsed:
+        return None
+    _, shown = min(parsed.values(), key=lambda value: (value[0] == 0, abs(value[0]) * units[value[1]]))
+    values = {text: number * (units[unit] / units[shown]) for text, (number, unit) in parsed.items()}
+    return Scale(shown, values, units[shown])

@@ -1,0 +1,147 @@
+"""Runs as a study: their labels, their data frames, and the example notebook."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import matplotlib.pyplot as plt
+import polars as pl
+import pytest
+import studies
+from studies import RATE
+
+from eraft_analysis import api, bins
+from eraft_analysis.cells import csv_text, escaped, unescaped
+from eraft_analysis.quantity import scale
+from eraft_analysis.run import Run
+
+
+@pytest.fixture(scope="module")
+def root(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    made = tmp_path_factory.mktemp("checkout")
+    studies.three_systems(made / "runs" / "three-systems-sweep")
+    return made
+
+
+@pytest.fixture(scope="module")
+def study(root: Path) -> api.Study:
+    return api.load(root / "runs" / "three-systems-sweep")
+
+
+def labels(tmp_path: Path, *specs: dict[str, object]) -> tuple[list[dict[str, str]], list[str]]:
+    warnings: list[str] = []
+    paths = [studies.run(tmp_path / str(place), spec, spec.get("seed", 1)) for place, spec in enumerate(specs)]
+    return [dict(member.labels) for member in api.load(*paths, warn=warnings.append).members], warnings
+
+
+def test_runs_are_labelled_by_what_differs_and_the_rest_is_told(tmp_path: Path) -> None:
+    raft, multi = {"group": {"count": 1}, "system": "raft"}, {"group": {"count": 2}, "system": "multi-raft"}
+    found, warnings = labels(tmp_path, raft, raft | {"seed": 2}, multi)
+    assert found == [{"system": "raft"}, {"system": "raft"}, {"system": "multi-raft"}]
+    assert warnings == ["runs are labelled by system; their specs also differ in group.count"]
+
+
+def test_a_setting_of_one_system_does_not_split_the_figure(tmp_path: Path) -> None:
+    geo = [{"system": "geo-raft", "fleet": {"observers": count}} for count in (1, 2)]
+    found, _ = labels(tmp_path, {"system": "raft"}, *geo)
+    assert [one["case"] for one in found] == ["raft", "geo-raft, fleet.observers 1", "geo-raft, fleet.observers 2"]
+
+
+def test_the_same_seed_twice_is_not_two_samples(tmp_path: Path) -> None:
+    found, _ = labels(tmp_path, {}, {})
+    assert found == [{"directory": str(tmp_path / name)} for name in "01"]
+
+
+def test_sweeps_of_different_specs_are_not_pooled(tmp_path: Path) -> None:
+    paths = [
+        studies.sweep(tmp_path / size, [({"seed": str(n)}, {"spec": {"value": size}, "seed": n}) for n in (1, 2)])
+        for size in ("1KiB", "128B")
+    ]
+    assert api.load(*paths).values("value") == ["128B", "1KiB"]
+
+
+def test_a_table_has_types_and_no_cost_of_0(study: api.Study) -> None:
+    table = study.table()
+    assert table.schema["case"] == pl.Enum(["geo-raft", "raft", "multi-raft"])
+    columns = ("case", RATE, "seed", "goodput_per_s", "elections", "cost_usd", "remarks")
+    assert table.select(columns).row(0) == ("geo-raft", 2000.0, 1, 601.0, 3, 3.0, None)
+    assert table.select(columns).row(9) == ("raft", 2000.0, 1, 201.0, 3, None, "1 operations did not succeed")
+    types = api.to_pandas(table).dtypes
+    assert [str(types[name]) for name in columns] == [
+        "category",
+        "float64",
+        "UInt64",
+        "float64",
+        "Int64",
+        "float64",
+        "string",
+    ]
+
+
+def test_a_summary_has_intervals(study: api.Study) -> None:
+    (row,) = study.summary().filter(pl.col(RATE) == 400, case="raft", metric="goodput_per_s").iter_rows(named=True)
+    # By hand: 41, 42 and 43 have a deviation of 1, and t(2) = 4.303.
+    assert (row["mean"], row["high"], row["runs"]) == (42, pytest.approx(42 + 4.303 / 3**0.5), 3)
+
+
+def test_traces_come_with_their_labels_and_weights(study: api.Study) -> None:
+    rows = study.where({RATE: "400/s"}, case=["raft", "geo-raft"]).trace("latency", ["latency_ms"])
+    assert rows.columns == ["run", "case", RATE, "seed", "latency_ms", "weight"]
+    assert (len(rows), rows["weight"].sum()) == (6 * 8, 6 * 22)
+    with pytest.raises(api.AnalysisError, match="found no run with case=paxos, expected geo-raft, raft, multi-raft"):
+        study.where(case="paxos")
+
+
+def test_runs_that_broke_a_check_are_named_and_not_averaged(tmp_path: Path) -> None:
+    paths = [studies.run(tmp_path / "a", {}), studies.run(tmp_path / "b", {}, 2, good=1, verdict="fail")]
+    warnings: list[str] = []
+    assert api.load(*paths, warn=warnings.append).summary().filter(metric="goodput_per_s")["mean"].item() == 100
+    assert warnings == ["b is left out: its verdict is fail"]
+
+
+@pytest.mark.parametrize(
+    ("texts", "unit", "values"),
+    [
+        (["1s", "0s", "50ms"], "ms", [1000, 0, 50]),
+        (["4KiB", "128B"], "B", [4096, 128]),
+        (["0", "0.1%", "0.01"], "%", [0, 0.1, 1]),
+        (["3", "5"], "", [3, 5]),
+    ],
+)
+def test_quantities(texts: list[str], unit: str, values: list[float]) -> None:
+    found = scale(texts)
+    assert (found.unit, list(found.values.values())) == (unit, pytest.approx(values))
+    assert scale([*texts, "none"]) is scale([*texts, "1Gbps"]) is None
+
+
+@pytest.mark.parametrize("text", ["=1+1", "+2 observers", "-5% busy\nsecond line", "@SUM(1)", "'=1", "''+"])
+def test_formulas_are_escaped_and_read_back(tmp_path: Path, text: str) -> None:
+    assert escaped(text) == f"'{text}"
+    assert unescaped(escaped(text)) == text
+    path = studies.run(tmp_path / "run", {})
+    rows = [("epoch", "at_s", "policy", "action", "target", "reason", "outcome", "refusal")]
+    (path / "actions.csv").write_text(csv_text([*rows, (1, 0.5, "'p", None, "-1.5", text, "done", None)]))
+    assert Run(path).trace("actions").select("policy", "target", "reason").row(0) == ("'p", "-1.5", text)
+    # Nothing was escaped before format 3.
+    (path / "manifest.json").write_text('{"format": 2}')
+    assert Run(path).trace("actions")["reason"].item() == f"'{text}"
+
+
+@pytest.mark.parametrize(("length", "width"), [(60, 1), (3600, 10), (48 * 3600, 600), (180 * 86400, 86400)])
+def test_long_runs_have_round_bins(length: float, width: float) -> None:
+    assert bins.round_width(length, 1, bins.MOST_PRINTED) == width
+
+
+def test_the_example_notebook(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    notebook = json.loads((Path(__file__).parents[1] / "examples" / "study.ipynb").read_text())
+    (root / "analysis" / "examples").mkdir(parents=True)
+    monkeypatch.chdir(root / "analysis" / "examples")
+    plt.switch_backend("agg")
+    names: dict[str, object] = {}
+    for cell in notebook["cells"]:
+        if cell["cell_type"] == "code":
+            exec("".join(cell["source"]), names)
+    plt.close("all")
+    assert names["failures"]["share"].to_list() == [0.1] * 3
+    assert (root / "runs" / "three-systems.pdf").read_bytes().startswith(b"%PDF")
