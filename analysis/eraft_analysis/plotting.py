@@ -28,6 +28,8 @@ _OF_A_RUN = (*FIGURES, "elastic")
 #: These compare configurations, so one configuration gets them only on request.
 _COMPARING = ("goodput", "percentiles")
 _TABLE = "table"
+#: Not plain `.csv`: figures such as `latency` are named like traces, and `--out` may be a run directory.
+_VALUES = ".values.csv"
 
 #: The files of a figure, or why it has none and whether that is to be expected.
 Result = tuple[list[Path], tuple[str, bool] | None]
@@ -158,7 +160,7 @@ def _chart(
     paths = []
     for chart in charts:
         values = chart.values()
-        table = _write(out / f"{chart.name}.csv", csv_text([values.columns, *values.iter_rows()]))
+        table = _write(out / f"{chart.name}{_VALUES}", csv_text([values.columns, *values.iter_rows()]))
         with theme.applied(style):
             paths += [*theme.save(render.figure(chart, style, width), out / chart.name, formats), table]
         if captions is not None:
@@ -182,7 +184,7 @@ def _draw(run: Run, out: Path, formats: Sequence[str], name: str) -> Result:
             return [], (f"{name}: the run did not record what it shows", True)
         if (reason := frame.why_empty(figure)) is not None:
             return [], (f"{name}: {reason}", False)
-        table = _write(out / f"{name}.csv", csv_text([HEADER, *plotted(figure)]))
+        table = _write(out / f"{name}{_VALUES}", csv_text([HEADER, *plotted(figure)]))
         return [*theme.save(figure, out / name, formats), table], None
 
 

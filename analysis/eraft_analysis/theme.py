@@ -26,7 +26,7 @@ DASHES = ("-", (0, (4, 1.5)), (0, (1, 1)))
 
 #: A series differs from its neighbours in dash and marker as well as in colour, so that print in grey tells them apart.
 _LINES = ("-", (0, (4, 1.5)), (0, (1, 1)), (0, (5, 1.2, 1, 1.2)), (0, (2, 2)), (0, (7, 1.2, 1, 1.2, 1, 1.2)))
-_MARKERS = ("o", "s", "^", "D", "v", "P", "X", "<")
+_MARKERS = ("o", "s", "^", "D", "v", "P", "X", "<", ">", "p", "*", "d")
 
 #: The systems have the same look in every figure.
 SYSTEMS = ("raft", "multi-raft", "geo-raft", "bw-raft")

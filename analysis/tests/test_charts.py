@@ -111,7 +111,7 @@ def test_charts_and_diagnostic_figures_go_onto_the_users_axes(study: api.Study, 
 def test_one_command_writes_figures_values_and_tables(directory: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["plot", str(directory), "--style", "acm", "--formats", "svg"]) == 0
     captured = capsys.readouterr()
-    charts = [f"{name}.{kind}" for name in CHARTS if name != "elastic" for kind in ("svg", "csv")]
+    charts = [f"{name}.{kind}" for name in CHARTS if name != "elastic" for kind in ("svg", "values.csv")]
     names = [Path(line).name for line in captured.out.splitlines()]
     assert names == [*charts, "table.md", "table.tex", "table.csv", "figures.tex"]
     assert captured.err == "warning: remark: 1 operations did not succeed (run-9, and similarly 8 more runs)\n"
@@ -132,7 +132,7 @@ def test_further_axes_give_a_figure_each_and_are_never_pooled(
     ]
     path = studies.sweep(tmp_path / "sweep", rows)
     assert main(["plot", str(path), "--only", "goodput", "--formats", "svg"]) == 0
-    with (path / "figures" / "goodput-local.csv").open() as file:
+    with (path / "figures" / "goodput-local.values.csv").open() as file:
         found = [(row["series"], row["x_axis"], row["x"], row["y"]) for row in csv.DictReader(file)]
     assert found == [(policy, "group.heartbeat (ms)", x, "5") for policy in "ab" for x in ("50", "1000")]
     assert (path / "figures" / "goodput-linearizable.svg").exists()
@@ -150,7 +150,7 @@ def test_labels_stay_text(tmp_path: Path) -> None:
     assert legend_entries(api.draw(api.load(path), "time-series")) == ODD
     assert main(["plot", str(path), "--only", "table", "--only", "goodput", "--formats", "svg"]) == 0
     out = path / "figures"
-    assert ",'+2 observers," in (out / "goodput.csv").read_text()
+    assert ",'+2 observers," in (out / "goodput.values.csv").read_text()
     assert r"\$1, 50\% spot, \$2 cap & " in (out / "table.tex").read_text()
     assert r"| \<b\>x\</b\>\|\\ | " in (out / "table.md").read_text()
 

@@ -25,7 +25,7 @@ def run(tmp_path: Path) -> Path:
 
 def test_plot_writes_every_figure_and_prints_its_path(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["plot", str(run)]) == 0
-    expected = [run / "figures" / f"{name}.{kind}" for name in FIGURES for kind in ("png", "svg", "csv")]
+    expected = [run / "figures" / f"{name}.{kind}" for name in FIGURES for kind in ("png", "svg", "values.csv")]
     assert capsys.readouterr().out.splitlines() == [str(path) for path in expected]
     assert sorted((run / "figures").iterdir()) == sorted([*expected, run / "figures" / RECORD])
     for path in expected:
@@ -39,7 +39,7 @@ def test_one_figure_in_every_format_twice_gives_the_same_bytes(run: Path, tmp_pa
         assert main(arguments) == 0
         written.append({path.name: path.read_bytes() for path in out.iterdir()})
     assert written[0] == written[1]
-    assert sorted(written[0]) == [RECORD, "elections.csv", "elections.pdf", "elections.png", "elections.svg"]
+    assert sorted(written[0]) == [RECORD, "elections.pdf", "elections.png", "elections.svg", "elections.values.csv"]
     for content in written[0].values():
         for word in (b"CreationDate", b"<dc:date>", b"Matplotlib v", b"matplotlib.org"):
             assert word not in content
@@ -111,7 +111,7 @@ def test_two_processes_draw_what_one_does(run: Path, tmp_path: Path) -> None:
         [sys.executable, "-m", "eraft_analysis", *arguments], capture_output=True, text=True, check=True
     )
     assert shared.stdout.splitlines() == [
-        str(run / "figures" / f"{name}.{kind}") for name in names for kind in ("svg", "csv")
+        str(run / "figures" / f"{name}.{kind}") for name in names for kind in ("svg", "values.csv")
     ]
     assert shared.stderr.count("traffic.csv was cut off") == 1
     assert main([*arguments, "--out", str(tmp_path / "alone")]) == 0
@@ -203,3 +203,9 @@ def test_figures_of_an_earlier_run_are_removed_and_other_files_are_not(run: Path
     assert plot("commits") == {"elections.svg", "commits.svg", "mine.svg"}
     Synthetic(duration=6.0, rate=20.0, faults=[], seed=2).write(run)
     assert plot("commits") == {"commits.svg", "mine.svg"}
+
+
+def test_plotting_into_the_run_directory_leaves_its_traces(run: Path) -> None:
+    before = (run / "elections.csv").read_bytes()
+    assert main(["plot", str(run), "--out", str(run), "--only", "elections", "--formats", "svg"]) == 0
+    assert (run / "elections.csv").read_bytes() == before

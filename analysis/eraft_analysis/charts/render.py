@@ -197,6 +197,8 @@ def _cells(axes: Axes, panel: Panel) -> Entries:
             if value >= 1
             else f"{value:.2g}"
         )
+        if panel.y_label.endswith("(%)") and 99.95 <= value < 100:
+            text = ">99.9"
         colour = "white" if np.isfinite(value) and norm(value) > 0.6 else theme.BLACK
         axes.text(
             column, row, text, ha="center", va="center_baseline", color=colour, fontsize=mpl.rcParams["ytick.labelsize"]
