@@ -22,7 +22,7 @@ extension ExperimentRun {
     guard let rows = epochs?.rows, let epochCosts else { return }
     for (row, (cost, actions)) in zip(rows, zip(epochCosts.costs, actions.summaries(of: rows.count))) {
       var row = row
-      (row.cost, row.actions) = (cost.nanoUSD, actions)
+      (row.cost, row.isBilled, row.actions) = (cost.nanoUSD, plan.spec.costs != nil, actions)
       traces.recorder.rows.epochs.append(row)
     }
   }

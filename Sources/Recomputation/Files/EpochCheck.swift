@@ -94,6 +94,7 @@ final class EpochCheck {
   }
 
   private func checkCost() throws {
+    if facts.billing == nil, try rows.optional("cost_usd") == nil { return }
     let cost = try rows.number("cost_usd")
     spent &+= cost
     if let costs = totals.costs { try rows.expect("cost_usd", costs[epoch], by: "cost.csv and prices.csv") }

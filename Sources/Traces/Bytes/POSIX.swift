@@ -86,6 +86,18 @@ enum POSIX {
     return false
   }
 
+  /// The names in a directory, without hidden ones; none if it cannot be read.
+  static func names(in path: String) -> [String] {
+    guard let directory = opendir(path) else { return [] }
+    defer { closedir(directory) }
+    var names: [String] = []
+    while let entry = readdir(directory) {
+      let name = UnsafeRawPointer(entry.pointer(to: \.d_name)!).assumingMemoryBound(to: CChar.self)
+      names.append(String(cString: name))
+    }
+    return names.filter { !$0.hasPrefix(".") }
+  }
+
   /// Whether a directory holds nothing.
   static func isEmptyDirectory(_ path: String) throws(TraceError) -> Bool {
     guard let directory = opendir(path) else { throw failure("open the directory", path) }

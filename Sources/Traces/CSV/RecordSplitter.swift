@@ -12,10 +12,14 @@ struct RecordSplitter: ~Copyable {
   private var nextLine = 1
   private var recordLength = 0
   private let limit: Int
+  private let path: String
+  /// Whether the file's writer escaped formulas; nil until a field looks escaped.
+  private var hasEscapes: Bool?
 
   /// Opens a file; one of a `schema` may have been saved again by a spreadsheet.
   init(path: String, schema: TraceSchema?, limit: Int) throws(TraceError) {
     self.limit = limit
+    self.path = path
     input = try InputBytes.table(path: path, schema: schema, limit: limit)
   }
 
@@ -84,9 +88,21 @@ struct RecordSplitter: ~Copyable {
         }
         fields.append(start..<index)
       }
+      let last = fields.count - 1
+      if !fields[last].isEmpty, input.bytes[fields[last].lowerBound] == UInt8(ascii: "'") { unescape(last) }
       if index == record.upperBound { return }
       index += 1
     }
+  }
+
+  /// Drops the apostrophe of ``FormulaEscape``. In a run of an older format it belongs to the text.
+  private mutating func unescape(_ field: Int) {
+    guard FormulaEscape.isEscaped(input.bytes[fields[field]]) else { return }
+    if hasEscapes == nil {
+      let directory = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+      hasEscapes = ((try? Manifest(directory: directory))?.format ?? .current) >= .third
+    }
+    if hasEscapes == true { fields[field].removeFirst() }
   }
 
   /// Takes the quotes off a field and returns the index of the comma behind it, or of the record's end.

@@ -205,6 +205,15 @@ package struct RowDecoder: ~Copyable {
     try fixed(decimals: 9, scale: 1, expected: FieldType.usd.expectation)
   }
 
+  /// An amount in billionths of a US dollar, or nil when the field is empty.
+  mutating func optionalUSD() throws(TraceError) -> Int64? {
+    if isNextEmpty {
+      column += 1
+      return nil
+    }
+    return try usd()
+  }
+
   /// A rate per second.
   mutating func rate() throws(TraceError) -> Rate {
     Rate(thousandths: try fixed(decimals: 3, scale: 1, expected: FieldType.rate.expectation))

@@ -34,8 +34,9 @@ package struct RowEncoder: ~Copyable {
   @inline(__always)
   mutating func none() { endField() }
 
-  /// A text, quoted when it has to be.
+  /// A text, quoted and escaped when it has to be.
   mutating func text(_ value: consuming String) {
+    if value.withUTF8({ FormulaEscape.isNeeded($0) }) { value = "'" + value }
     value.withUTF8 { bytes in
       if RowEncoder.needsQuotes(bytes) { quoted(bytes) } else { output.append(bytes) }
     }

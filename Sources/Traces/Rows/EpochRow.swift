@@ -20,6 +20,8 @@ package struct EpochRow: TraceRow {
   package var revocations: Int
   /// What it cost, in billionths of a US dollar, data excluded.
   package var cost: Int64
+  /// Whether the run has a bill; otherwise the cost is unknown, and its field empty.
+  package var isBilled = true
   /// What the policy asked for.
   package var actions: Actions
 
@@ -99,8 +101,9 @@ package struct EpochRow: TraceRow {
       Column("observers", .count, "observers at its end"),
       Column("revocations", .count, "instances revoked in the epoch"),
       Column(
-        "cost_usd", .usd,
-        "the cost of the billed instance-seconds that began in the epoch; the last epoch also includes later ones"),
+        "cost_usd", .usd, optional: true,
+        "the cost of the billed instance-seconds that began in the epoch; the last epoch also includes later ones; "
+          + "empty with `costs: none`"),
       Column(
         "actions_done", .count, "actions requested at its end that completed, or were in progress when the run ended"),
       Column("actions_skipped", .count, "actions requested at its end that were disallowed or rejected"),
@@ -126,7 +129,7 @@ package struct EpochRow: TraceRow {
     row.count(counts.secretaries)
     row.count(counts.observers)
     row.count(revocations)
-    row.usd(cost)
+    if isBilled { row.usd(cost) } else { row.none() }
     row.count(actions.done)
     row.count(actions.skipped)
     row.text(actions.note)
@@ -150,7 +153,8 @@ package struct EpochRow: TraceRow {
     counts = MembershipRow.Counts(
       voters: try row.count(), learners: try row.count(), secretaries: try row.count(), observers: try row.count())
     revocations = try row.count()
-    cost = try row.usd()
+    let billed = try row.optionalUSD()
+    (cost, isBilled) = (billed ?? 0, billed != nil)
     actions = Actions()
     actions.done = try row.count()
     actions.skipped = try row.count()

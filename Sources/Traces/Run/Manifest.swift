@@ -81,7 +81,7 @@ package struct Manifest: Hashable, Sendable {
   /// The description of the file.
   static let reference = """
     One JSON object, with its members in this order. It contains no dates or wall-clock times, so two runs of the \
-    same spec and seed on the same machine produce identical bytes.
+    same spec and seed with the same binary produce identical bytes.
 
     | member | value |
     | --- | --- |
@@ -94,7 +94,7 @@ package struct Manifest: Hashable, Sendable {
     | `remarks` | caveats on the run's results, as a list of sentences; since format 2 |
     | `duration_s` | how long the run lasted on its own clock, in seconds |
     | `load_end_s` | when the load ended on that clock; `null` during the run; since format 2 |
-    | `versions` | `eraft` and the `swift` compiler |
+    | `versions` | `eraft`, the `swift` compiler and, since format 3, the binary's `build` ID |
     | `host` | `system` and `architecture` |
     | `congestion` | with `world: netns`, the TCP congestion control in use; otherwise absent |
     | `files` | per trace file: `name`, `rows` (header not counted), `bytes`, `crc32` (as in zlib and gzip, eight \
@@ -124,6 +124,7 @@ package struct Manifest: Hashable, Sendable {
       json.object("versions") { json in
         json.string("eraft", version)
         json.string("swift", host.swift)
+        if let build = host.build { json.string("build", build) }
       }
       json.object("host") { json in
         json.string("system", host.system)

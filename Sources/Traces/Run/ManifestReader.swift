@@ -44,6 +44,7 @@ private struct ManifestFields {
   private var duration: TimeSpan?
   private var version: String?
   private var swift: String?
+  private var build: String?
   private var system: String?
   private var architecture: String?
   private var remarks: [String]?
@@ -77,15 +78,16 @@ private struct ManifestFields {
       try reader.array { reader throws(UserFileError) in list.append(try reader.string()) }
       remarks = list
     case "versions":
-      var (eraft, compiler) = (version, swift)
+      var (eraft, compiler, id) = (version, swift, build)
       try reader.object { reader, key throws(UserFileError) in
         switch key {
         case "eraft": eraft = try reader.string()
         case "swift": compiler = try reader.string()
-        default: throw reader.error(expected: "eraft or swift")
+        case "build": id = try reader.string()
+        default: throw reader.error(expected: "eraft, swift or build")
         }
       }
-      (version, swift) = (eraft, compiler)
+      (version, swift, build) = (eraft, compiler, id)
     case "host":
       var (os, machine) = (system, architecture)
       try reader.object { reader, key throws(UserFileError) in
@@ -146,7 +148,7 @@ private struct ManifestFields {
       spec: try need(spec, "spec"), version: try need(version, "versions.eraft"),
       host: HostFacts(
         system: try need(system, "host.system"), architecture: try need(architecture, "host.architecture"),
-        swift: try need(swift, "versions.swift")),
+        swift: try need(swift, "versions.swift"), build: build),
       duration: try need(duration, "duration_s"), verdict: try need(verdict, "verdict"), overruled: overruled,
       isComplete: try need(isComplete, "complete"), loadEnd: loadEnd ?? nil, summary: summary ?? nil,
       remarks: remarks ?? [], files: try need(files, "files"))

@@ -1,8 +1,8 @@
 /// The directory that a run writes into: created or taken over at the start, locked until the end.
 ///
 /// A directory is a run directory when it is empty, new, or has a `manifest.json`. Taking one over removes the trace
-/// files of the earlier run (one spec and seed give the same bytes again) and nothing else. A manifest that says
-/// `"complete": false` is there from the first moment on, so a run that was killed leaves a run directory too.
+/// files of the earlier run (one spec and seed give the same bytes again) and its ``DerivedOutputs``, and nothing else. A manifest
+/// that says `"complete": false` is there from the first moment on, so a run that was killed leaves a run directory too.
 package final class RunDirectory {
   /// The directory's path.
   package let path: String
@@ -50,6 +50,7 @@ package final class RunDirectory {
       }
       try RunDirectory.write(manifest, to: path)
       for file in TraceFile.allCases { try POSIX.removeFile("\(path)/\(file.name)") }
+      if isRun { try DerivedOutputs.remove(from: path) }
     } catch {
       if open >= 0 { POSIX.closeQuietly(open) }
       RunDirectory.remove(directories: made, files: made.isEmpty ? [] : ["\(path)/\(Manifest.fileName)"])

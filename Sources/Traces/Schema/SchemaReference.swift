@@ -11,7 +11,8 @@ package enum SchemaReference {
       start of the run, with six decimals; latencies are milliseconds with three decimals. Both are rounded from
       nanoseconds to the nearest microsecond, halves away from zero. An empty field means no value. A truncated file
       ends in a line without LF, which readers drop and report. In per-window files, a row whose site or operation
-      is `all` aggregates the others.
+      is `all` aggregates the others. Since format 3, a text that a spreadsheet would run as a formula (`=`, `+`, `-`,
+      `@`, tab or CR, after any apostrophes) gets a leading apostrophe, which readers drop.
 
       """
     for file in TraceFile.allCases {
