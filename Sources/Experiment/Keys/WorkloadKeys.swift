@@ -25,7 +25,9 @@ enum WorkloadKeys {
         reading.note(key, at: item.place)
         draft.prepare(for: item, isFirst: position == 0)
         guard section.read(item, key, into: &draft, reading) else { continue }
-        if let phase = draft.phase(item, key, reading) { phases.append(phase) }
+        guard var phase = draft.phase(item, key, reading) else { continue }
+        phase.diurnal = draft.diurnal
+        phases.append(phase)
       }
       return phases.count == items.count ? phases : nil
     },
@@ -49,6 +51,9 @@ enum WorkloadKeys {
       Field(
         "arrival", .words(), \.arrival,
         "Open loop: `poisson` (exponential inter-arrival times) or `constant` (evenly spaced) at the `rate`."),
+      Field(
+        "diurnal", DiurnalLoad.codec.optional(), \.diurnal, fallback: "none",
+        "Varies the `rate` along a sinusoid around that mean. A phase with its own load does not inherit it."),
       Field(
         "trace", RateTraceKeys.codec.perSite().optional(), \.trace, fallback: "none",
         "Open loop with Poisson arrivals at a time-varying rate: the path of a CSV file (`time_s,rate_per_s`) "
@@ -117,6 +122,7 @@ struct PhaseDraft: Sendable {
   var arrival = OpenArrival.poisson
   var trace: PerSite<[RatePoint]>?
   var scale: Double?
+  var diurnal: DiurnalLoad?
   var clients: Int?
   var think = TimeSpan.zero
   var thinkJitter = TimeSpan.zero
@@ -168,7 +174,7 @@ struct PhaseDraft: Sendable {
     start = isFirst ? .zero : nil
     let sources = ["rate", "trace", "clients"]
     if node.entries?.contains(where: { sources.contains($0.key) }) == true {
-      (rate, trace, clients) = (nil, nil, nil)
+      (rate, trace, clients, diurnal) = (nil, nil, nil, nil)
     }
   }
 

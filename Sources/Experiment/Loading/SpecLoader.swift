@@ -114,6 +114,7 @@ package enum SpecLoader {
     // Not a complete spec: what could be read is checked all the same, so that one attempt tells everything.
     let isComplete = SpecKeys.section.read(root, "", into: &spec, reading)
     spec.derive()
+    DiurnalLoad.expand(in: &spec, reading)
     if let sampling = spec.sampling, !reading.gives("policy.epoch") { spec.policy.epoch = sampling.epoch }
     if spec.system.hasFleet, spec.costs == nil, !reading.gives("costs") { spec.costs = CostPlan() }
     Validation(spec: spec, reading: reading).check()

@@ -9,6 +9,8 @@ package struct WorkloadPhase: Hashable, Sendable {
   package var load: LoadPhase
   /// When operations begin at each of the sites, in their order; empty when they share the arrival of ``load``.
   package private(set) var ownArrivals: [Arrival] = []
+  /// What modulates the rate, until the loader has made a trace of it.
+  var diurnal: DiurnalLoad?
 
   /// Makes a phase whose sites share the load's rate evenly.
   package init(sites: [String], load: LoadPhase) {

@@ -33,6 +33,7 @@ extension SpecLoader {
 
     var sweep = LoadedSweep(axes: axes, runs: [], warnings: [])
     var problems = SweepProblems()
+    let comparison = SystemComparison(root, axes: axes)
     for number in 0..<axes.runCount {
       let positions = axes.positions(ofRun: number)
       let choices = zip(axes, positions).map { $0.choices[$1] }
@@ -48,7 +49,7 @@ extension SpecLoader {
           isSet = override?.apply(to: &tree, reading: inner) == true
         }
       }
-      let spec = isSet ? Self.spec(of: tree, inner) : nil
+      let spec = isSet ? comparison.spec(of: tree, inner, scratch: file.reading()) : nil
       problems.add(inner.sortedProblems, run: "run \(number + 1): \(sweep.describe(choices))")
       if let spec { sweep.runs.append(SweepRun(number: number + 1, choices: choices, spec: spec)) }
     }
