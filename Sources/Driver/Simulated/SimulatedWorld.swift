@@ -34,12 +34,15 @@ final class SimulatedWorld: WorldBackend {
   var fastForward: FastForward?
   private var traffic: TrafficSampler
 
-  init(_ plan: RunPlan, openRecording: () throws -> RunRecording) throws {
+  /// With a `trace`, the simulation is traced from its first message on.
+  init(_ plan: RunPlan, trace: SimulationTrace? = nil, openRecording: () throws -> RunRecording) throws {
     let spec = plan.spec
     guard spec.world == .simulated else {
       throw RunRefusal("found world: \(spec.world.rawValue), expected simulated")
     }
     var simulation = try Simulation.make(plan.setup)
+    simulation.trace = trace
+    simulation.setTracing(true)
     if spec.system == .multiRaft {
       try simulation.split(intoGroups: spec.group.count, nodes: plan.groupNodes, ledFrom: plan.homes)
     }

@@ -18,6 +18,8 @@ struct NetworkCard {
     var bytes: Int
     /// When the CPU is done with it.
     var ready: Instant
+    /// See ``Simulation/sendingTag``.
+    var traceTag = -1
   }
 
   /// A message that was given to the network before it has left.

@@ -23,6 +23,7 @@ extension Simulation {
     let sent = machines[slot].card.crash(at: now)
     machines[slot].counters.egressBusy = machines[slot].counters.egressBusy + sent
     clearMachine(slot)
+    traceCrash(of: node)
     report(groups[machines[slot].group.slot].tracker.lost(node, cause: .crash, at: now))
     reviewLeader(of: machines[slot].group, after: .crash)
     return true
@@ -80,6 +81,7 @@ extension Simulation {
     guard exists(node), machines[node.slot].status == .running else { return false }
     machines[node.slot].status = .paused
     machines[node.slot].pausedAt = now
+    trace?.pauses.append((node, now, .distantFuture))
     machines[node.slot].stopCPU(at: now)
     let group = machines[node.slot].group
     report(groups[group.slot].tracker.lost(node, cause: .pause, at: now))
@@ -93,6 +95,7 @@ extension Simulation {
     let slot = node.slot
     guard exists(node), machines[slot].status == .paused else { return false }
     machines[slot].status = .running
+    trace?.endPause(of: node, at: now)
     let standstill = machines[slot].continueCPU(at: now)
     if machines[slot].isTurnScheduled {
       machines[slot].turnEnd = machines[slot].turnEnd + standstill

@@ -31,7 +31,7 @@ extension Simulation {
       observations.events.append(NodeEvent(at: now, node: id, event: event))
       switch event {
       case .roleChanged(.leader, let term):
-        observations.leadership.append(contentsOf: groups[group.slot].tracker.elected(id, term, at: now))
+        for change in groups[group.slot].tracker.elected(id, term, at: now) { report(change) }
       case .campaignStarted(.transfer, let term): groups[group.slot].tracker.campaignsAsTold(in: term)
       case .roleChanged(_, let term):
         let isVoter = machines[slot].process.server.node.configuration.isVoter(id)
@@ -109,7 +109,12 @@ extension Simulation {
   }
 
   mutating func report(_ change: LeadershipChange?) {
-    if let change { observations.leadership.append(change) }
+    guard let change else { return }
+    observations.leadership.append(change)
+    switch change {
+    case .lost(let node, _, _), .resumed(let node, _), .elected(let node, _, _):
+      trace?.leadership.append((machines[node.slot].group, change))
+    }
   }
 
   /// Looks anew whether a group's leader reaches a quorum, after something happened to a machine or to the network.

@@ -9,6 +9,7 @@ extension Simulation {
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, ready: Instant
   ) {
     let machine = machines + slot
+    if isTracing { traceSend(event, slot, bytes, ready: ready) }
     let span = cardTime(slot, bytes: bytes)
     let departure = max(ready, machine.pointee.card.free) + TimeSpan(nanoseconds: span)
     if machine.pointee.card.isSending || departure.nanoseconds - now.nanoseconds > NetworkCard.horizon {
@@ -27,6 +28,7 @@ extension Simulation {
   /// Lets a message wait for the card.
   @inline(never)
   private mutating func wait(_ message: consuming NetworkCard.QueuedMessage, _ slot: Int) {
+    if isTracing { message.traceTag = sendingTag }
     machines[slot].card.add(message)
     if !machines[slot].card.isSending { sendWaiting(slot) }
   }
@@ -35,6 +37,7 @@ extension Simulation {
   mutating func depart(_ slot: Int) {
     guard let message = machines[slot].card.end() else { return }
     let span = cardTime(slot, bytes: message.bytes)
+    if isTracing { sendingTag = message.traceTag }
     leave(message.event, slot, to: message.target, message.bytes, span, at: now)
     sendWaiting(slot)
   }
@@ -49,6 +52,7 @@ extension Simulation {
         machine.pointee.card.begin(message, at: start)
         return queue.schedule(at: departure, .depart(slot, incarnation: machine.pointee.incarnation))
       }
+      if isTracing { sendingTag = message.traceTag }
       leave(message.event, slot, to: message.target, message.bytes, span, at: departure)
     }
   }
@@ -78,6 +82,7 @@ extension Simulation {
           at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: to),
         at: now)
     }
+    if isTracing { traceSending { $0.leaving = departure - TimeSpan(nanoseconds: span) } }
     transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
   }
 
@@ -86,6 +91,7 @@ extension Simulation {
   mutating func transmit(
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
   ) {
+    if isTracing { traceTransmission(from: from, to: to, at: departure) }
     if usesTCP {
       switch tcp.send(bytes: bytes, from: from, to: to, turn: now, at: departure, over: &network) {
       case .deliver(let arrival): return queue.schedule(at: arrival, message)
@@ -98,9 +104,10 @@ extension Simulation {
       queue.schedule(at: arrival, message)
     case .twice(let first, let second):
       queue.schedule(at: first, copy message)
+      if isTracing { traceTransmission(from: from, to: to, at: departure) }
       queue.schedule(at: second, message)
     case .lost, .blocked:
-      break
+      if isTracing { traceSending { $0.loss = $0.loss ?? .link } }
     }
   }
 
@@ -111,6 +118,7 @@ extension Simulation {
   private mutating func enqueueOnConnection(
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
   ) {
+    if isTracing { traceSending { $0.wasQueued = true } }
     let isUrgent = message.isUrgent
     let token = queue.hold(message)
     tcp.enqueue(token: token, bytes: bytes, isUrgent: isUrgent, from: from, to: to, at: departure, now: now)

@@ -26,6 +26,7 @@ extension Simulation {
     }
     guard machine.pointee.inbox.count < Simulation.inboxLimit else {
       machine.pointee.counters.overflowed += 1
+      if isTracing { traceArrival(place, loss: .inboxFull) }
       _ = queue.take(place)
       return
     }
@@ -43,6 +44,12 @@ extension Simulation {
   /// Gives what arrived to whatever runs on the machine.
   @inline(__always)
   mutating func takeIn(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
+    if isTracing { return deliverTraced(place, slot, waited: waited, at: local) }
+    deliver(place, slot, waited: waited, at: local)
+  }
+
+  @inline(__always)
+  mutating func deliver(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
     let process = machines[slot].process
     switch queue.take(place) {
     case .deliver(let envelope, _, _): process.take(envelope, at: local)
@@ -107,6 +114,7 @@ extension Simulation {
       return
     }
     let span = machine.pointee.disk.start(machine.pointee.times, at: time)
+    if isTracing { traceSyncStart(slot, at: time) }
     if span == .zero && time <= now {
       endDurableWrite(slot)
       // A snapshot may take several.
@@ -127,6 +135,7 @@ extension Simulation {
   @inline(__always)
   private mutating func endDurableWrite(_ slot: Int) {
     let machine = machines + slot
+    if isTracing { traceSyncEnd(slot) }
     if machine.pointee.disk.isArmed { return endArmedWrite(slot) }
     machine.pointee.disk.complete(&machine.pointee.durable, &machine.pointee.saved)
     if machine.pointee.disk.contents.gap != nil { reportGap(slot) }
@@ -138,7 +147,10 @@ extension Simulation {
   mutating func drainClients(_ slot: Int) {
     if !clients[slot].sends.isEmpty { sendRequests(slot) }
     if !clients[slot].commands.isEmpty { observations.commands.takeAll(from: &clients[slot].commands) }
-    if !clients[slot].records.isEmpty { observations.records.takeAll(from: &clients[slot].records) }
+    if !clients[slot].records.isEmpty {
+      if isTracing { traceOperations(of: slot) }
+      observations.records.takeAll(from: &clients[slot].records)
+    }
     let deadline = clients[slot].nextDeadline
     guard deadline < clientArmed[slot] else { return }
     let time = max(deadline, now + .nanoseconds(1))
@@ -157,6 +169,7 @@ extension Simulation {
       let message = SimulatedEvent.request(
         consume request, to: server, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
         incarnation: machines[server.slot].incarnation)
+      if isTracing { traceRequest(message, from: slot, bytes) }
       transmit(message, from: clientEndpoints[slot], to: machines[server.slot].endpoint, bytes, at: now)
     }
   }

@@ -86,7 +86,10 @@ extension Simulation {
   mutating func endTurn(_ slot: Int) {
     let machine = machines + slot
     let local = machine.pointee.clock.local(now)
-    if machine.pointee.process.deadline <= local { machine.pointee.process.advance(to: local) }
+    if machine.pointee.process.deadline <= local {
+      if isTracing { traceTimeout(slot) }
+      machine.pointee.process.advance(to: local)
+    }
     machine.pointee.process.endTurn(at: local)
     emit(slot)
     if crashIfDoomed(slot) { return }
@@ -109,6 +112,7 @@ extension Simulation {
   private mutating func emit(_ slot: Int) {
     let machine = machines + slot
     observe(slot)
+    if isTracing { traceTurn(slot) }
     let began = max(now, machine.pointee.cpuFree)
     var ready = began
     if machine.pointee.process.effects.operations > 0 {

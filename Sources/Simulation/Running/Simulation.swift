@@ -190,6 +190,10 @@ package struct Simulation: ~Copyable {
   package var diskDefect: DiskDefect?
   /// Whether any partition is in force: otherwise what arrives need not ask.
   var isPartitioned = false
+  /// Where a replay records what happens; nil in all other runs.
+  package var trace: SimulationTrace?
+  /// Whether messages and turns are traced at present. Hot paths test this flag, which involves no ARC.
+  package internal(set) var isTracing = false
 
   /// Sets up machines that have never run.
   ///
@@ -373,7 +377,9 @@ package struct Simulation: ~Copyable {
     case .reply(let reply, let from, let to):
       let slot = Int(to)
       note(3, slot)
-      guard !isCut(machines[from.slot].endpoint, clientEndpoints[slot]) else { return }
+      let isLost = isCut(machines[from.slot].endpoint, clientEndpoints[slot])
+      if isTracing { traceArrival(place, loss: isLost ? .partition : nil) }
+      guard !isLost else { return }
       clients[slot].receive(reply, from: from, at: now)
       drainClients(slot)
     case .answer(let reply, let from):
@@ -432,9 +438,14 @@ package struct Simulation: ~Copyable {
     guard let from, machines[slot].incarnation == arrival.incarnation, machines[slot].isUp,
       !isCut(from, machines[slot].endpoint)
     else {
+      if isTracing {
+        let isSameProcess = machines[slot].incarnation == arrival.incarnation && machines[slot].isUp
+        traceArrival(place, loss: isSameProcess ? .partition : .receiverDown)
+      }
       _ = queue.take(place)
       return
     }
+    if isTracing { traceArrival(place) }
     arrive(place, arrival.bytes, at: slot)
   }
 

@@ -227,6 +227,9 @@ struct EventQueue<Payload>: ~Copyable {
   @inline(__always)
   func payload(_ slot: Int) -> UnsafePointer<Payload> { UnsafePointer(slab + slot) }
 
+  /// The slot that the next payload gets.
+  var nextSlot: Int { freeCount > 0 ? Int(freeSlots[freeCount - 1]) : usedSlots }
+
   /// Moves a payload out of the slab and frees its slot.
   @inline(__always)
   mutating func take(_ slot: Int) -> Payload {
