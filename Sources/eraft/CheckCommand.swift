@@ -29,18 +29,14 @@ struct CheckCommand: ParsableCommand {
     let began = DispatchTime.now().uptimeNanoseconds
     let outcome = RunCheck(directory: directory).outcome { read, total in
       let seconds = Double(DispatchTime.now().uptimeNanoseconds - began) / 1e9
-      say(line.update(wallSeconds: seconds) { Self.progress(read, of: total) })
+      StandardError.write(line.update(wallSeconds: seconds) { Self.progress(read, of: total) })
     }
-    say(line.clear())
+    StandardError.write(line.clear())
     try outcome.deliver()
   }
 
   private static func progress(_ read: Int, of total: Int) -> String {
     "\(total > 0 ? min(100, 100 * read / total) : 0) %: \(Render.count(read)) of \(Render.count(total)) operations"
-  }
-
-  private func say(_ text: String?) {
-    if let text { FileHandle.standardError.write(Data(text.utf8)) }
   }
 
   func outcome() -> CommandOutcome { RunCheck(directory: directory).outcome() }

@@ -98,9 +98,9 @@ struct RunCommand: ParsableCommand {
       let report = { (step: RunProgress) in
         page?.update()
         if let keys = step.keys {
-          return say(progress.update(keys: keys.present, of: keys.total, wallSeconds: wallSeconds()))
+          return StandardError.write(progress.update(keys: keys.present, of: keys.total, wallSeconds: wallSeconds()))
         }
-        say(progress.update(done: step.done, of: step.total, wallSeconds: wallSeconds()))
+        StandardError.write(progress.update(done: step.done, of: step.total, wallSeconds: wallSeconds()))
       }
       let (outcome, links): (RunOutcome, LinkFindings?)
       if spec.world.isReal {
@@ -112,10 +112,10 @@ struct RunCommand: ParsableCommand {
         page?.begin(run.traces)
         (outcome, links) = (try run.run(isInterrupted: isInterrupted, progress: report), nil)
       }
-      say(progress.clear())
+      StandardError.write(progress.clear())
       return describe(outcome, links, spec, wallSeconds: wallSeconds())
     } catch {
-      say(progress.clear())
+      StandardError.write(progress.clear())
       return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .violation)
     }
   }
@@ -147,9 +147,5 @@ struct RunCommand: ParsableCommand {
     // The numbers of a run stand for nothing whose links were not what it says.
     if links?.areWrong == true { code = .violation }
     return CommandOutcome(output: lines, errors: links?.remarks ?? [], code: code)
-  }
-
-  private func say(_ text: String?) {
-    if let text { FileHandle.standardError.write(Data(text.utf8)) }
   }
 }

@@ -1,11 +1,12 @@
 import ArgumentParser
+import Foundation
 import RaftExperiment
 
 /// `eraft validate SPEC`: says what a run of the spec would do, without running it.
 struct ValidateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
-    abstract: "Explain what a spec would do: nodes, round trips, timeline, and the spec with all defaults filled in.",
+    abstract: "Explain what a spec would do: nodes, round trips, timeline, all defaults, and estimated resources.",
     discussion: "Errors are printed to standard error, one per line, and the exit code is 2."
   )
 
@@ -20,7 +21,8 @@ struct ValidateCommand: ParsableCommand {
       if let sweep { return describe(sweep) }
       let loaded = try options.load()
       return CommandOutcome(
-        output: [Render.trimmed(loaded.spec.effectiveDescription)], errors: loaded.warnings.map(\.description))
+        output: [Render.trimmed(loaded.spec.effectiveDescription), "", Self.estimate(of: [loaded.spec])],
+        errors: loaded.warnings.map(\.description))
     } catch {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     }
@@ -32,6 +34,28 @@ struct ValidateCommand: ParsableCommand {
     lines += sweep.runs.map { "  \($0.number)  \(sweep.describe($0.choices))" }
     lines += ["", "run 1", "", sweep.runs[0].spec.effectiveDescription]
     return CommandOutcome(
-      output: [Render.trimmed(lines.joined(separator: "\n"))], errors: sweep.warnings.map(\.description))
+      output: [Render.trimmed(lines.joined(separator: "\n")), "", Self.estimate(of: sweep.runs.map(\.spec))],
+      errors: sweep.warnings.map(\.description))
+  }
+
+  /// What the runs need, as YAML comments: it follows the spec, which stays fit to be copied.
+  static func estimate(of specs: [ExperimentSpec]) -> String {
+    let estimates = specs.map(RunEstimate.init)
+    func rounded(_ value: Double) -> String {
+      let unit = pow(10, max(0, floor(log10(max(value, 1))) - 1))
+      return Render.count(Int(min((value / unit).rounded() * unit, 1e18)))
+    }
+    func size(_ bytes: Double) -> String { "\(rounded(max(1, bytes / 1e6))) MB" }
+    let (operations, disk) = (estimates.reduce(0) { $0 + $1.operations }, estimates.reduce(0) { $0 + $1.disk })
+    var line = "# estimate: \(rounded(operations)) operations, \(size(disk)) of traces"
+    if specs.count > 1 { line += " in all runs" }
+    if !specs.contains(where: \.world.isReal) {
+      line += ", \(size(estimates.map(\.memory).max() ?? 0)) of memory\(specs.count > 1 ? " per job" : "")"
+    }
+    if estimates.contains(where: \.hasClosedLoop) { line += "\n# closed loops are assumed to meet no queues" }
+    if specs.contains(where: { $0.sampling != nil }) {
+      line += "\n# sampled: one window per epoch; transients add to this"
+    }
+    return line
   }
 }

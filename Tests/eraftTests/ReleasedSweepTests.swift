@@ -45,7 +45,10 @@ struct ReleasedSweepTests {
     let outcome = try SweepCommand.parse(["--plan", plan, "--gather"]).outcome()
     #expect(outcome.output.contains("missing: 2-4"), "\(outcome)")
     let row = try firstRow(in: plan)
-    for (column, value) in try firstRow(in: "\(Self.folder)/plan") { #expect(row[column] == value, "\(column)") }
+    var released = try firstRow(in: "\(Self.folder)/plan")
+    // The run has no bill, which 0.2.0 wrote as a cost of 0.
+    #expect(released.updateValue("", forKey: "cost_usd") == "0.000000000")
+    for (column, value) in released { #expect(row[column] == value, "\(column)") }
   }
 
   @Test("Its remaining tasks are rejected, because this build's results would not match")

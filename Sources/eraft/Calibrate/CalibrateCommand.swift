@@ -39,7 +39,7 @@ struct CalibrateCommand: AsyncParsableCommand {
     let result: Calibration
     do {
       result = try await Calibration.run(in: directory, each: .seconds(Int64(seconds))) { step in
-        FileHandle.standardError.write(Data("measuring \(step)\n".utf8))
+        StandardError.write("measuring \(step)\n")
       }
     } catch {
       try? FileManager.default.removeItem(atPath: directory)

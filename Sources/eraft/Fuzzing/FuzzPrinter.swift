@@ -30,10 +30,10 @@ struct FuzzPrinter {
       began: { crashes.began($0, $1, profile: profile, mutant: mutant) },
       shouldStop: { progress in
         let seconds = self.seconds
-        Self.say(line.withLock { $0.update(progress, seconds: seconds) })
+        StandardError.write(line.withLock { $0.update(progress, seconds: seconds) })
         return interruption.wasAsked || limit.map { seconds >= $0.seconds } ?? false
       })
-    Self.say(line.withLock { $0.clear() })
+    StandardError.write(line.withLock { $0.clear() })
     let end: FuzzRendering.End =
       interruption.wasAsked
       ? .interrupted : report.failureCount >= campaign.mostFailures ? .tooManyFailures : .done
@@ -65,7 +65,7 @@ struct FuzzPrinter {
       began: { crashes.began($0, $1, profile: $2.profile.name, mutant: $2.name) },
       progress: { trial in
         done += 1
-        Self.say("\(done) of \(total): \(FuzzRendering.line(of: trial))\n")
+        StandardError.write("\(done) of \(total): \(FuzzRendering.line(of: trial))\n")
       },
       shouldStop: { interruption.wasAsked })
     crashes.end()
@@ -80,10 +80,6 @@ struct FuzzPrinter {
     // What was found outweighs where it could not be written.
     if outcome.code == .success { outcome.code = .unusable }
     return outcome
-  }
-
-  private static func say(_ text: String?) {
-    if let text { FileHandle.standardError.write(Data(text.utf8)) }
   }
 }
 

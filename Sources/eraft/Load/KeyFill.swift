@@ -35,8 +35,8 @@ final class KeyFill: Sendable {
       if record.outcome != .ok { self.state.withLock { $0.hasFailed = true } }
     }
     return state.withLock { state in
-      Self.say(state.line.clear())
-      if state.written > 0 { Self.say("wrote \(Render.count(state.written)) keys that were missing\n") }
+      StandardError.write(state.line.clear())
+      if state.written > 0 { StandardError.write("wrote \(Render.count(state.written)) keys that were missing\n") }
       return !state.hasFailed && state.present == total
     }
   }
@@ -46,15 +46,11 @@ final class KeyFill: Sendable {
       state.present += progress.present
       state.written += progress.written
       let present = state.present
-      Self.say(
+      StandardError.write(
         state.line.update(wallSeconds: seconds) {
           "before the load: \(Render.count(present)) of \(Render.count(total)) keys"
         })
     }
-  }
-
-  private static func say(_ text: String?) {
-    if let text { FileHandle.standardError.write(Data(text.utf8)) }
   }
 }
 

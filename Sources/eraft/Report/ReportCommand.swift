@@ -27,15 +27,7 @@ struct ReportCommand: ParsableCommand {
     completion: .file(extensions: ["html"]))
   var out: String?
 
-  func run() throws {
-    guard let analysis = Analysis.installed else {
-      try CommandOutcome(errors: [Analysis.refusal], code: .unusable).deliver()
-      return
-    }
-    let reason = replaceProcess(with: analysis.command + arguments)
-    try CommandOutcome(errors: ["eraft: \(analysis.command[0]): cannot be started: \(reason)"], code: .unusable)
-      .deliver()
-  }
+  func run() throws { try Analysis.replaceThisProcess(arguments: arguments) }
 
   /// What the analysis is told.
   var arguments: [String] { ["report"] + (out.map { ["--out=\($0)"] } ?? []) + ["--"] + directories }

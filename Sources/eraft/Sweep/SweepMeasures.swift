@@ -20,8 +20,8 @@ struct SweepMeasures {
   var outages: Int
   /// Instances that providers took back.
   var revocations: Int
-  /// The bill, data included, in billionths of a US dollar.
-  var cost: Int64
+  /// The bill, data included, in billionths of a US dollar; nil when the run was not billed.
+  var cost: Int64?
   /// What leaders sent per second of leadership after the warm-up, in bytes; nil when there was none.
   var leaderEgress: Rate?
   /// What the checks said.
@@ -37,7 +37,8 @@ struct SweepMeasures {
       let verdict = manifest.verdict.flatMap(Verdict.init(rawValue:))
     else { return nil }
     (self.summary, self.verdict, remarks) = (summary, verdict, manifest.remarks)
-    (outages, revocations, cost, leaderEgress) = (totals.outages, totals.revocations, totals.cost, totals.leaderEgress)
+    (outages, revocations, leaderEgress) = (totals.outages, totals.revocations, totals.leaderEgress)
+    cost = manifest.files.contains { $0.name == TraceFile.cost.name && $0.rows > 0 } ? totals.cost : nil
     reads = Self.latencies(in: summary, of: .read)
     writes = Self.latencies(in: summary, of: .write)
   }

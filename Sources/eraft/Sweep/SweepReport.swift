@@ -75,7 +75,7 @@ struct SweepReport {
         Render.count(total?.offered ?? 0), Render.rate(total?.good ?? 0, in: measures.summary.measured),
         Render.milliseconds(measures.reads?.p95), Render.milliseconds(measures.writes?.p95),
         Render.count(measures.summary.elections),
-        measures.verdict.rawValue,
+        measures.verdict.rawValue + (measures.remarks.isEmpty ? "" : ", see remarks"),
       ]
     case .failed: return ["", "", "", "", "", SweepTable.error]
     case .missing: return ["", "", "", "", "", "missing"]

@@ -75,7 +75,7 @@ struct SweepTable {
         String($0.revocations)
       },
       Metric(column: Column("cost_usd", .usd, optional: true, "the bill: instances and data")) {
-        FixedDecimals.text($0.cost, decimals: 9)
+        $0.cost.map { FixedDecimals.text($0, decimals: 9) } ?? ""
       },
       Metric(column: Column("verdict", .word(["pass", "fail", "unknown", error]), "what the checks of the run said")) {
         $0.verdict.rawValue
@@ -126,15 +126,18 @@ struct SweepTable {
     return ([header] + lines).map { $0.map(Self.quoted).joined(separator: ",") + "\n" }.joined()
   }
 
-  /// Writes the table in one step.
+  /// Writes the table in one step, and removes the report and the figures of another one.
   func write(_ rows: [Row], to directory: String) throws {
-    try Data(text(rows).utf8).write(to: URL(fileURLWithPath: "\(directory)/\(Self.fileName)"), options: .atomic)
+    let (table, path) = (Data(text(rows).utf8), "\(directory)/\(Self.fileName)")
+    if FileManager.default.contents(atPath: path) != table { try DerivedOutputs.remove(from: directory) }
+    try table.write(to: URL(fileURLWithPath: path), options: .atomic)
   }
 
   // MARK: Fields
 
-  /// A field as RFC 4180 has it.
+  /// A field as RFC 4180 has it, which no spreadsheet runs as a formula.
   private static func quoted(_ text: String) -> String {
+    let text = FormulaEscape.isNeeded(text.utf8) ? "'" + text : text
     guard text.contains(where: { $0 == "," || $0 == "\"" || $0.isNewline }) else { return text }
     return "\"\(text.replacing("\"", with: "\"\""))\""
   }

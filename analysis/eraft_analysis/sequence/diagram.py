@@ -21,17 +21,17 @@ from eraft_analysis.sequence.frames import COLUMNS, SHOWN, Frame, frames
 from eraft_analysis.sequence.moments import Mark, Moment
 from eraft_analysis.sequence.thinning import thin
 
-_HEIGHT = 5.2
-_LABEL_SIZE = 6.5
+HEIGHT = 5.2
+_LABEL_SIZE = 7
 #: More lanes than this cannot be told apart.
-_MOST_LANES = 9
+MOST_LANES = 9
 #: So many kinds of messages that are left out are counted by name.
 _MOST_COUNTED = 5
 #: Where along its arrow a label may stand, best first.
 _PLACES = (0.5, 0.35, 0.65, 0.22, 0.78)
 
 #: Under a label, so that no line runs through it.
-_PAPER = {"facecolor": "white", "edgecolor": "none", "pad": 0.3}
+PAPER = {"facecolor": "white", "edgecolor": "none", "pad": 0.3}
 
 _ANSWER = (0, (3, 1.2))
 #: The colour and dash of each kind of message: a colour for what it is about, and dashes for answers.
@@ -53,11 +53,21 @@ _LOOKS = {
     "snapshot-received": (theme.SKY, _ANSWER),
     "enlistment": (theme.GREY, "-"),
     "enlistment-answer": (theme.GREY, _ANSWER),
+    "request": (theme.BLACK, "-"),
+    "reply": (theme.BLACK, (0, (1, 1))),
+    "read-index-request": (theme.SKY, "-"),
+    "read-index-response": (theme.SKY, _ANSWER),
+    "quorum-read-request": (theme.ORANGE, "-"),
+    "quorum-read-response": (theme.ORANGE, _ANSWER),
+    "feed-request": (theme.GREY, (0, (1, 1))),
+    "feed-entries": (theme.GREEN, "-"),
+    "feed-snapshot": (theme.SKY, (0, (1, 1))),
+    "feed-refusal": (theme.GREY, _ANSWER),
 }
 
 
 @dataclass(frozen=True)
-class _Lanes:
+class Lanes:
     """Where each node's lane is, and how a time in seconds becomes a height in the diagram."""
 
     places: dict[str, int]
@@ -68,6 +78,7 @@ class _Lanes:
     usual: float
 
     def point(self, node: str, time: float) -> tuple[float, float]:
+        """Give the position of a node at a time."""
         return self.places[node], (time - self.start) / self.unit
 
     def ends(self, message: Frame) -> tuple[tuple[float, float], tuple[float, float]]:
@@ -82,33 +93,42 @@ class _Lanes:
 def draw(run: Run, title: str, moment: Moment) -> Figure:
     """Draw the messages that tell the moment's story, and say how many others there were."""
     rows = run.trace("wire", COLUMNS).filter(pl.col("sent_s").is_between(moment.start, moment.end))
-    nodes = moment.nodes[:_MOST_LANES]
+    nodes = moment.nodes[:MOST_LANES]
     among = pl.col("from").is_in(nodes) & pl.col("to").is_in(nodes) & pl.col("message").is_in(SHOWN)
     if moment.group is not None:
         among &= pl.col("group") == moment.group
     shown = thin(frames(rows.filter(among).sort("sent_s", maintain_order=True)), [mark.at for mark in moment.marks])
     if not shown:
         return frame.without_data(run, title, [f"no messages {moment.title}"])
-    made = frame.figure(run, title, height=_HEIGHT)
+    made = frame.figure(run, title, height=HEIGHT)
+    compose(made, moment, shown, _left_out(rows, shown))
+    return made
+
+
+def compose(
+    made: Figure, moment: Moment, shown: Sequence[Frame], caption: str, bold: Sequence[Frame] = ()
+) -> tuple[Axes, Lanes]:
+    """Draw lanes, marks and messages into a figure; if some messages are `bold`, the others are faint."""
+    nodes = moment.nodes[:MOST_LANES]
     panel = made.subplots()
     length = moment.end - moment.start
     unit, name = (1.0, "s") if length > 10 else (0.001, "ms")
     usual = float(np.median([one.arrived - one.sent for one in shown if one.arrived is not None] or [0.05 * length]))
-    lanes = _Lanes({node: place for place, node in enumerate(nodes)}, moment.start, unit, usual)
+    lanes = Lanes({node: place for place, node in enumerate(nodes)}, moment.start, unit, usual)
     _prepare(panel, moment, nodes, length / unit)
     panel.set_ylabel(f"Time since {moment.start:,.3f} s of the run ({name})")
     frame.panel_title(panel, frame.shorten(moment.title, theme.WIDTH - 0.9, 8), pad=7, has_labels=True)
-    panel.set_xlabel(_left_out(rows, shown), fontsize=7, color=theme.GREY)
+    panel.set_xlabel(caption, fontsize=7, color=theme.GREY)
     for node in nodes:
         _lane(panel, lanes, moment, node)
     labels = [label for mark in moment.marks if mark.node in nodes for label in [_mark(panel, lanes, mark)]]
     for message in shown:
-        _arrow(panel, lanes, message)
+        _arrow(panel, lanes, message, *((1.7, 1.0) if message in bold else (0.7, 0.45) if bold else (0.9, 1.0)))
     frame.legend(made, _handles(shown))
     # Labels follow their arrows, whose slopes are known once everything else has its place.
     FigureCanvasAgg(made).draw()
-    _label(panel, lanes, shown, labels)
-    return made
+    _label(panel, lanes, bold or shown, labels)
+    return panel, lanes
 
 
 def _prepare(panel: Axes, moment: Moment, nodes: Sequence[str], height: float) -> None:
@@ -123,7 +143,7 @@ def _prepare(panel: Axes, moment: Moment, nodes: Sequence[str], height: float) -
     panel.spines["bottom"].set_visible(False)
 
 
-def _lane(panel: Axes, lanes: _Lanes, moment: Moment, node: str) -> None:
+def _lane(panel: Axes, lanes: Lanes, moment: Moment, node: str) -> None:
     """Draw a node's line through time: thick while it leads, dotted when it is gone."""
     edges = [moment.start, *(mark.at for mark in moment.marks if mark.node == node), moment.end]
     kinds = ["", *(mark.kind for mark in moment.marks if mark.node == node)]
@@ -134,7 +154,7 @@ def _lane(panel: Axes, lanes: _Lanes, moment: Moment, node: str) -> None:
         panel.plot(x, y, gid="lane", **style)
 
 
-def _mark(panel: Axes, lanes: _Lanes, mark: Mark) -> Text:
+def _mark(panel: Axes, lanes: Lanes, mark: Mark) -> Text:
     marker = {"gone": "X", "leads": "*"}.get(mark.kind, "o")
     place = lanes.point(mark.node, mark.at)
     panel.plot(*place, marker, color=theme.BLACK, markersize=6 if marker != "o" else 4, zorder=4, gid="mark")
@@ -148,30 +168,30 @@ def _mark(panel: Axes, lanes: _Lanes, mark: Mark) -> Text:
         va="bottom",
         fontsize=_LABEL_SIZE,
         fontweight="bold",
-        bbox=_PAPER,
+        bbox=PAPER,
         zorder=5,
         gid="mark-label",
     )
 
 
-def _arrow(panel: Axes, lanes: _Lanes, message: Frame) -> None:
+def _arrow(panel: Axes, lanes: Lanes, message: Frame, width: float, alpha: float) -> None:
     """Draw a message from its sending to its arrival; one that was lost ends in a cross on its way."""
     colour, dash = _LOOKS[message.message]
     start, end = lanes.ends(message)
     if message.arrived is None:
-        panel.plot(*end, "x", color=colour, markersize=5, markeredgewidth=1.4, zorder=3, gid="lost")
+        panel.plot(*end, "x", color=colour, markersize=5, markeredgewidth=1.4, alpha=alpha, zorder=3, gid="lost")
     arrow: dict[str, Any] = {
         "arrowstyle": "-" if message.arrived is None else "-|>",
         "color": colour,
         "linestyle": dash,
     }
-    arrow |= {"linewidth": 0.9, "mutation_scale": 6.5, "shrinkA": 0, "shrinkB": 0.5}
+    arrow |= {"linewidth": width, "alpha": alpha, "mutation_scale": 6.5, "shrinkA": 0, "shrinkB": 0.5}
     panel.annotate("", end, start, arrowprops=arrow, annotation_clip=False, zorder=2, gid="message").arrow_patch.set(
         clip_on=True, clip_box=panel.bbox
     )
 
 
-def _label(panel: Axes, lanes: _Lanes, shown: Sequence[Frame], others: Sequence[Text]) -> None:
+def _label(panel: Axes, lanes: Lanes, shown: Sequence[Frame], others: Sequence[Text]) -> None:
     """Write terms and rounds along arrows, once for all that a node sends at the same time, where there is room."""
     renderer = panel.figure.canvas.get_renderer()
     taken = [text.get_window_extent(renderer) for text in others]
@@ -197,7 +217,7 @@ def _label(panel: Axes, lanes: _Lanes, shown: Sequence[Frame], others: Sequence[
             color=_LOOKS[message.message][0],
             zorder=3,
             gid="message-label",
-            bbox=_PAPER,
+            bbox=PAPER,
         )
         for share in _PLACES:
             label.set_position(tuple(one + share * (other - one) for one, other in zip(start, end, strict=True)))

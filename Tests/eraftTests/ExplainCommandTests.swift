@@ -1,0 +1,205 @@
+import ArgumentParser
+import Foundation
+import Raft
+import RaftDriver
+import RaftExperiment
+import RaftTraces
+import Testing
+
+@testable import eraft
+
+@Suite("Explanations of slow operations and elections")
+struct ExplainCommandTests {
+  /// Three voters with a round trip of 2 ms.
+  private static let spec = """
+    name: planted
+    duration: 3s
+    warmup: 1s
+    sites: [us-east-1]
+    links: {matrix: {us-east-1: {us-east-1: 2ms}}}
+    group: {voters: {us-east-1: 3}, leader: us-east-1, heartbeat: 50ms, election_timeout: [400ms, 600ms]}
+    workload: [{mix: ycsb-a, rate: 100/s, keys: {count: 10}}]
+    """
+  private static let crash = "faults=[{at: 1500ms, crash: leader}]"
+  private static let fleet = ["system=geo-raft", "spot={start_up: 0s, boot: 0s}", "group.relay.timeout=150ms"]
+
+  private let scratch: Scratch
+  private var directory: String { "\(scratch.path)/run" }
+
+  init() throws { scratch = try Scratch() }
+
+  @discardableResult
+  private func run(_ overrides: [String]) throws -> ExperimentSpec {
+    let spec = try SpecLoader.parse(Self.spec, overrides: overrides).spec
+    _ = try ExperimentRun(spec, directory: directory).run()
+    return spec
+  }
+
+  private func command(_ arguments: String...) throws -> ExplainCommand { try .parse([directory] + arguments) }
+
+  private func slowest(_ overrides: [String]) throws -> Explanation {
+    try run(overrides)
+    let explanation = try #require(try command("--slowest").explain().first)
+    let rows = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
+    let longest = try #require(rows.filter { $0.intended >= .zero + .seconds(1) }.map(\.latency).max())
+    expectNoGaps(in: explanation, upTo: longest)
+    return explanation
+  }
+
+  private func expectNoGaps(in explanation: Explanation, upTo duration: TimeSpan) {
+    #expect([0] + explanation.steps.map(\.end) == explanation.steps.map(\.start) + [duration.nanoseconds / 1_000])
+    #expect(explanation.parts.reduce(0) { $0 + $1.length } == duration.nanoseconds / 1_000)
+  }
+
+  private func length(of part: DelayPart, in explanation: Explanation) -> Int64 {
+    explanation.parts.first { $0.part == part }?.length ?? 0
+  }
+
+  private func edit(_ file: String, _ change: (String) -> String) throws {
+    let path = "\(directory)/\(file)"
+    try change(String(contentsOfFile: path, encoding: .utf8)).write(toFile: path, atomically: false, encoding: .utf8)
+  }
+
+  private func refusal(_ command: ExplainCommand) -> String {
+    let outcome = command.outcome(analysis: nil)
+    #expect(outcome.code == .unusable && outcome.output.isEmpty)
+    return outcome.errors.joined()
+  }
+
+  // MARK: Planted causes
+
+  @Test("A slow disk at the leader")
+  func slowDisk() throws {
+    let explanation = try slowest(["faults=[{at: 1500ms, disk: leader, problem: slow, slower_by: 60ms, for: 300ms}]"])
+    #expect(explanation.cause?.part == .fsync && explanation.cause?.step.location == "us-east-1.0")
+    #expect(length(of: .fsync, in: explanation) > explanation.duration * 9 / 10)
+  }
+
+  @Test("A slow disk matters only if its follower is needed for the quorum", arguments: [1, 2])
+  func slowFollowers(count: Int) throws {
+    let faults = (1...count).map { "{at: 1500ms, disk: us-east-1.\($0), problem: slow, slower_by: 60ms, for: 300ms}" }
+    let explanation = try slowest(["faults=[\(faults.joined(separator: ", "))]"])
+    if count == 1 { return #expect(length(of: .fsync, in: explanation) < 10_000) }
+    #expect(explanation.cause?.part == .fsync && explanation.cause?.step.location != "us-east-1.0")
+  }
+
+  @Test("A full NIC, also where its backpressure queues operations at the client")
+  func fullNIC() throws {
+    let explanation = try slowest([
+      "resources={preset: m5.large, egress: 4Mbps}", "workload[0].value=4KiB", "workload[0].mix=ycsb-c",
+      "workload[0].rate=115/s",
+    ])
+    #expect(explanation.cause?.part == .nicQueue && explanation.cause?.step.location == "us-east-1.0")
+    let queued = length(of: .clientQueue, in: explanation)
+    #expect(queued > 0 && explanation.partsAhead.reduce(0) { $0 + $1.length } == queued)
+  }
+
+  @Test("An election, which lasts as long as elections.csv says")
+  func election() throws {
+    let explanation = try slowest([Self.crash, "clients.timeout=100ms"])
+    #expect(explanation.cause?.part == .election)
+    let row = try CSVReader<ElectionRow>.readAll(path: "\(directory)/elections.csv").rows[1]
+    #expect(length(of: .election, in: explanation) == (row.won - max(row.lost, explanation.start)).nanoseconds / 1_000)
+
+    let campaign = try #require(try command("--election", "2").explain().first)
+    expectNoGaps(in: campaign, upTo: row.leaderless)
+    #expect(campaign.cause?.part == .electionTimeout)
+    // A round trip for the pre-vote and one for the vote, and the term is made durable at both ends.
+    #expect((4_000...4_010).contains(length(of: .voting, in: campaign)))
+    #expect(Set(campaign.steps.filter { $0.part == .fsync }.map(\.location)).count == 2)
+  }
+
+  @Test("A revoked observer")
+  func revokedObserver() throws {
+    let explanation = try slowest(
+      Self.fleet + [
+        "fleet.observers={us-east-1: 1}", "workload[0].mix=ycsb-c", "workload[0].rate=1000/s", "duration=1600ms",
+        "faults=[{at: 1500ms, revoke: observer, notice: 0s}]",
+      ])
+    #expect(explanation.cause?.part == .revocation)
+    #expect(explanation.cause?.step.detail.contains(try #require(explanation.marks.first).node) == true)
+  }
+
+  @Test("A follower that crashed while it served reads")
+  func crashedFollower() throws {
+    let explanation = try slowest(["clients.read_from=nearest", "faults=[{at: 1500ms, crash: follower}]"])
+    #expect(explanation.cause?.part == .crash)
+  }
+
+  @Test("A short pause of the leader is no election")
+  func pause() throws {
+    let explanation = try slowest(["faults=[{at: 1500ms, pause: leader, for: 200ms}]"])
+    #expect(explanation.cause?.part == .pause && length(of: .election, in: explanation) == 0)
+  }
+
+  @Test(
+    "Without a fault, each hop costs its link's delay",
+    arguments: [
+      (["workload[0].mix=write-only"], DelayPart.quorumWait, Int64(2_000)),
+      (["workload[0].mix=ycsb-c"], .readIndex, 2_000),
+      (fleet + ["workload[0].mix=ycsb-c", "fleet.observers={us-east-1: 1}"], .readIndex, 4_000),
+    ])
+  func hops(overrides: [String], part: DelayPart, expected: Int64) throws {
+    let explanation = try slowest(overrides + ["resources=ideal", "costs=none", "workload[0].arrival=constant"])
+    #expect(length(of: .network, in: explanation) == 2_000 && length(of: part, in: explanation) == expected)
+    #expect(explanation.steps.allSatisfy { $0.isInFlight && $0.length == 1_000 })
+  }
+
+  // MARK: The replay
+
+  @Test("Tracing does not change the run")
+  func sameBytes() throws {
+    let spec = try run(Self.fleet + [Self.crash, "fleet.observers={us-east-1: 1}", "links.loss=1%"])
+    let rows = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
+    let subjects = stride(from: 0, to: rows.count, by: 10).map { ReplaySubject.operation(rows[$0]) }
+    let replayed = "\(scratch.path)/replay"
+    let explanations = try Replay(spec, of: subjects, revocations: [], directory: replayed).explain(toEnd: true)
+    #expect(try Manifest(directory: replayed) == Manifest(directory: directory))
+    #expect(explanations.count == subjects.count)
+    for (index, explanation) in explanations.enumerated() {
+      expectNoGaps(in: explanation, upTo: rows[index * 10].latency)
+    }
+  }
+
+  @Test("A sampled run is explained on its own clock")
+  func sampled() throws {
+    try run(["duration=2h", "sampling={epoch: 1h, window: 1s}", "faults=[{at: 90min, crash: leader}]"])
+    let explanation = try #require(try command("--at", "5400.2s").explain().first)
+    #expect(explanation.cause?.part == .election && abs(explanation.start.seconds - 5_400) < 0.2)
+  }
+
+  @Test("The files hold the critical path, and a rerun removes them")
+  func files() throws {
+    try run([Self.crash])
+    #expect(try command("--election", "2").outcome(analysis: nil).code == .success)
+    let data = try Data(contentsOf: URL(fileURLWithPath: "\(directory)/explain/election-2/trace.json"))
+    let trace = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
+    let events = try #require(trace["traceEvents"] as? [[String: Any]])
+    let phases = events.compactMap { $0["ph"] as? String }
+    #expect(phases.count { $0 == "b" } == phases.count { $0 == "e" } && phases.contains("b"))
+    let timeout = try #require(events.first { $0["name"] as? String == "election-timeout" })
+    #expect(timeout["ts"] as? Int == 1_500_000)
+    try run(["seed=2"])
+    #expect(!FileManager.default.fileExists(atPath: "\(directory)/explain"))
+  }
+
+  @Test("Another binary, another result and an external policy are refused")
+  func refusals() throws {
+    try run([Self.crash])
+    #expect(refusal(try command("--election", "3")).contains("the run has 2"))
+    #expect(refusal(try command("--at", "1h")).contains("after the run"))
+    try edit("manifest.json") { $0.replacing("\"build\": \"", with: "\"build\": \"0") }
+    #expect(refusal(try command("--slowest")).contains("another binary made it"))
+    #expect(try command("--slowest", "--any-build", "--json").outcome(analysis: nil).code == .success)
+    try edit("manifest.json") { $0.replacing("seed: 1", with: "seed: 2") }
+    #expect(refusal(try command("--slowest", "--any-build")).contains("does not match"))
+    #expect(refusal(try command("--election", "2", "--any-build")).contains("does not match"))
+
+    var manifest = try Manifest(directory: directory)
+    let policy = "policy={name: external, command: [touch, \(scratch.path)/started], epoch: 1s}"
+    manifest.spec = try SpecLoader.parse(Self.spec, overrides: [policy]).spec.canonicalYAML
+    try edit("manifest.json") { _ in manifest.json }
+    #expect(refusal(try command("--slowest", "--any-build")).contains("--run-policy"))
+    #expect(!FileManager.default.fileExists(atPath: "\(scratch.path)/started"))
+  }
+}
