@@ -16,7 +16,8 @@ struct EraftCommand: AsyncParsableCommand {
       """,
     version: BuiltInSpecs.beside(program: "/proc/self/exe").version ?? Version.current,
     subcommands: [
-      RunCommand.self, SweepCommand.self, ReportCommand.self, FuzzCommand.self, CheckCommand.self, InspectCommand.self,
+      InitCommand.self, RunCommand.self, SweepCommand.self, PlotCommand.self, ReportCommand.self, ExplainCommand.self,
+      FuzzCommand.self, CheckCommand.self, InspectCommand.self,
       ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
     ] + commandsWithSockets
   )

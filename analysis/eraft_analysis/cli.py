@@ -1,5 +1,5 @@
-"""The command line: `plot RUN_DIR`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `sequence RUN_DIR`, `wire RUN_DIR...`,
-`compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `sweep DIR`.
+"""The command line: `plot RUN_OR_SWEEP...`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `sequence RUN_DIR`,
+`wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `sweep DIR`.
 
 Exit code 2: the input cannot be used.
 """
@@ -7,21 +7,16 @@ Exit code 2: the input cannot be used.
 from __future__ import annotations
 
 import argparse
-import gc
-import os
 import sys
 from collections.abc import Callable, Sequence
-from functools import cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 # Each command imports what it needs: together all that takes longer to load than most figures to draw.
-from eraft_analysis import theme
+from eraft_analysis import plotting, theme
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.figures import FIGURES
+from eraft_analysis.plotting import plot
 
-if TYPE_CHECKING:
-    from eraft_analysis.run import Run
+__all__ = ["main", "plot"]
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -34,75 +29,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         return 2
 
 
-def plot(run: Run, out: Path, formats: Sequence[str], only: Sequence[str]) -> list[Path]:
-    """Draw the figures (all when none is named) into a directory; returns the files written."""
-    try:
-        out.mkdir(parents=True, exist_ok=True)
-        paths = []
-        with theme.applied():
-            for name, draw in FIGURES.items():
-                if only and name not in only:
-                    continue
-                figure = draw(run)
-                if figure is not None:
-                    paths += theme.save(figure, out / name, formats)
-    except OSError as error:
-        raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
-    return paths
-
-
 def _plot(options: argparse.Namespace) -> None:
-    out = _out(options, options.run_dir)
-    names = [name for name in FIGURES if name in (options.only or FIGURES)]
-    # A process must not be doubled once it has threads, which polars starts.
-    if len(names) > 1 and (os.cpu_count() or 1) > 1 and hasattr(os, "fork") and "polars" not in sys.modules:
-        paths = _plot_side_by_side(options.run_dir, out, options.formats, names)
-    else:
-        paths = _plot_in_turn(options.run_dir, out, options.formats, names)
-    for path in paths:
-        print(path)
-
-
-def _plot_in_turn(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str]) -> list[Path]:
-    from eraft_analysis.run import Run
-
-    return plot(Run(run_dir), out, formats, names)
-
-
-def _plot_side_by_side(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str]) -> list[Path]:
-    """Draw figures on two processors; what is odd about the run is told once."""
-    from concurrent.futures import ProcessPoolExecutor
-    from multiprocessing import get_context
-
-    try:
-        # They end after a few figures, and would spend a sixth of their time looking for garbage.
-        processes = ProcessPoolExecutor(2, get_context("fork"), initializer=gc.disable)
-    except OSError:
-        # Their locks lie in /dev/shm, which some containers do not let anybody write to.
-        return _plot_in_turn(run_dir, out, formats, names)
-    paths, told = [], set()
-    with processes:
-        for written, warnings in processes.map(partial(_plot_one, run_dir, out, formats), names):
-            paths += written
-            for warning in warnings:
-                if warning not in told:
-                    _warn(warning)
-                    told.add(warning)
-    return paths
-
-
-def _plot_one(run_dir: Path, out: Path, formats: Sequence[str], name: str) -> tuple[list[Path], list[str]]:
-    """Draw one figure in a process that is there for nothing else; returns what was odd about the run so far, too."""
-    run, warnings = _opened(run_dir)
-    return plot(run, out, formats, [name]), warnings
-
-
-@cache
-def _opened(run_dir: Path) -> tuple[Run, list[str]]:
-    from eraft_analysis.run import Run
-
-    warnings: list[str] = []
-    return Run(run_dir, warnings.append), warnings
+    plotting.command(options, _warn)
 
 
 def _summary(options: argparse.Namespace) -> None:
@@ -134,6 +62,13 @@ def _sequence(options: argparse.Namespace) -> None:
             raise AnalysisError("--from and --to: expected both, in seconds, the earlier one first")
         span = (options.start, options.end)
     print(*draw_sequences(Run(options.run_dir), span, _out(options, options.run_dir), options.formats), sep="\n")
+
+
+def _explanation(options: argparse.Namespace) -> None:
+    from eraft_analysis.run import Run
+    from eraft_analysis.sequence import critical_path
+
+    print(*critical_path.write(Run(options.run_dir), options.directory, ("png", "pdf")), sep="\n")
 
 
 def _wire(options: argparse.Namespace) -> None:
@@ -191,12 +126,10 @@ def _parser() -> argparse.ArgumentParser:
         added.set_defaults(command=command)
         return added
 
-    drawing = add("plot", _plot, "draw every plot that a run has data for, and print the paths")
-    drawing.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
-    _add_output(drawing, "RUN_DIR/figures")
-    drawing.add_argument(
-        "--only", metavar="NAME", action="append", choices=list(FIGURES), default=[], help=", ".join(FIGURES)
-    )
+    drawing = add("plot", _plot, "draw a run's figures, or compare runs and sweeps, and print the paths")
+    plotting.add_arguments(drawing)
+    _add_output(drawing, "figures in the first directory; figures/comparison for several")
+    drawing.set_defaults(formats=None)
     summary = add("summary", _summary, "print a run's summary")
     summary.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
     reporting = add("report", _report, "write a self-contained HTML report on runs, sweeps, or both")
@@ -218,6 +151,9 @@ def _parser() -> argparse.ArgumentParser:
     sequence.add_argument("--from", dest="start", metavar="S", type=float, help="start time in seconds; requires --to")
     sequence.add_argument("--to", dest="end", metavar="S", type=float, help="end time in seconds; requires --from")
     _add_output(sequence, "RUN_DIR/figures")
+    explanation = add("explanation", _explanation, "draw a critical path; started by eraft explain")
+    explanation.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
+    explanation.add_argument("directory", metavar="DIR", type=Path, help="the directory with explanation.json")
     wire = add("wire", _wire, "compare the leaders' captured egress with the formula: a table, a CSV and a plot")
     wire.add_argument(
         "run_dirs",

@@ -220,7 +220,8 @@ struct SweepCommand: ParsableCommand {
       let result = task.make(of: plan, in: directory, isInterrupted: isInterrupted, passed: { _ in })
       results.append(result)
       switch result {
-      case .complete(let measures): outcome.output.append("\(task.run): \(measures.verdict.rawValue)")
+      case .complete(let measures):
+        outcome.output += ["\(task.run): \(measures.verdict.rawValue)"] + Render.remarks(measures.remarks)
       case .failed(let reason): outcome.errors.append("eraft: \(task.run): \(reason)")
       case .missing: outcome.errors.append("eraft: \(task.run): interrupted")
       }
@@ -264,5 +265,5 @@ struct SweepCommand: ParsableCommand {
 }
 
 private func say(_ text: String?) {
-  if let text { FileHandle.standardError.write(Data(text.utf8)) }
+  StandardError.write(text)
 }

@@ -10,6 +10,7 @@ from functools import cached_property
 from itertools import takewhile
 from pathlib import Path
 
+from eraft_analysis.cells import unescaped
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.load import Warn
 from eraft_analysis.reproduce import planned
@@ -121,6 +122,9 @@ class Results:
                 for cells in reader:
                     if None in cells or None in cells.values():
                         raise AnalysisError(f"{path}: line {reader.line_num}: not as many fields as the header names")
+                    # Tables are escaped since they have this column.
+                    if "within_slo_ratio" in header:
+                        cells = {unescaped(name): unescaped(text) for name, text in cells.items()}
                     rows.append(RunRow(directory, cells))
         except FileNotFoundError:
             return None
