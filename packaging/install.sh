@@ -45,6 +45,30 @@ install_program() {
   ln -sfn ../lib/eraft/eraft "$root/bin/eraft"
 }
 
+# Prints the directory with the sources of the Swift packages that the program is built from; fetches them if there is none.
+find_dependencies() {
+  local place
+  for place in "$(dirname "$program")/../../checkouts" "$checkout/.build/checkouts"; do
+    if [[ -d $place/swift-nio ]]; then
+      realpath "$place"
+      return
+    fi
+  done
+  swift package --package-path "$checkout" resolve >&2 \
+    || fail "the licences of the Swift packages are in .build/checkouts, which is missing; make build makes it"
+  printf '%s\n' "$checkout/.build/checkouts"
+}
+
+# The licences and notices of what is linked statically. Yams contains libyaml, but not its licence.
+install_licences() {
+  local file
+  find "$dependencies_path" -name .git -prune -o -type f \( -name 'LICENSE*' -o -name 'NOTICE*' \) -printf '%P\0' \
+    | while IFS= read -r -d '' file; do
+      install -D -m 644 "$dependencies_path/$file" "$share/licenses/$file"
+    done
+  install -D -m 644 "$checkout/packaging/libyaml-licence.txt" "$share/licenses/libyaml/LICENSE"
+}
+
 install_manual() {
   mkdir -p "$manual" "$bash_completions" "$zsh_completions" "$fish_completions"
   "$program" --experimental-dump-help | "$python" "$checkout/packaging/manual.py" "$manual"
@@ -116,12 +140,16 @@ for command in patchelf strip git; do
   command -v "$command" >/dev/null || fail "$command is missing; scripts/setup-system.sh package installs it"
 done
 
+dependencies_path=$(find_dependencies)
+readonly dependencies_path
+
 # The date of the manual.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$checkout" log -1 --format=%ct)}
 export SOURCE_DATE_EPOCH
 
 remove
 install_program
+install_licences
 install_manual
 copy . experiments "$share"
 "$checkout/packaging/version.sh" >"$share/version"

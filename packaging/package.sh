@@ -67,7 +67,8 @@ CONTROL
   say "$file"
 }
 
-# The tarball runs where it is unpacked, without root: libraries that a small system lacks are in it, too.
+# The tarball runs where it is unpacked, without root: libraries that a small system lacks are in it, too. OpenSSL is not, so
+# that the system's security updates reach it.
 make_tarball() {
   local name library package file
   name=eraft-$version-linux-$(uname -m)
@@ -77,7 +78,7 @@ make_tarball() {
   rm -rf "$work/$name/lib"/{systemd,sysusers.d,tmpfiles.d}
   ldd "$work/$name/lib/eraft/eraft" | awk -v own="$work/" '$3 ~ "^/" && index($3, own) != 1 { print $3 }' | while read -r library; do
     case ${library##*/} in
-      libc.so.* | libm.so.*) ;;
+      libc.so.* | libm.so.* | libssl.so.* | libcrypto.so.*) ;;
       *)
         install -m 644 "$library" "$work/$name/lib/eraft"
         package=$(owner "${library##*/}") || continue

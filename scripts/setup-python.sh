@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes .venv from the pinned requirements, with the analysis package importable in it. Does nothing when it is up to
-# date. PYTHON names another interpreter than the newest one found.
+# date. PYTHON names the interpreter, and later runs keep it.
 # `setup-python.sh clients` makes .build/clients instead, with the clients of Redis that scripts/check-clients drives.
 set -euo pipefail
 
@@ -15,7 +15,7 @@ case ${1:-} in
     ;;
 esac
 readonly venv=$root/$place place requirements wanted_modules
-readonly stamp=$venv/requirements.stamp
+readonly stamp=$venv/requirements.stamp chosen=$root/.venv/chosen-python
 readonly pip_options=(--disable-pip-version-check --no-input --quiet)
 
 say() { printf 'setup-python: %s\n' "$*"; }
@@ -25,12 +25,19 @@ fail() {
   exit 1
 }
 
+is_new_enough() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; }
+
 # Prints an interpreter that is new enough for the pinned packages.
 find_python() {
   local candidate
-  for candidate in ${PYTHON:+"$PYTHON"} python3 python3.14 python3.13 python3.12 python3.11; do
-    if command -v "$candidate" >/dev/null 2>&1 \
-      && "$candidate" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+  if [[ -n ${PYTHON:-} ]]; then
+    is_new_enough "$PYTHON" || fail "PYTHON: found $PYTHON, expected an interpreter of Python 3.11 or later"
+    # Not a link in an environment, which may be the one that is about to be replaced.
+    "$PYTHON" -c 'import os, sys; print(os.path.realpath(sys.executable))'
+    return
+  fi
+  for candidate in "$(cat "$chosen" 2>/dev/null)" python3 python3.14 python3.13 python3.12 python3.11; do
+    if is_new_enough "$candidate"; then
       command -v "$candidate"
       return
     fi
@@ -94,13 +101,13 @@ main() {
   local python wanted
   python=$(find_python)
   wanted=$(fingerprint "$python")
-  if [[ -x $venv/bin/python && -f $stamp && $(<"$stamp") == "$wanted" ]]; then
-    return
+  if [[ ! -x $venv/bin/python || ! -f $stamp || $(<"$stamp") != "$wanted" ]]; then
+    create "$python"
+    "$venv/bin/python" -c "import $wanted_modules" || fail "the packages were installed but do not import"
+    printf '%s\n' "$wanted" >"$stamp"
+    say "ready: $place/bin/python"
   fi
-  create "$python"
-  "$venv/bin/python" -c "import $wanted_modules" || fail "the packages were installed but do not import"
-  printf '%s\n' "$wanted" >"$stamp"
-  say "ready: $place/bin/python"
+  if [[ $place == .venv ]]; then printf '%s\n' "$python" >"$chosen"; fi
 }
 
 main "$@"
