@@ -80,6 +80,23 @@ import Testing
     #expect(lines.count { (try? JSONSerialization.jsonObject(with: $0)) != nil } == entries.count)
   }
 
+  @Test func paddingIsWrittenAsACountAndSmallValuesAsTheyAre() throws {
+    let scratch = try Scratch()
+    let small = "1.1;" + String(repeating: ".", count: 1_020)
+    let large = Array("1.2;".utf8) + Value(repeating: ValuePadding.dot, count: 1 << 20)
+    let entries = [Array(small.utf8), large, large + "7.1;".utf8, [0xFF] + large + [0xFE]].map { value in
+      var record = command(started: 1, ended: 2)
+      record.outcome = .ok(.value(value))
+      return HistoryEntry(record, names: NameTable(sites: ["s"]))
+    }
+    let writer = try HistoryWriter(path: scratch.file("history.jsonl"))
+    for entry in entries { try writer.write(entry) }
+    #expect(try writer.close().bytes < 3_000)
+    let text = try scratch.read("history.jsonl")
+    #expect(text.contains("\"\(small)\"") && text.contains(#"{"head":"1.2;","dots":1048576,"tail":"7.1;"}"#))
+    #expect(try HistoryReader.readAll(path: scratch.file("history.jsonl")).entries == entries)
+  }
+
   private let line = """
     {"client":1,"sequence":2,"site":"s","op":"get","key":"k","invoked_ns":1,"returned_ns":2,\
     "consistency":"local","outcome":"ok","result":{"value":null}}
@@ -112,6 +129,7 @@ import Testing
     ("\"outcome\":\"ok\"", "\"outcome\":\"failed\""), ("\"op\":\"get\"", "\"op\":\"put\""),
     ("\"op\":\"get\"", "\"op\":\"fetch\""), (",\"result\":{\"value\":null}", ""), ("null}}", "null}}}"),
     ("\"site\":\"s\"", "\"place\":\"s\""), ("\"sequence\":2", "\"sequence\":18446744073709551616"),
+    ("null}", #"{"head":"","dots":99999999999,"tail":""}}"#), ("null}", #"{"head":"","dots":5}}"#),
     ("{\"value\":null}", "{}"), ("{\"value\":null}", "{\"swapped\":true}"), ("\"key\":\"k\"", "\"key\":\"k"),
   ])
   func mistakesAreRefusedWithTheirLine(good: String, bad: String) throws {

@@ -58,6 +58,9 @@ package struct HistoryEntry: Hashable, Sendable {
     return KeyedValue(key, value)
   }
 
+  /// The most dots that one value's padding may be written as.
+  static let mostDots = 1 << 24
+
   /// The description of the lines of `history.jsonl`.
   static let reference = """
     One JSON object per line, one line per command, in completion order. An operation in `latency.csv` consists of \
@@ -93,7 +96,8 @@ package struct HistoryEntry: Hashable, Sendable {
     client 0 without a site, invoked and returned at -1 ns. A key without such a line was absent.
 
     Keys and values are bytes. Valid UTF-8 is written as a JSON string, with control characters escaped; anything \
-    else is hex-encoded in an object, such as `{"hex":"00ff"}`. Numbers are integers of up to 64 bits.
+    else is hex-encoded in an object, such as `{"hex":"00ff"}`. A run of 1,024 dots or more, which pads a large \
+    value, is written as its length: `{"head":"3.17;","dots":4091,"tail":""}`. Numbers are integers of up to 64 bits.
     """
 }
 

@@ -95,9 +95,9 @@ private struct HistoryFields {
       try set(
         &keys,
         HistoryFields.list(&reader) { reader throws(UserFileError) in
-          Key(try reader.byteString())
+          Key(try reader.byteString(mayBePadded: false))
         })
-    case "values": try set(&values, HistoryFields.list(&reader, HistoryFields.optionalBytes))
+    case "values": try set(&values, HistoryFields.values(&reader))
     case "when":
       let text = try reader.string()
       guard let word = PutCondition(word: text) else {
@@ -125,6 +125,17 @@ private struct HistoryFields {
 
   private static func optionalBytes(_ reader: inout JSONReader) throws(UserFileError) -> [UInt8]? {
     if try reader.skipNull() { nil } else { try reader.byteString() }
+  }
+
+  private static func values(_ reader: inout JSONReader) throws(UserFileError) -> [Value?] {
+    // A short line can stand for much padding.
+    var total = 0
+    return try list(&reader) { reader throws(UserFileError) in
+      let value = try optionalBytes(&reader)
+      total += value?.count ?? 0
+      guard total <= 1 << 31 else { throw reader.error(expected: "at most 2 GiB of values in a line") }
+      return value
+    }
   }
 
   private static func list<Element>(
@@ -166,7 +177,7 @@ private struct HistoryFields {
       case "exchanged": exchanged = try reader.bool()
       case "old": old = .some(try optionalBytes(&reader))
       case "bytes": result = .length(try reader.count())
-      case "values": result = .values(try list(&reader, optionalBytes))
+      case "values": result = .values(try values(&reader))
       case "present": result = .present(try reader.count())
       case "removed": result = .removed(try reader.count())
       case "refused":
@@ -282,16 +293,29 @@ private struct HistoryFields {
 }
 
 extension JSONReader {
-  /// Reads bytes: a string's UTF-8, or the object `{"hex":"00ff"}`.
-  fileprivate mutating func byteString() throws(UserFileError) -> [UInt8] {
+  /// Reads bytes: a string's UTF-8, the object `{"hex":"00ff"}`, or `{"head":…,"dots":4091,"tail":…}`.
+  fileprivate mutating func byteString(mayBePadded: Bool = true) throws(UserFileError) -> [UInt8] {
     guard peek() == UInt8(ascii: "{") else { return Array(try string().utf8) }
-    var value: [UInt8]?
+    let expected = "one member named hex" + (mayBePadded ? ", or head, dots and tail" : "")
+    var parts: [String: [UInt8]] = [:]
     try object { reader, key throws(UserFileError) in
-      guard value == nil, key == "hex" else { throw reader.error(expected: "one member named hex") }
-      value = Hexadecimal.bytes(try reader.string())
-      guard value != nil else { throw reader.error(expected: "an even number of hexadecimal digits") }
+      guard parts[key] == nil, mayBePadded || key == "hex" else { throw reader.error(expected: expected) }
+      switch key {
+      case "hex":
+        parts[key] = Hexadecimal.bytes(try reader.string())
+        guard parts[key] != nil else { throw reader.error(expected: "an even number of hexadecimal digits") }
+      case "head", "tail": parts[key] = try reader.byteString(mayBePadded: false)
+      case "dots":
+        let count = try reader.count()
+        guard count <= HistoryEntry.mostDots else { throw reader.error(expected: "at most \(HistoryEntry.mostDots)") }
+        parts[key] = [UInt8](repeating: ValuePadding.dot, count: count)
+      default: throw reader.error(expected: expected)
+      }
     }
-    guard let value else { throw error(expected: "a member named hex") }
-    return value
+    if parts.count == 1, let bytes = parts["hex"] { return bytes }
+    guard parts.count == 3, let head = parts["head"], let dots = parts["dots"], let tail = parts["tail"] else {
+      throw error(expected: expected)
+    }
+    return head + dots + tail
   }
 }

@@ -126,7 +126,12 @@ extension OutputBytes {
 
   private mutating func append(_ start: StaticString, _ keys: [Key]) {
     append(start)
-    append(keys.map { .some($0.bytes) })
+    append("[")
+    for (place, key) in keys.enumerated() {
+      if place > 0 { append(",") }
+      key.withBytes { append(jsonBytes: $0) }
+    }
+    append("]")
   }
 
   private mutating func append(_ values: [Value?]) {
@@ -143,7 +148,20 @@ extension OutputBytes {
   }
 
   /// Appends bytes as a JSON string when they are UTF-8, else as an object `{"hex":"00ff"}`.
-  private mutating func append(jsonBytes bytes: [UInt8]) { bytes.withUnsafeBufferPointer { append(jsonBytes: $0) } }
+  /// Padding is written as a count: `{"head":"3.17;","dots":4091,"tail":""}`.
+  private mutating func append(jsonBytes bytes: [UInt8]) {
+    let padding = ValuePadding.range(in: bytes)
+    bytes.withUnsafeBufferPointer { bytes in
+      guard let padding, padding.count <= HistoryEntry.mostDots else { return append(jsonBytes: bytes) }
+      append("{\"head\":")
+      append(jsonBytes: UnsafeBufferPointer(rebasing: bytes[..<padding.lowerBound]))
+      append(",\"dots\":")
+      append(decimal: Int64(padding.count))
+      append(",\"tail\":")
+      append(jsonBytes: UnsafeBufferPointer(rebasing: bytes[padding.upperBound...]))
+      append("}")
+    }
+  }
 
   private mutating func append(jsonBytes bytes: UnsafeBufferPointer<UInt8>) {
     if appendPlain(bytes) { return }

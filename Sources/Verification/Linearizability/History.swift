@@ -41,6 +41,7 @@ package struct History: Sendable {
   package private(set) var counts = Counts()
   private(set) var operations: ContiguousArray<HistoryOperation> = []
   private(set) var keys = ByteInterner<Key>()
+  /// Compacted by `ValuePadding`.
   private(set) var values = ByteInterner<Value>()
   /// The values that keys hold before the first operation, by key number; 0 or beyond the end: absent.
   private(set) var initial: ContiguousArray<ValueNumber> = []
@@ -141,9 +142,13 @@ package struct History: Sendable {
   }
 
   /// The bytes of a value; nil for an absent key.
-  func bytes(of value: ValueNumber) -> [UInt8]? { value == 0 ? nil : values.strings[Int(value) - 1] }
+  func bytes(of value: ValueNumber) -> [UInt8]? {
+    value == 0 ? nil : ValuePadding.expanded(values.strings[Int(value) - 1])
+  }
 
-  private mutating func number(of value: Value?) -> ValueNumber { value.map { values.number(of: $0) + 1 } ?? 0 }
+  private mutating func number(of value: Value?) -> ValueNumber {
+    value.map { values.number(of: ValuePadding.compacted($0)) + 1 } ?? 0
+  }
 
   /// What the operation and its result say together.
   private mutating func step(_ operation: Operation, _ result: OperationResult) -> HistoryStep {
