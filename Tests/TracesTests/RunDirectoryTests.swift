@@ -122,6 +122,17 @@ import Testing
       } == [true])
   }
 
+  @Test func blankRowsInASavedTraceChangeNothing() throws {
+    let scratch = try Scratch()
+    let path = scratch.file("run")
+    try run(path)
+    let latencies = try CSVReader<LatencyRow>.readAll(path: "\(path)/latency.csv").rows
+    let text = try scratch.read("run/latency.csv").replacing("\n", with: "\n\n", maxReplacements: 2) + ",,,\n\n"
+    try text.write(toFile: "\(path)/latency.csv", atomically: true, encoding: .utf8)
+    #expect(try RunDirectory.verify(path) == [])
+    #expect(try CSVReader<LatencyRow>.readAll(path: "\(path)/latency.csv").rows == latencies)
+  }
+
   @Test func twoRunsLeaveTheSameBytes() throws {
     let scratch = try Scratch()
     let first = try run(scratch.file("a"))
