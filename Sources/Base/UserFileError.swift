@@ -37,7 +37,7 @@ package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible
   /// The error in one line, such as `line 3, column rtt_ms: found 'fast', expected …`.
   package var description: String { "\(place): found \(found), expected \(expected)" }
 
-  private static func excerpt(_ text: String) -> String {
+  static func excerpt(_ text: String) -> String {
     let line = text.unicodeScalars.prefix(96).map { $0.value < 0x20 || $0.value == 0x7F ? " " : Character($0) }
     return String(line) + (text.unicodeScalars.count > 96 ? "…" : "")
   }

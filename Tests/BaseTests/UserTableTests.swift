@@ -129,6 +129,33 @@ struct UserTableTests {
     ])
   func faults(text: String, message: String) { #expect(read(text) == message) }
 
+  @Test("Ten digits are an hour of the calendar where they can be one, else seconds since 1970, and never both")
+  func compactTimes() {
+    func times(_ dates: String..., isUTC: Bool = true) -> String {
+      read("timestamp,usd_per_hour\n" + dates.map { "\($0),1" }.joined(separator: "\n"), isUTC: isUTC)
+    }
+    #expect(times("2024020100", "2024020101") == "2  1706745600 1; 3  1706749200 1")
+    #expect(times("202402010001", "20240201000102") == "2  1706745660 1; 3  1706745662 1")
+    #expect(times("1706745600", "1706745601") == "2  1706745600 1; 3  1706745601 1")
+    #expect(times("2024020100", isUTC: false).contains("expected a zone behind the time"))
+    #expect(times("2024020123", "2024020124").contains("expected either YYYYMMDDHH or seconds since 1970"))
+  }
+
+  @Test("Spaces separate columns, and R's row numbers are skipped")
+  func spaces() {
+    #expect(read("  at_s   usd_per_hour\n  0      1.5 \n") == "2  0 1.5")
+    #expect(read("\"at_s\" \"usd_per_hour\"\n\"1\" 0 1.5\n") == "2  0 1.5")
+    #expect(read("\"at_s\"\t\"usd_per_hour\"\n\"1\"\t0\t1.5\n") == "2  0 1.5")
+    // An empty field would shift the others.
+    #expect(read("at_s usd_per_hour note\n0   7\n") == "line 2: found 2 fields, expected 3")
+  }
+
+  @Test("Places become site names")
+  func siteNames() {
+    let names = ["us-east-1.a", "US East (N. Virginia)", "São Paulo", "東京", "()"].map(SiteName.normalized)
+    #expect(names == ["us-east-1.a", "US-East-N-Virginia", "Sao-Paulo", nil, nil])
+  }
+
   @Test("Lines are bounded, also within quotes")
   func lengths() {
     let long = String(repeating: "x", count: TableRecords.longest + 1)

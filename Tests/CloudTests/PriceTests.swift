@@ -101,8 +101,8 @@ import Testing
       ("at_s,usd_per_hour\n0,1000.1", "line 2, column usd_per_hour: found '1000.1', \(rate)"),
       ("at_s,usd_per_hour\n0,0.0000000001", "line 2, column usd_per_hour: found '0.0000000001', \(rate)"),
       (
-        "at_s,usd_per_hour\n9,0.1\n8,0.1",
-        "line 3, column at_s: found '8', expected a time no earlier than the row before"
+        "at_s,usd_per_hour\n0,0.1\n9,0.1\n8,0.1",
+        "line 4, column at_s: found '8', expected a time no earlier than the row before"
       ),
       (
         "timestamp,usd_per_hour\n2016-02-30T00:00:00Z,0.1",

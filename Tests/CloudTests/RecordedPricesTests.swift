@@ -209,6 +209,40 @@ import Testing
     #expect(price("n1-highcpu-16", "europe-west4") == .microUSD(174_400))
   }
 
+  @Test("Regions are kept apart, and a single one stays a series")
+  func regions() throws {
+    let history = try Self.history(
+      "Time,Site,SpotPrice\n2026-03-01T00:00:00Z,East US,0.03\n2026-03-01T01:00:00Z,eu-west-1,0.09")
+    #expect(history.records.map(\.pool.region) == ["East-US", "eu-west-1"])
+    let newestFirst = "time,region,price\n2026-03-01T00:01:00Z,a,$0.02\n2026-03-01T00:00:00Z,a,0.01 USD/h"
+    var notes: [String] = []
+    #expect(
+      try RecordedPrices(newestFirst.utf8) { notes.append($0.description(of: "f")) }
+        == .series(steps([(0, .microUSD(10_000)), (60, .microUSD(20_000))])))
+    #expect(
+      notes == [
+        "found columns in f that are not used: region",
+        "found the column price in f, read as USD per hour; name it usd_per_hour",
+      ])
+  }
+
+  @Test(
+    "A column that tells series or currencies apart is never dropped",
+    arguments: [
+      ("at_s,usd_per_hour,OS\n0,1,Linux\n5,2,Windows", "OS"), ("at_s,hour,usd_per_hour\n0,1,1\n0,2,3", "hour"),
+      ("time,region,zone,usd_per_hour\n1772323200,east,a,1\n1772323260,west,a,2", "region"),
+      ("at_s,price,currency\n0,1,USD\n5,1,EUR", "currency"),
+    ])
+  func distinguishingColumns(text: String, column: String) {
+    let error = #expect(throws: UserFileError.self) { try RecordedPrices(text.utf8) }
+    #expect(error?.place == .line(3, column: column))
+  }
+
+  @Test("A row number is not taken for the price")
+  func numberedRows() {
+    #expect(throws: UserFileError.self) { try RecordedPrices("1,2026-03-02T10:00:00Z,c5.large,eu-west-1a,0.04".utf8) }
+  }
+
   @Test("Tables of one market stay series, and half a history is refused")
   func series() throws {
     #expect(

@@ -202,6 +202,21 @@ import Testing
     #expect(try TraceReplay.counts("0,2\n0.5,1".utf8, unit: .hours) == steps([(0, 2), (1_800, 1)]))
   }
 
+  @Test("Counts may have timestamps, and a unit that is assumed is reported")
+  func countForms() throws {
+    let forms = [
+      ("timestamp,count\n2025-01-01 10:01,1\n2025-01-01 10:00,2", 0), ("at_s,count\n1735689600,2\n1735689660,1", 0),
+      ("0 2\n60 1", 1),
+    ]
+    for (text, noteCount) in forms {
+      var notes: [TableNote] = []
+      #expect(try TraceReplay.counts(text.utf8) { notes.append($0) } == steps([(0, 2), (60, 1)]))
+      #expect(notes.count == noteCount)
+    }
+    let error = #expect(throws: UserFileError.self) { try TraceReplay.counts("at_s,count,gpu\n0,2,k80\n0,5,v100".utf8) }
+    #expect(error?.place == .line(3, column: "gpu"))
+  }
+
   @Test("Faults of a trace name place, found and expected")
   func parserErrors() {
     let counts: [(String, String)] = [
@@ -209,7 +224,7 @@ import Testing
       ("0,1\n5", "line 2: found 1 fields, expected 2"),
       ("0,1\n5,many", "line 2, column count: found 'many', expected a whole number in 0 ... 1000000"),
       ("0,1\n5,-1", "line 2, column count: found '-1', expected a whole number in 0 ... 1000000"),
-      ("5,1\n4,2", "line 2, column at_s: found '4', expected a time no earlier than the row before"),
+      ("0,1\n5,1\n4,2", "line 3, column at_s: found '4', expected a time no earlier than the row before"),
       ("-1,1", "line 1, column at_s: found '-1', expected a decimal number of at most 9,000,000,000 seconds"),
       (#"{"data": [1]}"#, "the file: found no metadata with gap_seconds, expected the time between two values"),
       (

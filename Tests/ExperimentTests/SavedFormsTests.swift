@@ -36,12 +36,29 @@ struct SavedFormsTests {
       do throws(SpecRefusal) {
         let loaded = try load(Array(spec.utf8), form.bytes)
         #expect(loaded.spec == expected.spec, "\(form.name)")
-        // Only a column that means nothing is worth a word, except in prices: providers write many.
-        let isNamed = form.name == "one more column" && !spec.contains("spot:")
+        // Only a column that means nothing is worth a word.
+        let isNamed = form.name == "one more column"
         #expect(
           loaded.warnings.count == expected.warnings.count + (isNamed ? 1 : 0), "\(form.name)")
       } catch { Issue.record("\(form.name): \(error)") }
     }
+  }
+
+  @Test("A spec reads a square matrix and timestamps, and says how to export a workbook")
+  func importedForms() throws {
+    func spec(_ text: String, _ table: String) throws -> ExperimentSpec {
+      try load(Array(text.utf8), Array(table.utf8)).spec
+    }
+    #expect(
+      try spec(Self.matrix, "rtt_ms,us-east-1,us-west-2\nus-east-1,,70.5\nus-west-2,71,")
+        == spec(Self.matrix, "from,to,rtt_ms\nus-east-1,us-west-2,70.5\nus-west-2,us-east-1,71"))
+    #expect(
+      try spec(Self.trace, "timestamp,requests\n2025-01-01 10:00,60\n2025-01-01 10:01,120")
+        == spec(Self.trace, "time_s,rate_per_s\n0,1\n60,2"))
+    let refusal = #expect(throws: SpecRefusal.self) {
+      try spec(Self.matrix.replacing(".csv", with: ".xlsx"), "PK\u{3}\u{4}")
+    }
+    #expect(refusal?.problems.first?.message.contains("File > Save As > CSV UTF-8") == true)
   }
 
   @Test("A column that is not used is named once")

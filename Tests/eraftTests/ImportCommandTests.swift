@@ -177,6 +177,25 @@ struct ImportCommandTests {
     #expect(table.delay(from: "Paris", to: "Rome") == nil)
   }
 
+  @Test(
+    "The kind is inferred from common names, and assumptions are reported",
+    arguments: [
+      ("time rate\n0 100\n", "0,100", 2), ("from,to,latency_ms\na,b,9.5\n", "a,b,9.5", 1),
+      ("timestamp,requests,latency_ms\n2026030122,360000,5\n2026030123,0,5\n", "0,100", 1),
+      ("RTT (ms),North Coast,b\nNorth Coast,,41\nIsles,130,152\n", "Isles,North-Coast,130", 0),
+      (
+        "Time,InstanceType,Region,SpotPrice\n2026-03-01T00:00:00Z,c5.large,east,0.03\n2026-03-01T00:00:00Z,c5.large,west,0.09",
+        "2026-03-01T00:00:00Z,west,c5.large,Linux/UNIX,0.09", 0
+      ),
+    ])
+  func commonForms(content: String, row: String, warnings: Int) throws {
+    let scratch = try Scratch()
+    let out = "\(scratch.path)/out.csv"
+    let outcome = try run([try scratch.file("in.txt", content), "--out", out])
+    #expect(outcome.code == .success && outcome.errors.count == warnings, "\(outcome.errors)")
+    #expect(try rows(out).contains(row))
+  }
+
   @Test("What cannot be imported is named with its file, and what to do")
   func errors() throws {
     let scratch = try Scratch()

@@ -46,6 +46,14 @@ struct WrittenNumber {
     guard runs.contains(where: { !$0.isEmpty }) else { return nil }
   }
 
+  /// Separates a number from the unit behind it and a dollar sign in front: `$0.04 / h` has the unit `$/h`.
+  static func splitUnit(_ text: [UInt8]) -> (number: [UInt8], unit: String) {
+    let start = ["$", "US$", "USD"].first { text.starts(with: $0.utf8) }?.utf8.count ?? 0
+    let end = text.lastIndex { (0x30...0x39).contains($0) || $0 == point || $0 == comma }.map { $0 + 1 } ?? text.count
+    let unit = String(decoding: text[..<start] + text[end...], as: UTF8.self)
+    return (Array(text[start..<end].drop { $0 == blank }), unit.lowercased().filter { !$0.isWhitespace })
+  }
+
   /// Whether digits are missing in front of the decimal mark, as in `1.2E+11`, which a spreadsheet writes for longer ones.
   var isRounded: Bool { (exponent ?? 0) > (marks.isEmpty ? 0 : runs[runs.count - 1].count) }
 

@@ -23,6 +23,10 @@ enum WrittenTime: Hashable {
 
   /// Reads a text; `order` is what the rest of the file says about its dates, and `isUTC` whether its column says so.
   init(_ text: some StringProtocol, order: DateOrder?, isUTC: Bool) {
+    if let time = Self.compact(text) {
+      self = isUTC ? .time(time) : .lacksZone
+      return
+    }
     if let time = Self.sinceEpoch(Array(text.utf8)) {
       self = .time(time)
       return
@@ -50,7 +54,22 @@ enum WrittenTime: Hashable {
     self = .time(CalendarTime(nanoseconds: time.nanoseconds - offset * 1_000_000_000))
   }
 
-  /// Ten digits are seconds since 1970 (and may have decimals), thirteen are milliseconds.
+  /// Reads `YYYYMMDDHH`, with or without minutes and seconds, as UTC.
+  ///
+  /// As seconds since 1970, ten such digits would lie in 2032 or later, which no recording does.
+  static func compact(_ text: some StringProtocol) -> CalendarTime? {
+    let count = text.utf8.count
+    guard count == 10 || count == 12 || count == 14, text.utf8.allSatisfy({ (0x30...0x39).contains($0) }),
+      let number = Int64(String(text) + String(repeating: "0", count: 14 - count))
+    else { return nil }
+    let (date, hour, minute, second) = (number / 1_000_000, number / 10_000 % 100, number / 100 % 100, number % 100)
+    guard hour < 24, minute < 60, second < 60 else { return nil }
+    return CalendarTime(
+      year: date / 10_000, month: date / 100 % 100, day: date % 100, seconds: hour * 3_600 + minute * 60 + second,
+      nanoseconds: 0)
+  }
+
+  /// Other ten digits are seconds since 1970 (and may have decimals), thirteen are milliseconds.
   private static func sinceEpoch(_ text: [UInt8]) -> CalendarTime? {
     let parts = text.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
     guard (1...2).contains(parts.count), [10, 13].contains(parts[0].count),

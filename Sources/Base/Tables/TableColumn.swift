@@ -4,6 +4,10 @@
 package protocol TableColumn: RawRepresentable<String>, CaseIterable, Hashable, Sendable {
   /// Further names that mean the same, unit included; they count where the column's own name is missing.
   var synonyms: [String] { get }
+  /// Names that leave the unit or the meaning open. They count last, and the reader reports what it assumes.
+  var vagueNames: [String] { get }
+  /// Whether it is ignored where the table has another column of its group.
+  var isFallback: Bool { get }
   /// What its fields hold.
   var content: TableContent { get }
 }
@@ -21,6 +25,10 @@ package enum TableContent: Hashable, Sendable {
 extension TableColumn {
   /// None.
   package var synonyms: [String] { [] }
+  /// None.
+  package var vagueNames: [String] { [] }
+  /// No.
+  package var isFallback: Bool { false }
 }
 
 /// A column's name as it is compared: small letters and digits only, `/` as `per`.

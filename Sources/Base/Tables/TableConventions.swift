@@ -1,52 +1,39 @@
 /// What the marks in a table's numbers and the parts of its dates mean, learnt from all of its rows.
 struct TableConventions<Column: TableColumn> {
-  /// The decimal mark.
-  private(set) var decimal: UInt8
-  /// The mark between thousands, where a number proves it.
-  private(set) var thousands: UInt8?
+  private(set) var numbers: NumberConventions
   /// Whether days or months come first, where a date proves it.
   private(set) var dates: [Column: DateOrder] = [:]
+  /// By column, the first time of ten digits, which is either `YYYYMMDDHH` or seconds since 1970.
+  private var tenDigits: [Column: (text: String, line: Int, isHour: Bool)] = [:]
 
   /// Goes through the rows behind a header; throws where two of them contradict each other.
-  ///
-  /// Without any proof the decimal mark is a comma in files with semicolons, which exist because of it, else a point.
   init(_ header: TableHeader<Column>) throws(UserFileError) {
     let columns = header.places.keys.filter { $0.content != .text }.sorted { header.places[$0]! < header.places[$1]! }
-    var proof: (text: String, line: Int, decimal: UInt8)?
+    numbers = NumberConventions(separator: header.records.separator)
     var records = header.records
     while try records.next() {
       for column in columns {
         guard let field = header.field(column, of: records), !field.range.isEmpty else { continue }
         if column.content == .time {
-          guard dates[column] == nil, let order = DateOrder(provenBy: records.string(of: field)) else { continue }
-          dates[column] = order
-          continue
+          let text = records.string(of: field)
+          let digits = text.utf8.prefix { (0x30...0x39).contains($0) }.count
+          if digits == 10 { try learnTenDigits(text, line: records.line, column: column) }
+          if dates[column] == nil { dates[column] = DateOrder(provenBy: text) }
+          // Only short numbers, which are times since the start, follow the table's decimal mark.
+          if digits >= 8 { continue }
         }
-        guard Self.mayProve(records.text[field.range], beside: proof?.decimal),
-          let written = WrittenNumber(records.bytes(of: field))
-        else { continue }
-        let evidence = written.evidence
-        if let mark = evidence.thousands { thousands = mark }
-        guard let mark = evidence.decimal else { continue }
-        if let proof, proof.decimal != mark {
-          throw UserFileError(
-            .line(records.line, column: column.rawValue), found: "'\(records.string(of: field))'",
-            expected: "the decimal mark of '\(proof.text)' on line \(proof.line)")
-        }
-        if proof == nil { proof = (records.string(of: field), records.line, mark) }
+        try numbers.learn(field, of: records, column: column.rawValue)
       }
     }
-    decimal = proof?.decimal ?? UInt8(ascii: header.records.separator == UInt8(ascii: ";") ? "," : ".")
   }
 
-  /// Whether a number may say more than is known: it has a mark, and not just the known decimal one.
-  private static func mayProve(_ number: ArraySlice<UInt8>, beside decimal: UInt8?) -> Bool {
-    var count = 0
-    var hasOther = false
-    for byte in number where byte == UInt8(ascii: ".") || byte == UInt8(ascii: ",") {
-      count += 1
-      if byte != decimal { hasOther = true }
-    }
-    return hasOther || count > 1
+  private mutating func learnTenDigits(_ text: String, line: Int, column: Column) throws(UserFileError) {
+    let isHour = WrittenTime.compact(text) != nil
+    let first = tenDigits[column] ?? (text, line, isHour)
+    tenDigits[column] = first
+    guard first.isHour != isHour else { return }
+    throw UserFileError(
+      .line(line, column: column.rawValue), found: "'\(text)' beside '\(first.text)' on line \(first.line)",
+      expected: "either YYYYMMDDHH or seconds since 1970 throughout, or times such as 2025-01-31T18:00:00Z")
   }
 }

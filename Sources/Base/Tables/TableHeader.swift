@@ -10,9 +10,8 @@ struct TableHeader<Column: TableColumn> {
   var names: [String] = []
   /// Columns whose names say that their times are in UTC.
   var inUTC: Set<Column> = []
-
-  /// How many records may stand above the header: titles and notes.
-  private static var mostTitles: Int { 50 }
+  /// Columns that were found by a vague name.
+  var vague: Set<Column> = []
 
   /// Finds the header of a table: the first record that names a column of each group in `needed`.
   ///
@@ -45,18 +44,20 @@ struct TableHeader<Column: TableColumn> {
   private static func search(
     _ text: [UInt8], _ needed: [[Column]], nearest: inout TableHeader?
   ) throws(UserFileError) -> TableHeader? {
-    for separator in [",", ";", "\t", "|"] as [Unicode.Scalar] {
+    for separator in [",", ";", "\t", "|", " "] as [Unicode.Scalar] {
       var records = TableRecords(text, separator: UInt8(ascii: separator))
       var count = 0
       // What is wrong above the header, as seen with a separator that is not the file's, is not wrong.
-      while count < mostTitles, (try? records.next()) == true {
+      while count < TableRecords.mostTitles, (try? records.next()) == true {
         count += 1
-        let header = TableHeader(names: records)
+        var header = TableHeader(names: records)
         if needed.allSatisfy({ $0.contains { header.places[$0] != nil } }) {
+          header.skipRowNames()
+          header.dropAlternatives(needed)
           try header.check(needed)
           return header
         }
-        if header.places.count > nearest?.places.count ?? 0 { nearest = header }
+        if separator != " ", header.places.count > nearest?.places.count ?? 0 { nearest = header }
       }
     }
     return nil
@@ -84,10 +85,11 @@ struct TableHeader<Column: TableColumn> {
     var records = TableRecords(text, separator: UInt8(ascii: ","))
     _ = try records.next()
     let first = text[(records.fields.first?.range.lowerBound ?? 0)...].prefix { $0 != 0x0A }
-    let separator = [";", "\t", "|"].map { UInt8(ascii: $0 as Unicode.Scalar) }.first { first.contains($0) }
+    let separator = [";", "\t", "|", ",", " "].map { UInt8(ascii: $0 as Unicode.Scalar) }.first { first.contains($0) }
     var header = TableHeader(records: TableRecords(text, separator: separator ?? UInt8(ascii: ",")))
-    for (place, column) in Column.allCases.enumerated() { header.places[column] = place }
-    header.names = Column.allCases.map(\.rawValue)
+    let columns = Column.allCases.filter { !$0.isFallback }
+    for (place, column) in columns.enumerated() { header.places[column] = place }
+    header.names = columns.map(\.rawValue)
     return header
   }
 
@@ -107,6 +109,28 @@ struct TableHeader<Column: TableColumn> {
         places[column] = folded.firstIndex { $0.withoutZone == name }
         if places[column] != nil { inUTC.insert(column) }
       }
+      guard places[column] == nil else { continue }
+      places[column] = column.vagueNames.lazy.compactMap { folded.firstIndex(of: FoldedName($0)) }.first
+      if places[column] != nil { vague.insert(column) }
+    }
+  }
+
+  /// Makes room for the quoted row numbers that R's `write.table` writes without a name in the header.
+  private mutating func skipRowNames() {
+    var row = records
+    guard (try? row.next()) == true, row.fields.count == names.count + 1, !row.fields[names.count].range.isEmpty,
+      row.fields[0].isQuoted, Int(row.string(of: row.fields[0])) != nil, row.fields.contains(where: { !$0.isQuoted })
+    else { return }
+    names.insert("", at: 0)
+    places = places.mapValues { $0 + 1 }
+  }
+
+  /// Forgets vague columns, and then fallbacks, where their group has a better one.
+  private mutating func dropAlternatives(_ needed: [[Column]]) {
+    func rank(_ column: Column) -> Int { vague.contains(column) ? 2 : column.isFallback ? 1 : 0 }
+    for group in needed {
+      let best = group.filter { places[$0] != nil }.map(rank).min() ?? 0
+      for column in group where rank(column) > best { places[column] = nil }
     }
   }
 

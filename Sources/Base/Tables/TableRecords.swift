@@ -1,17 +1,20 @@
 /// Cuts the text of a table into records and records into fields, by one separator.
 ///
 /// A field in double quotes may hold separators, line breaks and doubled quotes; a quote within a field that does not
-/// begin with one is a letter like any other.
+/// begin with one is a letter like any other. Where the separator is a space, several count as one.
 package struct TableRecords {
   /// Where a field stands in the text, without its quotes.
   package struct Field: Hashable {
     var range: Range<Int>
     /// Whether quotes within it are doubled.
     var hasDoubledQuotes = false
+    var isQuoted = false
   }
 
   /// The most bytes of a record.
   static let longest = 64 << 10
+  /// How many records may stand above a header: titles and notes.
+  static let mostTitles = 50
 
   let text: [UInt8]
   let separator: UInt8
@@ -64,11 +67,17 @@ package struct TableRecords {
   /// The texts of all fields.
   package var strings: [String] { fields.map(string) }
 
+  /// Whether the fields can be matched with the columns. Between spaces an empty field is invisible and shifts the others.
+  func canAlign(with names: [String]) -> Bool {
+    separator != 0x20 || fields.lastIndex { !$0.range.isEmpty } == names.lastIndex { !$0.isEmpty }
+  }
+
   /// Takes the record that begins here apart.
   private mutating func cut() throws(UserFileError) {
     fields.removeAll(keepingCapacity: true)
     let start = offset
     while true {
+      while separator == 0x20, offset < text.count, text[offset] == 0x20 { offset += 1 }
       skipBlanks()
       if offset < text.count, text[offset] == UInt8(ascii: "\"") {
         fields.append(try quoted(since: start))
@@ -111,7 +120,7 @@ package struct TableRecords {
       throw error(
         "'\(String(decoding: text[offset...].prefix(1), as: UTF8.self))' after a closing quote", "a separator")
     }
-    return Field(range: range, hasDoubledQuotes: hasDoubledQuotes)
+    return Field(range: range, hasDoubledQuotes: hasDoubledQuotes, isQuoted: true)
   }
 
   private func error(_ found: String, _ expected: String) -> UserFileError {

@@ -1,6 +1,6 @@
 /// Reads a table that a user brought, forgiving in form and strict in content.
 ///
-/// It finds by itself the encoding, the separator (comma, semicolon, tab or bar), the decimal mark, the header below
+/// It finds by itself the encoding, the separator (comma, semicolon, tab, bar or spaces), the decimal mark, the header below
 /// titles and comments, and the columns by their names. The reader asks for values and refuses what they say:
 ///
 /// ```swift
@@ -19,8 +19,11 @@
 /// Where the file can mean two things it throws a ``UserFileError`` that says both. It goes through the text twice, once
 /// to learn what its marks mean, and holds nothing but the text.
 package struct UserTable<Column: TableColumn> {
-  private let header: TableHeader<Column>
-  private var records: TableRecords
+  let header: TableHeader<Column>
+  private(set) var records: TableRecords
+  /// Where the columns stand that nobody asked for, and those that name a series.
+  let ignoredPlaces: [Int]
+  let labelPlaces: [Int]
   private let conventions: TableConventions<Column>
   private let isUTC: Bool
 
@@ -37,17 +40,29 @@ package struct UserTable<Column: TableColumn> {
   ) throws(UserFileError) {
     var text = text.utf8
     Self.dropSeparatorLine(&text)
-    header = try TableHeader.find(in: text, needed: needs, mayLackHeader: mayLackHeader)
+    let header = try TableHeader.find(in: text, needed: needs, mayLackHeader: mayLackHeader)
+    self.header = header
+    ignoredPlaces = header.names.indices.filter { !header.places.values.contains($0) && !header.names[$0].isEmpty }
+    labelPlaces = header.names.indices.filter { FoldedName.seriesLabels.contains(FoldedName(header.names[$0])) }
     records = header.records
     conventions = try TableConventions(header)
     self.isUTC = isUTC
   }
 
   /// The columns that nobody asked for, for a note to the user.
-  package var ignored: [String] {
-    let known = Set(header.places.values)
-    return header.names.enumerated().filter { !known.contains($0.offset) && !$0.element.isEmpty }.map(\.element)
+  package var ignored: [String] { ignoredPlaces.map { header.names[$0] } }
+
+  /// Those of them that hold a number in the current row.
+  package var ignoredNumbers: [String] {
+    ignoredPlaces.filter { WrittenNumber(WrittenNumber.splitUnit(Array(text(at: $0).utf8)).number) != nil }
+      .map { header.names[$0] }
   }
+
+  /// A column's name as the file has it.
+  package func name(of column: Column) -> String { header.places[column].map { header.names[$0] } ?? column.rawValue }
+
+  /// Whether a column was found by one of its ``TableColumn/vagueNames``.
+  package func isVague(_ column: Column) -> Bool { header.vague.contains(column) }
 
   /// Whether the columns have names of their own.
   package var hasHeader: Bool { header.line > 0 }
@@ -66,25 +81,22 @@ package struct UserTable<Column: TableColumn> {
   }
 
   /// The text of a field, without quotes and blanks around it; empty where the table lacks the column.
-  package func text(_ column: Column) -> String {
-    header.field(column, of: records).map(records.string) ?? ""
-  }
+  package func text(_ column: Column) -> String { header.places[column].map(text) ?? "" }
+
+  func text(at place: Int) -> String { place < records.fields.count ? records.string(of: records.fields[place]) : "" }
 
   /// The number in a field.
   package func number(_ column: Column, expected: String = "a decimal number") throws(UserFileError) -> DecimalNumber {
+    try quantity(column, units: [String: Never](), expected: expected).number
+  }
+
+  /// The number in a field, and which of `units` is written with it, if any. Their names are lowercase, without spaces.
+  package func quantity<Unit>(
+    _ column: Column, units: [String: Unit], expected: String
+  ) throws(UserFileError) -> (number: DecimalNumber, unit: Unit?) {
     guard let field = header.field(column, of: records) else { throw error(column, expected: expected) }
-    let decimal = conventions.decimal
-    if decimal == UInt8(ascii: "."), let number = DecimalNumber(plain: records.text[field.range]) { return number }
-    guard let written = WrittenNumber(records.bytes(of: field)) else { throw error(column, expected: expected) }
-    if written.isAmbiguous(decimal: decimal), conventions.thousands == nil {
-      let other = decimal == UInt8(ascii: ".") ? UInt8(ascii: ",") : UInt8(ascii: ".")
-      guard let large = written.number(decimal: decimal), let small = written.number(decimal: other) else {
-        throw error(column, expected: expected)
-      }
-      throw error(column, expected: "\(large) or \(small), whichever is meant, without a mark between thousands")
-    }
-    guard let number = written.number(decimal: decimal) else { throw error(column, expected: expected) }
-    return number
+    return try conventions.numbers.quantity(
+      field, of: records, column: column.rawValue, units: units, expected: expected)
   }
 
   /// The point of the calendar in a field.
@@ -136,7 +148,7 @@ extension TableHeader {
     let first = names.firstIndex { !$0.isEmpty } ?? 0
     let stray = fields.indices.dropFirst(first)
       .contains { ($0 >= names.count || names[$0].isEmpty) && !fields[$0].range.isEmpty }
-    guard stray || fields.count <= places.values.max() ?? 0 else { return }
+    guard stray || fields.count <= places.values.max() ?? 0 || !records.canAlign(with: names) else { return }
     let width = names.lastIndex { !$0.isEmpty }.map { $0 + 1 } ?? 0
     let found = fields.lastIndex { !$0.range.isEmpty }.map { max($0 + 1, stray ? 0 : fields.count) } ?? 0
     let isComma = records.separator == UInt8(ascii: ",")

@@ -37,12 +37,15 @@ package struct UserText: Hashable, Sendable {
     return try valid(bytes)
   }
 
+  /// How to make a table of a workbook.
+  package static let exportAdvice = "export the sheet with File > Save As > CSV UTF-8"
+
   /// How files begin that are no text.
   private static let foreign: [([UInt8], String, String)] = [
     ([0xFF, 0xFE, 0, 0], "UTF-32", "UTF-8: save the file so"),
     ([0, 0, 0xFE, 0xFF], "UTF-32", "UTF-8: save the file so"),
-    (Array("PK\u{3}\u{4}".utf8), "a workbook or an archive", "text: save the sheet as CSV, or unpack the archive"),
-    ([0xD0, 0xCF, 0x11, 0xE0], "an old workbook", "text: save the sheet as CSV"),
+    (Array("PK\u{3}\u{4}".utf8), "a workbook or an archive", "text: \(exportAdvice), or unpack the archive"),
+    ([0xD0, 0xCF, 0x11, 0xE0], "an old workbook", "text: \(exportAdvice)"),
     ([0x1F, 0x8B], "a file packed by gzip", "text: unpack it"),
   ]
 

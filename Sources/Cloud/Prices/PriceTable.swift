@@ -1,4 +1,3 @@
-import Raft
 import RaftBase
 
 /// Tables of spot prices.
@@ -8,86 +7,114 @@ enum PriceTable {
     case seconds = "at_s"
     case time = "timestamp"
     case zone
+    case region
     case type = "instance"
     case product
     case price = "usd_per_hour"
+    case currency
 
     var synonyms: [String] {
       switch self {
       case .seconds: ["time_s"]
       case .time: ["time", "date", "datetime"]
       case .zone: ["availability_zone", "az", "availability_zone_id", "az_id"]
+      case .region: ["region_name", "site", "location"]
       case .type: ["instance_type", "machine_type", "type"]
       case .product: ["product_description"]
-      case .price: ["spot_price", "spot_price_usd", "usd_per_h", "price"]
+      case .price: ["spot_price", "spot_price_usd", "usd_per_h", "price_usd_per_hour"]
+      case .currency: ["currency_code"]
       }
     }
+
+    var vagueNames: [String] { self == .price ? ["price", "price_usd", "price_per_hour", "hourly_price"] : [] }
 
     var content: TableContent {
       switch self {
       case .seconds, .price: .number
       case .time: .time
-      case .zone, .type, .product: .text
+      case .zone, .region, .type, .product, .currency: .text
       }
     }
   }
 
-  /// Reads a history when the table has zones, else a series.
-  static func read(_ text: UserText) throws(UserFileError) -> RecordedPrices {
+  /// The instance type of a history that names none.
+  private static let unnamedType = "unspecified"
+
+  private static let units = Dictionary(
+    uniqueKeysWithValues: ["", "$", "us$", "usd"].flatMap { dollar in
+      ["", "/h", "/hr", "/hour", "perhour"].map { (dollar + $0, true) }
+    })
+
+  /// Reads a history when the table has zones, or regions and more than one pool; else a series.
+  static func read(_ text: UserText, noting: (TableNote) -> Void) throws(UserFileError) -> RecordedPrices {
     var table = try UserTable(text, needs: [[Column.seconds, .time], [.price]])
-    guard table.has(.zone) else { return .series(try series(&table)) }
-    for column in [Column.time, .type] where !table.has(column) {
+    var place: Column? = table.has(.zone) ? .zone : nil
+    if place == nil, table.has(.region), try hasSeveralPools(table) { place = .region }
+    let unusedRegion = place == nil && table.has(.region) ? [table.name(of: .region)] : []
+    if let note = TableNote(ignored: unusedRegion + table.ignored) { noting(note) }
+    if table.isVague(.price) {
+      noting(
+        TableNote(
+          found: "the column \(table.name(of: .price))", readAs: "USD per hour", advice: "name it usd_per_hour"))
+    }
+    guard let place else { return .series(try series(&table, noting)) }
+    return .history(try history(&table, by: place))
+  }
+
+  private static func hasSeveralPools(_ table: UserTable<Column>) throws(UserFileError) -> Bool {
+    var table = table
+    var pools: Set<[String]> = []
+    while pools.count < 2, try table.next() { pools.insert([Column.region, .type, .product].map { table.text($0) }) }
+    return pools.count > 1
+  }
+
+  private static func history(
+    _ table: inout UserTable<Column>, by place: Column
+  ) throws(UserFileError) -> SpotPriceHistory {
+    guard table.has(.time) else {
       throw UserFileError(
-        .file, found: "a column \(Column.zone.rawValue) without \(column.rawValue)",
+        .file, found: "a column \(place.rawValue) without timestamp",
         expected: "timestamp,zone,instance,product,usd_per_hour")
     }
     var records: [SpotPriceRecord] = []
+    var labels: [PricePool: [String]] = [:]
     while try table.next() {
-      let (zone, type, product) = (table.text(.zone), table.text(.type), table.text(.product))
-      guard !zone.isEmpty else { throw table.error(.zone, expected: "a zone such as us-east-1b") }
+      let (zone, product) = (table.text(place), table.text(.product))
+      let type = table.has(.type) ? table.text(.type) : unnamedType
+      guard !zone.isEmpty else { throw table.error(place, expected: "a zone or region such as us-east-1b") }
       guard !type.isEmpty else { throw table.error(.type, expected: "an instance type such as c5.large") }
       let pool = PricePool(
-        type: InstanceTypeName(type), zone: zone, product: product.isEmpty ? PricePool.usualProduct : product)
+        type: InstanceTypeName(type), zone: place == .region ? SiteName.normalized(zone) ?? zone : zone,
+        product: product.isEmpty ? PricePool.usualProduct : product)
+      if let earlier = labels[pool] { try table.requireLabels(earlier) } else { labels[pool] = table.labels }
       records.append(SpotPriceRecord(time: try table.time(.time), pool: pool, price: try price(table)))
     }
-    return .history(SpotPriceHistory(records))
+    return SpotPriceHistory(records)
   }
 
-  private static func series(_ table: inout UserTable<Column>) throws(UserFileError) -> PriceSeries {
-    let clock: Column = table.has(.seconds) ? .seconds : .time
-    var steps: [PriceSeries.Step] = []
-    var origin: CalendarTime?
+  private static func series(
+    _ table: inout UserTable<Column>, _ noting: (TableNote) -> Void
+  ) throws(UserFileError) -> PriceSeries {
+    let clock = TableClock<Column>(table.has(.seconds) ? .seconds : .time)
     var pool: (type: String, product: String)?
-    while try table.next() {
-      let own = (type: table.text(.type), product: table.text(.product))
+    let rows = try table.series(clock: clock, repeatsTimes: true, noting: noting) { row throws(UserFileError) in
+      let own = (type: row.text(.type), product: row.text(.product))
       if let pool, pool != own {
         let (column, above) = pool.type != own.type ? (Column.type, pool.type) : (.product, pool.product)
-        throw table.error(column, expected: "\(above), as above, or a column \(Column.zone.rawValue)")
+        throw row.error(column, expected: "\(above), as above, or a column \(Column.zone.rawValue)")
       }
       pool = own
-      let at: TimeSpan
-      if clock == .seconds {
-        guard let span = TimeSpan(decimal: try table.number(.seconds, expected: TimeSpan.expectation), of: .seconds(1))
-        else { throw table.error(.seconds, expected: TimeSpan.expectation) }
-        at = span
-      } else {
-        let time = try table.time(.time)
-        at = time - (origin ?? time)
-        origin = origin ?? time
-      }
-      guard at >= steps.last?.at ?? .zero else {
-        throw table.error(clock, expected: "a time no earlier than the row before")
-      }
-      steps.append(PriceSeries.Step(at: at, value: try price(table)))
+      return try price(row)
     }
-    guard let series = PriceSeries(steps) else {
-      throw UserFileError(.file, found: "no row", expected: "a row or more")
-    }
-    return series
+    // There is a row, and rows are sorted.
+    return PriceSeries(rows.map { PriceSeries.Step(at: $0.at, value: $0.value) })!
   }
 
   private static func price(_ table: UserTable<Column>) throws(UserFileError) -> HourlyRate {
-    let number = try table.number(.price, expected: HourlyRate.expectation)
+    guard ["", "usd", "$"].contains(table.text(.currency).lowercased()) else {
+      throw table.error(.currency, expected: "USD")
+    }
+    let number = try table.quantity(.price, units: units, expected: HourlyRate.expectation).number
     guard let rate = HourlyRate(usdPerHour: number.description) else {
       throw table.error(.price, expected: HourlyRate.expectation)
     }
@@ -98,20 +125,4 @@ enum PriceTable {
 extension HourlyRate {
   /// What a text must be to be a rate, for errors.
   static let expectation = "USD per hour in 0 ... 1000 with at most nine decimals"
-}
-
-extension TimeSpan {
-  /// What a number of units must be to be a span, for errors.
-  static let expectation = "a decimal number of at most 9,000,000,000 seconds"
-
-  /// A number of units exactly, to the nanosecond; nil when it is negative or too long.
-  init?(decimal number: DecimalNumber, of unit: TimeSpan) {
-    guard let count = FixedDecimals.value(number.description, decimals: 9), count >= 0 else { return nil }
-    let (high, low) = count.magnitude.multipliedFullWidth(by: unit.nanoseconds.magnitude)
-    guard high < 1_000_000_000 else { return nil }
-    let (nanoseconds, rest) = UInt64(1_000_000_000).dividingFullWidth((high, low))
-    let rounded = nanoseconds + (rest >= 500_000_000 ? 1 : 0)
-    guard rounded <= 9_000_000_000_000_000_000 else { return nil }
-    self.init(nanoseconds: Int64(rounded))
-  }
 }

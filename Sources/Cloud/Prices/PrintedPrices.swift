@@ -81,7 +81,8 @@ struct PrintedPrices {
 /// Fields of one record in any order, each known by its look.
 private struct PrintedRecord {
   private var time: CalendarTime?
-  private var price: HourlyRate?
+  /// With two numbers, such as a row number and a price, the price is unknown.
+  private var prices: [HourlyRate] = []
   private var zone: Substring?
   private var type: Substring?
   private var product: [Substring] = []
@@ -90,8 +91,8 @@ private struct PrintedRecord {
     for field in fields {
       if time == nil, field.contains(":"), let time = CalendarTime(field) {
         self.time = time
-      } else if price == nil, let price = HourlyRate(usdPerHour: field) {
-        self.price = price
+      } else if let price = HourlyRate(usdPerHour: field) {
+        prices.append(price)
       } else if Self.isZone(field) {
         // The zone's identifier may stand behind its name.
         zone = zone ?? field
@@ -104,7 +105,7 @@ private struct PrintedRecord {
   }
 
   var record: SpotPriceRecord? {
-    guard let time, let price, let zone, let type else { return nil }
+    guard let time, prices.count == 1, let price = prices.first, let zone, let type else { return nil }
     let product = product.isEmpty ? PricePool.usualProduct : product.joined(separator: " ")
     return SpotPriceRecord(
       time: time, pool: PricePool(type: InstanceTypeName(String(type)), zone: String(zone), product: product),

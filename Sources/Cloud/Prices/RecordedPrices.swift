@@ -14,18 +14,18 @@ package enum RecordedPrices: Hashable, Sendable {
   /// | --- | --- |
   /// | JSON, YAML, text, table | what `aws ec2 describe-spot-price-history` prints with any `--output`, one page or several |
   /// | JSON | pages of Azure's retail prices (`Items`) and of Google's price list (`skus`) |
-  /// | a table with a `zone` | a history: `timestamp,zone,instance,product,usd_per_hour`, under these names or AWS's |
-  /// | a table without one | a series: `at_s,usd_per_hour` or `timestamp,usd_per_hour` |
+  /// | a table with a `zone`, or several regions | a history: `timestamp,zone,instance,product,usd_per_hour`, under these names or AWS's |
+  /// | another table | a series: `at_s,usd_per_hour` or `timestamp,usd_per_hour` |
   ///
-  /// Throws `UserFileError` at the first fault.
-  package init(_ bytes: some Collection<UInt8>) throws(UserFileError) {
+  /// `noting` is told what was ignored or assumed. Throws `UserFileError` at the first fault.
+  package init(_ bytes: some Collection<UInt8>, noting: (TableNote) -> Void = { _ in }) throws(UserFileError) {
     let text = try UserText(bytes)
     if text.isJSON {
       self = .history(try SpotPriceHistory(json: text))
     } else if let printed = try PrintedPrices(text.string) {
       self = .history(SpotPriceHistory(printed.records))
     } else {
-      self = try PriceTable.read(text)
+      self = try PriceTable.read(text, noting: noting)
     }
   }
 }

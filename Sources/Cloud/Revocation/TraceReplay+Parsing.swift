@@ -26,64 +26,72 @@ extension TraceReplay {
 
   /// Reads a trace of instance counts, either a table or the JSON of skypilot-org/spot-traces.
   ///
-  /// * A table has the columns `at_s,count`; without a header they are a time in `unit` and a count, as Bamboo (Thorpe and
-  ///   others, NSDI 2023) and Parcae (Duan and others, NSDI 2024) publish them. Rows stand in order of time; such files
-  ///   draw steps, and of several rows of one instant the last holds.
+  /// * A table has the columns `at_s` or `timestamp`, and `count`; without a header they are a time in `unit` and a count, as
+  ///   Bamboo (Thorpe and others, NSDI 2023) and Parcae (Duan and others, NSDI 2024) publish them. Rows are sorted by time;
+  ///   such files draw steps, and of several rows of one instant the last holds.
   /// * The JSON is `{"metadata": {"gap_seconds": 600}, "data": [4, 3, 0]}`: how many instances could be had, of as many as
   ///   the recorder asked for, once per gap.
   ///
-  /// With `repeats` the trace starts again at the instant of the table's last row, or after the last gap. Throws
-  /// `UserFileError` at the first fault.
+  /// With `repeats` the trace starts again at the instant of the table's last row, or after the last gap. `noting` is told
+  /// what was ignored or assumed. Throws `UserFileError` at the first fault.
   package static func counts(
-    _ bytes: some Collection<UInt8>, unit: TimeUnit = .seconds, repeats: Bool = false
+    _ bytes: some Collection<UInt8>, unit: TimeUnit? = nil, repeats: Bool = false,
+    noting: (TableNote) -> Void = { _ in }
   ) throws(UserFileError) -> StepSeries<Int> {
     let text = try UserText(bytes)
-    return text.isJSON
-      ? try counts(json: text, repeats: repeats) : try counts(table: text, unit: unit, repeats: repeats)
+    guard text.isJSON else { return try counts(table: text, unit: unit, repeats: repeats, noting: noting) }
+    if let unit, unit != .seconds {
+      noting(TableNote(found: "gap_seconds", readAs: "seconds", advice: "the unit \(unit.rawValue) is not used"))
+    }
+    return try counts(json: text, repeats: repeats)
   }
 
   private enum Column: String, TableColumn {
-    case time = "at_s"
+    case seconds = "at_s"
+    case time = "timestamp"
     case count
 
     var synonyms: [String] {
       switch self {
-      case .time: ["time_s", "seconds"]
+      case .seconds: ["time_s", "seconds"]
+      case .time: ["time", "date", "datetime"]
       case .count: ["instances", "nodes"]
       }
     }
 
-    var content: TableContent { .number }
+    var isFallback: Bool { self == .time }
+    var content: TableContent { self == .time ? .time : .number }
   }
 
   private static func counts(
-    table text: UserText, unit: TimeUnit, repeats: Bool
+    table text: UserText, unit: TimeUnit?, repeats: Bool, noting: (TableNote) -> Void
   ) throws(UserFileError) -> StepSeries<Int> {
-    var table = try UserTable(text, needs: [[Column.time], [.count]], mayLackHeader: true)
-    guard !table.hasHeader || unit == .seconds else {
+    var table = try UserTable(text, needs: [[Column.seconds, .time], [.count]], mayLackHeader: true, isUTC: true)
+    let column: Column = table.has(.seconds) ? .seconds : .time
+    if let unit, table.hasHeader, unit != .seconds {
       throw UserFileError(
-        .file, found: "the column \(Column.time.rawValue) for times in \(unit.rawValue)",
+        .file, found: "the column \(column.rawValue) for times in \(unit.rawValue)",
         expected: "the unit of the column, seconds")
     }
-    var steps: [StepSeries<Int>.Step] = []
-    while try table.next() {
-      guard let at = TimeSpan(decimal: try table.number(.time, expected: TimeSpan.expectation), of: unit.span) else {
-        throw table.error(.time, expected: TimeSpan.expectation)
-      }
-      guard at >= steps.last?.at ?? .zero else {
-        throw table.error(.time, expected: "a time no earlier than the row before")
-      }
-      guard let count = try table.number(.count, expected: expectedCount).integer, (0...mostInstances).contains(count)
-      else { throw table.error(.count, expected: expectedCount) }
-      steps.append(StepSeries.Step(at: at, value: count))
+    if let note = TableNote(ignored: table.ignored) { noting(note) }
+    if unit == nil, !table.hasHeader {
+      noting(
+        TableNote(
+          found: "times without a header", readAs: "seconds", advice: "set the unit to milliseconds, seconds or hours"))
     }
+    let clock = TableClock(column, unit: (unit ?? .seconds).span)
+    var steps = try table.series(clock: clock, repeatsTimes: true, noting: noting) { row throws(UserFileError) in
+      guard let count = try row.number(.count, expected: expectedCount).integer, (0...mostInstances).contains(count)
+      else { throw row.error(.count, expected: expectedCount) }
+      return count
+    }.map { StepSeries<Int>.Step(at: $0.at, value: $0.value) }
     var period: TimeSpan?
     if repeats, let end = steps.last?.at {
       period = end
       steps.removeAll { $0.at == end }
     }
     guard let series = StepSeries(steps, period: period) else {
-      throw UserFileError(.file, found: "no row", expected: repeats ? "rows of two instants" : "a row or more")
+      throw UserFileError(.file, found: "no row", expected: "rows of two instants")
     }
     return series
   }

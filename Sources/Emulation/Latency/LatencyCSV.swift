@@ -6,21 +6,19 @@ extension LatencyTable {
   package static let mostBytes = 16 << 20
 
   /// Reads a user's table with the columns `from,to,rtt_ms`, or `one_way_ms` instead of `rtt_ms`, in any form that
-  /// `UserTable` knows.
+  /// `UserTable` knows, or a matrix with a row for each sender.
   ///
   /// Milliseconds are 0 ... 120000 (`rtt_ms`) or 0 ... 60000 (`one_way_ms`). A row holds for its own direction; where the
   /// reverse direction has no row of its own, it gets the same delay. A site without a row to itself gets
-  /// ``defaultWithinSite``. Site names have 1 to 64 letters, digits, dots, hyphens and underscores.
+  /// ``defaultWithinSite``. Site names are normalized by `SiteName`.
   ///
-  /// `ignoring` is told the names of the columns that mean nothing here. Throws `UserFileError` at the first fault.
+  /// `noting` is told what was ignored or assumed. Throws `UserFileError` at the first fault.
   package init(
-    name: String, csv bytes: some Collection<UInt8>, ignoring: ([String]) -> Void = { _ in }
+    name: String, csv bytes: some Collection<UInt8>, noting: (TableNote) -> Void = { _ in }
   ) throws(UserFileError) {
-    var table = try UserTable(
-      try UserText(bytes, atMost: Self.mostBytes), needs: [[LatencyColumn.from], [.to], [.roundTrip, .oneWay]])
-    ignoring(table.ignored)
+    let text = try UserText(bytes, atMost: Self.mostBytes)
     var pairs = LatencyPairs()
-    while try table.next() { try pairs.take(table) }
+    if let matrix = SquareTable(text) { try pairs.read(matrix, noting) } else { try pairs.read(text, noting) }
     self = try pairs.table(named: name)
   }
 }
@@ -31,17 +29,23 @@ private enum LatencyColumn: String, TableColumn {
   case to
   case roundTrip = "rtt_ms"
   case oneWay = "one_way_ms"
+  case unit
 
   var synonyms: [String] {
     switch self {
-    case .from: ["source", "src", "origin"]
-    case .to: ["destination", "dest", "dst", "target"]
-    case .roundTrip: ["round_trip_ms", "round_trip_time_ms", "ping_ms"]
+    case .from: ["source", "src", "origin", "from_region", "source_region", "src_region", "from_site"]
+    case .to: ["destination", "dest", "dst", "target", "to_region", "destination_region", "dst_region", "to_site"]
+    case .roundTrip: ["round_trip_ms", "round_trip_time_ms", "ping_ms", "avg_rtt_ms", "rtt_avg_ms"]
     case .oneWay: ["one_way_delay_ms", "one_way_latency_ms"]
+    case .unit: []
     }
   }
 
-  var content: TableContent { self == .from || self == .to ? .text : .number }
+  var vagueNames: [String] {
+    self == .roundTrip ? ["latency_ms", "delay_ms", "rtt", "round_trip", "ping", "latency", "delay"] : []
+  }
+
+  var content: TableContent { self == .roundTrip || self == .oneWay ? .number : .text }
 }
 
 /// What the rows say about pairs of sites.
@@ -58,11 +62,45 @@ private struct LatencyPairs {
   private var slots: [String: Int] = [:]
   private var rows: [Row] = []
 
-  /// Takes the current row.
-  mutating func take(_ table: UserTable<LatencyColumn>) throws(UserFileError) {
-    let from = try site(in: table, .from)
-    let to = try site(in: table, .to)
-    rows.append(Row(line: table.line, from: from, to: to, oneWay: try delay(in: table)))
+  /// Reads a list of pairs.
+  mutating func read(_ text: UserText, _ noting: (TableNote) -> Void) throws(UserFileError) {
+    var table = try UserTable(text, needs: [[LatencyColumn.from], [.to], [.roundTrip, .oneWay]])
+    let column: LatencyColumn = table.has(.roundTrip) ? .roundTrip : .oneWay
+    var meaning = LatencyMeaning(isOneWay: column == .oneWay)
+    if table.isVague(column) { meaning = try LatencyMeaning(heading: table.name(of: column), title: "") }
+    while try table.next() {
+      let from = try site(table.text(.from), at: .line(table.line, column: "from"))
+      let to = try site(table.text(.to), at: .line(table.line, column: "to"))
+      let rowUnit = LatencyMeaning.units[table.text(.unit).lowercased()]
+      guard rowUnit != nil || table.text(.unit).isEmpty else { throw table.error(.unit, expected: "us, ms or s") }
+      let (number, unit) = try table.quantity(column, units: LatencyMeaning.units, expected: meaning.expectation)
+      guard let delay = meaning.oneWay(number, in: unit ?? rowUnit) else {
+        throw table.error(column, expected: meaning.expectation)
+      }
+      rows.append(Row(line: table.line, from: from, to: to, oneWay: delay))
+    }
+    if let note = TableNote(ignored: table.ignored) { noting(note) }
+    if let note = meaning.note(on: "the column \(table.name(of: column))", advice: "name it") { noting(note) }
+  }
+
+  /// Reads a matrix.
+  mutating func read(_ matrix: SquareTable, _ noting: (TableNote) -> Void) throws(UserFileError) {
+    var meaning = try LatencyMeaning(heading: matrix.corner, title: matrix.title)
+    for cell in try matrix.cells(units: LatencyMeaning.units, expected: meaning.expectation) {
+      let place = UserFileError.Place.line(cell.line, column: cell.column)
+      let (from, to) = (try site(cell.row, at: place), try site(cell.column, at: place))
+      guard let delay = meaning.oneWay(cell.number, in: cell.unit) else {
+        throw UserFileError(place, found: "'\(cell.number)'", expected: meaning.expectation)
+      }
+      rows.append(Row(line: cell.line, from: from, to: to, oneWay: delay))
+    }
+    if let note = meaning.note(on: "a matrix", advice: "label its first cell") { noting(note) }
+    if let zero = rows.first(where: { $0.oneWay == 0 && $0.from != $0.to }) {
+      noting(
+        TableNote(
+          found: "0 from \(sites[zero.from]) to \(sites[zero.to])", readAs: "no delay",
+          advice: "leave a cell empty if it was not measured"))
+    }
   }
 
   func table(named name: String) throws(UserFileError) -> LatencyTable {
@@ -90,36 +128,19 @@ private struct LatencyPairs {
     return LatencyTable(name: name, source: "a user's CSV", sites: sites, oneWay: delays)
   }
 
-  private mutating func site(in table: UserTable<LatencyColumn>, _ column: LatencyColumn) throws(UserFileError) -> Int {
-    let name = table.text(column)
-    if let slot = slots[name] { return slot }
-    let isValid =
-      (1...64).contains(name.utf8.count)
-      && name.utf8.allSatisfy { byte in
-        switch UnicodeScalar(byte) {
-        case "a"..."z", "A"..."Z", "0"..."9", ".", "-", "_": true
-        default: false
-        }
-      }
-    guard isValid else {
-      throw table.error(column, expected: "a site's name of 1 to 64 letters, digits, dots, hyphens and underscores")
+  private mutating func site(_ text: String, at place: UserFileError.Place) throws(UserFileError) -> Int {
+    if let slot = slots[text] { return slot }
+    guard let name = SiteName.normalized(text) else {
+      throw UserFileError(place, found: "'\(text)'", expected: "a site's name of 1 to 64 Latin letters and digits")
+    }
+    guard !sites.contains(name) else {
+      throw UserFileError(place, found: "'\(text)'", expected: "one spelling of the site \(name)")
     }
     guard sites.count < LatencyTable.mostSites else {
-      throw table.error(
-        column, found: "one more site, \(name)", expected: "at most \(LatencyTable.mostSites) sites")
+      throw UserFileError(place, found: "one more site, \(name)", expected: "at most \(LatencyTable.mostSites) sites")
     }
-    slots[name] = sites.count
+    slots[text] = sites.count
     sites.append(name)
     return sites.count - 1
-  }
-
-  private func delay(in table: UserTable<LatencyColumn>) throws(UserFileError) -> Int64 {
-    let column: LatencyColumn = table.has(.roundTrip) ? .roundTrip : .oneWay
-    let parts = column == .roundTrip ? 2.0 : 1.0
-    let longest = LatencyTable.longestDelay.milliseconds * parts
-    let expected = "milliseconds in 0 ... \(Int(longest))"
-    let value = try table.number(column, expected: expected).double
-    guard value >= 0, value <= longest else { throw table.error(column, expected: expected) }
-    return TimeSpan(milliseconds: value / parts).nanoseconds
   }
 }

@@ -30,8 +30,8 @@ enum MatrixKeys {
       reading.refuse(key, at: node.place, ProblemPhrases.notOneOf(names + ["the path of a .csv file"], found: node))
       return nil
     }
-    let table = reading.readTable(text, key) { bytes, ignoring throws(UserFileError) in
-      try LatencyTable(name: text, csv: bytes, ignoring: ignoring)
+    let table = reading.readTable(text, key) { bytes, noting throws(UserFileError) in
+      try LatencyTable(name: text, csv: bytes, noting: noting)
     }
     guard let table else { return nil }
     var pairs: [PairDelay] = []

@@ -17,9 +17,14 @@ struct PriceChoice {
     var contradictions: [SpotPriceHistory.Contradiction] = []
     for (position, path) in paths.enumerated() {
       let pathKey = paths.count > 1 ? "\(fileKey)[\(position)]" : fileKey
-      let prices = reading.parse(path, pathKey) { bytes throws(UserFileError) in try RecordedPrices(bytes) }
+      let prices = reading.readTable(path, pathKey) { bytes, noting throws(UserFileError) in
+        try RecordedPrices(bytes, noting: noting)
+      }
       switch prices {
       case .series(let series):
+        if type != nil || product != nil || zones != nil || from != nil {
+          reading.warn(pathKey, "found one series in \(path), for which instance, product, zones and from are not used")
+        }
         if paths.count == 1 { return reading.bounded(series, path, fileKey).map { .series($0) } }
         reading.refuse(pathKey, "found prices without zones in \(path), expected pages of one price history")
         return nil

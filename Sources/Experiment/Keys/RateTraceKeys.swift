@@ -8,8 +8,8 @@ enum RateTraceKeys {
     type: "a path, or a list of [duration, rate]",
     read: { node, key, reading in
       guard let path = node.text else { return points(node, key, reading) }
-      return reading.readTable(path, key) { bytes, ignoring throws(UserFileError) in
-        try RateTrace.points(csv: bytes, ignoring: ignoring)
+      return reading.readTable(path, key) { bytes, noting throws(UserFileError) in
+        try RateTrace.points(csv: bytes, noting: noting)
       }
     },
     write: { points in

@@ -50,8 +50,8 @@ extension RevocationKeys.Draft {
   }
 
   private func series(_ path: String, _ key: String, _ reading: SpecReading) -> StepSeries<Int>? {
-    reading.parse(path, key) { bytes throws(UserFileError) in
-      try TraceReplay.counts(bytes, unit: unit ?? .seconds, repeats: repeats ?? false)
+    reading.readTable(path, key) { bytes, noting throws(UserFileError) in
+      try TraceReplay.counts(bytes, unit: unit, repeats: repeats ?? false, noting: noting)
     }.flatMap { reading.bounded($0, path, key) }
   }
 }

@@ -2,27 +2,25 @@ import RaftBase
 
 /// Tables that a spec names by their paths.
 enum TableFile {
-  /// Whether a text ends as the names of tables do, in any case, or in one of `others`.
+  /// Whether a text ends as the names of tables do, in any case, or in one of `others`. Workbooks count, so that
+  /// their reader can say how to export them.
   static func isNamed(by text: String, or others: [String] = []) -> Bool {
     let name = text.lowercased()
-    return ([".csv", ".tsv", ".tab", ".txt"] + others).contains { name.hasSuffix($0) }
+    return ([".csv", ".tsv", ".tab", ".txt", ".dat", ".xlsx", ".xls", ".ods"] + others).contains { name.hasSuffix($0) }
   }
 }
 
 extension SpecReading {
   /// What a table that a spec names says; nil after reporting why it says nothing.
   ///
-  /// `read` gets the bytes, and tells the names of the columns that mean nothing to it, which become one warning.
+  /// `read` gets the bytes, and tells what it ignored or assumed, which becomes warnings.
   func readTable<Value>(
     _ path: String, _ key: String,
-    _ read: (_ bytes: [UInt8], _ ignoring: ([String]) -> Void) throws(UserFileError) -> Value
+    _ read: (_ bytes: [UInt8], _ noting: (TableNote) -> Void) throws(UserFileError) -> Value
   ) -> Value? {
-    var ignored: [String] = []
-    let value = parse(path, key) { bytes throws(UserFileError) in try read(bytes) { ignored = $0 } }
-    if value != nil, !ignored.isEmpty {
-      let names = ignored.prefix(5).map(SpecNode.quote).joined(separator: ", ") + (ignored.count > 5 ? ", …" : "")
-      warn(key, "found columns in \(path) that are not used: \(names)")
-    }
+    var notes: [TableNote] = []
+    let value = parse(path, key) { bytes throws(UserFileError) in try read(bytes) { notes.append($0) } }
+    for note in notes where value != nil { warn(key, note.description(of: path)) }
     return value
   }
 }

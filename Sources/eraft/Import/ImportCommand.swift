@@ -123,7 +123,7 @@ struct ImportCommand: ParsableCommand {
       } catch {
         throw ImportProblem(text: "\(source.path): \(error)")
       }
-      let kinds = RecordedLatencies.isMatrix(text) ? [.latencies] : TraceKind.recognized(in: text.string)
+      let kinds = SquareTable(text) != nil ? [.latencies] : TraceKind.recognized(in: text.string)
       guard kinds.count == 1 else {
         let names = kinds.map(\.rawValue).joined(separator: " or ")
         throw ImportProblem(

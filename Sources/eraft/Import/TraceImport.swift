@@ -3,6 +3,7 @@ import RaftBase
 import RaftCloud
 import RaftEmulation
 import RaftExperiment
+import RaftWorkload
 
 /// Why files cannot be imported, in a sentence that names the file.
 struct ImportProblem: Error {
@@ -25,7 +26,7 @@ struct TraceImport {
   var products: Set<String> = []
   var zones: Set<String> = []
   /// The unit of times without a header.
-  var unit = TraceReplay.TimeUnit.seconds
+  var unit: TraceReplay.TimeUnit?
   /// The part of the time that is taken.
   var from: String?
   var to: String?
@@ -45,6 +46,9 @@ struct TraceImport {
           text: "found \(sources.count) files of \(kind.rawValue), expected one: only pages of prices are put together")
       }
     }
+    if unit != nil, kind != .revocations {
+      remarks.append("--unit: found for \(kind.rawValue), not used: it is for revocations only")
+    }
     switch kind {
     case .prices: return try prices(sources)
     case .revocations: return try revocations(sources[0])
@@ -56,7 +60,7 @@ struct TraceImport {
   private mutating func prices(_ sources: [Source]) throws -> TraceText {
     var records: [SpotPriceRecord] = []
     for source in sources {
-      switch try reading(source, { try RecordedPrices($0) }) {
+      switch try reading(source, { try RecordedPrices($0, noting: $1) }) {
       case .history(let history):
         records += history.records
         note(history.contradictions, in: source.name)
@@ -119,25 +123,27 @@ struct TraceImport {
     if contradictions.count > 5 { remarks.append("\(place): \(contradictions.count - 5) more such contradictions") }
   }
 
-  private func revocations(_ source: Source) throws -> TraceText {
-    let series = try reading(source) { try TraceReplay.counts($0, unit: unit) }
+  private mutating func revocations(_ source: Source) throws -> TraceText {
+    let series = try reading(source) { [unit] in try TraceReplay.counts($0, unit: unit, noting: $1) }
     // Where a trace ends shows only when it repeats; one that lasts no time cannot.
     let end = (try? TraceReplay.counts(source.bytes, unit: unit, repeats: true))?.period
     return table(try cut(series, end: end), ["at_s", "count"]) { "\($0)" }
   }
 
-  private func load(_ source: Source) throws -> TraceText {
-    let series = try reading(source) { try RecordedLoad.rates($0) }
+  private mutating func load(_ source: Source) throws -> TraceText {
+    let points = try reading(source) { try RateTrace.points(csv: $0, noting: $1) }
+    // Nothing arrives before the first row. Of two steps at zero the second holds, and the points are sorted.
+    let series = StepSeries<Double>([.init(at: .zero, value: 0)] + points.map { .init(at: $0.time, value: $0.rate) })!
     return table(try cut(series, end: nil), ["time_s", "rate_per_s"]) { rate in
       rate == rate.rounded() && abs(rate) < 1e15 ? "\(Int64(rate))" : "\(rate)"
     }
   }
 
-  private func latencies(_ source: Source) throws -> TraceText {
+  private mutating func latencies(_ source: Source) throws -> TraceText {
     if from != nil || to != nil {
       throw ImportProblem(text: "--from, --to: found for latencies, which have no times, expected neither")
     }
-    let latencies = try reading(source) { try RecordedLatencies.table(named: source.name, $0) }
+    let latencies = try reading(source) { try LatencyTable(name: source.name, csv: $0, noting: $1) }
     var trace = TraceText(columns: ["from", "to", "rtt_ms"], rows: [])
     let sites = latencies.sites.sorted()
     for (position, from) in sites.enumerated() {
@@ -151,10 +157,15 @@ struct TraceImport {
     return trace
   }
 
-  /// Runs a reader; its error gets the file's name.
-  private func reading<Value>(_ source: Source, _ read: ([UInt8]) throws -> Value) throws -> Value {
+  /// Runs a reader; its notes and its error get the file's name.
+  private mutating func reading<Value>(
+    _ source: Source, _ read: ([UInt8], (TableNote) -> Void) throws -> Value
+  ) throws -> Value {
     do {
-      return try read(source.bytes)
+      var notes: [TableNote] = []
+      let value = try read(source.bytes) { notes.append($0) }
+      remarks += notes.map { $0.description(of: source.name) }
+      return value
     } catch let problem as ImportProblem {
       throw problem
     } catch {

@@ -33,6 +33,16 @@ enum TraceKind: String, CaseIterable, ExpressibleByArgument {
     }
   }
 
+  /// Names that suggest this kind where no file's signs are found.
+  private var hints: Set<String> {
+    switch self {
+    case .prices: ["price", "priceusd", "priceperhour", "hourlyprice", "priceusdperhour"]
+    case .revocations: []
+    case .load: ["rate", "requestrate", "reqpers", "throughput"]
+    case .latencies: ["latencyms", "delayms", "avgrttms", "rttavgms", "rtt", "roundtrip", "ping", "latency", "delay"]
+    }
+  }
+
   /// The kinds that a file may be of by the names at its head; none when it has no names.
   static func recognized(in text: String) -> [TraceKind] {
     let isJSON = text.first { !$0.isWhitespace }.map { "{[".contains($0) } ?? false
@@ -41,6 +51,10 @@ enum TraceKind: String, CaseIterable, ExpressibleByArgument {
     let head = isJSON ? String(text.prefix(20_000) + text.suffix(1_000)) : lines.prefix(12).joined(separator: "\n")
     let names = Set(head.split { isJSON ? $0 == "\"" : ",;|\t\n:".contains($0) }.map(folded))
     let kinds = allCases.filter { !$0.signs.isDisjoint(with: names) }
+    if kinds.isEmpty, !isJSON {
+      let words = names.union(head.split(whereSeparator: \.isWhitespace).map(folded))
+      return allCases.filter { !$0.hints.union($0.signs).isDisjoint(with: words) }
+    }
     // Price lists count their items.
     return isJSON && kinds.contains(.prices) ? [.prices] : kinds
   }
