@@ -43,7 +43,8 @@ SWIFT_TEST_ARGS ?=
 PYTEST_ARGS ?= -q --numprocesses auto
 
 ERAFT := .build/release/eraft
-PYTHON := .venv/bin/python
+# PYTHON is the user's: scripts/setup-python.sh makes the environment from that interpreter.
+VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift
 PYTHON_SCRIPTS := scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/validate_links.py packaging/manual.py
 # Whatever bash or sh is to run.
@@ -68,7 +69,7 @@ run: system ## Run experiments/quickstart.yaml (SEED=1) simulated and with real 
 	@$(ERAFT) run experiments/quickstart.yaml --world local --seed $(SEED) --out $(LOCAL_RUN) $(ARGS)
 	@$(MAKE) plots RUN=$(LOCAL_RUN)
 	$(call say,Comparing the two runs)
-	@$(PYTHON) -m eraft_analysis compare $(RUN) $(LOCAL_RUN) --formats $(FORMATS)
+	@$(VENV_PYTHON) -m eraft_analysis compare $(RUN) $(LOCAL_RUN) --formats $(FORMATS)
 	$(call say,To run nodes behind a switch that captures and verifies every packet: make netns)
 	$(call say,Writing a self-contained HTML report on both runs)
 	@$(ERAFT) report $(RUN) $(LOCAL_RUN)
@@ -85,16 +86,16 @@ netns: ready ## Run experiments/netns/elastic.yaml in network namespaces, verify
 
 plots: python ## Plot a run: make plots RUN=runs/quickstart-simulated-1
 	$(call say,Plotting $(RUN))
-	@$(PYTHON) -m eraft_analysis plot $(RUN) --formats $(FORMATS) $(PLOT_ARGS)
+	@$(VENV_PYTHON) -m eraft_analysis plot $(RUN) --formats $(FORMATS) $(PLOT_ARGS)
 
 reproduce: ready ## Rerun the paper's experiments and compare with its claims (IDS="E15 E17" for a subset).
-	@scripts/reproduce.sh $(IDS)
+	@PYTHON= scripts/reproduce.sh $(IDS)
 
 policies: ready ## Compare the policies under one load; writes a table and a plot of goodput against cost.
 	$(call say,Sweeping the policies of experiments/elastic/policies.yaml)
 	@$(ERAFT) sweep experiments/elastic/policies.yaml --out runs/policies $(ARGS)
 	$(call say,Plotting goodput against cost)
-	@$(PYTHON) -m eraft_analysis sweep runs/policies --x cost_usd --y goodput_per_s --by policy --panels read --formats $(FORMATS)
+	@$(VENV_PYTHON) -m eraft_analysis sweep runs/policies --x cost_usd --y goodput_per_s --by policy --panels read --formats $(FORMATS)
 	$(call say,Writing a self-contained HTML report on the policies)
 	@$(ERAFT) report runs/policies
 
@@ -116,18 +117,18 @@ build: system ## Build the release binary, .build/release/eraft
 	@swift build $(SWIFT_FLAGS) --product eraft
 
 # What was built and made before is taken as it is, so that root needs no Swift to install it.
-install: $(if $(wildcard $(ERAFT)),,build) $(if $(wildcard $(PYTHON)),,python) ## Install eraft under PREFIX=/usr/local, with its manual, the experiments and the analysis.
+install: $(if $(wildcard $(ERAFT)),,build) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Install eraft under PREFIX=/usr/local, with its manual, the experiments and the analysis.
 	@scripts/setup-system.sh package
 	$(call say,Installing under $(DESTDIR)$(PREFIX))
-	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' ERAFT='$(ERAFT)' PYTHON='$(PYTHON)' packaging/install.sh
+	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' ERAFT='$(ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/install.sh
 
 uninstall: ## Remove the files that `make install` installed under the same PREFIX.
 	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' packaging/install.sh --remove
 
-package: $(if $(filter command,$(origin ERAFT)),,build) $(if $(wildcard $(PYTHON)),,python) ## Build a Debian package and a tarball in dist/ (ERAFT=... packages that binary).
+package: $(if $(filter command,$(origin ERAFT)),,build) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Build a Debian package and a tarball in dist/ (ERAFT=... packages that binary).
 	@scripts/setup-system.sh package
 	$(call say,Packaging $(ERAFT))
-	@ERAFT='$(ERAFT)' PYTHON='$(PYTHON)' packaging/package.sh
+	@ERAFT='$(ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/package.sh
 
 test: test-swift test-python ## Run all tests, Swift and Python.
 
@@ -140,7 +141,7 @@ test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 
 test-python: python ## Run only the Python tests.
 	$(call say,Testing the analysis)
-	@cd analysis && ../$(PYTHON) -m pytest $(PYTEST_ARGS)
+	@cd analysis && ../$(VENV_PYTHON) -m pytest $(PYTEST_ARGS)
 
 bench: system ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
 	$(call say,Benchmarking on this machine)
@@ -178,17 +179,17 @@ lint: python ## Check the format and the style of all sources.
 	$(call say,Checking Swift)
 	@swift format lint --strict -r $(SWIFT_SOURCES)
 	$(call say,Checking Python)
-	@$(PYTHON) -m ruff check analysis
-	@$(PYTHON) -m ruff format --check analysis
-	@$(PYTHON) -m ruff check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
-	@$(PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
-	@$(PYTHON) -m mypy --strict $(PYTHON_SCRIPTS)
-	@cd analysis && ../$(PYTHON) -m mypy
-	@cd analysis && ../$(PYTHON) -m ruff check --config pyproject.toml ../Tests/RedisClients
-	@cd analysis && ../$(PYTHON) -m ruff format --check --config pyproject.toml ../Tests/RedisClients
-	@cd analysis && ../$(PYTHON) -m mypy --ignore-missing-imports ../Tests/RedisClients
+	@$(VENV_PYTHON) -m ruff check analysis
+	@$(VENV_PYTHON) -m ruff format --check analysis
+	@$(VENV_PYTHON) -m ruff check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
+	@$(VENV_PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
+	@$(VENV_PYTHON) -m mypy --strict $(PYTHON_SCRIPTS)
+	@cd analysis && ../$(VENV_PYTHON) -m mypy
+	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/RedisClients
+	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/RedisClients
+	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/RedisClients
 	$(call say,Checking the links between pages)
-	@$(PYTHON) scripts/check_links.py $$(git ls-files '*.md')
+	@$(VENV_PYTHON) scripts/check_links.py $$(git ls-files '*.md')
 	$(call say,Checking shell scripts)
 	@for file in $(SHELL_SOURCES); do bash -n "$$file"; done
 	@if command -v shellcheck >/dev/null; then shellcheck $(SHELL_SOURCES); else echo "no shellcheck here: syntax only"; fi

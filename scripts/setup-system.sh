@@ -9,7 +9,8 @@
 # core's benchmarks).
 set -euo pipefail
 
-readonly swift_major=6 swift_minor=1
+# The manifests of swift-log, swift-metrics and swift-service-lifecycle need this version.
+readonly swift_major=6 swift_minor=2
 
 say() { printf 'setup-system: %s\n' "$*"; }
 

@@ -17,7 +17,7 @@ import polars as pl
 from polars.exceptions import PolarsError
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.resaved import as_written, is_as_written
+from eraft_analysis.resaved import as_written, has_blank_rows, is_as_written
 from eraft_analysis.schema import COUNT, NUMBER, Column, Schema
 
 Warn = Callable[[str], None]
@@ -62,7 +62,7 @@ def _source(path: Path, schema: Schema, warn: Warn) -> Path | bytes | None:
                 warn(f"{path.name} is empty: it was cut off before its header")
                 return None
             file.seek(0)
-            is_written = is_as_written(file.readline())
+            is_written = is_as_written(file.readline()) and not has_blank_rows(file)
             file.seek(size - 1)
             if is_written and file.read(1) == b"\n":
                 return path

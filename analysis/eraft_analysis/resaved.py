@@ -5,17 +5,26 @@ from __future__ import annotations
 import codecs
 import csv
 import io
+import mmap
 import re
 from collections.abc import Collection
+from typing import BinaryIO
 
 #: How a header looks that eraft wrote: names and keys with commas between them and a line feed behind them.
 _WRITTEN = re.compile(rb"[\w.\[\]-]+(,[\w.\[\]-]+)*\n?\Z")
+_BLANK_ROW = re.compile(rb"\n[,\s]*\n")
 _DECIMAL_COMMA = re.compile(r"[+-]?\d*,\d+([eE][+-]?\d+)?")
 
 
 def is_as_written(header: bytes) -> bool:
     """Tell whether the first line of a trace is as eraft writes it."""
     return _WRITTEN.match(header) is not None
+
+
+def has_blank_rows(file: BinaryIO) -> bool:
+    """Tell whether a file that is not empty has a row without any value."""
+    with mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as content:
+        return _BLANK_ROW.search(content) is not None
 
 
 def as_written(data: bytes, numbers: Collection[str] | None = None) -> bytes:

@@ -35,6 +35,12 @@ def test_values_come_with_their_types(file: Path, warnings: list[str]) -> None:
     assert warnings == []
 
 
+def test_blank_rows_are_skipped(file: Path, warnings: list[str]) -> None:
+    frame = read(file, f"{HEADER}\n\n{GOOD},,,,,\n{GOOD}\n", warnings)
+    assert frame["duration_s"].to_list() == [1.5, 1.5]
+    assert warnings == []
+
+
 def test_columns_go_by_name_and_unknown_ones_are_ignored(file: Path, warnings: list[str]) -> None:
     frame = read(file, "new,cause,kind,group,start_s,end_s,duration_s\n9,x,read,g0,1,2,1\n", warnings)
     assert frame.row(0, named=True)["end_s"] == 2

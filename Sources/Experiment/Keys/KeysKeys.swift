@@ -5,6 +5,14 @@ struct KeyChoice: Sendable {
   /// nil leaves the choice to the mix.
   var distribution: KeyDistribution?
   var count = 10_000
+  /// The skew of the distribution that the mix chooses.
+  var theta: Double?
+
+  func distribution(for mix: OperationMix) -> KeyDistribution {
+    if let distribution { return distribution }
+    guard let theta else { return mix.usualKeys }
+    return if case .latest = mix.usualKeys { .latest(theta: theta) } else { .zipfian(theta: theta) }
+  }
 }
 
 /// The keys of `workload[].keys`.
@@ -12,7 +20,7 @@ enum KeysKeys {
   static let codec = Codec<KeyChoice>.draft(
     { section }, initial: { Draft() },
     finish: { draft, node, key, reading in
-      guard draft.theta == nil || (draft.distribution ?? .uniform) != .uniform else {
+      guard draft.theta == nil || draft.distribution != .uniform else {
         reading.refuse("\(key).theta", "found a skew, expected it with distribution zipfian or latest")
         return nil
       }
@@ -50,7 +58,7 @@ enum KeysKeys {
     init(_ choice: KeyChoice) {
       count = choice.count
       switch choice.distribution {
-      case nil: break
+      case nil: theta = choice.theta
       case .uniform: distribution = .uniform
       case .zipfian(let theta): (distribution, self.theta) = (.zipfian, theta)
       case .latest(let theta): (distribution, self.theta) = (.latest, theta)
@@ -60,7 +68,7 @@ enum KeysKeys {
     var choice: KeyChoice {
       let theta = theta ?? 0.99
       return switch distribution {
-      case nil: KeyChoice(count: count)
+      case nil: KeyChoice(count: count, theta: self.theta)
       case .uniform: KeyChoice(distribution: .uniform, count: count)
       case .zipfian: KeyChoice(distribution: .zipfian(theta: theta), count: count)
       case .latest: KeyChoice(distribution: .latest(theta: theta), count: count)

@@ -45,7 +45,7 @@ enum WorkloadKeys {
         fallback: "one of `rate`, `trace`, `clients` is required",
         "Open loop: the arrival rate of operations, independent of their completion. Either a total, split "
           + "equally among the sites, or a rate per site, such as `{us-east-1: 100/s, eu-central-1: 50/s}`, in "
-          + "which case only the listed sites are active."),
+          + "which case only the listed sites are active. The total is at most 10,000,000/s, also in a `trace`."),
       Field(
         "arrival", .words(), \.arrival,
         "Open loop: `poisson` (exponential inter-arrival times) or `constant` (evenly spaced) at the `rate`."),
@@ -217,7 +217,7 @@ struct PhaseDraft: Sendable {
     }
     guard checkModifiers(node, key, reading) else { return nil }
     var load = LoadPhase(
-      start: start, mix: mix, arrival: .constant(rate: 0), keys: keys.distribution ?? mix.usualKeys,
+      start: start, mix: mix, arrival: .constant(rate: 0), keys: keys.distribution(for: mix),
       keyCount: keys.count, value: value, consistency: consistency)
     if clients != nil { load.thinkJitter = thinkJitter }
     switch arrival {

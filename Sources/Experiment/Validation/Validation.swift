@@ -25,6 +25,7 @@ struct Validation {
     checkGroup()
     if let links = checkLinks() { checkTimeouts(links) }
     checkWorkload()
+    checkRates()
     checkFaults()
     checkElastic()
     checkRealWorld()
