@@ -200,7 +200,7 @@ extension ExperimentRun {
 
   /// Enters what the fleet was billed for up to the end of an epoch, so that nobody has to look at it again.
   func settleFleet() {
-    guard hasBudget else { return }
+    guard plan.spec.costs != nil else { return }
     for place in fleet.fleetInstances.indices where !fleet.fleetInstances[place].isPaid {
       let instance = fleet.markets.instances[fleet.fleetInstances[place].instance.slot]
       switch instance.phase {
@@ -219,9 +219,9 @@ extension ExperimentRun {
 
   /// What instances were billed for until now, rounded up.
   var spent: Money {
-    guard hasBudget else { return .zero }
+    guard plan.spec.costs != nil else { return .zero }
     var sum = fleet.paid
-    for place in fleet.fleetInstances.indices {
+    for place in fleet.fleetInstances.indices where !fleet.fleetInstances[place].isPaid {
       sum += billedTime(ofFleetInstance: place)?.cost(from: .zero, to: marketNow) ?? .zero
     }
     return sum

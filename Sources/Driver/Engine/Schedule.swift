@@ -23,6 +23,10 @@ package struct Schedule {
     case pinFirstLeader
     /// What instances cost is held against the budget, unless that is planned for another moment by now.
     case keepBudget
+    /// A secretary or observer with a notice stops taking work.
+    case drain(instance: Int)
+    /// Does nothing itself, but keeps a sampled run from skipping past a wake-up that was delayed.
+    case wakePolicy
   }
 
   private struct Entry {

@@ -1,5 +1,6 @@
 import Raft
 import RaftCloud
+import RaftPolicies
 import RaftTraces
 
 /// What policies asked for, and what is still awaited of it.
@@ -8,6 +9,8 @@ package struct ActionLog {
   package enum Effect: Hashable {
     /// A node votes.
     case isVoter(NodeID)
+    /// A member does not vote.
+    case isLearner(NodeID)
     /// The member on an instance has the role that it was requested for.
     case hasJoined(InstanceID)
     /// A node is out of its group.
@@ -33,14 +36,34 @@ package struct ActionLog {
   /// In the order in which it was asked for; what has not been seen to be done is of unknown outcome.
   package private(set) var rows: [ActionRow] = []
   private var awaited: [(row: Int, effect: Effect)] = []
+  /// By row: what the policy proposed, until it is told the outcome.
+  private var proposals: [Int: ProposedAction] = [:]
+  /// The rows that ended since then.
+  private var ended: [Int] = []
+  /// Why a file with the policy's observations, replies or standard error is incomplete.
+  var recordingProblem: String?
 
   /// Nobody asked for anything yet.
   package init() {}
 
   /// Adds an action; with an effect it is of unknown outcome until that is seen.
-  package mutating func add(_ row: ActionRow, awaiting effect: Effect?) {
-    if let effect { awaited.append((rows.count, effect)) }
+  package mutating func add(_ row: ActionRow, awaiting effect: Effect?, proposal: ProposedAction? = nil) {
+    if let effect { awaited.append((rows.count, effect)) } else { ended.append(rows.count) }
+    proposals[rows.count] = proposal
     rows.append(row)
+  }
+
+  /// Removes and returns the outcomes that the policy has not been told of.
+  mutating func drainOutcomes() -> [ActionOutcome] {
+    let indices = ended
+    ended = []
+    return indices.compactMap { index in
+      let row = rows[index]
+      let status: ActionOutcome.Status = row.outcome == .done ? .done : row.outcome == .skipped ? .skipped : .refused
+      return proposals.removeValue(forKey: index).map {
+        ActionOutcome($0, requestedAt: row.at, status: status, refusal: row.refusal)
+      }
+    }
   }
 
   /// An effect was seen, whoever asked for it.
@@ -59,14 +82,16 @@ package struct ActionLog {
   /// What should be known beside the verdict on the run: without its policy it says nothing of that.
   package var remarks: [String] {
     let faults = rows.filter { $0.outcome == .fault }
-    guard let first = faults.first else { return [] }
+    let incomplete = recordingProblem.map { [$0] } ?? []
+    guard let first = faults.first else { return incomplete }
     let times = faults.count == 1 ? "" : "\(faults.count) times, first "
-    return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"]
+    return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"] + incomplete
   }
 
   private mutating func take(where isMeant: (Effect) -> Bool) -> [Int] {
     let taken = awaited.filter { isMeant($0.effect) }.map(\.row)
     if !taken.isEmpty { awaited.removeAll { isMeant($0.effect) } }
+    ended += taken
     return taken
   }
 

@@ -19,6 +19,17 @@ package struct EpochLoop {
   package var counters: [NodeID: MachineCounters] = [:]
   /// The epochs that are over, without what they cost and what came of actions.
   package var rows: [EpochRow] = []
+  let wakeUps: Set<PolicyEvent.Kind>
+  /// Whether observations and replies are written to the run directory.
+  let isRecorded: Bool
+  /// Whether leaders are probed for the health of their members, which costs real nodes a little.
+  let watchesHealth: Bool
+  let monitor = HealthMonitor()
+  var inbox = PolicyInbox()
+  /// Nil before the first decision.
+  var files: PolicyFiles?
+  /// What was measured in the last complete epoch.
+  var measured = EpochMeasurements()
 
   /// The loop of a run; nil when there is nothing to do at the end of epochs.
   ///
@@ -27,7 +38,12 @@ package struct EpochLoop {
     guard spec.hasEpochs else { return nil }
     length = spec.epochLength
     name = spec.policy.choice.name
-    policy = try EpochLoop.policy(spec, policies)
+    let policy = try EpochLoop.policy(spec, policies)
+    self.policy = policy
+    wakeUps = policy?.wakeUps ?? []
+    isRecorded = spec.policy.isRecorded ?? (policy is ExternalPolicy)
+    watchesHealth = isRecorded || policy is ExternalPolicy || wakeUps.contains(.voterUnhealthy)
+    if wakeUps.contains(.start) { inbox.wakeUp = (.start, .zero) }
   }
 
   /// When the epoch ends.
@@ -37,20 +53,29 @@ package struct EpochLoop {
     _ spec: ExperimentSpec, _ policies: PolicyRegistry
   ) throws -> (any MembershipPolicy)? {
     let market = spec.system.hasFleet ? spec.fleet.purchase : spec.group.market
-    func sizing(_ policy: ShippedPolicy) -> any MembershipPolicy {
-      spec.system.hasFleet ? policy.makePolicy() : LearnerAdapter(policy.makePolicy())
+    func adapted(_ policy: any MembershipPolicy) -> any MembershipPolicy {
+      spec.system.hasFleet ? policy : LearnerAdapter(policy)
+    }
+    func sizing(_ shipped: ShippedPolicy) -> any MembershipPolicy {
+      var policy = shipped.makePolicy()
+      if spec.policy.fallsBack ?? true { policy = OnDemandFallback(policy) }
+      if let voters = spec.policy.voters { policy = ManagedVoters(policy, keeper: VoterKeeper(market: voters)) }
+      return adapted(policy)
     }
     switch spec.policy.choice {
     case .none: return nil
     case .registered(let name): return try policies.makePolicy(named: name)
     case .external(let command, let timeout, let lookahead):
-      return ExternalPolicy(.init(command: command, timeout: timeout, lookahead: lookahead))
+      var settings = ExternalPolicy.Settings(command: command, timeout: timeout, lookahead: lookahead)
+      settings.wakeUps = spec.policy.wakeUps
+      return ExternalPolicy(settings)
     case .shipped(.fixed(var settings)):
       settings.fleet = fleetInstances(spec, market)
       settings.learners = spec.nodes.filter { $0.origin == .learner }.map {
         Placement(site: $0.site, instance: InstanceTypeName(spec.resources.name), market: spec.group.market)
       }
-      return ShippedPolicy.fixed(settings).makePolicy()
+      let policy = StaticPolicy(settings)
+      return spec.policy.fallsBack == true ? OnDemandFallback(policy) : policy
     case .shipped(.reactive(var settings)):
       settings.market = market
       return sizing(.reactive(settings))
@@ -64,6 +89,7 @@ package struct EpochLoop {
       settings.sizing.market = market
       return sizing(.predictive(settings))
     case .shipped(.spotDiversified(let settings)): return sizing(.spotDiversified(settings))
+    case .shipped(.tunable(let policy, let values)): return adapted(ShippedPolicy.tunable(policy, values).makePolicy())
     case .shipped(let policy): return policy.makePolicy()
     }
   }

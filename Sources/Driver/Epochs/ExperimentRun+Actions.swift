@@ -42,6 +42,13 @@ extension ExperimentRun {
         return .refused("it has not joined its group")
       }
       return .begun(remove(node, from: group.id))
+    case .promote(let node): return changeRole(of: node, .promote(node), effect: .isVoter(node))
+    case .demote(let node): return changeRole(of: node, .demote(node), effect: .isLearner(node))
+    case .replaceVoter(let node, let at):
+      guard let group = groups.first(where: { $0.configuration.isVoter(node) }) else {
+        return .refused("it does not vote")
+      }
+      return addMember(.voter, to: group.id, at, replacing: node, proposal.reason)
     case .transferLeadership(let group, let node):
       guard let leader = leader(of: group) else { return .refused("nobody leads") }
       return .begun(transferLeadership(of: group, from: leader, to: node))
@@ -56,11 +63,21 @@ extension ExperimentRun {
     }
   }
 
-  private func addMember(_ role: NodeRole, to group: GroupID, _ at: Placement, _ reason: String) -> ActionAttempt {
-    if let excess = excess(with: [newMember(at.instance, at: at.site)]) { return .skipped("\(excess)") }
-    do { return .begun(try requestMember(role, at: at, in: group, by: epochs!.name, reason)) } catch {
-      return .refused("\(error)")
+  private func changeRole(of node: NodeID, _ goal: MembershipGoal, effect: ActionLog.Effect) -> ActionAttempt {
+    guard let group = groups.first(where: { $0.configuration.members.contains(node) }) else {
+      return .refused("it has not joined its group")
     }
+    changeMembership(of: group.id, goal, effect: effect)
+    return .begun(effect)
+  }
+
+  private func addMember(
+    _ role: NodeRole, to group: GroupID, _ at: Placement, replacing voter: NodeID? = nil, _ reason: String
+  ) -> ActionAttempt {
+    if let excess = excess(with: [newMember(at.instance, at: at.site)]) { return .skipped("\(excess)") }
+    do {
+      return .begun(try requestMember(role, at: at, in: group, replacing: voter, by: epochs!.name, reason))
+    } catch { return .refused("\(error)") }
   }
 
   private func removeGroup(_ group: GroupID) -> ActionAttempt {

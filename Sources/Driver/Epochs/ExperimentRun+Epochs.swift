@@ -21,7 +21,7 @@ extension ExperimentRun {
     fleet.lostInEpoch = 0
     if !isLast {
       settleFleet()
-      decide(at: moment)
+      askPolicy(at: moment, trigger: nil)
       advanceMarkets()
       keepBudget()
     }
@@ -32,22 +32,31 @@ extension ExperimentRun {
     epochs!.start = moment
   }
 
-  /// Asks the policy, and carries out what may happen.
-  private func decide(at moment: Instant) {
+  /// Asks the policy, and carries out what may happen. `trigger` is nil at the end of an epoch.
+  func askPolicy(at moment: Instant, trigger: PolicyEvent.Kind?) {
     guard epochs!.policy != nil else { return }
-    let observation = observation(at: moment)
-    carryOut(epochs!.policy!.decide(observation), in: observation)
+    if trigger == nil { epochs!.measured = measurements(at: moment) }
+    var observation = observation(at: moment)
+    let inbox = epochs!.inbox
+    (observation.decision, observation.trigger, observation.events) = (inbox.decisions, trigger, inbox.events)
+    observation.outcomes = actions.drainOutcomes().suffix(PolicyInbox.capacity)
+    (epochs!.inbox.events, epochs!.inbox.wakeUp) = ([], nil)
+    (epochs!.inbox.decisions, epochs!.inbox.lastDecision) = (inbox.decisions + 1, now)
+
+    let files = epochs!.files ?? openPolicyFiles()
+    files.beginDecision(observation.decision, atSeconds: moment.seconds)
+    if epochs!.isRecorded { files.recordObservation(ObservationJSON.encode(observation)) }
+    let proposals = trigger == nil ? epochs!.policy!.decide(observation) : epochs!.policy!.react(to: observation)
+    if epochs!.isRecorded { files.recordReply(ActionJSON.encode(proposals, in: observation)) }
+    actions.recordingProblem = files.problem
+    carryOut(proposals, in: observation)
   }
 
-  /// Lets a policy that replaces members react to a notice, a revocation or a membership change before the epoch ends.
-  func reviewMembers() {
-    guard isMemberReviewDue, epochs?.policy?.reviewsMembers == true, now < loadEnd else {
-      return
-    }
-    isMemberReviewDue = false
-    let observation = observation(at: now)
-    carryOut(epochs!.policy!.reviewMembers(observation), in: observation)
-    advanceMarkets()
+  private func openPolicyFiles() -> PolicyFiles {
+    let files = PolicyFiles(directory: traces.directory.path)
+    (epochs!.policy as? ExternalPolicy)?.errorSink = files.recordErrors
+    epochs!.files = files
+    return files
   }
 
   private func carryOut(_ proposals: [ProposedAction], in observation: Observation) {
@@ -74,7 +83,7 @@ extension ExperimentRun {
     let row = ActionRow(
       epoch: epochs!.number, at: now, policy: epochs!.name, action: action?.kind.rawValue,
       target: action.flatMap { target(of: $0) }, reason: reason, outcome: outcome, refusal: refusal)
-    actions.add(row, awaiting: effect)
+    actions.add(row, awaiting: effect, proposal: action.map { ProposedAction($0, because: reason) })
   }
 
   private func target(of action: Action) -> String? {
@@ -86,6 +95,8 @@ extension ExperimentRun {
     case .addVoter(_, let at), .addLearner(_, let at): return place(at)
     case .dismiss(let node), .removeVoter(let node), .removeLearner(let node), .transferLeadership(_, let node):
       return name([node])
+    case .promote(let node), .demote(let node): return name([node])
+    case .replaceVoter(let node, let at): return "\(name([node])) by \(place(at))"
     case .addGroup(let type): return type.rawValue
     case .removeGroup(let group): return traces.recorder.names.group(Int(group.rawValue))
     }

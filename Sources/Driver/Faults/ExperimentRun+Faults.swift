@@ -17,6 +17,8 @@ extension ExperimentRun {
     case .bringHome(let group): bringHome(group)
     case .pinFirstLeader: pinFirstLeader()
     case .keepBudget: keepBudgetAsPlanned()
+    case .drain(let place): drain(place)
+    case .wakePolicy: break
     }
   }
 

@@ -61,7 +61,8 @@ extension ExperimentRun {
   func nextMarketCut(before bound: Instant) -> Instant {
     func changesNodes(_ event: MarketEvent) -> Bool {
       switch event.kind {
-      case .launched, .refused: false
+      case .launched: false
+      case .refused: epochs?.wakeUps.contains(.rejection) ?? false
       case .ready, .rebalance, .notice, .killed: true
       }
     }
@@ -77,9 +78,10 @@ extension ExperimentRun {
     case .launched: seen(.isLaunched(event.instance), at: now)
     case .rebalance:
       fleet.fleetInstances[place].rebalanceAt = event.at
-      if fleet.fleetInstances[place].isMember { isMemberReviewDue = true }
+      notifyPolicy(.rebalance, of: place)
     case .ready: begin(place)
     case .refused(let reason):
+      notifyPolicy(.rejection, of: place, detail: reason.rawValue)
       fleet.end(place, of: nil)
       failed(.isLaunched(event.instance), reason.rawValue)
       failed(.hasJoined(event.instance), reason.rawValue)
@@ -121,6 +123,7 @@ extension ExperimentRun {
     guard let place = fleet.place(of: node), !fleet.fleetInstances[place].isMember else { return }
     fleet.fleetInstances[place].wasHired = true
     reportFleet(.hire, place, node, fleet.fleetInstances[place].reason)
+    if fleet.fleetInstances[place].role == .secretary { markReady(place) }
     // Notice may have been given while the instance booted, or the process came up.
     if let kill = fleet.fleetInstances[place].revokedAt { notice(place, kill: kill) }
   }
@@ -138,11 +141,18 @@ extension ExperimentRun {
   // MARK: Losing
 
   private func notice(_ place: Int, kill: Instant) {
+    if fleet.fleetInstances[place].revokedAt != kill { notifyPolicy(.notice, of: place) }
     fleet.fleetInstances[place].revokedAt = kill
-    if fleet.fleetInstances[place].isMember { isMemberReviewDue = true }
     guard case .working(let node) = fleet.fleetInstances[place].state, status(of: node) != .starting else { return }
     fleet.fleetInstances[place].noticed = now
     if fleet.fleetInstances[place].isMember { return evacuateLeader(of: fleet.fleetInstances[place].group) }
+    if let lead = fleet.plan.drain, kill - lead > now { return timeline.add(.drain(instance: place), at: kill - lead) }
+    drain(place)
+  }
+
+  /// Tells a secretary or observer with a notice to hand its work over.
+  func drain(_ place: Int) {
+    guard let node = fleet.fleetInstances[place].node, let kill = fleet.fleetInstances[place].revokedAt else { return }
     world.perform(.notice(timeLeft: max(.zero, kill - now)), on: node)
   }
 
@@ -161,10 +171,10 @@ extension ExperimentRun {
   /// The provider took an instance back.
   private func lose(_ place: Int, cause: String) {
     let fleetInstance = fleet.fleetInstances[place]
+    notifyPolicy(.termination, of: place, detail: cause)
     seen(.isOver(fleetInstance.instance), at: now)
     failed(.hasJoined(fleetInstance.instance), "its instance was revoked")
     guard case .working(let node) = fleetInstance.state else {
-      if fleetInstance.isMember { isMemberReviewDue = true }
       fleet.end(place, of: nil)
       return
     }
@@ -252,7 +262,7 @@ extension ExperimentRun {
   var memberCounts: MembershipRow.Counts {
     let groups = groups
     return MembershipRow.Counts(
-      voters: groups.reduce(0) { $0 + $1.configuration.voters.count },
+      voters: groups.reduce(0) { $0 + $1.configuration.votingCount },
       learners: groups.reduce(0) { $0 + $1.configuration.learners.count },
       secretaries: fleet.working(.secretary), observers: fleet.working(.observer))
   }

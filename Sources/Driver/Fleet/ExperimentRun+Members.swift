@@ -34,25 +34,28 @@ extension ExperimentRun {
 
   /// Requests an instance for a new member; returns what is seen when the member has its role.
   func requestMember(
-    _ role: NodeRole, at placement: Placement, in group: GroupID, called name: String? = nil, by decidedBy: String,
-    _ reason: String
+    _ role: NodeRole, at placement: Placement, in group: GroupID, called name: String? = nil,
+    replacing voter: NodeID? = nil, by decidedBy: String, _ reason: String
   ) throws(MarketError) -> ActionLog.Effect {
     let place = try fleet.request(role, at: placement, in: group, by: decidedBy, reason)
-    fleet.fleetInstances[place].name = name
+    (fleet.fleetInstances[place].name, fleet.fleetInstances[place].replaces) = (name, voter)
     return .hasJoined(fleet.fleetInstances[place].instance)
   }
 
   /// A new member's instance has booted: it joins as a learner, and a voter is promoted when it has caught up.
   func startMember(on place: Int) {
     let wanted = fleet.fleetInstances[place]
+    if let voter = wanted.replaces, !groups.contains(where: { $0.configuration.isVoter(voter) }) {
+      return withdraw(place, because: "the voter to replace has left")
+    }
     let request = NodeRequest(
       role: .learner, site: wanted.site, type: fleet.market(of: wanted).type, group: wanted.group, name: wanted.name)
     guard let node = try? world.launch(request) else { return withdraw(place, because: "its node did not start") }
     assign(node, to: place)
     namedMembers[name([node])] = node
-    changeMembership(
-      of: wanted.group, wanted.role == .voter ? .addVoter(node) : .addLearner(node), effect: .hasJoined(wanted.instance)
-    )
+    let addition: MembershipGoal = wanted.role == .voter ? .addVoter(node) : .addLearner(node)
+    let goal = wanted.replaces.map { .replace($0, with: node) } ?? addition
+    changeMembership(of: wanted.group, goal, effect: .hasJoined(wanted.instance))
   }
 
   /// Requests the instances of a new group, which starts when all of them have booted.
@@ -102,7 +105,6 @@ extension ExperimentRun {
 
   /// A member's instance was revoked, and its disk with it. A voter stays in the configuration until it is removed.
   func memberLost(_ node: NodeID, _ instance: FleetManager.FleetInstance) {
-    isMemberReviewDue = true
     guard let configuration = groups.first(where: { $0.id == instance.group })?.configuration,
       configuration.members.contains(node)
     else { return }

@@ -32,6 +32,10 @@ package struct FleetManager {
     package var isPaid = false
     /// Whether a member has the role that it was requested for.
     var hasJoined = false
+    /// When its node began to do the work of its role; nil for the initial members.
+    var readyAt: Instant?
+    /// The voter whose place a new member is to take, until it has.
+    var replaces: NodeID?
 
     /// Whether its provider has said that it goes, or is at risk.
     var isWarned: Bool { revokedAt != nil || rebalanceAt != nil }

@@ -76,10 +76,10 @@ extension ExperimentRun {
     _ configuration: Configuration, of group: GroupID, removing removed: [NodeID], at time: Instant
   ) {
     membershipTasks.removeAll { $0.group == group && $0.goal.isReached(in: configuration) }
-    isMemberReviewDue = true
+    notifyPolicy(.membershipChange)
     for node in configuration.members {
       let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
-      if role == .voter { seen(.isVoter(node), at: time) }
+      seen(role == .voter ? .isVoter(node) : .isLearner(node), at: time)
       guard let place = fleet.place(of: node) else {
         // Its instance was revoked while the change was in flight.
         if !lostMembers.contains(node) { lostMembers.append(node) }
@@ -87,6 +87,7 @@ extension ExperimentRun {
         continue
       }
       guard fleet.fleetInstances[place].hasJoined || fleet.fleetInstances[place].role == role else { continue }
+      if !fleet.fleetInstances[place].hasJoined { memberJoined(node, on: place) }
       (fleet.fleetInstances[place].role, fleet.fleetInstances[place].hasJoined) = (role, true)
       seen(.hasJoined(fleet.fleetInstances[place].instance), at: time)
     }
@@ -96,6 +97,15 @@ extension ExperimentRun {
       seen(.isNoMember(node), at: time)
       // Its clients have time to go elsewhere.
       timeline.add(.giveBack(node), at: now + plan.grace)
+    }
+  }
+
+  private func memberJoined(_ node: NodeID, on place: Int) {
+    markReady(place)
+    guard let voter = fleet.fleetInstances[place].replaces.take() else { return }
+    // A second successor is requested only when the first has a notice, so it is now the successor of the first.
+    for other in fleet.present where fleet.fleetInstances[other].replaces == voter {
+      if fleet.fleetInstances[other].node == nil { fleet.fleetInstances[other].replaces = node }
     }
   }
 

@@ -59,7 +59,8 @@ extension ExperimentRun {
     var view = view
     for node in view.configuration.voters {
       let hasNotice = fleet.place(of: node).map { fleet.fleetInstances[$0].revokedAt != nil } ?? true
-      if hasNotice || removing.contains(node) { view.reports[node]?.isFitToLead = false }
+      let isRetiring = membershipTasks.contains { $0.goal.retiring == node }
+      if hasNotice || isRetiring { view.reports[node]?.isFitToLead = false }
     }
     return view
   }
@@ -80,8 +81,16 @@ extension ExperimentRun {
   /// A change will not be made. A new member that did not get its role gives its instance back.
   private func giveUp(_ task: MembershipTask, _ why: String) {
     failed(task.effect, why)
-    if let node = task.goal.removed { removing.remove(node) }
-    guard case .remove(let node) = task.procedure.rollback, let place = fleet.place(of: node) else { return }
+    if case .remove(let node) = task.goal { removing.remove(node) }
+    guard let node = task.goal.joining, let place = fleet.place(of: node) else { return }
+    fleet.fleetInstances[place].replaces = nil
+    // A replacement whose promotion may still commit is not undone. Until then it is a learner like any other.
+    guard task.procedure.rollback != nil else {
+      let isVoter = groups.contains { $0.configuration.isVoter(node) }
+      fleet.fleetInstances[place].role = isVoter ? .voter : .learner
+      fleet.fleetInstances[place].hasJoined = true
+      return
+    }
     guard groups.contains(where: { $0.configuration.members.contains(node) }) else { return giveBack(node) }
     (fleet.fleetInstances[place].role, fleet.fleetInstances[place].hasJoined) = (.learner, true)
     remove(node, from: task.group)

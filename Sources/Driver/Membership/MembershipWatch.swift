@@ -90,6 +90,11 @@ package struct MembershipWatch {
   ) {
     traces.recorder.membershipChanged(
       group: group, at: traces.clock.run(time), change, node: node, role: role, decidedBy: decidedBy, reason: reason,
-      counts: MembershipRow.Counts(voters: current.voters.count, learners: current.learners.count))
+      counts: MembershipRow.Counts(voters: current.votingCount, learners: current.learners.count))
   }
+}
+
+extension Configuration {
+  /// The voters of both halves of a joint configuration: a replaced voter counts until the row of its removal.
+  var votingCount: Int { members.count(where: isVoter) }
 }

@@ -51,6 +51,11 @@ package protocol WorldBackend: AnyObject {
   func send(_ command: LeaderCommand, to leader: NodeID)
   /// Asks the members of a group for their status. Exactly one ``WorldEvent/groupViewed(_:_:)`` follows.
   func requestView(of group: GroupID)
+  /// Asks only a group's leader for its status, for monitoring: this does not end a steady state. `completion` is called
+  /// once, immediately or later, with nil if no leader replied.
+  func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void)
+  /// The same for the last index that an observer has applied.
+  func probeObserver(_ node: NodeID, completion: @escaping (LogIndex?) -> Void)
   /// Adds a group whose voters are placed like those of the first, and starts to move keys to it.
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
     throws(RunRefusal) -> GroupID
@@ -90,6 +95,19 @@ package struct GroupState {
   package init(leader: NodeID?, isChangePending: Bool) {
     self.leader = leader
     self.isChangePending = isChangePending
+  }
+}
+
+/// What a leader reports of its group.
+package struct LeaderProbe {
+  /// Without the reports of other members.
+  package var view: GroupView
+  /// The size of a snapshot.
+  package var stateBytes: Int
+
+  package init(view: GroupView, stateBytes: Int) {
+    self.view = view
+    self.stateBytes = stateBytes
   }
 }
 

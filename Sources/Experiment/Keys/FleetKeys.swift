@@ -26,6 +26,9 @@ enum FleetKeys {
       Field(
         "feed", feed, \.feed,
         "The source of an observer's feed: the nearest secretary or member, or always the leader."),
+      Field(
+        "drain", Codec<TimeSpan>.duration.optional(), \.drain, fallback: "the whole notice period",
+        "How long before its revocation a secretary or observer with a notice stops taking work."),
     ])
   }
 

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftPolicies
 
 /// The keys of `policy` and `sampling`.
@@ -51,10 +52,26 @@ enum PolicyKeys {
         "Leadership moves to a site only if it has this many times the writes of the leader's site."),
       Field(
         "command", Codec<String>.word.list("a list of words", of: "words").optional(), \.command,
-        fallback: "required by `external`", "The command and its arguments."),
+        fallback: "required by `external`",
+        "The command and its arguments. A file is looked for in the working directory, then beside the spec."),
       Field(
         "timeout", Codec<TimeSpan>.positiveDuration.optional(), \.timeout, fallback: "`5s`; for `external`",
         "The wall-clock time limit for the command's decision on one epoch."),
+      Field(
+        "wake", PolicyCodecs.wakeUps, \.wakeUps, fallback: "none; for `external`",
+        "The events for which the command is also asked between epochs."),
+      Field(
+        "params", PolicyCodecs.parameters, \.parameters,
+        "Named parameters: any for `external`, and [their own](policies.md#baselines) for the baselines."),
+      Field(
+        "fallback", Codec<Bool>.flag.optional(), \.fallsBack, fallback: "`true`; for `static`, `false`",
+        "Whether on-demand instances stand in while a spot pool is empty."),
+      Field(
+        "voters", Codec<VoterMarket>.words().optional(), \.voters, fallback: "none; for `reactive`, planning policies",
+        "Also replace lost voters, and keep them in this market."),
+      Field(
+        "record", Codec<Bool>.flag.optional(), \.isRecorded, fallback: "`true` for `external`",
+        "Whether observations and replies are written to the run directory."),
     ])
   }
 
@@ -98,6 +115,11 @@ enum PolicyKeys {
     var margin: Double?
     var command: [String]?
     var timeout: TimeSpan?
+    var wakeUps: Set<PolicyEvent.Kind> = []
+    var parameters: [JSONValue.Member] = []
+    var fallsBack: Bool?
+    var voters: VoterMarket?
+    var isRecorded: Bool?
 
     init() {}
 
@@ -107,8 +129,10 @@ enum PolicyKeys {
       instancesPerSite = plan.instancesPerSite
       instances = plan.instances
       groups = plan.groups
+      (wakeUps, parameters, isRecorded) = (plan.wakeUps, plan.parameters, plan.isRecorded)
+      (fallsBack, voters) = (plan.fallsBack, plan.voters)
       switch plan.choice {
-      case .none, .shipped(.fixed), .registered: break
+      case .none, .shipped(.fixed), .shipped(.tunable), .registered: break
       case .shipped(.reactive(let it)):
         (high, low, patience, followersPerSecretary) = (it.high, it.low, it.patience, it.followersPerSecretary)
       case .shipped(.budget(let it)): take(it.sizing)
@@ -134,21 +158,22 @@ enum PolicyKeys {
     /// The keys that a policy takes beside those that all take.
     private var taken: [String] {
       switch name {
-      case "reactive": ["high", "low", "patience", "followers_per_secretary"]
+      case "reactive": ["high", "low", "patience", "followers_per_secretary", "fallback", "voters"]
+      case "static": ["fallback"]
       case "multi-raft": ["high", "low", "patience"]
-      case "budget", "spot-diversified": ["target", "reads_per_server", "patience"]
-      case "peek": ["target", "reads_per_server", "patience", "horizon"]
-      case "predictive": ["target", "reads_per_server", "patience", "season"]
+      case "budget", "spot-diversified": ["target", "reads_per_server", "patience", "fallback", "voters"]
+      case "peek": ["target", "reads_per_server", "patience", "horizon", "fallback", "voters"]
+      case "predictive": ["target", "reads_per_server", "patience", "season", "fallback", "voters"]
       case "follow-load": ["margin", "patience"]
-      case "external": ["command", "timeout", "horizon"]
-      default: []
+      case "external": ["command", "timeout", "horizon", "wake", "params"]
+      default: TunablePolicy(rawValue: name) == nil ? [] : ["params"]
       }
     }
 
     func plan(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> PolicyPlan? {
-      let common = ["name", "epoch", "instances_per_site", "instances", "groups"]
+      let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record"]
       for given in (node.entries ?? []).map(\.key) where !common.contains(given) && !taken.contains(given) {
-        let expected = (taken.isEmpty ? common : taken).joined(separator: ", ")
+        let expected = (name == "static" || taken.isEmpty ? common + taken : taken).joined(separator: ", ")
         reading.refuse("\(key).\(given)", "found a key that \(name) does not take, expected one of \(expected)")
         return nil
       }
@@ -156,12 +181,19 @@ enum PolicyKeys {
         reading.refuse("\(key).command", at: node.place, "found nothing, expected a command such as [python3, p.py]")
         return nil
       }
+      if let policy = TunablePolicy(rawValue: name),
+        !PolicyCodecs.validate(parameters, for: policy, "\(key).params", reading)
+      {
+        return nil
+      }
       var plan = PolicyPlan()
+      (plan.wakeUps, plan.parameters, plan.isRecorded) = (wakeUps, parameters, isRecorded)
+      (plan.fallsBack, plan.voters) = (fallsBack, voters)
       plan.epoch = epoch
       plan.instancesPerSite = instancesPerSite
       plan.instances = instances
       plan.groups = groups
-      plan.choice = choice
+      plan.choice = choice(inSpec: reading.source)
       return plan
     }
 
@@ -172,7 +204,7 @@ enum PolicyKeys {
         patience: patience ?? usual.patience)
     }
 
-    private var choice: PolicyChoice {
+    private func choice(inSpec path: String) -> PolicyChoice {
       switch name {
       case "static": return .shipped(.fixed(.init()))
       case "reactive":
@@ -194,9 +226,12 @@ enum PolicyKeys {
         return .shipped(.multiRaft(.init(high: high ?? 0.7, low: low ?? 0.3, patience: patience ?? 3)))
       case "external":
         return .external(
-          command: command ?? [], timeout: timeout ?? .seconds(5), lookahead: horizon ?? .epochs(0))
+          command: PolicyCodecs.resolve(command ?? [], besideSpec: path), timeout: timeout ?? .seconds(5),
+          lookahead: horizon ?? .epochs(0))
       case "none": return .none
-      default: return .registered(name)
+      default:
+        return TunablePolicy(rawValue: name).map { .shipped(.tunable($0, PolicyParameters(parameters))) }
+          ?? .registered(name)
       }
     }
   }

@@ -16,6 +16,8 @@ package struct FleetPlan: Hashable, Sendable {
   package var capacity = 64
   /// Whom observers take their feed from.
   package var feed = ObserverSettings.FeedPreference.nearest
+  /// How long before its revocation a node stops taking work; nil for the whole notice period.
+  package var drain: TimeSpan?
 
   /// Whether anybody works from the start.
   package var isEmpty: Bool { (secretaries + observers).allSatisfy { $0.count == 0 } }

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftPolicies
 
 /// The policy that decides about the membership, and how often.
@@ -13,6 +14,16 @@ package struct PolicyPlan: Hashable, Sendable {
   package var instances = 64
   /// The most groups.
   package var groups = 16
+  /// Named parameters: any for a command, validated ones for a built-in policy.
+  package var parameters: [JSONValue.Member] = []
+  /// The events that a command is woken for.
+  package var wakeUps: Set<PolicyEvent.Kind> = []
+  /// Whether observations and replies are written to the run directory; nil for commands only.
+  package var isRecorded: Bool?
+  /// Whether on-demand instances stand in for an empty pool; nil for all but `static`.
+  package var fallsBack: Bool?
+  /// Where a policy that only sizes a fleet keeps the voters; nil leaves them alone.
+  package var voters: VoterMarket?
 }
 
 /// A policy by its name, with its settings.

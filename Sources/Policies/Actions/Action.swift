@@ -15,6 +15,12 @@ package enum Action: Hashable, Sendable {
   case addLearner(group: GroupID, at: Placement)
   /// Remove a learner from its group and give its instance back.
   case removeLearner(NodeID)
+  /// Make a learner a voter once it has caught up.
+  case promote(NodeID)
+  /// Make a voter a learner.
+  case demote(NodeID)
+  /// Book an instance and, once its node has caught up, swap it for a voter, which may be alive or lost.
+  case replaceVoter(NodeID, at: Placement)
   /// Hand a group's leadership to one of its voters.
   case transferLeadership(group: GroupID, to: NodeID)
   /// Add a group, its voters on on-demand instances of this type where ``Limits/newGroupSites`` says, and give it its
@@ -43,6 +49,12 @@ package enum Action: Hashable, Sendable {
     case addLearner = "add-learner"
     /// ``Action/removeLearner(_:)``
     case removeLearner = "remove-learner"
+    /// ``Action/promote(_:)``
+    case promote
+    /// ``Action/demote(_:)``
+    case demote
+    /// ``Action/replaceVoter(_:at:)``
+    case replaceVoter = "replace-voter"
   }
 
   /// Which kind it is.
@@ -54,6 +66,9 @@ package enum Action: Hashable, Sendable {
     case .removeVoter: .removeVoter
     case .addLearner: .addLearner
     case .removeLearner: .removeLearner
+    case .promote: .promote
+    case .demote: .demote
+    case .replaceVoter: .replaceVoter
     case .transferLeadership: .transferLeadership
     case .addGroup: .addGroup
     case .removeGroup: .removeGroup

@@ -12,8 +12,8 @@ import Raft
 /// * there is one restart in a run. When it is used up and either happens again, the command is left off: no more
 ///   epochs are sent to it, and ``PolicyFault/leftOff`` is the last fault.
 ///
-/// Standard error is read and forgotten but for its last line, which is told when the command ends. The command and all
-/// that it started end with this object.
+/// Standard error goes to ``errorSink``, and its last line is reported when the command ends. The command and all that it
+/// started end with this object.
 ///
 /// A run with an external policy can be repeated only as far as the command answers alike and in time.
 package final class ExternalPolicy: MembershipPolicy {
@@ -32,6 +32,8 @@ package final class ExternalPolicy: MembershipPolicy {
     package var lookahead: Lookahead
     /// The longest answer that is read, in bytes; by default ``ActionJSON/longestAnswer``.
     package var longestAnswer: Int
+    /// The events that the command is woken for; by default none.
+    package var wakeUps: Set<PolicyEvent.Kind> = []
 
     /// Makes settings.
     package init(
@@ -56,6 +58,11 @@ package final class ExternalPolicy: MembershipPolicy {
 
   /// The settings.
   package let settings: Settings
+  /// Takes the command's standard error.
+  package var errorSink: (ArraySlice<UInt8>) -> Void = { _ in }
+  /// Why the command could not be started, or ended before its first reply.
+  package private(set) var startFailure: PolicyFault?
+  private var hasReplied = false
   private var state = State.toStart
   private var hasRestarted = false
   private var failuresInARow = 0
@@ -71,12 +78,17 @@ package final class ExternalPolicy: MembershipPolicy {
   /// As the settings say.
   package var lookahead: Lookahead { settings.lookahead }
 
+  package var wakeUps: Set<PolicyEvent.Kind> { settings.wakeUps }
+
+  package func react(to observation: Observation) -> [ProposedAction] { decide(observation) }
+
   /// What the command answers; nothing when it does not answer.
   package func decide(_ observation: Observation) -> [ProposedAction] {
     do {
       guard let conversation = try conversation() else { return [] }
       let milliseconds = max(1, Int(settings.timeout.nanoseconds / 1_000_000))
       let answer = try conversation.ask(ObservationJSON.encode(observation), milliseconds: milliseconds)
+      hasReplied = true
       let actions = try Self.decoded(answer, in: observation)
       failuresInARow = 0
       return actions
@@ -98,7 +110,7 @@ package final class ExternalPolicy: MembershipPolicy {
     case .leftOff: return nil
     case .atWork(let conversation): return conversation
     case .toStart:
-      let conversation = try LineExchange(settings.command, longestLine: settings.longestAnswer)
+      let conversation = try LineExchange(settings.command, longestLine: settings.longestAnswer, errorSink: errorSink)
       state = .atWork(conversation)
       return conversation
     }
@@ -118,7 +130,7 @@ package final class ExternalPolicy: MembershipPolicy {
     faults.append(fault)
     failuresInARow += 1
     switch fault {
-    case .ended, .notStarted: break
+    case .ended, .notStarted: if !hasReplied { startFailure = startFailure ?? fault }
     case .timedOut, .answerTooLong, .badAnswer, .leftOff: if failuresInARow < Self.failuresBeforeRestart { return }
     }
     if case .atWork(let conversation) = state { conversation.end() }

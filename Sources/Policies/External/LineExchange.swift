@@ -14,6 +14,7 @@ final class LineExchange {
 
   private let child: PipedProcess
   private let longestLine: Int
+  private let errorSink: (ArraySlice<UInt8>) -> Void
   private var outgoing: [UInt8] = []
   private var incoming: [UInt8] = []
   private var lastWords: [UInt8] = []
@@ -21,8 +22,9 @@ final class LineExchange {
   private var owed = 0
 
   /// Starts the command; no answer may have more than `longestLine` bytes.
-  init(_ command: [String], longestLine: Int) throws(PolicyFault) {
+  init(_ command: [String], longestLine: Int, errorSink: @escaping (ArraySlice<UInt8>) -> Void) throws(PolicyFault) {
     self.longestLine = longestLine
+    self.errorSink = errorSink
     guard let name = command.first, !name.isEmpty else { throw .notStarted("the command is empty; expected a name") }
     do throws(SystemError) {
       child = try PipedProcess(command, errors: .pipe, usualSignals: [SIGPIPE])
@@ -32,8 +34,18 @@ final class LineExchange {
     if let input = child.input { Descriptor.makeNonBlocking(input) }
   }
 
-  /// Ends the command.
-  func end() { child.finish(within: Self.grace) }
+  /// Ends the command, and reads what it prints to standard error as it exits.
+  @discardableResult
+  func end() -> ProcessEnd {
+    child.closeInput()
+    let deadline = ContinuousClock.now + .nanoseconds(Self.grace.nanoseconds)
+    while let errors = child.errors, ContinuousClock.now < deadline {
+      var polled = pollfd(fd: errors, events: Int16(POLLIN), revents: 0)
+      _ = poll(&polled, 1, 10)
+      readErrors()
+    }
+    return child.finish(within: Self.grace)
+  }
 
   /// Sends a line and waits for the line that answers it.
   func ask(_ line: [UInt8], milliseconds: Int) throws(PolicyFault) -> [UInt8] {
@@ -110,6 +122,7 @@ final class LineExchange {
     for _ in 0..<16 {
       switch buffer.withUnsafeMutableBytes({ Descriptor.read(errors, into: $0) }) {
       case .bytes(let count):
+        errorSink(buffer[..<count])
         lastWords += buffer[..<count]
         if lastWords.count > Self.mostLastWords { lastWords.removeFirst(lastWords.count - Self.mostLastWords) }
       case .wouldWait: return
@@ -121,8 +134,7 @@ final class LineExchange {
   }
 
   private func endOfChild() -> PolicyFault {
-    readErrors()
-    let end = child.finish(within: Self.grace)
+    let end = end()
     let words = String(decoding: lastWords, as: UTF8.self).split(whereSeparator: \.isNewline).last ?? ""
     return .ended(end, lastWords: String(words.suffix(200)))
   }

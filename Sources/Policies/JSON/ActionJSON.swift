@@ -19,13 +19,16 @@ package enum ActionJSON {
   package static func encode(_ actions: [ProposedAction], in observation: Observation) -> [UInt8] {
     var writer = JSONWriter()
     writer.array(nil, actions) { json, proposal in
-      json.object { json in
-        json.string(ActionKey.action.rawValue, proposal.action.kind.rawValue)
-        fields(&json, proposal.action, observation)
-        json.string(ActionKey.reason.rawValue, proposal.reason)
-      }
+      json.object { write(proposal, to: &$0, in: observation) }
     }
     return writer.bytes
+  }
+
+  /// Writes the members of an action's object.
+  static func write(_ proposal: ProposedAction, to json: inout JSONWriter, in observation: Observation) {
+    json.string(ActionKey.action.rawValue, proposal.action.kind.rawValue)
+    fields(&json, proposal.action, observation)
+    json.string(ActionKey.reason.rawValue, proposal.reason)
   }
 
   /// The actions that a line spells. Everything that is not wholly understood is an error.
@@ -63,7 +66,10 @@ package enum ActionJSON {
       json.string(ActionKey.role.rawValue, role.rawValue)
       group(id)
       placement(place)
-    case .dismiss(let id), .removeVoter(let id), .removeLearner(let id): node(id)
+    case .dismiss(let id), .removeVoter(let id), .removeLearner(let id), .promote(let id), .demote(let id): node(id)
+    case .replaceVoter(let id, let place):
+      node(id)
+      placement(place)
     case .addVoter(let id, let place), .addLearner(let id, let place):
       group(id)
       placement(place)
@@ -85,7 +91,8 @@ enum ActionKey: String, Hashable, CaseIterable {
     let own: [ActionKey] =
       switch kind {
       case .hire: [.role, .group, .site, .instance, .market, .zone]
-      case .dismiss, .removeVoter, .removeLearner: [.node]
+      case .dismiss, .removeVoter, .removeLearner, .promote, .demote: [.node]
+      case .replaceVoter: [.node, .site, .instance, .market, .zone]
       case .addVoter, .addLearner: [.group, .site, .instance, .market, .zone]
       case .transferLeadership: [.group, .node]
       case .addGroup: [.instance]

@@ -28,8 +28,56 @@ package enum ObservationJSON {
         json.number("write_ms", observation.serviceLevel.write.milliseconds)
       }
       json.object("limits") { limits(&$0, observation.limits, observation) }
+      json.integer("decision", observation.decision)
+      json.string("trigger", observation.trigger?.rawValue ?? "epoch")
+      json.array("events", observation.events) { event(&$0, $1, observation) }
+      json.array("outcomes", observation.outcomes) { outcome(&$0, $1, observation) }
+      value(&json, "params", .object(observation.parameters))
+      json.object("spent") { json in
+        json.integer("instances_microusd", observation.spentOnInstances.microUSD)
+        json.integer("transfer_microusd", observation.spentOnTransfer.microUSD)
+      }
+      json.object("provider") { json in
+        json.number("start_up_seconds", observation.provider.startUp.seconds)
+        json.number("boot_seconds", observation.provider.boot.seconds)
+        json.number("notice_seconds", observation.provider.notice.seconds)
+      }
+      json.bool("members_serve_reads", observation.membersServeReads)
     }
     return writer.bytes
+  }
+
+  private static func value(_ json: inout JSONWriter, _ key: String?, _ content: JSONValue) {
+    switch content {
+    case .null: json.string(key, nil)
+    case .bool(let flag): json.bool(key, flag)
+    case .number(let number):
+      if let whole = number.integer { json.integer(key, whole) } else { json.number(key, number.double) }
+    case .string(let text): json.string(key, text)
+    case .array(let elements): json.array(key, elements) { value(&$0, nil, $1) }
+    case .object(let members): json.object(key) { for member in members { value(&$0, member.key, member.value) } }
+    }
+  }
+
+  private static func event(_ json: inout JSONWriter, _ event: PolicyEvent, _ observation: Observation) {
+    json.object { json in
+      json.string("kind", event.kind.rawValue)
+      json.number("at_seconds", event.at.seconds)
+      json.integer("node", event.node?.rawValue)
+      json.integer("instance_id", event.instanceID)
+      json.string("role", event.role?.rawValue)
+      placement(&json, event.placement, observation)
+      json.string("detail", event.detail)
+    }
+  }
+
+  private static func outcome(_ json: inout JSONWriter, _ outcome: ActionOutcome, _ observation: Observation) {
+    json.object { json in
+      ActionJSON.write(outcome.proposal, to: &json, in: observation)
+      json.number("requested_at_seconds", outcome.requestedAt.seconds)
+      json.string("outcome", outcome.status.rawValue)
+      json.string("refusal", outcome.refusal)
+    }
   }
 
   private static func limits(_ json: inout JSONWriter, _ limits: Limits, _ observation: Observation) {
@@ -49,6 +97,7 @@ package enum ObservationJSON {
       json.string("name", site.name)
       json.object("reads") { operations(&$0, site.reads) }
       json.object("writes") { operations(&$0, site.writes) }
+      json.array("zones", site.zones) { $0.string(nil, $1) }
     }
   }
 
@@ -61,11 +110,11 @@ package enum ObservationJSON {
     json.number("p95_ms", operations.p95?.milliseconds)
   }
 
-  private static func placement(_ json: inout JSONWriter, _ placement: Placement, _ observation: Observation) {
-    json.string("site", observation.name(of: placement.site))
-    json.string("instance", placement.instance.rawValue)
-    json.string("market", placement.market.rawValue)
-    json.string("zone", placement.zone)
+  private static func placement(_ json: inout JSONWriter, _ placement: Placement?, _ observation: Observation) {
+    json.string("site", placement.map { observation.name(of: $0.site) })
+    json.string("instance", placement?.instance.rawValue)
+    json.string("market", placement?.market.rawValue)
+    json.string("zone", placement?.zone)
   }
 
   private static func node(_ json: inout JSONWriter, _ node: NodeObservation, _ observation: Observation) {
@@ -84,6 +133,15 @@ package enum ObservationJSON {
       json.number("age_seconds", node.age.seconds)
       json.number("revoked_at_seconds", node.revokedAt?.seconds)
       json.number("rebalance_at_seconds", node.rebalanceAt?.seconds)
+      json.integer("instance_id", node.instanceID)
+      json.string("reason", node.reason)
+      json.bool("serving", node.isServing)
+      json.number("ready_after_seconds", node.readyAfter?.seconds)
+      json.bool("dismissed", node.isDismissed)
+      json.integer("replaces", node.replaces?.rawValue)
+      value(&json, "healthy", node.health.map { .bool($0.isHealthy) } ?? .null)
+      json.integer("lag_entries", node.health?.lag)
+      json.number("last_contact_seconds", node.health?.lastContact.seconds)
     }
   }
 
@@ -95,6 +153,8 @@ package enum ObservationJSON {
       json.bool("change_pending", group.isChangePending)
       json.array("joining", group.joining) { $0.integer(nil, $1.rawValue) }
       json.array("removing", group.removing) { $0.integer(nil, $1.rawValue) }
+      json.integer("failure_tolerance", group.failureTolerance)
+      json.integer("state_bytes", group.stateBytes)
     }
   }
 
@@ -104,6 +164,8 @@ package enum ObservationJSON {
       json.integer("microusd_per_hour", offer.price.microUSDPerHour)
       json.number("interruptions_per_hour", offer.interruptionsPerHour)
       json.bool("takes_voters", offer.takesVoters)
+      json.number("rejected_at_seconds", offer.rejectedAt?.seconds)
+      json.number("egress_bytes_per_second", offer.egressBytesPerSecond)
     }
   }
 

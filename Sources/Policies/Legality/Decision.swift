@@ -12,6 +12,8 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case notAVoter = "not-a-voter"
   /// The node is no learner, or is about to become a voter or to be removed.
   case notALearner = "not-a-learner"
+  /// The voter has a successor already.
+  case alreadyReplaced = "already-replaced"
   /// The node already leads.
   case alreadyLeader = "already-leader"
   /// The group has no known leader.

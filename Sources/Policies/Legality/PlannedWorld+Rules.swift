@@ -19,6 +19,9 @@ extension PlannedWorld {
       return groupIndex(group) == nil ? .noSuchGroup : refusalToBook([placement], forVoters: true)
     case .removeLearner(let id):
       return learners.contains(id) ? nil : observation.node(id) == nil ? .noSuchNode : .notALearner
+    case .promote(let id): return refusalToPromote(id)
+    case .demote(let id): return observation.node(id) == nil ? .noSuchNode : refusalToRemoveVoter(id)
+    case .replaceVoter(let id, let placement): return refusalToReplaceVoter(id, at: placement)
     case .transferLeadership(let group, let id): return refusalToTransfer(group, to: id)
     case .addGroup(let instance):
       if observation.system != .multiRaft { return .notInThisSystem }
@@ -60,11 +63,19 @@ extension PlannedWorld {
       guard let index = groupIndex(id) else { return }
       groups[index].successors += 1
       groups[index].isChangePending = true
-    case .removeVoter(let id):
-      guard let index = groups.firstIndex(where: { $0.voters.contains { $0.id == id } }) else { return }
+    case .removeVoter(let id), .demote(let id):
+      guard let index = groupIndex(ofVoter: id) else { return }
       groups[index].voters.removeAll { $0.id == id }
       groups[index].isChangePending = true
-      giveBack(id)
+      if action.kind == .removeVoter { giveBack(id) }
+    case .promote(let id):
+      learners.remove(id)
+      guard let index = observation.node(id).flatMap({ groupIndex($0.group) }) else { return }
+      groups[index].successors += 1
+      groups[index].isChangePending = true
+    case .replaceVoter(let id, let placement):
+      replaced.insert(id)
+      if let index = groupIndex(ofVoter: id) { apply(.addVoter(group: groups[index].id, at: placement)) }
     case .transferLeadership(let id, let target):
       guard let index = groupIndex(id) else { return }
       groups[index].leader = target

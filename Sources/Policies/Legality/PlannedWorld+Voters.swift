@@ -34,6 +34,47 @@ extension PlannedWorld {
     return another || !Self.isConcentrated(group.voters) ? .quorumInOneFaultDomain : nil
   }
 
+  func groupIndex(ofVoter id: NodeID) -> Int? { groups.firstIndex { $0.voters.contains { $0.id == id } } }
+
+  func refusalToPromote(_ id: NodeID) -> SkipReason? {
+    guard let node = observation.node(id), let index = groupIndex(node.group) else { return .noSuchNode }
+    guard learners.contains(id) else { return .notALearner }
+    guard node.isServing, node.isStaying else { return .notReady }
+    let group = groups[index]
+    let isReplacement = group.successors < group.voters.count(where: isFailing)
+    if group.isChangePending, !isReplacement { return .changePending }
+    if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
+    if group.voters.count >= observation.limits.mostVotersPerGroup, !isReplacement { return .aboveMostVoters }
+    return Self.concentrates(group.voters, into: group.voters, adding: node.placement) ? .quorumInOneFaultDomain : nil
+  }
+
+  func refusalToReplaceVoter(_ id: NodeID, at placement: Placement) -> SkipReason? {
+    guard let group = groupIndex(ofVoter: id).map({ groups[$0] }) else {
+      return observation.node(id) == nil ? .noSuchNode : .notAVoter
+    }
+    if replaced.contains(id) { return .alreadyReplaced }
+    if group.isChangePending, !group.voters.contains(where: { $0.id == id && isFailing($0) }) { return .changePending }
+    if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
+    if let reason = refusalToBook([placement], forVoters: true) { return reason }
+    let rest = group.voters.filter { $0.id != id }
+    guard Self.concentrates(group.voters, into: rest, adding: placement) else { return nil }
+    let another = observation.offers.contains { offer in
+      refusalToBook([offer.placement], forVoters: true) == nil
+        && !Self.concentrates(group.voters, into: rest, adding: offer.placement)
+    }
+    return another ? .quorumInOneFaultDomain : nil
+  }
+
+  private func isFailing(_ voter: Voter) -> Bool {
+    voter.placement == nil || voter.isLeaving || voter.id.flatMap(observation.node)?.health?.isHealthy == false
+  }
+
+  /// Whether `rest` and a new voter put a majority in one pool, and the voters `before` did not.
+  private static func concentrates(_ before: [Voter], into rest: [Voter], adding placement: Placement) -> Bool {
+    !isConcentrated(before)
+      && isConcentrated(rest + [Voter(id: nil, placement: placement, isAlive: true, isLeaving: false)])
+  }
+
   /// Whether more than half of the voters are alive.
   static func hasLivingQuorum(_ voters: [Voter]) -> Bool { voters.filter(\.isAlive).count >= majority(of: voters) }
 

@@ -34,6 +34,8 @@ struct PlannedWorld {
   var fleet: [NodeObservation]
   /// The learners that may be removed.
   var learners: Set<NodeID>
+  /// The voters whose replacement is in progress.
+  var replaced: Set<NodeID>
   /// Groups that are only just allowed; they have no numbers yet.
   var newGroups = 0
   var isGroupChangePending: Bool
@@ -56,6 +58,7 @@ struct PlannedWorld {
     fleet = observation.nodes.filter { $0.fleetRole != nil }
     learners = Set(observation.nodes.filter { $0.role == .learner }.map(\.id))
       .subtracting(observation.groups.flatMap { $0.joining + $0.removing })
+    replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces))
     isGroupChangePending = observation.isGroupChangePending
     cost = observation.standingCost
     for node in observation.nodes where !node.isLeaving {

@@ -60,6 +60,20 @@ package struct NodeObservation: Hashable, Sendable {
   package var revokedAt: Instant?
   /// When its provider sent a rebalance recommendation: the instance is at risk, and a notice is likely to follow.
   package var rebalanceAt: Instant?
+  /// The number of its instance. Unlike ``id``, it does not change at boot and is never reused.
+  package var instanceID: Int
+  /// The reason of the action that requested it, which a policy can use as a tag.
+  package var reason = ""
+  /// Whether it runs and is still fetching the state, or waiting for its role.
+  package var isCatchingUp = false
+  /// How long it took from the request until it served; nil before that, and for the initial members.
+  package var readyAfter: TimeSpan?
+  /// Whether it was dismissed or removed, and only hands its work over.
+  package var isDismissed = false
+  /// The voter that it is about to replace.
+  package var replaces: NodeID?
+  /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
+  package var health: MemberHealth?
 
   /// Makes an observation of a node that has done nothing yet.
   package init(
@@ -67,6 +81,7 @@ package struct NodeObservation: Hashable, Sendable {
     age: TimeSpan = .zero
   ) {
     self.id = id
+    instanceID = Int(id.rawValue)
     self.group = group
     self.role = role
     self.state = state
@@ -84,6 +99,10 @@ package struct NodeObservation: Hashable, Sendable {
   package var site: SiteID { placement.site }
   /// Whether its instance has received a notice or a rebalance recommendation.
   package var isLeaving: Bool { revokedAt != nil || rebalanceAt != nil }
+  /// Whether it does the work of its role.
+  package var isServing: Bool { state == .running && !isCatchingUp }
+  /// Whether it can be counted on: neither its provider nor the policy is about to end it.
+  package var isStaying: Bool { !isLeaving && !isDismissed }
   /// The busier of its CPU and its network card, in 0 ... 1.
   package var busyRatio: Double { max(cpuBusyRatio, egressBusyRatio) }
   /// Its role in the fleet; nil for a member of the group.
@@ -93,6 +112,22 @@ package struct NodeObservation: Hashable, Sendable {
     case .secretary: .secretary
     case .observer: .observer
     }
+  }
+}
+
+/// A member as its leader sees it.
+package struct MemberHealth: Hashable, Sendable {
+  /// False once it has been silent for the longest election timeout. All members are silent while nobody leads.
+  package var isHealthy: Bool
+  /// How many entries of the leader's log it is missing; nil while nobody leads.
+  package var lag: Int?
+  /// For how long it has been silent; zero while it replies.
+  package var lastContact: TimeSpan
+
+  package init(isHealthy: Bool, lag: Int?, lastContact: TimeSpan) {
+    self.isHealthy = isHealthy
+    self.lag = lag
+    self.lastContact = lastContact
   }
 }
 
@@ -110,6 +145,10 @@ package struct GroupObservation: Hashable, Sendable {
   package var joining: [NodeID] = []
   /// Members whose removal is in progress.
   package var removing: [NodeID] = []
+  /// How many more voters may fail before the quorum is lost.
+  package var failureTolerance = 0
+  /// The size of the state that a new node fetches.
+  package var stateBytes = 0
 
   /// Makes an observation.
   package init(id: GroupID, voters: [NodeID], leader: NodeID?, isChangePending: Bool = false) {

@@ -2,9 +2,11 @@ import Raft
 import RaftBase
 import RaftEmulation
 
-/// All that a policy is told at the end of an epoch. The same in every world.
+/// All that a policy is told for one decision. The same in every world.
+///
+/// Between epochs, loads and busy ratios are those of the last complete epoch.
 package struct Observation: Hashable, Sendable {
-  /// The number of the epoch that just ended, from 0.
+  /// The number of the epoch that just ended or is in progress, from 0.
   package var epoch: Int
   /// Time since the start of the run.
   package var at: Instant
@@ -30,6 +32,23 @@ package struct Observation: Hashable, Sendable {
   package var serviceLevel: ServiceLevel
   /// What no policy may exceed.
   package var limits: Limits
+  /// How many decisions came before this one.
+  package var decision = 0
+  /// The event that woke the policy; nil at the end of an epoch.
+  package var trigger: PolicyEvent.Kind?
+  /// What happened since the previous decision, oldest first.
+  package var events: [PolicyEvent] = []
+  /// The actions that ended since the previous decision.
+  package var outcomes: [ActionOutcome] = []
+  /// The spec's `policy.params`.
+  package var parameters: [JSONValue.Member] = []
+  /// What instances were billed for so far.
+  package var spentOnInstances = Money.zero
+  /// What data between sites and zones was billed for so far.
+  package var spentOnTransfer = Money.zero
+  package var provider = ProviderTimes()
+  /// Whether a site's voters and learners share its reads with its observers.
+  package var membersServeReads = true
 
   /// Makes an observation; nodes, groups, sites and offers are put in order.
   package init(

@@ -1,3 +1,4 @@
+import Raft
 import RaftBase
 import RaftEmulation
 
@@ -43,6 +44,10 @@ package struct Offer: Hashable, Sendable {
   package var interruptionsPerHour: Double
   /// Whether voters can be placed there, too, and not only nodes of the fleet.
   package var takesVoters: Bool
+  /// When the pool last rejected a request of this run.
+  package var rejectedAt: Instant?
+  /// The NIC of the instance type; nil when it is unlimited.
+  package var egressBytesPerSecond: Double?
 
   /// Makes an offer.
   package init(

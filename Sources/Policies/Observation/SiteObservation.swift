@@ -40,6 +40,8 @@ package struct SiteObservation: Hashable, Sendable {
   package var reads: OperationObservation
   /// Operations that change something.
   package var writes: OperationObservation
+  /// Its availability zones; empty at a site without zones.
+  package var zones: [String] = []
 
   /// Makes an observation.
   package init(id: SiteID, name: String, reads: OperationObservation, writes: OperationObservation) {

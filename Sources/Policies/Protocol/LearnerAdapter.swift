@@ -10,21 +10,37 @@ package struct LearnerAdapter: MembershipPolicy {
   package init(_ policy: any MembershipPolicy) { self.policy = policy }
 
   package var lookahead: Lookahead { policy.lookahead }
+  package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps }
 
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
+    policy.decide(Self.view(of: observation)).map(Self.translate)
+  }
+
+  package mutating func react(to observation: Observation) -> [ProposedAction] {
+    policy.react(to: Self.view(of: observation)).map(Self.translate)
+  }
+
+  private static func view(of observation: Observation) -> Observation {
     var view = observation
     view.limits.fleetRoles = [.observer]
     let inTransit = Set(observation.groups.flatMap { $0.joining + $0.removing })
-    for index in view.nodes.indices where view.nodes[index].role == .learner {
-      if !inTransit.contains(view.nodes[index].id) { view.nodes[index].role = .observer }
+    for (index, node) in view.nodes.enumerated() where node.role == .learner {
+      if !inTransit.contains(node.id), node.reason != VoterKeeper.standbyTag { view.nodes[index].role = .observer }
     }
-    return policy.decide(view).map { proposal in
-      switch proposal.action {
-      case .hire(.observer, let group, let at):
-        ProposedAction(.addLearner(group: group, at: at), because: proposal.reason)
-      case .dismiss(let node): ProposedAction(.removeLearner(node), because: proposal.reason)
-      default: proposal
-      }
+    for index in view.events.indices where view.events[index].role == .learner { view.events[index].role = .observer }
+    for (index, outcome) in view.outcomes.enumerated() where outcome.proposal.reason != VoterKeeper.standbyTag {
+      guard case .addLearner(let group, let at) = outcome.proposal.action else { continue }
+      view.outcomes[index].proposal.action = .hire(.observer, group: group, at: at)
+    }
+    return view
+  }
+
+  private static func translate(_ proposal: ProposedAction) -> ProposedAction {
+    switch proposal.action {
+    case .hire(.observer, let group, let at):
+      ProposedAction(.addLearner(group: group, at: at), because: proposal.reason)
+    case .dismiss(let node): ProposedAction(.removeLearner(node), because: proposal.reason)
+    default: proposal
     }
   }
 }

@@ -15,12 +15,11 @@ package protocol MembershipPolicy {
   /// What should change now, most wanted first.
   mutating func decide(_ observation: Observation) -> [ProposedAction]
 
-  /// Whether ``reviewMembers(_:)`` is called; not unless the policy says so.
-  var reviewsMembers: Bool { get }
+  /// The events for which ``react(to:)`` is called; none unless the policy says so.
+  var wakeUps: Set<PolicyEvent.Kind> { get }
 
-  /// What should change before the epoch ends. Called at the start, after a notice or revocation of a member, and after
-  /// a membership change.
-  mutating func reviewMembers(_ observation: Observation) -> [ProposedAction]
+  /// What should change before the epoch ends. Events that coincide with the end of an epoch go to ``decide(_:)``.
+  mutating func react(to observation: Observation) -> [ProposedAction]
 
   /// What went wrong inside the policy since the last call; a policy written in Swift has nothing to tell.
   mutating func takeFaults() -> [PolicyFault]
@@ -30,9 +29,9 @@ extension MembershipPolicy {
   /// None.
   package var lookahead: Lookahead { .epochs(0) }
 
-  package var reviewsMembers: Bool { false }
+  package var wakeUps: Set<PolicyEvent.Kind> { [] }
 
-  package mutating func reviewMembers(_ observation: Observation) -> [ProposedAction] { [] }
+  package mutating func react(to observation: Observation) -> [ProposedAction] { [] }
 
   /// Nothing.
   package mutating func takeFaults() -> [PolicyFault] { [] }

@@ -16,12 +16,15 @@ package enum ShippedPolicy: Hashable, Sendable {
   case followLoad(FollowLoadPolicy.Settings)
   /// Whole groups at all sites.
   case multiRaft(MultiRaftPolicy.Settings)
+  /// One that takes its settings from `policy.params`.
+  case tunable(TunablePolicy, PolicyParameters)
 
   /// All of them with their default settings, in the order in which they are listed.
-  package static let all: [ShippedPolicy] = [
-    .fixed(.init()), .reactive(.init()), .budget(.init()), .peek(.init()), .predictive(.init()),
-    .spotDiversified(.init()), .followLoad(.init()), .multiRaft(.init()),
-  ]
+  package static let all: [ShippedPolicy] =
+    [
+      .fixed(.init()), .reactive(.init()), .budget(.init()), .peek(.init()), .predictive(.init()),
+      .spotDiversified(.init()), .followLoad(.init()), .multiRaft(.init()),
+    ] + TunablePolicy.allCases.map { .tunable($0, PolicyParameters()) }
 
   /// The name that specs use.
   package var name: String {
@@ -34,6 +37,7 @@ package enum ShippedPolicy: Hashable, Sendable {
     case .spotDiversified: "spot-diversified"
     case .followLoad: "follow-load"
     case .multiRaft: "multi-raft"
+    case .tunable(let policy, _): policy.rawValue
     }
   }
 
@@ -43,11 +47,12 @@ package enum ShippedPolicy: Hashable, Sendable {
     case .fixed: "keeps a fixed fleet up: replaces what was revoked, and voters that lost their instances"
     case .reactive: "a secretary for a busy leader, an observer for busy servers of reads; dismisses with hysteresis"
     case .budget: "the most predicted goodput for what an epoch may cost, greedy by gain over price"
-    case .peek: "as budget, but knows the loads and prices of the next k epochs; all of the run is the oracle"
+    case .peek: "as budget, but knows the loads and prices of the next k epochs; a heuristic, not a bound"
     case .predictive: "as budget, for a load forecast by an exponential average or Holt-Winters smoothing"
     case .spotDiversified: "sizes the fleet by load and spreads it over pools by price and interruption rate"
     case .followLoad: "moves leadership to the site that most writes come from, with hysteresis"
     case .multiRaft: "adds or removes a whole group at all sites"
+    case .tunable(let policy, _): policy.summary
     }
   }
 
@@ -62,6 +67,7 @@ package enum ShippedPolicy: Hashable, Sendable {
     case .spotDiversified(let settings): SpotDiversifiedPolicy(settings)
     case .followLoad(let settings): FollowLoadPolicy(settings)
     case .multiRaft(let settings): MultiRaftPolicy(settings)
+    case .tunable(let policy, let parameters): policy.makePolicy(parameters)
     }
   }
 }

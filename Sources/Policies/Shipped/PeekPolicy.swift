@@ -3,7 +3,7 @@
 /// * `k = 0` takes the next epoch to be like the last one: the myopic choice.
 /// * `k = 1` knows the next epoch.
 /// * A larger `k` also moves money: the share of ``Budget/remaining`` that falls to the known epochs goes to those of
-///   them in which it buys most. All of the run is the oracle: the best that the greedy rule can do.
+///   them in which it buys most. It stays a greedy heuristic, and is no bound on what other policies can do.
 ///
 /// Revocations are not foreseen, and capacities are those estimated from the last epoch.
 package struct PeekPolicy: MembershipPolicy {

@@ -57,10 +57,16 @@ package struct StaticPolicy: MembershipPolicy {
     return actions + reviewMembers(observation)
   }
 
-  package var reviewsMembers: Bool { true }
+  package var wakeUps: Set<PolicyEvent.Kind> { [.start, .notice, .rebalance, .termination, .membershipChange] }
+
+  /// Only members are replaced before the epoch ends.
+  package mutating func react(to observation: Observation) -> [ProposedAction] {
+    let isDue = observation.events.contains { $0.concernsMember || $0.kind == .start || $0.kind == .membershipChange }
+    return isDue ? reviewMembers(observation) : []
+  }
 
   /// Replaces voters and learners that are lost or about to be.
-  package mutating func reviewMembers(_ observation: Observation) -> [ProposedAction] {
+  private mutating func reviewMembers(_ observation: Observation) -> [ProposedAction] {
     var actions = missingLearners(observation)
     guard settings.replacesVoters else { return actions }
     for node in observation.nodes where node.role == .voter {

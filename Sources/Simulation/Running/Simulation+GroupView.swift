@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 import RaftServer
 
 extension Simulation {
@@ -10,5 +11,10 @@ extension Simulation {
       view.reports[member] = GroupView.Report(of: node(member))
     }
     return view
+  }
+
+  /// The size of a snapshot of a running member's state, with the keys that were inserted in skipped time.
+  package func stateBytes(of node: NodeID) -> Int {
+    store(of: node).estimatedSnapshotBytes + Int(groups[group(of: node).slot].skipped.insertedBytes)
   }
 }

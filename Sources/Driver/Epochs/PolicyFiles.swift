@@ -1,0 +1,57 @@
+import Glibc
+import RaftBase
+
+/// The files of a run directory that show what a policy saw, replied and printed. Each is created at its first line.
+package final class PolicyFiles {
+  private enum File: String, CaseIterable {
+    case observations = "observations.jsonl"
+    case replies = "replies.jsonl"
+    case errors = "policy.log"
+
+    var limit: Int { self == .errors ? 16 << 20 : 256 << 20 }
+  }
+
+  /// Why a file is incomplete.
+  private(set) var problem: String?
+  private let directory: String
+  private var descriptors: [File: Int32] = [:]
+  private var sizes: [File: Int] = [:]
+  private var stopped: Set<File> = []
+  /// The heading for the next bytes of standard error.
+  private var heading: String?
+
+  init(directory: String) { self.directory = directory }
+
+  deinit { for descriptor in descriptors.values { close(descriptor) } }
+
+  /// Removes the files of an earlier run.
+  package static func remove(from directory: String) {
+    for file in File.allCases { unlink("\(directory)/\(file.rawValue)") }
+  }
+
+  func beginDecision(_ number: Int, atSeconds seconds: Double) { heading = "--- decision \(number) at \(seconds) s\n" }
+
+  func recordObservation(_ line: [UInt8]) { append(line + [UInt8(ascii: "\n")], to: .observations) }
+
+  func recordReply(_ line: [UInt8]) {
+    if !stopped.contains(.observations) { append(line + [UInt8(ascii: "\n")], to: .replies) }
+  }
+
+  func recordErrors(_ bytes: ArraySlice<UInt8>) { append(Array((heading.take() ?? "").utf8) + bytes, to: .errors) }
+
+  private func append(_ bytes: [UInt8], to file: File) {
+    guard !stopped.contains(file) else { return }
+    sizes[file, default: 0] += bytes.count
+    guard sizes[file, default: 0] <= file.limit else { return stop(file, "it reached \(file.limit >> 20) MiB") }
+    let path = "\(directory)/\(file.rawValue)"
+    let descriptor = descriptors[file] ?? open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
+    guard descriptor >= 0 else { return stop(file, "\(SystemError(path))") }
+    descriptors[file] = descriptor
+    do { try bytes.withUnsafeBytes { try Descriptor.writeAll(descriptor, $0) } } catch { stop(file, "\(error)") }
+  }
+
+  private func stop(_ file: File, _ reason: String) {
+    stopped.insert(file)
+    problem = problem ?? "\(file.rawValue) is incomplete: \(reason)"
+  }
+}

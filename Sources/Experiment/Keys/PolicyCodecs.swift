@@ -1,0 +1,97 @@
+import Foundation
+import RaftBase
+import RaftPolicies
+
+/// The values of `policy.params`, `policy.wake` and `policy.command`.
+enum PolicyCodecs {
+  static let parameters = Codec<[JSONValue.Member]>(
+    type: "a mapping",
+    read: { node, key, reading in
+      guard node.entries != nil else {
+        reading.refuse(key, at: node.place, "found \(node.found), expected a mapping such as {target: 0.6}")
+        return nil
+      }
+      guard case .object(let members) = json(node, key, reading) else { return nil }
+      return members
+    }, write: { $0.isEmpty ? nil : node(.object($0)) })
+
+  private static func json(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> JSONValue? {
+    reading.note(key, at: node.place)
+    switch node.content {
+    case .scalar where node.isEmpty:
+      reading.refuse(key, at: node.place, "found nothing, expected a value")
+      return nil
+    case .scalar(let text, _):
+      // Quotes do not count: a spec is written to the run directory without them, and must mean the same there.
+      var reader = JSONReader(strict: ArraySlice(text.utf8))
+      let value = try? reader.value()
+      switch value {
+      case .number, .bool: return reader.peek() == nil ? value : .string(text)
+      default: return .string(text)
+      }
+    case .sequence(let items):
+      let values = items.enumerated().compactMap { json($1, "\(key)[\($0)]", reading) }
+      return values.count == items.count ? .array(values) : nil
+    case .mapping(let entries):
+      let members = entries.compactMap { entry in
+        json(entry.value, "\(key).\(entry.key)", reading).map { JSONValue.Member(key: entry.key, value: $0) }
+      }
+      return members.count == entries.count ? .object(members) : nil
+    }
+  }
+
+  private static func node(_ value: JSONValue) -> SpecNode {
+    switch value {
+    case .null: .text("")
+    case .bool(let flag): .text("\(flag)")
+    case .number(let number): .text(number.description)
+    case .string(let text): SpecNode(content: .scalar(text, isPlain: false), place: SpecNode.nowhere)
+    case .array(let values): .list(values.map(node))
+    case .object(let members): .mapping(members.map { ($0.key, node($0.value)) })
+    }
+  }
+
+  /// Whether a built-in policy takes all of these parameters; the first that is wrong is reported.
+  static func validate(_ members: [JSONValue.Member], for policy: TunablePolicy, _ key: String, _ reading: SpecReading)
+    -> Bool
+  {
+    let names = policy.parameters.map(\.name)
+    for member in members {
+      let key = "\(key).\(member.key)"
+      guard let parameter = policy.parameters.first(where: { $0.name == member.key }) else {
+        reading.refuse(
+          key,
+          "found a parameter that \(policy.rawValue) does not take, expected one of \(names.joined(separator: ", "))"
+            + ProblemPhrases.suggestion(for: member.key, among: names))
+        return false
+      }
+      if let expected = parameter.expectation(insteadOf: member.value) {
+        reading.refuse(key, "found \(member.value.sketch), expected \(expected)")
+        return false
+      }
+    }
+    return true
+  }
+
+  static let wakeUps: Codec<Set<PolicyEvent.Kind>> = {
+    let (kind, all) = (Codec<PolicyEvent.Kind>.words(), PolicyEvent.Kind.allCases)
+    let list = kind.list("", of: "events, or all", allowsEmpty: true)
+    return Codec(
+      type: "`all`, or a list of \(kind.type)",
+      read: { node, key, reading in node.text == "all" ? Set(all) : list.read(node, key, reading).map(Set.init) },
+      write: { kinds in kinds.isEmpty ? nil : list.write(all.filter(kinds.contains)) })
+  }()
+
+  /// Makes the words absolute that name a file beside the spec and none in the working directory. A program's bare name is
+  /// left to the search path.
+  static func resolve(_ command: [String], besideSpec spec: String) -> [String] {
+    let folder = URL(fileURLWithPath: spec).deletingLastPathComponent()
+    return command.enumerated().map { index, word in
+      guard index > 0 || word.contains("/"), !FileManager.default.fileExists(atPath: word) else { return word }
+      let path = folder.appendingPathComponent(word).path
+      var isDirectory: ObjCBool = false
+      let isFile = FileManager.default.fileExists(atPath: path, isDirectory: &isDirectory) && !isDirectory.boolValue
+      return isFile && !word.hasPrefix("/") ? path : word
+    }
+  }
+}

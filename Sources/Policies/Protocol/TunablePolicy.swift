@@ -1,0 +1,71 @@
+import Raft
+import RaftBase
+
+/// The built-in policies that take their settings from `policy.params`.
+package enum TunablePolicy: String, Hashable, Sendable, CaseIterable {
+  case onDemand = "on-demand"
+  case targetTracking = "target-tracking"
+  case spotHedge = "spot-hedge"
+  case autopilot
+
+  var summary: String {
+    switch self {
+    case .onDemand: "as target-tracking, with every node on demand"
+    case .targetTracking: "the Kubernetes HPA rule on the cheapest spot pool, with on-demand fallback"
+    case .spotHedge: "SkyServe's SpotHedge: spare spot nodes across zones, and on-demand nodes while any is missing"
+    case .autopilot: "as target-tracking, and replaces unhealthy voters as Consul's Autopilot does"
+    }
+  }
+
+  /// The keys of `policy.params` that it takes.
+  package var parameters: [PolicyParameter] {
+    switch self {
+    case .onDemand: [.target, .minimum, .fanOut, .tolerance, .stabilization]
+    case .targetTracking: [.target, .minimum, .fanOut, .tolerance, .stabilization, .retry, .voters]
+    case .spotHedge: [.target, .minimum, .fanOut, .extra, .baseOnDemand, .upscale, .downscale, .retry, .voters]
+    case .autopilot: Self.targetTracking.parameters + [.lastContact, .standby]
+    }
+  }
+
+  func makePolicy(_ values: PolicyParameters) -> any MembershipPolicy {
+    let market = self == .onDemand ? .onDemand : VoterMarket(rawValue: values.word(.voters)) ?? .keep
+    var keeper = VoterKeeper(market: market, retry: values.span(.retry))
+    if self == .autopilot {
+      (keeper.lastContact, keeper.standbys) = (values.span(.lastContact), values.count(.standby))
+    }
+    let fleet: any MembershipPolicy =
+      switch self {
+      case .onDemand: TargetTrackingPolicy(values, market: .onDemand)
+      case .targetTracking, .autopilot: TargetTrackingPolicy(values, market: .spot)
+      case .spotHedge: SpotHedgePolicy(values)
+      }
+    return ManagedVoters(fleet, keeper: keeper)
+  }
+}
+
+extension PolicyParameter {
+  /// The utilisation to size for.
+  static let target = PolicyParameter("target", .number(0.05...1, default: 0.7))
+  /// The fewest observers per site.
+  static let minimum = PolicyParameter("minimum", .count(0...64, default: 0))
+  /// A site with so many followers and observers has a secretary.
+  static let fanOut = PolicyParameter("fan_out", .count(2...1_000, default: 8))
+  /// The relative deviation from the target that causes no scaling.
+  static let tolerance = PolicyParameter("tolerance", .number(0...1, default: 0.1))
+  /// Scaling in uses the highest recommendation of this window.
+  static let stabilization = seconds("stabilization", default: 300)
+  /// How long a pool is avoided after a rejection or revocation.
+  static let retry = seconds("retry", default: 300)
+  static let voters = PolicyParameter("voters", .word(VoterMarket.allCases.map(\.rawValue)))
+  /// Spare spot observers at each site that needs any.
+  static let extra = PolicyParameter("extra", .count(0...16, default: 1))
+  /// Observers per site that are always on demand.
+  static let baseOnDemand = PolicyParameter("base_on_demand", .count(0...16, default: 0))
+  /// How long the load must stay high, or low, before the fleet is resized.
+  static let upscale = seconds("upscale", default: 0)
+  static let downscale = seconds("downscale", default: 300)
+  /// How long a voter may be silent before it is replaced.
+  static let lastContact = seconds("last_contact", default: 0)
+  /// Learners that wait to be promoted in place of a failed voter.
+  static let standby = PolicyParameter("standby", .count(0...4, default: 0))
+}
