@@ -1,0 +1,41 @@
+# The cheapest zone costs twice the on-demand price from 65 to 125 min, and every zone more than it from 165 to 205.
+name: price-spike
+duration: 4h
+warmup: 1min
+system: geo-raft
+sites: [us-east-1]
+zones: 3
+group:
+  voters: {us-east-1: 3}
+  heartbeat: 500ms
+  election_timeout: [2s, 4s]
+  relay: {timeout: 950ms}
+  snapshot_chunk: 4KiB
+  max_batch_bytes: 8KiB
+  max_inflight_bytes: 32KiB
+  snapshot_every: 20
+  keep_entries: 20
+resources: {preset: m5.large, egress: 700kbps}
+fleet: {instance: c5.large, drain: 5s}
+spot:
+  start_up: 30s
+  boot: 60s
+  revocation: {model: preset, name: bathtub-gcp-2019}
+  pools:
+    - zone: us-east-1a
+      instance: c5.large
+      price: {model: recorded, steps: [[0s, 0.033], [65min, 0.17], [125min, 0.033], [165min, 0.13], [205min, 0.033]]}
+    - {zone: us-east-1b, instance: c5.large, price: {model: recorded, steps: [[0s, 0.036], [165min, 0.12], [205min, 0.036]]}}
+    - {zone: us-east-1c, instance: c5.large, price: {model: recorded, steps: [[0s, 0.038], [165min, 0.14], [205min, 0.038]]}}
+costs: {provider: gcp, on_demand: 0.085}
+budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+sampling: {epoch: 10min, window: 300ms}
+clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
+workload:
+  - mix: {read: 999, update: 1}
+    trace: loads/plateau.csv
+    value: 4KiB
+    keys: {count: 20}
+    read: local
+slo: {read: 1s, write: 2s}
+record: {latency: none, history: false, windows: 10min}

@@ -1,0 +1,37 @@
+# A tenth of the operations are writes, which fill the NICs of the leader and of the feed sources, and a new node
+# must fetch 8 MB: 47 s of a whole NIC, which is twice as fast as in the other scenarios.
+name: write-heavy
+duration: 3h
+warmup: 1min
+system: geo-raft
+sites: [us-east-1]
+zones: 3
+group:
+  voters: {us-east-1: 3}
+  heartbeat: 500ms
+  election_timeout: [2s, 4s]
+  relay: {timeout: 950ms}
+  snapshot_chunk: 4KiB
+  max_batch_bytes: 8KiB
+  max_inflight_bytes: 64KiB
+  snapshot_every: 20
+  keep_entries: 20
+resources: {preset: m5.large, egress: 1400kbps}
+fleet: {instance: c5.large, drain: 5s}
+spot:
+  start_up: 30s
+  boot: 60s
+  price: {model: generated}
+  revocation: {model: preset, name: bathtub-gcp-2019}
+costs: {provider: gcp, on_demand: 0.085}
+budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+sampling: {epoch: 10min, window: 300ms}
+clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
+workload:
+  - mix: {read: 9, update: 1}
+    trace: loads/writes.csv
+    value: 4KiB
+    keys: {count: 2000}
+    read: local
+slo: {read: 1s, write: 2s}
+record: {latency: none, history: false, windows: 10min}
