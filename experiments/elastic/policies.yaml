@@ -1,5 +1,5 @@
 # Which policy is worth its money: all that ship, and one that is a command, over the same two days of load and in the
-# same spot markets; once with local and once with linearizable reads. `make policies` makes the table and the figure.
+# same spot markets; once with local and once with linearizable reads. To rank policies, use `eraft evaluate`.
 #
 # Values are of 32 KiB, so that the network card is what is scarce: a t3.medium sends some 970 of them per second, and
 # the noon of 1300 reads per second and site needs two machines that the night does not. A policy that hires too late

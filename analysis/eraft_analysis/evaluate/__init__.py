@@ -1,0 +1,1 @@
+"""`eraft evaluate`: scores policies on the benchmark suite, against the baselines and a lower bound."""

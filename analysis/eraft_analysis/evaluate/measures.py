@@ -1,0 +1,90 @@
+"""What the benchmark keeps of a run. Results are plain JSON, so that they can be cached."""
+
+from __future__ import annotations
+
+import csv
+import json
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TypedDict
+
+_VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
+#: The most decisions of a run that the report lists.
+MOST_DECISIONS = 100
+
+
+class Result(TypedDict):
+    """One run. Times are seconds."""
+
+    verdict: str
+    #: Why the policy failed, each time that it did.
+    faults: list[str]
+    cost_usd: float
+    within_slo_ratio: float
+    unavailable_s: float
+    no_spare_voter_s: float
+    churn_per_h: float
+    #: Start, end, market and who ended it.
+    instances: list[tuple[float, float, str, str]]
+    #: Start, end and share within the SLO.
+    epochs: list[tuple[float, float, float]]
+    #: Time, action, target, reason and outcome.
+    decisions: list[tuple[float, str, str, str, str]]
+    #: Time, site, zone, instance type, market and USD per hour.
+    prices: list[tuple[float, str, str, str, str, float]]
+
+
+def measure(run: Path, row: dict[str, str]) -> Result:
+    """Read a run directory, given its row of `sweep.csv`."""
+    summary = json.loads((run / "manifest.json").read_text(encoding="utf-8"))["summary"]
+    bill = [line for line in table(run / "cost.csv") if line["kind"] == "instance" and line["start_s"]]
+    actions = table(run / "actions.csv")
+    # A revoked voter stays in the configuration, so membership.csv has no row for its loss.
+    revocations = [{**line, "change": "revoke"} for line in table(run / "revocations.csv")]
+    membership = sorted([*table(run / "membership.csv"), *revocations], key=lambda line: float(line["at_s"]))
+    return Result(
+        verdict=row["verdict"],
+        faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
+        cost_usd=float(row["cost_usd"]),
+        within_slo_ratio=float(row["within_slo_ratio"]),
+        unavailable_s=float(row["unavailable_ms"]) / 1000,
+        no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
+        churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
+        instances=[(float(line["start_s"]), float(line["end_s"]), line["market"], line["ended_by"]) for line in bill],
+        epochs=[
+            (float(epoch["start_s"]), float(epoch["end_s"]), int(epoch["good"]) / int(epoch["offered"]))
+            for epoch in table(run / "epochs.csv")
+            if int(epoch["offered"])
+        ],
+        decisions=[
+            (float(action["at_s"]), action["action"], action["target"], action["reason"], action["outcome"])
+            for action in actions[:MOST_DECISIONS]
+        ],
+        prices=[
+            (float(p["at_s"]), p["site"], p["zone"], p["instance"], p["market"], float(p["price_per_hour_usd"]))
+            for p in table(run / "prices.csv")
+        ],
+    )
+
+
+def time_without_spare_voter(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
+    """The time in which at most a bare majority of the configured voters had their instances."""
+    voters: set[str] = set()
+    lost: set[str] = set()
+    total = 0.0
+    for row, until in zip(membership, [*(float(row["at_s"]) for row in membership[1:]), end], strict=True):
+        if row["change"] == "revoke":
+            lost.add(row["node"])
+        elif row["change"] != "remove" and row["role"] in _VOTING:
+            voters.add(row["node"])
+        else:
+            voters.discard(row["node"])
+        if len(voters - lost) <= len(voters) // 2 + 1:
+            total += max(0.0, min(until, end) - max(float(row["at_s"]), start))
+    return total
+
+
+def table(path: Path) -> list[dict[str, str]]:
+    """The rows of a CSV file."""
+    with path.open(encoding="utf-8", newline="") as file:
+        return list(csv.DictReader(file))

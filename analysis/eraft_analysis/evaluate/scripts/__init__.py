@@ -1,0 +1,1 @@
+"""The policies that the benchmark itself runs, as commands."""

@@ -1,0 +1,268 @@
+"""What a policy sees. Attributes have the names of the protocol's keys, including keys newer than these annotations."""
+
+from __future__ import annotations
+
+from typing import Any, ClassVar, Literal
+
+Role = Literal["voter", "learner", "secretary", "observer"]
+Market = Literal["on-demand", "spot"]
+Trigger = Literal[
+    "epoch",
+    "start",
+    "notice",
+    "rebalance",
+    "termination",
+    "ready",
+    "rejection",
+    "leader-change",
+    "membership-change",
+    "voter-unhealthy",
+]
+
+
+class Record:
+    """A JSON object whose keys are attributes."""
+
+    _nested: ClassVar[dict[str, type[Record]]] = {}
+
+    def __init__(self, fields: dict[str, Any]) -> None:
+        """Wrap a decoded object and the objects in it."""
+        self.__dict__.update(fields)
+        for key, kind in self._nested.items():
+            if (value := fields.get(key)) is not None:
+                self.__dict__[key] = [kind(item) for item in value] if isinstance(value, list) else kind(value)
+
+    def __repr__(self) -> str:
+        """Show every field, for the debugger."""
+        return f"{type(self).__name__}({', '.join(f'{key}={value!r}' for key, value in vars(self).items())})"
+
+
+class Traffic(Record):
+    """The reads or the writes of a site in the last complete epoch."""
+
+    offered_per_second: float
+    ok_per_second: float
+    failed_per_second: float
+    goodput_per_second: float
+    p50_ms: float | None
+    p95_ms: float | None
+
+
+class Site(Record):
+    """A region and the load of its clients."""
+
+    _nested: ClassVar = {"reads": Traffic, "writes": Traffic}
+    name: str
+    zones: list[str]
+    reads: Traffic
+    writes: Traffic
+
+
+class Node(Record):
+    """A node and its instance. `id` changes at boot; `instance_id` does not."""
+
+    id: int
+    instance_id: int
+    group: int
+    role: Role
+    state: Literal["starting", "running", "down"]
+    serving: bool
+    dismissed: bool
+    leader: bool
+    site: str
+    zone: str | None
+    instance: str
+    market: Market
+    microusd_per_hour: int
+    cpu_busy_ratio: float
+    egress_busy_ratio: float
+    egress_bytes_per_second: float
+    reads_per_second: float
+    age_seconds: float
+    revoked_at_seconds: float | None
+    rebalance_at_seconds: float | None
+    reason: str
+    replaces: int | None
+    ready_after_seconds: float | None
+    healthy: bool | None
+    lag_entries: int | None
+    last_contact_seconds: float | None
+
+    @property
+    def utilisation(self) -> float:
+        """The higher of its CPU and NIC busy ratios."""
+        return max(self.cpu_busy_ratio, self.egress_busy_ratio)
+
+    @property
+    def leaving(self) -> bool:
+        """Whether it is dismissed, or has a notice or a rebalance recommendation."""
+        return self.dismissed or self.revoked_at_seconds is not None or self.rebalance_at_seconds is not None
+
+
+class Group(Record):
+    """A Raft group. `voters` includes those that lost their instances."""
+
+    id: int
+    voters: list[int]
+    leader: int | None
+    change_pending: bool
+    joining: list[int]
+    removing: list[int]
+    failure_tolerance: int
+    state_bytes: int
+
+
+class Offer(Record):
+    """A pool in one market."""
+
+    site: str
+    zone: str | None
+    instance: str
+    market: Market
+    microusd_per_hour: int
+    interruptions_per_hour: float
+    takes_voters: bool
+    rejected_at_seconds: float | None
+    egress_bytes_per_second: float | None
+
+
+class Event(Record):
+    """Something that happened since the previous decision."""
+
+    kind: Trigger
+    at_seconds: float
+    node: int | None
+    instance_id: int | None
+    role: Role | None
+    site: str | None
+    zone: str | None
+    instance: str | None
+    market: Market | None
+    detail: str | None
+
+
+class Outcome(Record):
+    """The result of an earlier action. It also has that action's own keys."""
+
+    action: str
+    reason: str
+    requested_at_seconds: float
+    outcome: Literal["done", "skipped", "refused"]
+    refusal: str | None
+
+
+class Load(Record):
+    """The future load of a site."""
+
+    site: str
+    reads_per_second: float
+    writes_per_second: float
+
+
+class Forecast(Record):
+    """A future epoch; only with `policy.horizon`."""
+
+    _nested: ClassVar = {"loads": Load, "offers": Offer}
+    loads: list[Load]
+    offers: list[Offer]
+
+
+class Budget(Record):
+    """The spending limits."""
+
+    epoch_microusd: int | None
+    remaining_microusd: int | None
+    epochs_left: int
+
+
+class Spent(Record):
+    """The bill so far."""
+
+    instances_microusd: int
+    transfer_microusd: int
+
+
+class Provider(Record):
+    """The delays of an instance's life cycle."""
+
+    start_up_seconds: float
+    boot_seconds: float
+    notice_seconds: float | None
+
+
+class SLO(Record):
+    """The latencies within which an operation is good."""
+
+    read_ms: float | None
+    write_ms: float | None
+
+
+class Limits(Record):
+    """What the engine allows."""
+
+    instances_per_site: int
+    instances: int
+    voters_per_group: int
+    most_voters_per_group: int
+    new_group_sites: list[str]
+    groups: int
+    fleet_roles: list[Role]
+
+
+class Observation(Record):
+    """The input of one decision."""
+
+    _nested: ClassVar = {
+        "sites": Site,
+        "nodes": Node,
+        "groups": Group,
+        "offers": Offer,
+        "events": Event,
+        "outcomes": Outcome,
+        "forecasts": Forecast,
+        "budget": Budget,
+        "spent": Spent,
+        "provider": Provider,
+        "slo": SLO,
+        "limits": Limits,
+    }
+    decision: int
+    trigger: Trigger
+    epoch: int
+    at_seconds: float
+    epoch_seconds: float
+    system: str
+    params: dict[str, Any]
+    sites: list[Site]
+    nodes: list[Node]
+    groups: list[Group]
+    group_change_pending: bool
+    members_serve_reads: bool
+    offers: list[Offer]
+    events: list[Event]
+    outcomes: list[Outcome]
+    forecasts: list[Forecast]
+    budget: Budget
+    spent: Spent
+    provider: Provider
+    slo: SLO
+    limits: Limits
+
+    def replicas(self, site: Site) -> list[Node]:
+        """The nodes that serve a site's reads or soon will: not secretaries, and not those that are down or leaving."""
+        return [
+            node
+            for node in self.nodes
+            if node.site == site.name and node.role != "secretary" and node.state != "down" and not node.leaving
+        ]
+
+    def cheapest(self, site: Site, market: Market | None = None, retry_seconds: float = 300) -> Offer | None:
+        """The cheapest offer at a site, apart from pools that rejected a request within `retry_seconds`."""
+        offers = [
+            offer
+            for offer in self.offers
+            if offer.site == site.name
+            and market in (None, offer.market)
+            and (offer.rejected_at_seconds is None or self.at_seconds - offer.rejected_at_seconds >= retry_seconds)
+        ]
+        return min(offers, key=lambda offer: offer.microusd_per_hour, default=None)

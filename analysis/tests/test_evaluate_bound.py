@@ -1,0 +1,81 @@
+"""The MILP, against cases that can be solved by hand and against enumerated schedules."""
+
+import itertools
+import random
+from dataclasses import replace
+
+import pytest
+from benchmark import ERAFT, SUITE, needs_program
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import bound
+from eraft_analysis.evaluate.bound import Problem, Slot, solve
+from eraft_analysis.evaluate.suite import resolve
+
+HOUR = 3600
+
+
+def one_site(loads, spot=1.0, **changes):
+    """Hours of these loads; a node serves 10/s, and the one voter costs 3 USD per hour."""
+    slots = [Slot(i * HOUR, (i + 1) * HOUR, [load], [spot], [3.0]) for i, load in enumerate(loads)]
+    return replace(Problem(["a"], slots, 10, 1.0, [1], True, 0.0, 1.0), **changes)
+
+
+@pytest.mark.parametrize(
+    ("problem", "expected"),
+    [
+        (one_site([5]), 3),
+        (one_site([25]), 5),
+        (one_site([25], spot=None), 9),
+        (one_site([25], spot=4.0), 9),
+        (one_site([25], are_voters_on_demand=False), 3),
+        (one_site([40], read_share=0.5), 4),
+        # The third node serves 5/s, so missing 2.5/s saves half of its time.
+        (one_site([25], slo_share=0.9), 4.5),
+        (one_site([25, 5, 25], start_seconds=HOUR / 4), 13 + 4 / 4),
+    ],
+)
+def test_cases_solved_by_hand(problem, expected):
+    assert solve(problem).bound_usd == pytest.approx(expected, rel=2e-3)
+
+
+def test_members_serve_other_sites_and_observers_do_not():
+    def cost(voters):
+        slots = [Slot(0, HOUR, [0, 20], [0.1, 1.0], [3.0, 3.0])]
+        return solve(Problem(["a", "b"], slots, 10, 1.0, voters, True, 0.0, 1.0)).bound_usd
+
+    assert cost([1, 0]) == pytest.approx(4)
+    assert cost([2, 0]) == pytest.approx(6)
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_no_schedule_beats_the_bound_even_if_it_changes_within_slots(seed):
+    generator = random.Random(seed)
+    loads = [generator.uniform(5, 40) for _ in range(3)]
+    halves = [load for load in loads for _ in range(2)]
+    costs = []
+    for observers in itertools.product(range(4), repeat=6):
+        if sum(min(load, 10 * (1 + n)) for load, n in zip(halves, observers, strict=True)) >= 0.9 * sum(halves):
+            starts = sum(max(0, after - before) for before, after in itertools.pairwise((0, *observers)))
+            costs.append(9 + sum(observers) / 2 + starts * 0.1)
+    found = solve(one_site(loads, slo_share=0.9, start_seconds=360.0)).bound_usd
+    assert 0.9 * min(costs) < found <= min(costs) + 1e-9
+
+
+def test_a_schedule_with_headroom_has_whole_nodes():
+    assert solve(one_site([25, 5]), utilisation=0.5).nodes == [[pytest.approx(5)], [pytest.approx(1)]]
+
+
+@needs_program
+def test_a_drought_begins_when_its_notices_expire():
+    spec = resolve(ERAFT, SUITE / "regional-drought.yaml")
+    prices = [
+        (0, site, f"{site}a", "c5.large", market, 1.0) for site in spec["sites"] for market in ("spot", "on-demand")
+    ]
+    problem = bound.problem(spec, prices, 0.99)
+    dry = [slot for slot in problem.slots if None in slot.spot_price]
+    assert [(slot.start, slot.end, slot.spot_price) for slot in dry] == [(107 * 60, 185 * 60, [1.0, None])]
+    assert problem.capacity == 700_000 / 8 / 4096
+    assert problem.slots[0].load == [0, 0]
+    with pytest.raises(AnalysisError, match=r"the lower bound needs costs\.provider: gcp"):
+        bound.problem({**spec, "costs": {"provider": "aws"}}, prices, 0.99)

@@ -1,0 +1,106 @@
+"""Scores, the report and the options, from made-up results."""
+
+import json
+import tomllib
+
+import pytest
+from benchmark import SUITE, result
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import entrants, report, scoreboard, tuning
+from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.measures import time_without_spare_voter
+from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
+
+SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
+ONE = Suite("1", 0.99, [Scenario("s", SPEC)])
+RUNS = {
+    "safe": [result(10.0), result(20.0), result(30.0)],
+    "reckless": [result(1.0), result(2.0), result(3.0, share=0.98)],
+    "<mine>": [result(9.0), result(18.9), result(28.8)],
+    "lucky": [result(1.0), result(21.0), result(31.0)],
+}
+RESULTS = {("s", name): runs for name, runs in RUNS.items()}
+
+
+def scores():
+    policies = [Entrant(name, {}, name in ("safe", "reckless")) for name in RUNS]
+    return {row.policy: row for row in scoreboard.rows(ONE, policies, RESULTS, {"s": 8.0})}
+
+
+def test_intervals_are_paired_by_seed():
+    mine = scores()["<mine>"]
+    assert (mine.best_baseline, mine.beats_baselines) == ("safe", True)
+    assert mine.cost_difference_usd == pytest.approx(-1.1)
+    assert mine.cost_difference_high_usd == pytest.approx(-1.1 + 4.303 * 0.1 / 3**0.5)
+    assert scores()["safe"].gap_to_bound == 1.5
+
+
+def test_one_bad_seed_misses_the_slo_and_a_lower_mean_is_not_enough():
+    assert scores()["reckless"].within_slo_ratio > 0.99
+    assert not scores()["reckless"].meets_slo
+    assert not scores()["reckless"].beats_baselines
+    assert scores()["lucky"].cost_difference_usd < 0
+    assert not scores()["lucky"].beats_baselines
+
+
+def test_the_report_has_the_frontier_and_escapes_what_policies_say():
+    table = list(scores().values())
+    assert [row.policy for row in report.pareto(table)] == ["reckless", "lucky"]
+    page = report.render(ONE, table, RESULTS, [], [])
+    assert "<script" not in page
+    assert "<mine>" not in page
+    assert "&lt;mine&gt;" in page
+
+
+def test_time_without_a_spare_voter():
+    changes = [(0, "initial", node, "follower") for node in "abc"]
+    changes += [(5, "revoke", "o", "observer"), (10, "revoke", "a", "leader"), (20, "add-learner", "d", "learner")]
+    changes += [(40, "add-voter", "d", "follower"), (45, "remove", "a", "follower"), (90, "revoke", "b", "follower")]
+    rows = [dict(zip(("at_s", "change", "node", "role"), change, strict=True)) for change in changes]
+    assert time_without_spare_voter(rows, 15, 100) == 30 + 10
+
+
+def test_the_suite_is_frozen():
+    manifest = tomllib.loads((SUITE / "suite.toml").read_text())
+    assert manifest["sha256"] == checksum(SUITE), "raise the version in suite.toml, and update its checksum"
+    assert set(manifest["scenarios"]) == {path.stem for path in SUITE.glob("*.yaml")}
+
+
+def test_every_built_in_policy_has_the_best_of_the_same_number_of_trials():
+    for policy in json.loads((SUITE / entrants.FILE).read_text()).values():
+        assert len(policy["trials"]) == sum(count for count, _ in tuning.ROUNDS)
+        best = min(policy["trials"], key=lambda trial: trial["loss"])
+        assert [policy["settings"][key] for key in policy["space"]] == best["values"]
+
+
+def test_the_search_refines_around_the_best(monkeypatch):
+    monkeypatch.setattr(tuning, "losses", lambda _, __, each: [abs(one.settings["x"] - 61) for one in each])
+    assert tuning.tune(None, ONE, Entrant("p", {}), {"x": range(100)})[0]["values"] == [61]
+
+
+def test_policies_of_the_command_line():
+    taken = [Entrant("tuned", {"policy.name": "tuned", "policy.params.a": 1})]
+    command, built_in = entrants.from_options([f"python3 '{__file__}' -v", "tuned"], [], ["a=[2]"], None, taken)
+    assert (command.name, command.settings["policy.command"]) == (
+        "test_evaluate_scoreboard",
+        ["python3", __file__, "-v"],
+    )
+    assert command.settings["policy.params"] == {"a": ["2"]}
+    assert (built_in.name, built_in.settings) == ("tuned-2", {"policy.name": "tuned", "policy.params.a": ["2"]})
+
+
+@pytest.mark.parametrize(
+    ("policies", "names", "params", "message"),
+    [
+        ([""], [], [], "expected a command"),
+        (["a 'b"], [], [], "No closing quotation"),
+        (["a"], ["tuned"], [], "no other policy has"),
+        (["a", "b"], ["c"], [], "one for each"),
+        (["a"], [], ["x"], "KEY=VALUE"),
+        ([], [], ["x=1"], "need a --policy"),
+    ],
+)
+def test_bad_options(policies, names, params, message):
+    with pytest.raises(AnalysisError, match=message):
+        entrants.from_options(policies, names, params, None, [Entrant("tuned", {})])

@@ -1,0 +1,137 @@
+"""`eraft_policy`: the typed API and the Gymnasium environment."""
+
+import inspect
+import json
+import subprocess
+import sys
+import typing
+
+import gymnasium
+import numpy as np
+import pytest
+from benchmark import ERAFT, HEADROOM, ROOT, SUITE, needs_program
+from gymnasium.utils.env_checker import check_env
+
+import eraft_policy
+from eraft_analysis.evaluate.measures import table
+from eraft_policy import Observation, Policy
+from eraft_policy.gym import FleetEnv
+from eraft_policy.observation import Outcome, Record
+
+SPEC = SUITE / "flash-crowd.yaml"
+
+
+class Listener(Policy):
+    wake = ("notice",)
+    limit = 1
+
+    def decide(self, seen):
+        print("thinking")
+        return [{"events": [event.kind for event in seen.events], "limit": self.limit}]
+
+
+def line(trigger, *events, **params):
+    return json.dumps({"trigger": trigger, "events": [{"kind": k} for k in events], "outcomes": [], "params": params})
+
+
+def test_only_subscribed_events_wake_a_policy_and_none_is_lost(capsys):
+    policy = Listener()
+    assert policy.respond(line("ready", "ready", limit=2)) == []
+    assert policy.respond(line("ready", "ready", "notice")) == [{"events": ["ready", "ready", "notice"], "limit": 2}]
+    assert policy.respond(line("epoch")) == [{"events": [], "limit": 2}]
+    assert capsys.readouterr() == ("", "thinking\nthinking\n")
+
+
+def test_an_unknown_parameter_is_an_error():
+    with pytest.raises(SystemExit, match=r"found limt, expected an attribute of Listener: \['limit'\]"):
+        Listener().respond(line("epoch", limt=2))
+
+
+def test_it_needs_only_the_standard_library():
+    subprocess.run([sys.executable, "-S", "-c", "import eraft_policy"], cwd=ROOT / "analysis", check=True)
+
+
+def run(out, *command):
+    policy = json.dumps({"name": "external", "wake": "all", "command": [sys.executable, *command], "timeout": "60s"})
+    subprocess.run([ERAFT, "run", SPEC, f"--set=policy={policy}", f"--out={out}"], check=True, capture_output=True)
+    return out
+
+
+@pytest.fixture(scope="module")
+def recorded_run(tmp_path_factory):
+    return run(tmp_path_factory.mktemp("api") / "run", str(HEADROOM))
+
+
+@needs_program
+def test_the_annotations_are_the_protocol(recorded_run):
+    def check(record):
+        declared = set(typing.get_type_hints(type(record))) - {"_nested"}
+        assert declared <= set(vars(record)) if isinstance(record, Outcome) else declared == set(vars(record))
+        for value in vars(record).values():
+            for item in value if isinstance(value, list) else [value]:
+                if isinstance(item, Record):
+                    check(item)
+
+    for text in (recorded_run / "observations.jsonl").read_text().splitlines()[::5]:
+        check(Observation(json.loads(text)))
+
+
+@needs_program
+def test_a_decision_is_replayed_under_the_debugger(recorded_run):
+    replies = [json.loads(text) for text in (recorded_run / "replies.jsonl").read_text().splitlines()]
+    number = next(index for index, reply in enumerate(replies) if reply and index > 10)
+    command = [sys.executable, HEADROOM, "--replay", recorded_run, "--decision"]
+    output = subprocess.run([*command, str(number)], input="p -seen.decision\nc\n", capture_output=True, text=True)
+    assert f"(Pdb) -{number}\n" in output.stdout
+    repeated = json.loads(output.stdout.rpartition("(Pdb) ")[2])
+    assert [action["reason"] for action in repeated] == [action["reason"] for action in replies[number]]
+    assert subprocess.run([*command, "9999"], capture_output=True).returncode == 2
+
+
+@needs_program
+def test_the_engine_reads_every_action(tmp_path):
+    names = [name for name in eraft_policy.__all__ if inspect.isfunction(getattr(eraft_policy, name))]
+    source = f"""
+import inspect, eraft_policy
+class All(eraft_policy.Policy):
+    def decide(self, seen):
+        values = dict(role="observer", offer=seen.offers[0], node=seen.nodes[0], reason="r", group=0)
+        values["instance"] = "c5.large"
+        for action in [getattr(eraft_policy, name) for name in {names} if seen.decision == 3]:
+            yield action(*(values[key] for key in inspect.signature(action).parameters))
+All().run()
+"""
+    (tmp_path / "every.py").write_text(source)
+    actions = table(run(tmp_path / "run", str(tmp_path / "every.py")) / "actions.csv")
+    assert [action["action"] for action in actions] == [name.replace("_", "-") for name in names]
+
+
+@needs_program
+def test_the_environment_passes_check_env():
+    with FleetEnv(SPEC, ERAFT) as env:
+        check_env(env, skip_render_check=True)
+
+
+@needs_program
+def test_the_return_is_the_bill_and_the_misses():
+    def episode(action, usd_per_miss):
+        with FleetEnv(SUITE / "price-spike.yaml", ERAFT, ["duration=80min"], usd_per_miss=usd_per_miss) as env:
+            env.reset(seed=101)
+            rewards, is_over = [], False
+            while not is_over:
+                _, reward, is_over, _, _ = env.step(np.array(action))
+                rewards.append(reward)
+            with pytest.raises(gymnasium.error.ResetNeeded):
+                env.step(np.array(action))
+        return sum(rewards)
+
+    voters, observer = 3 * 0.085 * 80 / 60, 0.085 * (70 * 60 - 30) / 3600
+    assert episode([0, 0, 0], 0) == pytest.approx(-voters, abs=0.002)
+    assert episode([0, 4, 0], 0) == pytest.approx(-voters - 4 * observer, abs=0.002)
+    assert episode([0, 4, 0], 1e-4) > episode([0, 0, 0], 1e-4)
+
+
+@needs_program
+def test_a_bad_spec_is_reported():
+    with pytest.raises(RuntimeError, match=r"nowhere\.yaml"):
+        FleetEnv("nowhere.yaml", ERAFT)

@@ -1,0 +1,36 @@
+"""Tunes `headroom.py` with Optuna, by the baselines' loss and on their tuning seeds. It needs the extra `optuna`.
+
+.venv/bin/python experiments/policies/tune.py --eraft .build/release/eraft
+"""
+
+import argparse
+import sys
+from pathlib import Path
+
+import optuna
+
+from eraft_analysis.evaluate import tuning
+from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.runner import Runner
+from eraft_analysis.evaluate.suite import Suite
+
+HERE = Path(__file__).resolve().parent
+
+parser = argparse.ArgumentParser(description=__doc__)
+parser.add_argument("--eraft", default="eraft", metavar="PROGRAM")
+parser.add_argument("--scenario", action="append", default=[], help="by default all")
+parser.add_argument("--trials", type=int, default=sum(count for count, _ in tuning.ROUNDS))
+options = parser.parse_args()
+suite = Suite.load(options.eraft, HERE.parent / "suite", options.scenario)
+runner = Runner(options.eraft, Path("runs/tuning"))
+
+
+def objective(trial: optuna.Trial) -> float:
+    """The loss of one set of parameters."""
+    params = {"target": trial.suggest_float("target", 0.3, 0.9, step=0.01)}
+    return tuning.losses(runner, suite, [Entrant.command([sys.executable, str(HERE / "headroom.py")], params)])[0]
+
+
+study = optuna.create_study(sampler=optuna.samplers.TPESampler(seed=0, n_startup_trials=5))
+study.optimize(objective, n_trials=options.trials)
+print(*(f"--param {name}={value:g}" for name, value in study.best_params.items()))
