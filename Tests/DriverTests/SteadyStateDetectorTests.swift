@@ -1,6 +1,7 @@
 import Raft
 import RaftEmulation
 import RaftKeyValue
+import RaftServer
 import RaftWorkload
 import Testing
 
