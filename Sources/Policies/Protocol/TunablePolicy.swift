@@ -7,6 +7,7 @@ package enum TunablePolicy: String, Hashable, Sendable, CaseIterable {
   case targetTracking = "target-tracking"
   case spotHedge = "spot-hedge"
   case autopilot
+  case riskAware = "risk-aware"
 
   var summary: String {
     switch self {
@@ -14,6 +15,8 @@ package enum TunablePolicy: String, Hashable, Sendable, CaseIterable {
     case .targetTracking: "the Kubernetes HPA rule on the cheapest spot pool, with on-demand fallback"
     case .spotHedge: "SkyServe's SpotHedge: spare spot nodes across zones, and on-demand nodes while any is missing"
     case .autopilot: "as target-tracking, and replaces unhealthy voters as Consul's Autopilot does"
+    case .riskAware:
+      "sizes for a load forecast at the lead time of a new node, with spares only where notices are too short"
     }
   }
 
@@ -24,6 +27,7 @@ package enum TunablePolicy: String, Hashable, Sendable, CaseIterable {
     case .targetTracking: [.target, .minimum, .fanOut, .tolerance, .stabilization, .retry, .voters]
     case .spotHedge: [.target, .minimum, .fanOut, .extra, .baseOnDemand, .upscale, .downscale, .retry, .voters]
     case .autopilot: Self.targetTracking.parameters + [.lastContact, .standby]
+    case .riskAware: [.target, .minimum, .fanOut, .margin, .risk, .retry, .voters]
     }
   }
 
@@ -33,11 +37,13 @@ package enum TunablePolicy: String, Hashable, Sendable, CaseIterable {
     if self == .autopilot {
       (keeper.lastContact, keeper.standbys) = (values.span(.lastContact), values.count(.standby))
     }
+    if self == .riskAware { keeper.lastContact = .zero }
     let fleet: any MembershipPolicy =
       switch self {
       case .onDemand: TargetTrackingPolicy(values, market: .onDemand)
       case .targetTracking, .autopilot: TargetTrackingPolicy(values, market: .spot)
       case .spotHedge: SpotHedgePolicy(values)
+      case .riskAware: RiskAwarePolicy(values)
       }
     return ManagedVoters(fleet, keeper: keeper)
   }
@@ -66,6 +72,10 @@ extension PolicyParameter {
   static let downscale = seconds("downscale", default: 300)
   /// How long a voter may be silent before it is replaced.
   static let lastContact = seconds("last_contact", default: 0)
+  /// How many mean errors are added to the load forecast.
+  static let margin = PolicyParameter("margin", .number(0...10, default: 1))
+  /// The share of time for which revocations may be expected to overload a site.
+  static let risk = PolicyParameter("risk", .number(0...1, default: 0.005))
   /// Learners that wait to be promoted in place of a failed voter.
   static let standby = PolicyParameter("standby", .count(0...4, default: 0))
 }
