@@ -68,6 +68,18 @@ def test_a_policy_that_fails_later_is_reported(evaluate, capsys):
     assert "failed: sh in spike with seed 1: the policy failed" in capsys.readouterr().err
 
 
+def test_every_sweep_goes_to_slurm(evaluate, tmp_path):
+    program = tmp_path / "eraft"
+    program.write_text(f"""#!/bin/bash
+if [[ $1 == sweep ]]; then echo "${{@:4}}" >>{shlex.quote(str(tmp_path / "options"))}; set -- "${{@:1:3}}"; fi
+exec {shlex.quote(ERAFT)} "$@"
+""")
+    program.chmod(0o755)
+    options = ["--quick", "--seeds=1", "--slurm", "--sbatch=--time=5", "--policy=sed -u s/.*/[]/"]
+    assert evaluate(f"--eraft={program}", *options) == 0
+    assert (tmp_path / "options").read_text().splitlines() == ["--jobs=1 --slurm --sbatch=--time=5"] * 3
+
+
 @pytest.mark.parametrize("option", ["--scenario=nothing", "--seeds=0", "--sbatch=-x", "--traces=nowhere"])
 def test_bad_options(evaluate, option, capsys):
     assert evaluate(option) == 2

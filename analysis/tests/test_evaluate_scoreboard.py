@@ -75,8 +75,16 @@ def test_every_built_in_policy_has_the_best_of_the_same_number_of_trials():
 
 
 def test_the_search_refines_around_the_best(monkeypatch):
-    monkeypatch.setattr(tuning, "losses", lambda _, __, each: [abs(one.settings["x"] - 61) for one in each])
-    assert tuning.tune(None, ONE, Entrant("p", {}), {"x": range(100)})[0]["values"] == [61]
+    rounds = []
+
+    def losses(runner, suite, candidates):
+        rounds.append(sorted(candidate.settings["x"] for candidate in candidates))
+        return [abs(candidate.settings["x"] - 70) for candidate in candidates]
+
+    monkeypatch.setattr(tuning, "losses", losses)
+    monkeypatch.setattr(tuning, "ROUNDS", ((4, 1.0), (2, 0.25)))
+    assert tuning.tune(None, ONE, Entrant("p", {}), {"x": range(100)})[0]["values"] == [68]
+    assert rounds == [[12, 37, 62, 87], [56, 68]]
 
 
 def test_policies_of_the_command_line():
