@@ -22,9 +22,9 @@ from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import Suite
 
-SEEDS = (101,)
+SEEDS = (101, 102, 103)
 #: Candidates in each round, and the share of each parameter's range that it covers around the best candidate so far.
-ROUNDS = ((6, 1.0), (3, 0.4))
+ROUNDS = ((12, 1.0), (6, 0.4))
 #: A score needs the SLO with every seed, so a tuning run may use only this share of the error budget.
 MARGIN = 0.5
 
