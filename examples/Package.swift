@@ -19,5 +19,5 @@ let package = Package(
         .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
         .product(name: "Logging", package: "swift-log"),
       ])
-  }
+  } + [.executableTarget(name: "policy", dependencies: [.product(name: "RaftPolicyKit", package: "eraft")])]
 )
