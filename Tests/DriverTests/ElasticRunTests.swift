@@ -160,7 +160,8 @@ import Testing
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       elastic(
-        "policy: {name: external, epoch: 2s, command: [\"false\"], timeout: 1s}", overrides: ["duration=8s"]),
+        "policy: {name: external, epoch: 2s, command: [sh, -c, 'while read -r line; do echo oops; done']}",
+        overrides: ["duration=8s"]),
       directory: scratch.path + "/run"
     ).run()
     #expect(outcome.report.verdict == .pass)

@@ -66,11 +66,19 @@ struct ProblemTests {
       ),
       (
         "policy={name: reactiv}",
-        "policy.name: found reactiv, expected one of none, static, reactive, budget, peek, predictive, spot-diversified, follow-load, multi-raft, external; did you mean reactive?"
+        "policy.name: found reactiv, expected one of none, static, reactive, budget, peek, predictive, spot-diversified, follow-load, multi-raft, on-demand, target-tracking, spot-hedge, autopilot, risk-aware, external; did you mean reactive?"
       ),
       (
         "policy={name: static, high: 0.5}",
-        "policy.high: found a key that static does not take, expected one of name, epoch, instances_per_site, instances, groups"
+        "policy.high: found a key that static does not take, expected one of name, epoch, instances_per_site, instances, groups, record, fallback"
+      ),
+      (
+        "policy={name: on-demand, params: {targt: 0.5}}",
+        "policy.params.targt: found a parameter that on-demand does not take, expected one of target, minimum, fan_out, tolerance, stabilization_seconds; did you mean target?"
+      ),
+      (
+        "policy={name: spot-hedge, params: {extra: 1.5}}",
+        "policy.params.extra: found 1.5, expected a whole number in 0 ... 16"
       ),
       ("policy={name: external}", "policy.command: found nothing, expected a command such as [python3, p.py]"),
       (

@@ -98,6 +98,8 @@ struct RoundTripTests {
       "{name: budget, target: 0.5}", "{name: peek, horizon: 7}", "{name: predictive, season: 12}",
       "{name: spot-diversified, patience: 9}", "{name: follow-load, margin: 2.5}",
       "{name: external, command: [python3, p.py], timeout: 2s, horizon: 3}",
+      "{name: external, command: [p], wake: [notice], record: false, params: {a: [1e-3, '', x y], b: {c: true}}}",
+      "{name: autopilot, params: {target: 0.5, voters: spot}}", "{name: budget, fallback: false, voters: keep}",
     ]
     let models = [
       "{model: none}", "{model: preset, name: weibull-aws-r5-2023}", "{model: exponential, mean: 1h}",

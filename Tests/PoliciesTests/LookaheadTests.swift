@@ -42,17 +42,18 @@ struct ForesightTests {
     return best(0, 5)
   }
 
-  @Test("The oracle is never worse than the myopic choice, is often better, and is the optimum where units cost alike")
-  func oracle() {
+  @Test(
+    "Full foresight is never worse than the myopic choice, is often better, and is the optimum where units cost alike")
+  func foresight() {
     var better = 0
     for code in 0..<(4 * 4 * 4 * 4) {
       let loads = Self.sequence(code)
       let myopic = Self.play(loads, .epochs(0))
-      let oracle = Self.play(loads, .all)
-      #expect(oracle.goodput >= myopic.goodput, "\(loads)")
-      #expect(oracle.goodput == Self.optimum(loads), "\(loads)")
-      #expect(oracle.spent <= Self.money && myopic.spent <= Self.money, "\(loads)")
-      if oracle.goodput > myopic.goodput { better += 1 }
+      let foreseeing = Self.play(loads, .all)
+      #expect(foreseeing.goodput >= myopic.goodput, "\(loads)")
+      #expect(foreseeing.goodput == Self.optimum(loads), "\(loads)")
+      #expect(foreseeing.spent <= Self.money && myopic.spent <= Self.money, "\(loads)")
+      if foreseeing.goodput > myopic.goodput { better += 1 }
     }
     #expect(better > 100)
   }

@@ -8,7 +8,10 @@ struct StabilityTests {
   static let all: [ShippedPolicy] =
     ShippedPolicy.all + [.peek(.init(lookahead: .all)), .peek(.init(lookahead: .epochs(0)))]
 
-  @Test("Under a steady load every policy comes to rest and stays there", arguments: all, [0, 1, 2])
+  /// The toy world's secretaries are never busy, so the policies that dismiss an idle one would hire it again and again.
+  static let blindToSecretaries: [ShippedPolicy] = all.filter { TunablePolicy(rawValue: $0.name) == nil }
+
+  @Test("Under a steady load a policy comes to rest and stays there", arguments: blindToSecretaries, [0, 1, 2])
   func comesToRest(_ policy: ShippedPolicy, startUp: Int) {
     for (reads, writes) in [(0.0, 0.0), (650, 400), (2_900, 2_400), (1_400, 1_300), (800, 2_000)] {
       var world = ToyWorld(Sample(voters: [0, 0, 1, 1, 1, 2, 2]))
@@ -51,7 +54,8 @@ struct StabilityTests {
       hired += world.log.joined().filter { $0.kind == .hire }.count
     }
     switch policy {
-    case .fixed, .followLoad, .multiRaft: #expect(hired == 0)
+    // The cap leaves no room for an on-demand instance.
+    case .fixed, .followLoad, .multiRaft, .tunable(.onDemand, _): #expect(hired == 0)
     default: #expect(hired > 50)
     }
   }

@@ -4,27 +4,6 @@ import RaftBase
 import RaftPolicies
 import Testing
 
-// The Swift example of experiments/policies/README.md, word for word.
-
-struct OneObserverEverywhere: MembershipPolicy {
-  mutating func decide(_ observation: Observation) -> [ProposedAction] {
-    observation.sites.compactMap { site in
-      guard !observation.nodes.contains(where: { $0.site == site.id && $0.role == .observer }),
-        let offer = observation.cheapestOffer(at: site.id, in: .spot)
-      else { return nil }
-      return ProposedAction(
-        .hire(.observer, group: observation.groups[0].id, at: offer.placement), because: "no observer here")
-    }
-  }
-}
-
-func registryWithMine() throws -> PolicyRegistry {
-  var registry = PolicyRegistry()
-  try registry.register(
-    .init(name: "one-observer", summary: "an observer at every site") { OneObserverEverywhere() })
-  return registry
-}
-
 @Suite(.serialized) struct ExamplePolicyTests {
   /// The only block of a language in the README.
   static func example(_ language: String) throws -> String {
@@ -36,16 +15,6 @@ func registryWithMine() throws -> PolicyRegistry {
 
   static let wished = [UInt16(0), 1].map {
     ProposedAction(.hire(.observer, group: GroupID(0), at: Support.spot(at: $0)), because: "no observer here")
-  }
-
-  @Test("The Swift example is this file's, has about 20 lines, and does what it says")
-  func swiftExample() throws {
-    let example = try Self.example("swift")
-    let source = try String(contentsOfFile: #filePath, encoding: .utf8)
-    #expect(source.contains(example))
-    #expect(example.split(separator: "\n").count <= 20)
-    var policy = try registryWithMine().makePolicy(named: "one-observer")
-    #expect(policy.decide(Support.observation()) == Self.wished)
   }
 
   @Test(

@@ -19,6 +19,9 @@ struct ReadmeTests {
     let text = try String(contentsOf: Support.policies.appendingPathComponent("README.md"), encoding: .utf8)
     var observation = Support.observation()
     observation.forecasts = [observation.persistence]
+    observation.events = [PolicyEvent(.start, at: .zero)]
+    let proposal = ProposedAction(.dismiss(NodeID(1)), because: "")
+    observation.outcomes = [ActionOutcome(proposal, requestedAt: .zero, status: .done, refusal: nil)]
     let json = try JSONSerialization.jsonObject(with: Data(ObservationJSON.encode(observation)))
     let keys = Self.keys(of: json)
     #expect(keys.count > 40)
@@ -28,7 +31,7 @@ struct ReadmeTests {
     let words =
       Action.Kind.allCases.map(\.rawValue) + FleetRole.allCases.map(\.rawValue) + Purchase.allCases.map(\.rawValue)
       + NodeObservation.Role.allCases.map(\.rawValue) + NodeObservation.State.allCases.map(\.rawValue)
-      + SystemKind.allCases.map(\.rawValue)
+      + SystemKind.allCases.map(\.rawValue) + PolicyEvent.Kind.allCases.map(\.rawValue)
     for word in words { #expect(text.contains("`\(word)`"), "the README does not tell of \(word)") }
     #expect(text.contains("at most \(ProposedAction.longestReason) bytes"))
   }

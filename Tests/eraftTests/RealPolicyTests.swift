@@ -1,0 +1,30 @@
+import Foundation
+import RaftTraces
+import Testing
+
+/// Policies with real processes, by the real program.
+@Suite(.serialized) struct RealPolicyTests {
+  @Test func autopilotReplacesACrashedVoterBetweenEpochs() async throws {
+    let run = try RealProgram(
+      """
+      duration: 12s
+      system: geo-raft
+      spot: {start_up: 0s, boot: 0s}
+      faults: [{at: 3s, crash: follower}]
+      policy: {name: autopilot, epoch: 11s, record: true, params: {minimum: 1}}
+      """)
+    #expect(try await run.finish() == 0, "\(run.text)")
+    let crashed = try #require(try run.rows(FaultRow.self).first?.resolved)
+    let replacement = try #require(try run.rows(ActionRow.self).first { $0.action == "replace-voter" })
+    #expect(replacement.target?.hasPrefix(crashed) == true && replacement.outcome == .done && replacement.epoch == 0)
+    let observations = try String(contentsOfFile: run.directory + "/observations.jsonl", encoding: .utf8)
+    #expect(observations.contains(#""kind":"voter-unhealthy""#) && observations.contains(#""kind":"ready""#))
+  }
+
+  @Test func aPolicyThatCannotStartIsExitCode2() async throws {
+    let run = try RealProgram(
+      "duration: 5s\npolicy: {name: external, epoch: 1s, timeout: 60s, command: [sh, missing.sh]}", world: "simulated")
+    #expect(try await run.finish() == 2)
+    #expect(run.text.contains("missing.sh") && !run.text.contains("verdict"), "\(run.text)")
+  }
+}
