@@ -90,13 +90,9 @@ plots: python ## Plot a run: make plots RUN=runs/quickstart-simulated-1
 reproduce: ready ## Rerun the paper's experiments and compare with its claims (IDS="E15 E17" for a subset).
 	@scripts/reproduce.sh $(IDS)
 
-policies: ready ## Compare the policies under one load; writes a table and a plot of goodput against cost.
-	$(call say,Sweeping the policies of experiments/elastic/policies.yaml)
-	@$(ERAFT) sweep experiments/elastic/policies.yaml --out runs/policies $(ARGS)
-	$(call say,Plotting goodput against cost)
-	@$(PYTHON) -m eraft_analysis sweep runs/policies --x cost_usd --y goodput_per_s --by policy --panels read --formats $(FORMATS)
-	$(call say,Writing a self-contained HTML report on the policies)
-	@$(ERAFT) report runs/policies
+policies: ready ## Score the built-in policies on the benchmark suite (ARGS="--quick --policy COMMAND").
+	$(call say,Evaluating policies on experiments/suite)
+	@$(ERAFT) evaluate --out runs/policies $(ARGS)
 
 check: build ## Run a short spec of every kind, and recompute its metrics from the raw traces.
 	$(call say,Checking the files of short runs)

@@ -86,6 +86,7 @@ let modules: [Target] = [
   module("Deployment", uses: ["Raft", "Base", "KeyValue", "Server", "Wire", "Emulation"]),
   module("Cloud", uses: ["Raft", "Base", "Emulation"]),
   module("Policies", uses: ["Raft", "Base", "Emulation"]),
+  module("RaftPolicyKit", testsUse: ["Raft", "Base", "Emulation", "Policies"]),
   module(
     "Experiment",
     uses: ["Raft", "Base", "KeyValue", "Server", "Wire", "Emulation", "Deployment", "Cloud", "Workload", "Policies"],
@@ -137,6 +138,7 @@ let package = Package(
     .library(name: "Raft", targets: ["Raft"]),
     .library(name: "RaftService", targets: ["RaftService"]),
     .library(name: "RaftTesting", targets: ["RaftTesting"]),
+    .library(name: "RaftPolicyKit", targets: ["RaftPolicyKit"]),
   ],
   traits: [
     .default(enabledTraits: ["Mutants"]),

@@ -90,6 +90,7 @@ print(*tomllib.load(open(sys.argv[1], "rb"))["project"]["dependencies"], sep="\n
   rm -rf "$lib/python/bin" "$lib/python"/*.dist-info/{RECORD,INSTALLER,REQUESTED,direct_url.json}
   slim "$lib/python"
   copy analysis eraft_analysis "$lib/python"
+  copy analysis eraft_policy "$lib/python"
   sed "s/@PYTHON@/$version/" "$checkout/packaging/eraft-analysis" >"$lib/eraft-analysis"
   chmod 755 "$lib/eraft-analysis"
   ln -sfn ../lib/eraft/eraft-analysis "$root/bin/eraft-analysis"

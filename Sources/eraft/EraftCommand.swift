@@ -18,6 +18,7 @@ struct EraftCommand: AsyncParsableCommand {
     subcommands: [
       RunCommand.self, SweepCommand.self, ReportCommand.self, FuzzCommand.self, CheckCommand.self, InspectCommand.self,
       ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
+      EvaluateCommand.self,
     ] + commandsWithSockets
   )
 

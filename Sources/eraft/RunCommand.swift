@@ -116,7 +116,8 @@ struct RunCommand: ParsableCommand {
       return describe(outcome, links, spec, wallSeconds: wallSeconds())
     } catch {
       say(progress.clear())
-      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .violation)
+      let code: ExitCode = error is PolicyStartFailure ? .unusable : .violation
+      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: code)
     }
   }
 

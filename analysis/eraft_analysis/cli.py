@@ -1,5 +1,5 @@
 """The command line: `plot RUN_DIR`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `sequence RUN_DIR`, `wire RUN_DIR...`,
-`compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `sweep DIR`.
+`compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `evaluate`, `sweep DIR`.
 
 Exit code 2: the input cannot be used.
 """
@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 # Each command imports what it needs: together all that takes longer to load than most figures to draw.
 from eraft_analysis import theme
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import command as evaluation
 from eraft_analysis.figures import FIGURES
 
 if TYPE_CHECKING:
@@ -252,6 +253,7 @@ def _parser() -> argparse.ArgumentParser:
     for flag in ("--fresh", "--full", "--slurm", "--check"):
         running.add_argument(flag, action="store_true")
     _add_formats(reproducing)
+    evaluation.add_arguments(add("evaluate", evaluation.evaluate, "score policies; see `eraft evaluate --help`"))
     sweeping = add("sweep", _sweep, "draw one column of a sweep's table against another")
     sweeping.add_argument("directory", metavar="DIR", type=Path, help="the sweep's directory")
     for name, what in (

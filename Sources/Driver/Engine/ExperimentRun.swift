@@ -33,8 +33,6 @@ package final class ExperimentRun {
   var polledGroups: Set<GroupID> = []
   /// The instances of a new group, until all of them have booted.
   var bootingGroup: [Int] = []
-  /// Whether something happened to a member that a policy may want to react to before the epoch ends.
-  var isMemberReviewDue = true
   /// The members that the spec names, once they exist.
   var namedMembers: [String: NodeID] = [:]
   var homes: LeaderHomes
@@ -64,6 +62,7 @@ package final class ExperimentRun {
       traces.directory.abandon()
       throw error
     }
+    PolicyFiles.remove(from: traces.directory.path)
   }
 
   /// Where a spec's traces go by default: `runs/<name>-<world>-<seed>`.
@@ -88,6 +87,7 @@ package final class ExperimentRun {
       catchUp()
       reviewMembers()
       if world.progress.known >= nextEpochEnd { endEpoch(at: nextEpochEnd, isLast: nextEpochEnd >= loadEnd) }
+      try requirePolicyStarted()
       try collectEvents()
       world.sampleTraffic()
       progress(RunProgress(done: min(now, loadEnd) - .zero, total: loadEnd - .zero, events: world.progress.events))
