@@ -19,6 +19,7 @@ struct EraftCommand: AsyncParsableCommand {
       InitCommand.self, RunCommand.self, SweepCommand.self, PlotCommand.self, ReportCommand.self, ExplainCommand.self,
       FuzzCommand.self, CheckCommand.self, InspectCommand.self,
       ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
+      EvaluateCommand.self,
     ] + commandsWithSockets
   )
 

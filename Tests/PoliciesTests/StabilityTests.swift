@@ -51,7 +51,8 @@ struct StabilityTests {
       hired += world.log.joined().filter { $0.kind == .hire }.count
     }
     switch policy {
-    case .fixed, .followLoad, .multiRaft: #expect(hired == 0)
+    // The cap leaves no room for an on-demand instance.
+    case .fixed, .followLoad, .multiRaft, .tunable(.onDemand, _): #expect(hired == 0)
     default: #expect(hired > 50)
     }
   }

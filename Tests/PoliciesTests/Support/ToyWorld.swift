@@ -61,6 +61,11 @@ struct ToyWorld {
       let ratio = shipped * Double(copies) / copiesPerSecond
       sample.change(leader) { $0.egressBusyRatio = ratio }
     }
+    for node in sample.nodes where node.role == .secretary && node.state == .running {
+      let followers = sample.nodes.count { $0.site == node.site && $0.role == .voter && $0.id != sample.leader }
+      let ratio = shipped * Double(followers) / copiesPerSecond
+      sample.change(node.id) { $0.egressBusyRatio = ratio }
+    }
     spent = sample.nodes.reduce(spent) { $0 + $1.price.cost(of: Sample.hour) }
   }
 
@@ -107,7 +112,7 @@ struct ToyWorld {
       sample.voters.removeAll { $0 == id }
       sample.nodes.removeAll { $0.id == id }
     case .transferLeadership(_, let id): sample.leader = id
-    case .addGroup, .removeGroup: break
+    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter: break
     }
   }
 
