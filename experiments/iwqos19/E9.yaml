@@ -33,6 +33,8 @@ sweep:
     local-quorum: {group.voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}}
     three-voters: {group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, faults: [{at: 2s, add: us-east-1, as: learner, market: spot}]}
     multi-raft-paper-4: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 4}}
+    multi-raft-paper-5: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 5}}
+    multi-raft-paper-6: {system: multi-raft, clients.read_from: leader, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 6}}
     secretaries-paper: {system: geo-raft, fleet.secretaries: {us-west-2: 1}, "workload[0].read": local}
     follower-reads-paper: {"workload[0].read": local}
   rate:
