@@ -75,10 +75,15 @@ struct RiskAwarePolicy: MembershipPolicy {
     let replicas = observation.replicas(at: site.id).filter {
       observation.servedWholeEpoch($0) && $0.readsPerSecond > 0
     }
-    guard let cheapest = replicas.map({ $0.busyRatio / $0.readsPerSecond }).min() else { return }
+    guard let reader = replicas.min(by: { $0.busyRatio / $0.readsPerSecond < $1.busyRatio / $1.readsPerSecond }) else {
+      return
+    }
+    let cheapest = reader.busyRatio / reader.readsPerSecond
     // Retries and failures inflate busy ratios, so an epoch with many counts only if nothing else is known.
     guard state.costOfRead == nil || site.reads.okPerSecond > 0.9 * site.reads.offeredPerSecond else { return }
-    let overhead = replicas.map { $0.busyRatio - cheapest * $0.readsPerSecond }.max() ?? 0
+    // Only the resource that limits reads counts: more observers do not relieve a leader whose other one is busy with writes.
+    let resource = reader.cpuBusyRatio > reader.egressBusyRatio ? \NodeObservation.cpuBusyRatio : \.egressBusyRatio
+    let overhead = replicas.map { $0[keyPath: resource] - cheapest * $0.readsPerSecond }.max() ?? 0
     state.overhead += (state.costOfRead == nil ? 1 : weight) * (overhead - state.overhead)
     state.costOfRead = state.costOfRead.map { $0 + weight * (cheapest - $0) } ?? cheapest
   }

@@ -29,7 +29,7 @@ struct SweepTable {
   }
 
   /// The column before the values.
-  static let run = Column("run", .text, "the run's directory, beside this file")
+  static let run = Column("run", .text, "the run's directory, next to this file")
   /// The word in the column `verdict` for a run that could not be made.
   static let error = "error"
 
