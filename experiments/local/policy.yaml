@@ -21,4 +21,5 @@ workload:
   - {from: 40s, rate: 80/s}
   - {from: 70s, rate: 35/s}
 slo: {read: 1s, write: 2s}
-policy: {name: risk-aware, epoch: 5s, params: {target: 0.9, margin: 0.5, risk: 0.02, fan_out: 6}}
+# The settings of the benchmark, with the delay scaled to this run.
+policy: {name: spot-hedge, epoch: 5s, params: {target: 0.8, extra: 2, downscale_seconds: 10, fan_out: 8}}
