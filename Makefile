@@ -57,14 +57,10 @@ say = @printf '\n== %s\n' "$(1)"
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
-# The first plot needs neither sockets nor TLS, whose libraries take as long to build as everything else, so a fresh clone builds
-# them after that plot.
-run: system ## Run experiments/quickstart.yaml (SEED=1) simulated and with real processes, and plot both.
-	@$(if $(wildcard $(ERAFT)),,ERAFT_SIMULATES_ONLY=1) $(MAKE) --jobs 2 build python
+run: ready ## Run experiments/quickstart.yaml (SEED=1) simulated and with real processes, and plot both.
 	$(call say,Simulating experiments/quickstart.yaml with seed $(SEED))
 	@$(ERAFT) run experiments/quickstart.yaml --seed $(SEED) --out $(RUN) $(ARGS)
 	@$(MAKE) plots RUN=$(RUN)
-	@$(MAKE) build
 	$(call say,Running it with real processes on this machine)
 	@$(ERAFT) run experiments/quickstart.yaml --world local --seed $(SEED) --out $(LOCAL_RUN) $(ARGS)
 	@$(MAKE) plots RUN=$(LOCAL_RUN)
