@@ -7,9 +7,6 @@ import PackageDescription
 let environment = ProcessInfo.processInfo.environment
 let strict = environment["ERAFT_STRICT"] == "1"
 
-/// `make run` sets it for its first figure: the program simulates, which takes half the time to build, and does nothing else.
-let simulatesOnly = environment["ERAFT_SIMULATES_ONLY"] == "1"
-
 let settings: [SwiftSetting] =
   [
     .swiftLanguageMode(.v6),
@@ -163,13 +160,10 @@ let package = Package(
       name: "eraft",
       dependencies: targets([
         "Raft", "Base", "KeyValue", "Storage", "Server", "Emulation", "Workload", "Verification", "Simulation", "Cloud",
-        "Policies", "Experiment", "Traces", "Recomputation", "Driver",
-      ]) + [argumentParser]
-        // What simulates uses no sockets, but leaves a processor idle now and then: NIO, which comes next, is built meanwhile.
-        + (simulatesOnly
-          ? nio : targets(["Wire", "Deployment", "WideArea", "Recovery", "Runtime", "Processes"]) + [logging]),
-      exclude: simulatesOnly ? ["Admin", "Calibrate", "Capture", "Certs", "Load", "Node", "Wan"] : [],
-      swiftSettings: unoptimised + (simulatesOnly ? [] : [.define("Sockets")])
+        "Policies", "Experiment", "Traces", "Recomputation", "Driver", "Wire", "Deployment", "WideArea", "Recovery",
+        "Runtime", "Processes",
+      ]) + [argumentParser, logging],
+      swiftSettings: unoptimised
     ),
     .testTarget(
       name: "eraftTests", dependencies: ["eraft", argumentParser], exclude: ["Released"], swiftSettings: unoptimised),

@@ -20,17 +20,10 @@ struct EraftCommand: AsyncParsableCommand {
       FuzzCommand.self, CheckCommand.self, InspectCommand.self,
       ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
       EvaluateCommand.self,
-    ] + commandsWithSockets
-  )
-
-  #if Sockets
-    private static let commandsWithSockets: [any ParsableCommand.Type] = [
       NodeCommand.self, AdminCommand.self, LoadCommand.self, CertsCommand.self, CalibrateCommand.self, WanCommand.self,
       CaptureCommand.self, HostCommand.self,
     ]
-  #else
-    private static let commandsWithSockets: [any ParsableCommand.Type] = []
-  #endif
+  )
 
   /// Runs the command that the process was started with.
   static func main() async {

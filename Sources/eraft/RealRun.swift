@@ -1,7 +1,9 @@
 import Foundation
 import RaftDriver
 import RaftExperiment
+import RaftProcesses
 import RaftTraces
+import RaftWideArea
 
 /// What the captured packets of a run say of its links.
 struct LinkFindings {
@@ -13,64 +15,40 @@ struct LinkFindings {
   var areWrong: Bool
 }
 
-#if Sockets
-  import RaftProcesses
-  import RaftWideArea
-
-  /// A run whose nodes are processes.
-  enum RealRun {
-    /// Why this machine cannot make a world; nil when it can. Someone who may not make network namespaces gets the program again, as the
-    /// root of a user namespace.
-    static func refusal(of world: WorldKind) -> String? {
-      guard world == .netns, let refusal = NamespaceNetwork.refusal() else { return nil }
-      tryWithoutRoot()
-      return "\(refusal)"
-    }
-
-    /// What this machine cannot do as a spec asks.
-    static func warnings(for spec: ExperimentSpec) -> [String] { spec.machineLimitations }
-
-    /// Runs a spec to its end; `begins` is given its traces.
-    static func run(
-      _ spec: ExperimentSpec, directory: String, keepsFiles: Bool, begins: (RunTraces) -> Void,
-      isInterrupted: () -> Bool, progress: (RunProgress) -> Void
-    ) throws -> (outcome: RunOutcome, links: LinkFindings?) {
-      let (outcome, links) = try ProcessRun.run(
-        spec, directory: directory, executable: RunCommand.executable, keepsFiles: keepsFiles, begins: begins,
-        isInterrupted: isInterrupted, progress: progress)
-      return (
-        outcome,
-        links.map {
-          LinkFindings(text: CaptureRendering.text(of: $0), remarks: $0.remarks, areWrong: $0.outcome == .wrong)
-        }
-      )
-    }
-
-    private static func tryWithoutRoot() {
-      let mark = "ERAFT_ROOTLESS"
-      guard geteuid() != 0, getenv(mark) == nil else { return }
-      setenv(mark, "1", 1)
-      _ = replaceProcess(
-        with: NamespaceNetwork.rootless([RunCommand.executable] + CommandLine.arguments.dropFirst()))
-    }
+/// A run whose nodes are processes.
+enum RealRun {
+  /// Why this machine cannot make a world; nil when it can. Someone who may not make network namespaces gets the program again, as the
+  /// root of a user namespace.
+  static func refusal(of world: WorldKind) -> String? {
+    guard world == .netns, let refusal = NamespaceNetwork.refusal() else { return nil }
+    tryWithoutRoot()
+    return "\(refusal)"
   }
-#else
-  /// This program was built to simulate alone, which takes half the time; see `make run`.
-  enum RealRun {
-    /// Says that there are no processes.
-    static func refusal(of world: WorldKind) -> String? {
-      world.isReal ? "found world: \(world.rawValue), but this program can only simulate; run make build" : nil
-    }
 
-    /// There are none: every such world is refused.
-    static func warnings(for spec: ExperimentSpec) -> [String] { [] }
+  /// What this machine cannot do as a spec asks.
+  static func warnings(for spec: ExperimentSpec) -> [String] { spec.machineLimitations }
 
-    /// Never runs: every such world is refused.
-    static func run(
-      _ spec: ExperimentSpec, directory: String, keepsFiles: Bool, begins: (RunTraces) -> Void,
-      isInterrupted: () -> Bool, progress: (RunProgress) -> Void
-    ) throws -> (outcome: RunOutcome, links: LinkFindings?) {
-      throw RunRefusal(refusal(of: spec.world) ?? "found no real processes to run")
-    }
+  /// Runs a spec to its end; `begins` is given its traces.
+  static func run(
+    _ spec: ExperimentSpec, directory: String, keepsFiles: Bool, begins: (RunTraces) -> Void,
+    isInterrupted: () -> Bool, progress: (RunProgress) -> Void
+  ) throws -> (outcome: RunOutcome, links: LinkFindings?) {
+    let (outcome, links) = try ProcessRun.run(
+      spec, directory: directory, executable: RunCommand.executable, keepsFiles: keepsFiles, begins: begins,
+      isInterrupted: isInterrupted, progress: progress)
+    return (
+      outcome,
+      links.map {
+        LinkFindings(text: CaptureRendering.text(of: $0), remarks: $0.remarks, areWrong: $0.outcome == .wrong)
+      }
+    )
   }
-#endif
+
+  private static func tryWithoutRoot() {
+    let mark = "ERAFT_ROOTLESS"
+    guard geteuid() != 0, getenv(mark) == nil else { return }
+    setenv(mark, "1", 1)
+    _ = replaceProcess(
+      with: NamespaceNetwork.rootless([RunCommand.executable] + CommandLine.arguments.dropFirst()))
+  }
+}
