@@ -62,16 +62,12 @@ struct EvaluateCommand: ParsableCommand {
   var sbatch: [String] = []
 
   func run() throws {
-    let program = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().path
-    guard let analysis = Analysis.installed else {
-      return try CommandOutcome(errors: [Analysis.refusal], code: .unusable).deliver()
-    }
+    let program = RunCommand.executable
     guard let suite = suite ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/suite" }) else {
       let error = "eraft: found no bundled suite above \(program); pass --suite DIR"
       return try CommandOutcome(errors: [error], code: .unusable).deliver()
     }
-    let reason = replaceProcess(with: analysis.command + arguments(program: program, suite: suite))
-    try CommandOutcome(errors: ["eraft: cannot start \(analysis.command[0]): \(reason)"], code: .unusable).deliver()
+    try Analysis.replaceThisProcess(arguments: arguments(program: program, suite: suite))
   }
 
   /// The command line of the analysis.

@@ -42,16 +42,12 @@ struct ReproduceCommand: ParsableCommand {
   var check = false
 
   func run() throws {
-    let program = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().path
-    guard let analysis = Analysis.installed else {
-      return try CommandOutcome(errors: [Analysis.refusal], code: .unusable).deliver()
-    }
+    let program = RunCommand.executable
     guard let specs = specs ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/iwqos19" }) else {
       let error = "eraft: found no bundled specs above \(program); pass --specs DIR"
       return try CommandOutcome(errors: [error], code: .unusable).deliver()
     }
-    let reason = replaceProcess(with: analysis.command + arguments(program: program, specs: specs))
-    try CommandOutcome(errors: ["eraft: cannot start \(analysis.command[0]): \(reason)"], code: .unusable).deliver()
+    try Analysis.replaceThisProcess(arguments: arguments(program: program, specs: specs))
   }
 
   /// The command line of the analysis.
