@@ -8,7 +8,7 @@ struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init",
     abstract: "Write a commented study to start from, and the JSON Schema that editors complete its keys with.",
-    discussion: "An existing spec is never overwritten. \(schemaFile) beside it is."
+    discussion: "An existing spec is never overwritten. \(schemaFile) next to it is."
   )
 
   static let schemaFile = "eraft.schema.json"

@@ -47,7 +47,7 @@ def bin_width(run: Run) -> float:
 
 
 def round_width(length: float, window: float, most: int) -> float:
-    """A round multiple of a window that cuts a length of time into at most so many bins."""
+    """A round multiple of a window that cuts a length of time into at most this many bins."""
     least = length / most
     if least <= window:
         return window

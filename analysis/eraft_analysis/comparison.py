@@ -146,7 +146,7 @@ class Row:
 
 
 def comparisons(runs: Sequence[Run]) -> list[Comparison]:
-    """Put runs beside each other: two as they are, more by the spec's name."""
+    """Compare runs: two as they are, more by the spec's name."""
     specs: dict[str, list[Run]] = {}
     for run in runs:
         specs.setdefault(runs[0].manifest.name if len(runs) == 2 else run.manifest.name, []).append(run)

@@ -34,6 +34,6 @@ class NothingToDrawError(AnalysisError):
     """A figure that would be empty, with the reason."""
 
     def __init__(self, reason: str, is_expected: bool = False) -> None:
-        """`is_expected` says that the figure is for other kinds of study, so that only whoever asks for it is told."""
+        """`is_expected` says that the figure is for other kinds of study, so that it is reported only if requested."""
         super().__init__(reason)
         self.is_expected = is_expected

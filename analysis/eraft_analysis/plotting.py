@@ -205,7 +205,7 @@ def _plot_in_turn(run_dir: Path, out: Path, formats: Sequence[str], names: Seque
 def _plot_side_by_side(
     run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn
 ) -> list[Result]:
-    """Draw figures on two processors; what is odd about the run is told once."""
+    """Draw figures on two CPU cores; warnings about the run appear once."""
     from concurrent.futures import ProcessPoolExecutor
     from multiprocessing import get_context
 
@@ -213,7 +213,7 @@ def _plot_side_by_side(
         # They end after a few figures, and would spend a sixth of their time looking for garbage.
         processes = ProcessPoolExecutor(2, get_context("fork"), initializer=gc.disable)
     except OSError:
-        # Their locks lie in /dev/shm, which some containers do not let anybody write to.
+        # Their locks lie in /dev/shm, which is read-only in some containers.
         return _plot_in_turn(run_dir, out, formats, names, warn)
     results, warn_once = [], cache(warn)
     with processes:

@@ -34,7 +34,7 @@ struct ExplainCommand: ParsableCommand {
   @Flag(help: "The slowest operation after the warm-up.")
   var slowest = false
 
-  @Option(help: ArgumentHelp("With --slowest, the slowest operations of so many separate spikes.", valueName: "n"))
+  @Option(help: ArgumentHelp("With --slowest, the slowest operations of this many separate spikes.", valueName: "n"))
   var count: Int?
 
   @Option(help: ArgumentHelp("The election in this row of elections.csv, from 1.", valueName: "n"))
@@ -126,7 +126,7 @@ struct ExplainCommand: ParsableCommand {
           + "Use that binary, repeat the run, or try --any-build")
     }
     let spec = try SpecLoader.parse(manifest.spec, source: "\(directory)/\(Manifest.fileName): spec").spec
-    // A run directory may come from anybody, so its spec starts no program unasked.
+    // A run directory may be untrusted, so its spec starts no program unasked.
     if case .external(let command, _, _) = spec.policy.choice, !runPolicy {
       let words = command.map { ShellWord.quoted($0) }.joined(separator: " ")
       throw RunRefusal("a replay would start its policy (\(words)); allow that with --run-policy")

@@ -8,7 +8,7 @@ import RaftTraces
 enum SubjectChoice {
   /// The slowest operation in flight at an instant, or else the nearest one.
   case at(Instant)
-  /// The slowest operation of each of so many spikes.
+  /// The slowest operation of each of this many spikes.
   case slowest(count: Int)
   /// A row of `elections.csv`, from 1.
   case election(Int)

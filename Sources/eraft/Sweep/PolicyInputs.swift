@@ -2,7 +2,7 @@ import Foundation
 
 /// The files that an external policy may depend on. Runs are repeated when one of them changes.
 ///
-/// These are the files that its command names and those beside them, such as modules and model weights. A stale result is worse
+/// These are the files that its command names and those next to them, such as modules and model weights. A stale result is worse
 /// than a repeated run, so only what is known to be no input is left out.
 struct PolicyInputs {
   /// Logs and plots, which never count.

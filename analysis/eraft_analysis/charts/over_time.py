@@ -19,7 +19,7 @@ from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.run import ALL, READS, Run
 from eraft_analysis.timeline import Clock, time_span
 
-#: A column of a paper has room for so many bins.
+#: A column of a paper has room for this many bins.
 _MOST_BINS = 200
 _MOST_FAULTS = 20
 _MOST_TICKS = 60

@@ -35,7 +35,7 @@ Entries = dict[str, Artist]
 
 
 def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
-    """Make a figure so many inches wide; call it within `theme.applied(style)`. A paper's has no title."""
+    """Make a figure this many inches wide; call it within `theme.applied(style)`. A paper's has no title."""
     count, is_narrow, first = len(chart.panels), width < style.double, chart.panels[0]
     has_rows = _is_horizontal(first) or bool(first.rows_label)
     across = 1 if chart.is_stacked or (is_narrow and first.rows_label) else min(count, 2 if is_narrow else 4)
@@ -92,7 +92,7 @@ def draw_onto(chart: Chart, places: Sequence[Axes]) -> None:
 
 
 def _draw(chart: Chart, places: Sequence[Axes], width: float) -> list[Entries]:
-    """Draw the panels, each so many inches wide; returns the entries that each needs in a legend."""
+    """Draw the panels, each this many inches wide; returns the entries that each needs in a legend."""
     entries = []
     for axes, panel in zip(places, chart.panels, strict=True):
         entries.append(_cells(axes, panel) if panel.rows_label else _series(axes, panel))
@@ -251,7 +251,7 @@ def _value_axis(axis: Axis, panel: Panel, alike: Sequence[Panel], ticks: float) 
 
 
 def _numbers(axis: Axis, is_log: bool, ticks: float, is_whole: bool = False) -> None:
-    """Label an axis with plain numbers, of which about so many fit at the size of a paper."""
+    """Label an axis with plain numbers, of which about this many fit at the size of a paper."""
     if is_log:
         axis.axes.set(**{f"{axis.axis_name}scale": "log"})
         axis.axes.autoscale_view()

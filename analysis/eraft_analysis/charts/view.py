@@ -13,7 +13,7 @@ from eraft_analysis.study import Study
 #: Axes with these names give the series.
 _COMPARED = ("system", "policy", "policy.name", "world")
 _MOST_CASES = 24
-#: Up to so many values of the only axis are the series of a distribution.
+#: Up to this many values of the only axis are the series of a distribution.
 _MOST_VALUES = 8
 
 

@@ -88,7 +88,7 @@ def log_milliseconds(panel: Axes) -> None:
 def log_numbers(axis: Axis, room: float = 8) -> None:
     """Label a logarithmic axis with plain numbers: 1, 2 and 5 of each decade, or decades alone when there are many.
 
-    The axis has `room` for about so many numbers.
+    The axis has `room` for about this many numbers.
     """
     low, high = axis.get_view_interval()
     # Within half a decade 1, 2 and 5 would leave an axis with a single number.
