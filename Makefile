@@ -22,7 +22,7 @@ IDS ?=
 AGAINST ?=
 
 # Tests that run real processes, or packets between network namespaces, in real time.
-REAL_TIME_TESTS := ^(RuntimeTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld|NamespaceWorld|RemoteWorld|RecoveryCommand)Tests|WideAreaTests\.(DatagramTrial|NamespaceNetwork|Recording|RunningSwitch)Tests)[./]
+REAL_TIME_TESTS := ^(RuntimeTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld|NamespaceWorld|RemoteWorld|RecoveryCommand)Tests|NetnsTests\.(DatagramTrial|NamespaceNetwork|Recording|RunningSwitch)Tests)[./]
 
 # Where `make install` puts eraft: below PREFIX, and all of that below DESTDIR.
 PREFIX ?= /usr/local
@@ -138,7 +138,7 @@ test-python: python ## Run only the Python tests.
 test-clusters: build python ## Test the remote world and sweeps against a private sshd and Slurm (needs root).
 	$(call say,Testing with sshd and Slurm)
 	@if ((EUID == 0)) && command -v apt-get >/dev/null; then \
-	  scripts/setup-cluster-tools.sh; $(VENV_PYTHON) -m pytest -q Tests/Clusters; \
+	  scripts/setup-cluster-tools.sh; $(VENV_PYTHON) -m pytest -q Tests/Testbed/Clusters; \
 	else echo 'skipped: needs root and apt'; fi
 
 bench: system ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
@@ -183,11 +183,11 @@ lint: python ## Check the format and the style of all sources.
 	@$(VENV_PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
 	@$(VENV_PYTHON) -m mypy --strict $(PYTHON_SCRIPTS)
 	@cd analysis && ../$(VENV_PYTHON) -m mypy
-	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/RedisClients
-	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/RedisClients
-	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/RedisClients
-	@$(VENV_PYTHON) -m ruff check Tests/Clusters
-	@$(VENV_PYTHON) -m ruff format --check Tests/Clusters
+	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/KeyValueService/RedisClients
+	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/KeyValueService/RedisClients
+	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/KeyValueService/RedisClients
+	@$(VENV_PYTHON) -m ruff check Tests/Testbed/Clusters
+	@$(VENV_PYTHON) -m ruff format --check Tests/Testbed/Clusters
 	$(call say,Checking the links between pages)
 	@$(VENV_PYTHON) scripts/check_links.py $$(git ls-files '*.md')
 	$(call say,Checking shell scripts)

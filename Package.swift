@@ -1,4 +1,4 @@
-// swift-tools-version: 6.1
+// swift-tools-version: 6.2
 
 import Foundation
 import PackageDescription
@@ -14,30 +14,37 @@ let settings: [SwiftSetting] =
     .enableUpcomingFeature("MemberImportVisibility"),
   ] + (strict ? [.unsafeFlags(["-warnings-as-errors"])] : [])
 
-/// Of what reads files and command lines once, and of tests: compiled without optimising, which takes a fifth of the time. What
-/// they call is optimised all the same. No library product may need such a module: packages that depend on one take no such flag.
+/// For tests, and for modules that only parse files and command lines: compiles in a fifth of the time. What they call is still
+/// optimised.
 let unoptimised = settings + [.unsafeFlags(["-Onone"])]
 
-/// A module: a library under `Sources/<name>`, and its tests under `Tests/<name>Tests`, of which `fixtures` are files that
-/// tests find by their paths. Tests may use more than the module does. One that only declares protocols has none.
+/// For modules that are generic over the replicated state: lets the module that defines a state specialise their code, which would
+/// otherwise run through witness tables. The compiler exports `package` functions for that only with `-enable-testing`.
+let specialisable = settings + [.unsafeFlags(["-cross-module-optimization", "-enable-testing"])]
+
+/// The folders of `Sources/` and `Tests/`. A part imports only itself and those before it; `ArchitectureTests` checks that.
+enum Part: String {
+  case library = "Library"
+  case service = "KeyValueService"
+  case testbed = "Testbed"
+}
+
+/// A module in `Sources/<part>/<name>`, and its tests in `Tests/<part>/<name>Tests`. `fixtures` are files that tests find by path.
 ///
-/// Its target, and what is imported, is called `Raft<name>`: no two packages of a user's program may have targets of one name.
+/// It is imported as `Raft<name>`, because target names must be unique among all packages of a user's program.
 func module(
-  _ name: String, uses modules: [String] = [], and others: [Target.Dependency] = [], testsUse more: [String] = [],
-  settings: [SwiftSetting] = settings, fixtures: [String] = [], hasTests: Bool = true
+  _ name: String, in part: Part, uses modules: [String] = [], and others: [Target.Dependency] = [],
+  testsUse more: [String] = [], settings: [SwiftSetting] = settings, fixtures: [String] = [], hasTests: Bool = true
 ) -> [Target] {
   let dependencies = targets(modules) + others
   let library = Target.target(
-    name: target(name), dependencies: dependencies, path: "Sources/\(name)", swiftSettings: settings)
+    name: target(name), dependencies: dependencies, path: "Sources/\(part.rawValue)/\(name)", swiftSettings: settings)
   guard hasTests else { return [library] }
   return [
     library,
     .testTarget(
-      name: "\(name)Tests",
-      dependencies: targets([name] + more) + dependencies,
-      exclude: fixtures,
-      swiftSettings: unoptimised
-    ),
+      name: "\(name)Tests", dependencies: targets([name] + more) + dependencies + ["TestSupport"],
+      path: "Tests/\(part.rawValue)/\(name)Tests", exclude: fixtures, swiftSettings: unoptimised),
   ]
 }
 
@@ -51,82 +58,80 @@ let lifecycle = Target.Dependency.product(name: "ServiceLifecycle", package: "sw
 let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 let nio: [Target.Dependency] = ["NIOCore", "NIOPosix", "NIOHTTP1"].map { .product(name: $0, package: "swift-nio") }
+let rocksDB = Target.Dependency.target(name: "CRocksDB", condition: .when(traits: ["RocksDB"]))
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let coreMetrics = Target.Dependency.product(name: "CoreMetrics", package: "swift-metrics")
 
 /// Lowest first: a module uses only those above it.
 let modules: [Target] = [
-  module("Raft", fixtures: ["Transcripts/README.md", "Transcripts/Scenarios"]),
-  module("RaftCodable", uses: ["Raft"]),
-  module("Base", uses: ["Raft"], and: ["ProcessIntrinsics"]),
+  module("Raft", in: .library, fixtures: ["Transcripts/README.md", "Transcripts/Scenarios"]),
+  module("RaftTransport", in: .library, hasTests: false),
+  module("RaftCodable", in: .library, uses: ["Raft"]),
+  module("System", in: .library, uses: ["Raft"], and: ["ProcessIntrinsics"], hasTests: false),
   module(
-    "KeyValue", uses: ["Raft"],
-    and: ["ProcessIntrinsics", .target(name: "CRocksDB", condition: .when(traits: ["RocksDB"]))]),
+    "Storage", in: .library, uses: ["Raft", "System"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques],
+    fixtures: ["Released"]),
+  module("RaftFiles", in: .library, uses: ["Storage"]),
+  module("KeyValue", in: .service, uses: ["Raft"], and: ["ProcessIntrinsics", rocksDB]),
+  module("Replica", in: .library, uses: ["Raft", "Storage", "KeyValue"], and: [deques, heaps]),
+  module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
+  module("Base", in: .testbed, uses: ["Raft", "System"]),
+  module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
+  module("Wire", in: .library, uses: ["Raft", "KeyValue", "Replica", "NetworkModel"]),
+  module("NodeConfig", in: .library, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Wire"]),
+  module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
+  module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module(
-    "Storage", uses: ["Raft", "Base"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques], fixtures: ["Released"]),
-  module("RaftFiles", uses: ["Storage"]),
-  module("RaftTransport", hasTests: false),
-  module("Server", uses: ["Raft", "KeyValue", "Storage"], and: [deques, heaps]),
-  module("Emulation", uses: ["Raft", "Base"]),
-  module("Wire", uses: ["Raft", "KeyValue", "Server", "Emulation"]),
-  module("Workload", uses: ["Raft", "Base", "KeyValue", "Server", "Emulation"], and: ["ProcessIntrinsics"]),
-  module("Verification", uses: ["Raft", "KeyValue", "Server", "Emulation", "Workload"]),
+    "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
   module(
-    "Simulation",
-    uses: ["Raft", "Base", "KeyValue", "Storage", "Server", "Emulation", "Workload", "Verification"],
-    and: ["ProcessIntrinsics", deques, heaps]),
-  module(
-    "RaftTesting",
+    "Runtime", in: .library,
     uses: [
-      "Raft", "KeyValue", "Storage", "RaftFiles", "RaftTransport", "Server", "Emulation", "Workload", "Simulation",
-    ]),
-  module("Deployment", uses: ["Raft", "Base", "KeyValue", "Server", "Wire", "Emulation"]),
-  module("Cloud", uses: ["Raft", "Base", "Emulation"]),
-  module("Policies", uses: ["Raft", "Base", "Emulation"]),
-  module("RaftPolicyKit", testsUse: ["Raft", "Base", "Emulation", "Policies"]),
-  module(
-    "Experiment",
-    uses: ["Raft", "Base", "KeyValue", "Server", "Wire", "Emulation", "Deployment", "Cloud", "Workload", "Policies"],
-    and: [yams], settings: unoptimised, fixtures: ["Released"]),
-  module(
-    "Traces", uses: ["Raft", "Base", "KeyValue", "Server", "Emulation", "Workload"], fixtures: ["Format1", "Format2"]),
-  module(
-    "Recomputation",
-    uses: ["Raft", "Base", "KeyValue", "Cloud", "Experiment", "Traces", "Verification"], testsUse: ["Workload"]),
-  module(
-    "WideArea",
-    uses: ["Raft", "Base", "KeyValue", "Server", "Wire", "Emulation", "Workload", "Traces"],
-    and: ["PacketIntrinsics", heaps]),
-  module(
-    "Recovery", uses: ["Raft", "KeyValue", "Storage", "Server", "Wire", "Deployment", "Experiment"],
-    settings: unoptimised),
-  module(
-    "Runtime",
-    uses: [
-      "Raft", "Base", "KeyValue", "Storage", "RaftFiles", "RaftTransport", "Server", "Wire", "Emulation", "Deployment",
-      "Workload",
-    ],
-    and: ["ProcessIntrinsics", "COpenSSL", deques, heaps, logging, signals] + nio,
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "Base", "NetworkModel", "Wire",
+      "NodeConfig", "Workload",
+    ], and: ["ProcessIntrinsics", "COpenSSL", deques, heaps, logging, signals] + nio,
     testsUse: ["Experiment", "Recovery"], fixtures: ["Released"]),
   module(
-    "RaftService",
+    "RaftService", in: .library,
     uses: [
-      "Raft", "RaftCodable", "RaftFiles", "RaftTransport", "KeyValue", "Server", "Wire", "Emulation", "Deployment",
+      "Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "KeyValue", "Replica", "Wire", "NodeConfig",
       "Runtime",
-    ],
-    and: [coreMetrics, logging, lifecycle], testsUse: ["RaftTesting"], fixtures: ["Released"]),
+    ], and: [logging, coreMetrics, lifecycle], testsUse: ["Base", "RaftTesting"], fixtures: ["Released"]),
   module(
-    "Driver",
+    "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Workload"],
+    fixtures: ["Format1", "Format2"]),
+  module(
+    "Netns", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Wire", "Traces"], and: ["PacketIntrinsics", heaps]),
+  module("Verification", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Workload"]),
+  module(
+    "Simulation", in: .testbed,
+    uses: ["Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Workload", "Verification"],
+    and: ["ProcessIntrinsics", deques, heaps]),
+  module(
+    "RaftTesting", in: .testbed,
     uses: [
-      "Raft", "Base", "KeyValue", "Server", "Emulation", "Cloud", "Workload", "Policies", "Experiment", "Traces",
-      "Verification", "Simulation",
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "NetworkModel", "Workload", "Simulation",
     ]),
   module(
-    "Processes",
+    "Experiment", in: .testbed,
     uses: [
-      "Raft", "Base", "KeyValue", "Server", "Wire", "Emulation", "Deployment", "Cloud", "Workload", "Policies",
-      "Experiment", "Traces", "Verification", "WideArea", "Runtime", "Driver",
-    ], and: [heaps, logging]),
+      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Workload",
+    ], and: [yams], settings: unoptimised, fixtures: ["Released"]),
+  module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "Experiment"], settings: unoptimised),
+  module(
+    "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Traces", "Verification", "Experiment"],
+    testsUse: ["Workload"]),
+  module(
+    "ExperimentEngine", in: .testbed,
+    uses: [
+      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Cloud", "Policies", "Workload", "Traces", "Verification",
+      "Simulation", "Experiment",
+    ], testsUse: ["Recomputation"]),
+  module(
+    "ProcessWorlds", in: .testbed,
+    uses: [
+      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Workload",
+      "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "ExperimentEngine",
+    ], and: [heaps]),
 ].flatMap { $0 }
 
 let package = Package(
@@ -141,10 +146,10 @@ let package = Package(
     .default(enabledTraits: ["Mutants"]),
     .trait(
       name: "Mutants",
-      description: "Known-bad variants of the protocol for `eraft fuzz --mutants`; without it no node can play one"
+      description: "Mutants of the protocol for `eraft fuzz --mutants`; without it no node can run one"
     ),
     .trait(
-      name: "RocksDB", description: "Stores that keep their keys in RocksDB, for which librocksdb-dev has to be there"),
+      name: "RocksDB", description: "Key-value stores in RocksDB; needs librocksdb-dev"),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
@@ -159,33 +164,38 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Base", "KeyValue", "Storage", "Server", "Emulation", "Workload", "Verification", "Simulation", "Cloud",
-        "Policies", "Experiment", "Traces", "Recomputation", "Driver", "Wire", "Deployment", "WideArea", "Recovery",
-        "Runtime", "Processes",
+        "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Cloud", "Policies", "Workload",
+        "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recovery", "Recomputation",
+        "ExperimentEngine", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
     ),
     .testTarget(
-      name: "eraftTests", dependencies: ["eraft", argumentParser], exclude: ["Released"], swiftSettings: unoptimised),
-    // Programs as users write them: they see of the library what other packages see.
-    .testTarget(name: "RaftClientTests", dependencies: ["Raft"], packageAccess: false, swiftSettings: unoptimised),
+      name: "eraftTests", dependencies: ["eraft", "TestSupport", argumentParser], exclude: ["Released"],
+      swiftSettings: unoptimised),
+    .target(name: "TestSupport", path: "Tests/Support", swiftSettings: unoptimised),
+    .testTarget(name: "ArchitectureTests", dependencies: ["TestSupport"], swiftSettings: unoptimised),
+    // Programs as users write them: they see only the public API.
+    .testTarget(
+      name: "RaftClientTests", dependencies: ["Raft"], path: "Tests/Library/RaftClientTests", packageAccess: false,
+      swiftSettings: unoptimised),
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "Base", "KeyValue", "Storage", "Server", "Wire", "Emulation", "Workload", "Experiment", "Traces",
-        "Verification", "Simulation", "Driver",
+        "Raft", "Storage", "KeyValue", "Base", "Wire", "Workload", "Verification", "Experiment", "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
-      path: "Sources/Benchmarks",
+      path: "Sources/Testbed/Benchmarks",
       swiftSettings: settings
     ),
     // Counts allocations for the benchmarks, which alone link it.
-    .target(name: "AllocationCounter"),
-    // Headers without sources: the processor's checksum instruction, prefetching and calls of the system that Swift cannot make, libpcap
-    // with calls of Linux for network namespaces, OpenSSL, and RocksDB's C interface, which only its trait needs.
-    .systemLibrary(name: "CRC32CIntrinsics"),
-    .systemLibrary(name: "ProcessIntrinsics"),
-    .systemLibrary(name: "PacketIntrinsics", providers: [.apt(["libpcap-dev"])]),
-    .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
-    .systemLibrary(name: "CRocksDB", providers: [.apt(["librocksdb-dev"])]),
+    .target(name: "AllocationCounter", path: "Sources/Testbed/AllocationCounter"),
+    // C headers: the CRC-32C instruction, prefetching and system calls that Swift cannot make, libpcap and namespaces, OpenSSL, and
+    // RocksDB's C API, which only its trait needs.
+    .systemLibrary(name: "CRC32CIntrinsics", path: "Sources/Library/CRC32CIntrinsics"),
+    .systemLibrary(name: "ProcessIntrinsics", path: "Sources/Library/ProcessIntrinsics"),
+    .systemLibrary(
+      name: "PacketIntrinsics", path: "Sources/Testbed/PacketIntrinsics", providers: [.apt(["libpcap-dev"])]),
+    .systemLibrary(name: "COpenSSL", path: "Sources/Library/COpenSSL", providers: [.apt(["libssl-dev"])]),
+    .systemLibrary(name: "CRocksDB", path: "Sources/KeyValueService/CRocksDB", providers: [.apt(["librocksdb-dev"])]),
   ]
 )

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the Promela models under Tests/Models with spin, exhaustively within the bounds that it prints.
+# Checks the Promela models under Tests/Library/Models with spin, exhaustively within the bounds that it prints.
 #
 #   check-model.sh                the models must hold                             (about a minute)
 #   check-model.sh --deep         the same in larger bounds                        (about a quarter of an hour)
@@ -15,7 +15,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 readonly root
-readonly models=$root/Tests/Models
+readonly models=$root/Tests/Library/Models
 readonly depth_limit=${MODEL_DEPTH:-10000}
 readonly memory_limit=${MODEL_MEMORY:-}
 

@@ -8,7 +8,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 readonly root
 case ${1:-} in
   '') place=.venv requirements=$root/analysis/requirements.txt wanted_modules=eraft_analysis.cli ;;
-  clients) place=.build/clients requirements=$root/Tests/RedisClients/requirements.txt wanted_modules='redis, coredis, glide' ;;
+  clients) place=.build/clients requirements=$root/Tests/KeyValueService/RedisClients/requirements.txt wanted_modules='redis, coredis, glide' ;;
   *)
     echo "setup-python: found $1, expected clients or nothing" >&2
     exit 2

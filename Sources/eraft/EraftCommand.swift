@@ -1,5 +1,5 @@
 import ArgumentParser
-import RaftDriver
+import RaftExperimentEngine
 
 /// The command line: `eraft validate`, `eraft list` and so on.
 ///

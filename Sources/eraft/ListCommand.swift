@@ -1,8 +1,8 @@
 import ArgumentParser
 import Raft
 import RaftCloud
-import RaftEmulation
 import RaftExperiment
+import RaftNetworkModel
 import RaftPolicies
 import RaftSimulation
 import RaftStorage

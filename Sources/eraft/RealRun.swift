@@ -1,9 +1,9 @@
 import Foundation
-import RaftDriver
 import RaftExperiment
-import RaftProcesses
+import RaftExperimentEngine
+import RaftNetns
+import RaftProcessWorlds
 import RaftTraces
-import RaftWideArea
 
 /// What the captured packets of a run say of its links.
 struct LinkFindings {

@@ -2,8 +2,8 @@ import ArgumentParser
 import Dispatch
 import Foundation
 import Raft
-import RaftDriver
 import RaftExperiment
+import RaftExperimentEngine
 import RaftTraces
 import RaftVerification
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
-import RaftDriver
+import RaftExperimentEngine
+import TestSupport
 import Testing
 
 @testable import eraft
@@ -53,7 +54,7 @@ struct BuiltInSpecsTests {
     _ = try scratch.file("usr/share/eraft/version", "0.1.0+20261224.133728.a7b4353\n")
     #expect(BuiltInSpecs.beside(program: "\(scratch.path)/usr/bin/eraft").version == "0.1.0+20261224.133728.a7b4353")
     #expect(BuiltInSpecs.beside(program: "\(scratch.path)/bin/eraft").version == nil)
-    let checkout = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("../..").path
+    let checkout = Checkout.root.path
     let project = try String(contentsOfFile: "\(checkout)/analysis/pyproject.toml", encoding: .utf8)
     #expect(project.contains("\nversion = \"\(Version.current)\"\n"))
   }

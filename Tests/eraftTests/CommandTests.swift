@@ -3,14 +3,14 @@ import Foundation
 import Raft
 import RaftExperiment
 import RaftKeyValue
+import TestSupport
 import Testing
 
 @testable import eraft
 
 @Suite("Commands")
 struct CommandTests {
-  private static let plainRaft = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("experiments/plain-raft.yaml").path
+  private static let plainRaft = Checkout.root.appendingPathComponent("experiments/plain-raft.yaml").path
 
   /// What the process would print and exit with when the command line cannot be run.
   private func end(of arguments: [String]) -> CommandOutcome? {

@@ -1,12 +1,12 @@
 import Foundation
+import TestSupport
 import Testing
 
 @testable import eraft
 
 @Suite("eraft experiments")
 struct ExperimentsCommandTests {
-  private static let root = URL(fileURLWithPath: #filePath)
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  private static let root = Checkout.root
 
   @Test("lists every experiment that has a spec, and no spec that is not there")
   func everySpecIsListed() throws {

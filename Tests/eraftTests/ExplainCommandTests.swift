@@ -1,8 +1,8 @@
 import ArgumentParser
 import Foundation
 import Raft
-import RaftDriver
 import RaftExperiment
+import RaftExperimentEngine
 import RaftTraces
 import Testing
 

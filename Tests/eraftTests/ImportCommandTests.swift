@@ -3,8 +3,8 @@ import Foundation
 import Raft
 import RaftBase
 import RaftCloud
-import RaftEmulation
 import RaftExperiment
+import RaftNetworkModel
 import RaftWorkload
 import Testing
 

@@ -1,7 +1,7 @@
 import Foundation
 import Raft
+import RaftNetns
 import RaftTraces
-import RaftWideArea
 import Testing
 
 /// Runs of real processes, by the real program.

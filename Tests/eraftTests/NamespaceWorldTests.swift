@@ -1,7 +1,7 @@
 import Foundation
 import Raft
+import RaftNetns
 import RaftTraces
-import RaftWideArea
 import Testing
 
 /// Runs of real processes in network namespaces, by the real program; where none can be made, they are left out.

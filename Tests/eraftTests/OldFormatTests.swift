@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import TestSupport
 import Testing
 
 @testable import RaftTraces
@@ -7,8 +8,7 @@ import Testing
 
 @Suite("Run directories of the first format")
 struct OldFormatTests {
-  private static let fixture = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .appendingPathComponent("TracesTests/Format1").path
+  private static let fixture = Checkout.path("Tests/Testbed/TracesTests/Format1")
 
   @Test("eraft check passes them, and says which figures follow older definitions")
   func check() throws {

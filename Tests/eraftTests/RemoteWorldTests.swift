@@ -2,13 +2,13 @@ import Foundation
 import Glibc
 import Raft
 import RaftBase
-import RaftWideArea
+import RaftNetns
+import TestSupport
 import Testing
 
 /// Runs over ssh, and what looks after their processes on the other machine.
 @Suite(.serialized) struct RemoteWorldTests {
-  private static let root = URL(fileURLWithPath: #filePath)
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().path
+  private static let root = Checkout.root.path
   private static let canRun =
     NamespaceNetwork.refusal() == nil && geteuid() == 0 && FileManager.default.fileExists(atPath: "/usr/sbin/sshd")
 

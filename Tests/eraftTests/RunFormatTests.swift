@@ -1,8 +1,9 @@
 import ArgumentParser
 import Foundation
-import RaftDriver
 import RaftExperiment
+import RaftExperimentEngine
 import RaftRecomputation
+import TestSupport
 import Testing
 
 @testable import RaftTraces
@@ -10,8 +11,7 @@ import Testing
 
 @Suite("Run directories of formats 2 and 3")
 struct RunFormatTests {
-  private static let fixtures = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .appendingPathComponent("TracesTests/Format2").path
+  private static let fixtures = Checkout.path("Tests/Testbed/TracesTests/Format2")
 
   @Test("Runs of 0.2.0 open whole, and are recomputed by their own definitions", arguments: ["full", "sampled"])
   func released(name: String) throws {

@@ -1,8 +1,8 @@
 import Foundation
 import Raft
-import RaftEmulation
 import RaftKeyValue
-import RaftServer
+import RaftNetworkModel
+import RaftReplica
 import RaftTraces
 import RaftWorkload
 

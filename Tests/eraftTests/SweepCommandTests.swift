@@ -3,6 +3,7 @@ import Foundation
 import Raft
 import RaftTraces
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import RaftExperiment
@@ -189,8 +190,7 @@ struct SweepCommandTests {
 
   @Test("the page ends with what the table says; ERAFT_REWRITE=1 writes that anew")
   func page() throws {
-    let page = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appendingPathComponent("docs/sweeps.md")
+    let page = Checkout.root.appendingPathComponent("docs/sweeps.md")
     let text = try String(contentsOf: page, encoding: .utf8)
     let start = try #require(text.range(of: SweepTable.heading)).lowerBound
     if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" {

@@ -2,8 +2,8 @@ import ArgumentParser
 import Foundation
 import Raft
 import RaftExperiment
+import RaftReplica
 import RaftRuntime
-import RaftServer
 import RaftStorage
 import RaftWire
 import Synchronization

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Raft
 import RaftExperiment
+import RaftReplica
 import RaftRuntime
-import RaftServer
 import RaftWire
 
 /// `eraft admin add`: a new voter or learner.

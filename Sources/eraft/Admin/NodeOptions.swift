@@ -1,8 +1,8 @@
 import ArgumentParser
 import Raft
 import RaftExperiment
+import RaftReplica
 import RaftRuntime
-import RaftServer
 import RaftWire
 
 /// Where a node is that the configuration file does not know.

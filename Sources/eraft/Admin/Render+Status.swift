@@ -1,6 +1,6 @@
 import Raft
+import RaftReplica
 import RaftRuntime
-import RaftServer
 import RaftWire
 
 extension Render {

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Foundation
 import Raft
-import RaftEmulation
 import RaftExperiment
+import RaftNetworkModel
 import RaftRuntime
 
 /// `eraft calibrate`: measures the real server on this machine, for the simulation.

@@ -1,6 +1,6 @@
 import ArgumentParser
+import RaftNetns
 import RaftTraces
-import RaftWideArea
 
 /// `eraft capture messages RUN_DIR`: says what nodes and clients told each other on the wire.
 struct CaptureMessagesCommand: ParsableCommand {

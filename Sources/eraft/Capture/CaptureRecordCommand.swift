@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import RaftWideArea
+import RaftNetns
 
 /// `eraft capture record DIR`: records the packets of this network namespace until it is told to end.
 struct CaptureRecordCommand: ParsableCommand {

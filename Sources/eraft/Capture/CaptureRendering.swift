@@ -1,7 +1,7 @@
 import Raft
-import RaftEmulation
+import RaftNetns
+import RaftNetworkModel
 import RaftTraces
-import RaftWideArea
 
 /// What captures say, as text.
 enum CaptureRendering {

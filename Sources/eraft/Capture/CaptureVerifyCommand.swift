@@ -1,7 +1,7 @@
 import ArgumentParser
 import Raft
+import RaftNetns
 import RaftTraces
-import RaftWideArea
 
 /// `eraft capture verify RUN_DIR`: holds the links of a run to what the run says of them.
 struct CaptureVerifyCommand: ParsableCommand {

@@ -2,8 +2,8 @@ import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
-import RaftDriver
 import RaftExperiment
+import RaftExperimentEngine
 import RaftKeyValue
 import RaftTraces
 

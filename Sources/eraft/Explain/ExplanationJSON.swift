@@ -1,6 +1,6 @@
 import Raft
 import RaftBase
-import RaftDriver
+import RaftExperimentEngine
 
 /// Explanations as JSON. Times in milliseconds count from `start_s`.
 enum ExplanationJSON {

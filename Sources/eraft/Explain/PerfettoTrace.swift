@@ -1,6 +1,6 @@
 import Raft
 import RaftBase
-import RaftDriver
+import RaftExperimentEngine
 
 /// An explanation in the JSON Trace Event Format: one process for the critical path, and one for each node with its messages in
 /// flight and its fsyncs. Timestamps are microseconds of the run.

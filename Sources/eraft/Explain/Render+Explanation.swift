@@ -1,6 +1,6 @@
 import Raft
 import RaftBase
-import RaftDriver
+import RaftExperimentEngine
 import RaftKeyValue
 import RaftTraces
 import RaftWorkload

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import Raft
-import RaftDriver
+import RaftExperimentEngine
 import RaftTraces
 
 /// Picks what to explain from the traces of a run.

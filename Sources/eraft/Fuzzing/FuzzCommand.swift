@@ -2,8 +2,8 @@ import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
-import RaftEmulation
 import RaftExperiment
+import RaftNetworkModel
 import RaftSimulation
 
 /// `eraft fuzz`: runs seeds against the checkers, or known-bad variants against the seeds.

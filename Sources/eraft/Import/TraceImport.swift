@@ -1,8 +1,8 @@
 import Raft
 import RaftBase
 import RaftCloud
-import RaftEmulation
 import RaftExperiment
+import RaftNetworkModel
 import RaftWorkload
 
 /// Why files cannot be imported, in a sentence that names the file.

@@ -2,11 +2,11 @@ import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
-import RaftDriver
-import RaftEmulation
 import RaftExperiment
+import RaftExperimentEngine
 import RaftKeyValue
-import RaftProcesses
+import RaftNetworkModel
+import RaftProcessWorlds
 import RaftRuntime
 import RaftTraces
 import RaftWire

@@ -1,5 +1,5 @@
 import ArgumentParser
-import RaftProcesses
+import RaftProcessWorlds
 
 /// `eraft host DIRECTORY`: looks after a run's processes on a machine that its driver reaches over ssh; drivers start it.
 struct HostCommand: ParsableCommand {

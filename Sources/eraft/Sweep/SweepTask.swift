@@ -1,8 +1,8 @@
 import Foundation
 import Raft
 import RaftBase
-import RaftDriver
 import RaftExperiment
+import RaftExperimentEngine
 import RaftTraces
 import RaftVerification
 

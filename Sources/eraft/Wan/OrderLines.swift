@@ -1,4 +1,4 @@
-import RaftWideArea
+import RaftNetns
 
 /// Cuts what comes on standard input into orders, however it arrives.
 struct OrderLines {

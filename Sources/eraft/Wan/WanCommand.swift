@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import RaftWideArea
+import RaftNetns
 
 /// `eraft wan`: a switch that makes the cables between network namespaces as long as the links of a wide area.
 struct WanCommand: ParsableCommand {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import Raft
-import RaftWideArea
+import RaftNetns
 
 /// `eraft wan measure`: shows how exact the links are on this machine.
 struct WanMeasureCommand: ParsableCommand {

@@ -1,6 +1,6 @@
 import Raft
-import RaftEmulation
-import RaftWideArea
+import RaftNetns
+import RaftNetworkModel
 
 /// What was measured of a switch, as text and as JSON.
 enum WanMeasureRendering {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Raft
-import RaftEmulation
-import RaftWideArea
+import RaftNetns
+import RaftNetworkModel
 import Testing
 
 @testable import eraft

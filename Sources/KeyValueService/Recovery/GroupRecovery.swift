@@ -1,0 +1,150 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftReplica
+import RaftStorage
+import RaftWire
+
+/// A way back for a group that lost its majority for good: its survivors become a new group, with the log of the one that
+/// is most up to date.
+///
+/// The new group has a cluster name of its own. What speaks for the old one is refused at every greeting, whatever its term
+/// and its log: members that were given up and come back, messages that were on their way, fleets. The old storage of a
+/// survivor stays where it is, and its node's file, which changes in one step, no longer names it.
+package struct GroupRecovery: Sendable {
+  /// The members that are left, in order of their numbers.
+  package let survivors: [Survivor]
+  /// The survivor whose log the new group begins with.
+  package let best: Survivor
+  /// Who was in the group by that log.
+  package let former: Configuration
+  /// The new group's name.
+  package let cluster: ClusterID
+  /// Members whose disks are there, too, and that are left out.
+  package let leftOut: ExcludedMembers
+  /// Tells what this recovery makes from what others made.
+  package var mark: String { String(cluster.description.prefix(8)) }
+  private let state: FrozenState
+
+  /// Plans a recovery and changes nothing. `files` are those of the survivors' nodes, `answers` what nodes of the group say
+  /// that run.
+  ///
+  /// Throws ``GroupRecoveryRefusal`` when it would do harm.
+  package init(files: [String], answers: [NodeStatus]) throws(GroupRecoveryRefusal) {
+    let configurations = try GroupRecovery.oneGroup(files)
+    for status in answers { try GroupRecovery.expectNoMajority(status.configuration, answers) }
+    var survivors: [Survivor] = []
+    for file in files { survivors.append(try Survivor(file: file)) }
+    survivors.sort { $0.node < $1.node }
+    let best = survivors.max { $0.last < $1.last }!
+    let state: FrozenState?
+    do throws(ServerRefusal) {
+      state = try FrozenState.replaying(best.storage.recovered, of: best.node)
+    } catch {
+      throw .refused("node \(best.node.rawValue) could not start from its disk: \(error)")
+    }
+    guard let state else { throw .refused("no survivor has any entry: make a new group with `eraft admin new`") }
+    let former = state.description.configuration
+    try GroupRecovery.expectNoMajority(former, answers)
+    try GroupRecovery.expectNoMember(of: former, in: answers)
+    leftOut = try GroupRecovery.leftOut(beside: files, of: configurations[0].cluster, best)
+    (self.survivors, self.best, self.state, self.former) = (survivors, best, state, former)
+    cluster = ClusterID(high: .random(in: .min ... .max), low: .random(in: .min ... .max))
+  }
+
+  /// The members of the old group that are not in the new one.
+  package var lost: [NodeID] {
+    Set(former.voters + former.outgoing + former.learners).subtracting(survivors.map(\.node)).sorted()
+  }
+
+  /// Makes the new group. Whatever happens on the way, each survivor's node has its old file or its new one, and the
+  /// storage that the file names is whole.
+  ///
+  /// Throws ``GroupRecoveryRefusal`` when a disk fails.
+  package func carryOut() throws(GroupRecoveryRefusal) {
+    // In memory, where it fails by the state alone.
+    guard let save = try? state.encoded() else {
+      throw .refused("the state of node \(best.node.rawValue) cannot be read")
+    }
+    let description = SnapshotDescription(
+      last: save.description.last, configuration: Configuration(voters: survivors.map(\.node)))
+    let term = survivors.map(\.term).max()!
+    var members: [SuccessorLog<DiskFiles>] = []
+    do throws(StorageError) {
+      for survivor in survivors {
+        var (member, content) = (try successorLog(of: survivor), StateInMemory(save.content))
+        try member.prepare(description, term: term, &content, settings: StorageSettings())
+        keepOwner(of: survivor)
+        members.append(member)
+      }
+    } catch {
+      for survivor in survivors { clearAway(survivor) }
+      throw .refused("\(error); nothing has changed")
+    }
+    do throws(StorageError) {
+      for place in members.indices { try members[place].commit() }
+    } catch {
+      throw .refused("\(error); some nodes may have their new files by now: call this again to go on")
+    }
+  }
+
+  private func successorLog(of survivor: Survivor) throws(StorageError) -> SuccessorLog<DiskFiles> {
+    let file = URL(fileURLWithPath: survivor.file)
+    var configuration = survivor.written
+    (configuration.cluster, configuration.role, configuration.nodes) = (cluster, .voter, nodes)
+    configuration.data! += "/" + newDirectory
+    return SuccessorLog(
+      folder: try DiskFiles(existing: file.deletingLastPathComponent().path),
+      log: try MemberCreation.makeDirectories(at: survivor.data + "/" + newDirectory),
+      FileReplacement(file.lastPathComponent, mark: mark), text: NodeFile.yaml(configuration),
+      identity: MemberCreation.newIdentity(of: survivor.node, in: cluster))
+  }
+
+  /// The members of the new group, and the nodes of the fleet that the old files know.
+  private var nodes: [KnownNode] {
+    let known = survivors.flatMap(\.written.nodes)
+    let members = survivors.map { survivor in
+      let own = survivor.written
+      // Others may reach it at other addresses than those it listens on.
+      let place = known.first { $0.node == own.node }
+      return KnownNode(
+        node: own.node, role: .voter, site: own.site, address: place?.address ?? own.listen,
+        clients: place?.clients ?? own.clients)
+    }
+    var fleet: [KnownNode] = []
+    for node in known where !node.role.isMember && !fleet.contains(where: { $0.node == node.node }) {
+      fleet.append(node)
+    }
+    return members + fleet
+  }
+
+  // MARK: Files
+
+  /// Within the old directory, which may be a file system of its own, and belongs to whoever runs the node.
+  private var newDirectory: String { "recovered-\(mark)" }
+
+  /// What is new belongs to whom the old belongs to, and may be read by the same.
+  private func keepOwner(of survivor: Survivor) {
+    let files = FileManager.default
+    func attributes(_ path: String, _ keys: Set<FileAttributeKey>) -> [FileAttributeKey: Any] {
+      ((try? files.attributesOfItem(atPath: path)) ?? [:]).filter { keys.contains($0.key) }
+    }
+    let owner: Set<FileAttributeKey> = [.ownerAccountID, .groupOwnerAccountID]
+    let replacement = FileReplacement(survivor.file, mark: mark)
+    let ofFile = attributes(survivor.file, owner.union([.posixPermissions]))
+    for path in [replacement.newName, replacement.keptName] { try? files.setAttributes(ofFile, ofItemAtPath: path) }
+    let ofData = attributes(survivor.data, owner)
+    let new = survivor.data + "/" + newDirectory
+    for path in [""] + (files.subpaths(atPath: new) ?? []).map({ "/" + $0 }) {
+      try? files.setAttributes(ofData, ofItemAtPath: new + path)
+    }
+  }
+
+  /// Removes what was made for a survivor and does not count.
+  private func clearAway(_ survivor: Survivor) {
+    let replacement = FileReplacement(survivor.file, mark: mark)
+    for path in [replacement.newName, replacement.keptName, survivor.data + "/" + newDirectory] {
+      try? FileManager.default.removeItem(atPath: path)
+    }
+  }
+}

@@ -1,0 +1,222 @@
+import Raft
+import RaftNodeConfig
+import RaftReplica
+import RaftRuntime
+import RaftSystem
+import RaftWire
+
+/// How a node stands.
+public struct ReplicaStatus: Hashable, Sendable {
+  /// The part that it plays now; whoever is no member follows.
+  public var role: Role
+  /// Its term.
+  public var term: Term
+  /// Who leads, as far as it knows.
+  public var leader: NodeID?
+  /// The last command that its state has.
+  public var appliedIndex: LogIndex
+  /// The last entry that is known to be committed.
+  public var commitIndex: LogIndex
+  /// Who votes and who learns, as far as it knows.
+  public var configuration: Configuration
+}
+
+/// Who is in the group, and who leads it. Any node can be asked.
+extension Replica {
+  /// How this node stands in a group.
+  ///
+  /// Throws ``ReplicaError`` when it does not run.
+  public func status(in group: GroupID = .first) async throws(ReplicaError) -> ReplicaStatus {
+    try calls.check(group)
+    var attempt = Attempt(.seconds(10))
+    let node = try await calls.running(&attempt)
+    guard case .status(let status) = await node.carryOut(.status, in: group, at: configuration.node) else {
+      throw ReplicaError(.stopped)
+    }
+    let role = if case .member(let role) = status.part { role } else { Role.follower }
+    return ReplicaStatus(
+      role: role, term: status.term, leader: status.leader, appliedIndex: status.appliedIndex,
+      commitIndex: status.commitIndex, configuration: status.configuration ?? Configuration(voters: []))
+  }
+
+  /// Adds a node to all groups, which runs already with ``ReplicaConfiguration/listen`` set to `address`. It learns until it has caught up, and
+  /// votes from then on; one that does not get so far in time stays a learner.
+  public func add(_ newcomer: NodeID, at address: String, within limit: Duration = .seconds(60))
+    async throws(ReplicaError)
+  {
+    try await join(newcomer, at: address, .addVoter(newcomer), within: limit)
+  }
+
+  /// Replaces a voter, alive or dead, in all groups with a node that runs as for ``add(_:at:within:)``. The new node catches up as a
+  /// learner, and then takes over the vote in one change. The old node may be shut down when this returns.
+  public func replace(
+    _ voter: NodeID, with newcomer: NodeID, at address: String, within limit: Duration = .seconds(60)
+  ) async throws(ReplicaError) {
+    try await join(newcomer, at: address, .replace(voter, with: newcomer), within: limit)
+  }
+
+  /// Removes a node from all groups. A leader transfers leadership first. The node may be shut down when this returns.
+  ///
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if no majority of the remaining voters is reachable.
+  public func remove(_ member: NodeID, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
+    try await remove(member, force: false, within: limit)
+  }
+
+  /// Removes a node like ``remove(_:within:)``, and with `force` even if that leaves no reachable majority.
+  public func remove(_ member: NodeID, force: Bool, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
+    try await inAllGroups(Attempt(limit)) { (group, attempt) async throws(ReplicaError) in
+      try await self.reach(.remove(member), isForced: force, in: group, &attempt)
+    }
+  }
+
+  private func join(_ newcomer: NodeID, at address: String, _ goal: MembershipGoal, within limit: Duration)
+    async throws(ReplicaError)
+  {
+    var attempt = Attempt(limit)
+    let place = try configuration.place(address, "address", isPublic: false)
+    let peer = PeerAddress(
+      node: NodeIntroduction(node: newcomer, incarnation: 0, role: .voter, locality: Locality(0), site: "local"),
+      host: place.host, port: place.port)
+    let node = try await calls.running(&attempt)
+    _ = await node.carryOut(.introduce([peer]), at: configuration.node)
+    try await inAllGroups(attempt) { (group, attempt) async throws(ReplicaError) in
+      try await self.reach(goal, in: group, &attempt)
+    }
+  }
+
+  /// Does the same in all groups, in some of them at a time; the first error ends it.
+  private func inAllGroups(
+    _ attempt: Attempt, _ work: @escaping @Sendable (GroupID, inout Attempt) async throws(ReplicaError) -> Void
+  ) async throws(ReplicaError) {
+    let atOnce = 64
+    let error = await withTaskGroup(of: ReplicaError?.self) { tasks -> ReplicaError? in
+      for number in 0..<configuration.groups {
+        if number >= atOnce, let error = (await tasks.next()).flatMap({ $0 }) {
+          tasks.cancelAll()
+          return error
+        }
+        tasks.addTask {
+          var attempt = attempt
+          do throws(ReplicaError) {
+            try await work(GroupID(UInt16(number)), &attempt)
+            return nil
+          } catch {
+            return error
+          }
+        }
+      }
+      for await case let error? in tasks {
+        tasks.cancelAll()
+        return error
+      }
+      return nil
+    }
+    if let error { throw error }
+  }
+
+  /// Hands leadership to another voter, and waits until it leads.
+  public func transferLeadership(
+    to target: NodeID, in group: GroupID = .first, within limit: Duration = .seconds(10)
+  ) async throws(ReplicaError) {
+    try calls.check(group)
+    var attempt = Attempt(limit)
+    try await transferLeadership(to: target, in: group, &attempt)
+  }
+
+  private func transferLeadership(
+    to target: NodeID, in group: GroupID, _ attempt: inout Attempt
+  ) async throws(ReplicaError) {
+    while true {
+      let status = try await leaderStatus(in: group, &attempt)
+      if status.node.node == target { return }
+      let node = try await calls.running(&attempt)
+      if case .refused(let refusal) = await node.carryOut(
+        .transferLeadership(to: target), in: group, at: status.node.node)
+      {
+        switch refusal {
+        case .transfer(.notLeader), .transfer(.alreadyTransferring): break
+        default: throw ReplicaError(.refused("\(refusal)"))
+        }
+      } else {
+        attempt.mayHaveHappened = true
+      }
+      try await attempt.pause()
+    }
+  }
+
+  /// How the leader stands, once there is one that answers.
+  private func leaderStatus(in group: GroupID, _ attempt: inout Attempt) async throws(ReplicaError) -> NodeStatus {
+    while true {
+      let node = try await calls.running(&attempt)
+      if case .status(let own) = await node.carryOut(.status, in: group, at: configuration.node),
+        let leader = own.leader,
+        case .status(let status) = await node.carryOut(.status, in: group, at: leader), status.part == .leader
+      {
+        return status
+      }
+      try await attempt.pause()
+    }
+  }
+
+  /// Runs the ``MembershipProcedure`` in one group, until the attempt's deadline.
+  private func reach(_ goal: MembershipGoal, isForced: Bool = false, in group: GroupID, _ attempt: inout Attempt)
+    async throws(ReplicaError)
+  {
+    var procedure = MembershipProcedure(
+      goal, settings: try configuration.nodeConfiguration().group.settings, timeout: nil, isForced: isForced,
+      at: MonotonicClock.now)
+    var leader: NodeID?
+    var lastAsked: NodeID?
+    while true {
+      let node = try await calls.running(&attempt)
+      let view = await view(of: group, from: node, leader: &leader)
+      // A leader steps down when a forced change has cost it the quorum.
+      if isForced, view == nil, let lastAsked,
+        case .status(let status) = await node.carryOut(.status, in: group, at: lastAsked),
+        status.configuration.map(goal.isReached) == true
+      {
+        return
+      }
+      var order: AdminOrder?
+      switch procedure.nextStep(view, at: MonotonicClock.now) {
+      case .wait: break
+      case .propose(let change): order = .change(change)
+      case .transferLeadership(let successor): order = .transferLeadership(to: successor)
+      case .done: return
+      case .failed(let failure): throw ReplicaError(.refused("\(failure)"))
+      }
+      if let order, let view {
+        lastAsked = view.leader
+        if case .refused(let refusal) = await node.carryOut(order, in: group, at: view.leader) {
+          guard refusal.isFromRaft else { throw ReplicaError(.refused("\(refusal)")) }
+        } else {
+          attempt.mayHaveHappened = true
+        }
+      }
+      try await attempt.pause()
+    }
+  }
+
+  /// Asks the leader and the members that it hears from. `leader` is the last one known, since a node that has been removed
+  /// no longer hears who leads.
+  private func view(of group: GroupID, from node: RunningNode, leader: inout NodeID?) async -> GroupView? {
+    @Sendable func status(of member: NodeID) async -> NodeStatus? {
+      if case .status(let status) = await node.carryOut(.status, in: group, at: member) { status } else { nil }
+    }
+    var found: NodeStatus?
+    if let leader { found = await status(of: leader) }
+    if found?.part != .leader {
+      leader = found?.leader
+      if leader == nil { leader = await status(of: configuration.node)?.leader }
+      if let leader { found = await status(of: leader) }
+    }
+    guard let found, found.part == .leader else { return nil }
+    let others = await withTaskGroup(of: NodeStatus?.self) { tasks in
+      for member in found.activePeers { tasks.addTask { await status(of: member) } }
+      var others: [NodeStatus] = []
+      for await case let status? in tasks { others.append(status) }
+      return others
+    }
+    return GroupView(leader: found, others: others)
+  }
+}

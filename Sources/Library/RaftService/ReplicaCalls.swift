@@ -1,0 +1,128 @@
+import Raft
+import RaftKeyValue
+import RaftReplica
+import RaftRuntime
+import RaftWire
+import Synchronization
+
+/// What a program asks of its replica, whatever the state machine is: so that it is compiled once, and not looked up for each call.
+final class ReplicaCalls: Sendable {
+  /// How far the node is.
+  enum Stage {
+    case starting
+    case running(RunningNode)
+    case ended(ReplicaError)
+  }
+
+  private let groups: Int
+  private let metrics: ReplicaMetrics?
+  private let stage = Mutex(Stage.starting)
+  private let sessions = SessionPool()
+
+  init(groups: Int, _ metrics: ReplicaMetrics?) {
+    self.groups = groups
+    self.metrics = metrics
+  }
+
+  /// Notes how far the node is.
+  func enter(_ new: Stage) { stage.withLock { $0 = new } }
+
+  // MARK: The node
+
+  /// The node, once it runs.
+  func running(_ attempt: inout Attempt) async throws(ReplicaError) -> RunningNode {
+    while true {
+      if let node = try node(attempt) { return node }
+      try await attempt.pause()
+    }
+  }
+
+  /// The node, if it runs; nil while it is starting.
+  private func node(_ attempt: borrowing Attempt) throws(ReplicaError) -> RunningNode? {
+    let error: ReplicaError
+    switch stage.withLock({ $0 }) {
+    case .starting: return nil
+    case .running(let node): return node
+    case .ended(let end): error = end
+    }
+    throw ReplicaError(error.reason, mayHaveHappened: attempt.mayHaveHappened)
+  }
+
+  /// Refuses a group that there is not.
+  func check(_ group: GroupID) throws(ReplicaError) {
+    guard group.rawValue < groups else {
+      throw .configuration("found group \(group), expected one from g0 to g\(groups - 1)")
+    }
+  }
+
+  // MARK: Commands and questions
+
+  /// Has a command applied, once.
+  func submit(_ command: [UInt8], in group: GroupID, within limit: Duration) async throws(ReplicaError) -> [UInt8] {
+    guard let metrics else { return try await apply(command, in: group, within: limit) }
+    return try await metrics.submits.measure { () async throws(ReplicaError) in
+      try await apply(command, in: group, within: limit)
+    }
+  }
+
+  private func apply(
+    _ command: [UInt8], in group: GroupID, within limit: Duration
+  ) async throws(ReplicaError) -> [UInt8] {
+    var attempt = Attempt(limit)
+    try check(group)
+    try attempt.check(size: command.count)
+    var session = sessions.take()
+    defer { sessions.give(back: session) }
+    session.sequence += 1
+    while true {
+      let node = if let node = try node(attempt) { node } else { try await running(&attempt) }
+      let request = ClientRequest(
+        client: ClientID(session.client), sequence: SequenceNumber(session.sequence),
+        operation: .machine(.submit(command)), consistency: .linearizable)
+      let answer = await node.execute(request, in: group, within: try attempt.timeForAnswer())
+      if case .answered(.sessionExpired(let last)) = answer, !attempt.mayHaveHappened {
+        // Nothing was done under the number: the session begins anew above all that expired.
+        session.sequence = max(session.sequence, last.rawValue) + 1
+        continue
+      }
+      if let result = try attempt.take(answer) { return result }
+      try await attempt.pause()
+    }
+  }
+
+  /// Asks a question.
+  func read(
+    _ query: [UInt8], in group: GroupID, _ freshness: Freshness, within limit: Duration
+  ) async throws(ReplicaError) -> [UInt8] {
+    guard let metrics else { return try await answer(query, in: group, freshness, within: limit) }
+    return try await metrics.reads.measure { () async throws(ReplicaError) in
+      try await answer(query, in: group, freshness, within: limit)
+    }
+  }
+
+  private func answer(
+    _ query: [UInt8], in group: GroupID, _ freshness: Freshness, within limit: Duration
+  ) async throws(ReplicaError) -> [UInt8] {
+    var attempt = Attempt(limit)
+    try check(group)
+    try attempt.check(size: query.count)
+    let consistency: ReadConsistency =
+      switch freshness {
+      case .linearizable: .linearizable
+      case .bounded: .bounded
+      case .local: .local
+      }
+    while true {
+      let node = if let node = try node(attempt) { node } else { try await running(&attempt) }
+      let request = ClientRequest(sessionless: .machine(.ask(query)), consistency: consistency)
+      let answer = await node.execute(request, in: group, within: try attempt.timeForAnswer())
+      do throws(ReplicaError) {
+        if let result = try attempt.take(answer) { return result }
+      } catch {
+        throw ReplicaError(error.reason)
+      }
+      attempt.mayHaveHappened = false
+      try await attempt.pause()
+    }
+  }
+}

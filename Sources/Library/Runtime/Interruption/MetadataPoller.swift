@@ -1,0 +1,66 @@
+import NIOCore
+import Raft
+import RaftBase
+import RaftNodeConfig
+
+/// Asks a spot machine's metadata service again and again whether the machine is to be interrupted.
+///
+/// What is asked, and when, is decided by ``MetadataSession``.
+final class MetadataPoller: @unchecked Sendable {
+  /// The node that wants to know; called on the loop.
+  struct Listener {
+    /// The machine is to go; called once.
+    var leave: (InterruptionNoticeSource) -> Void
+    /// Whether the node still hands over what it does.
+    var isHandingOver: () -> Bool
+    /// Something for the log.
+    var note: (String) -> Void
+  }
+
+  private let loop: any EventLoop
+  private let source: InterruptionSource
+  private let listener: Listener
+  private var inquiry: MetadataSession
+  private var exchange: MetadataConnection?
+  private var isStopped = false
+
+  init(_ loop: any EventLoop, _ source: InterruptionSource, _ listener: Listener) {
+    self.loop = loop
+    self.source = source
+    self.listener = listener
+    inquiry = MetadataSession(source)
+  }
+
+  /// Begins to ask; call it on the loop.
+  func start() { ask() }
+
+  /// Ends; call it on the loop.
+  func stop() {
+    isStopped = true
+    exchange?.cancel()
+  }
+
+  private func ask() {
+    guard !isStopped else { return }
+    guard let request = inquiry.request(at: MonotonicClock.now, isHandingOver: listener.isHandingOver()) else {
+      return ask(after: source.interval)
+    }
+    let exchange = MetadataConnection(request, to: source.metadata)
+    self.exchange = exchange
+    exchange.start(on: loop).whenSuccess { answer in
+      self.exchange = nil
+      if !self.isStopped { self.take(answer, to: request) }
+    }
+  }
+
+  private func take(_ answer: MetadataAnswer, to request: MetadataRequest) {
+    let step = inquiry.take(answer, to: request, at: MonotonicClock.now)
+    if let remark = step.remark { listener.note(remark) }
+    if let notice = step.notice { listener.leave(notice) }
+    if let pause = step.pause { ask(after: pause) }
+  }
+
+  private func ask(after pause: TimeSpan) {
+    loop.scheduleTask(in: .nanoseconds(pause.nanoseconds)) { self.ask() }
+  }
+}

@@ -1,0 +1,108 @@
+import Raft
+import RaftNodeConfig
+
+/// What to ask a machine's metadata service next, and when: a value without I/O.
+///
+/// While the service does not tell, the pause between two questions doubles up to ``longestPause``, and what is wrong is
+/// remarked once, as is its end.
+struct MetadataSession: Sendable {
+  /// What follows from an answer.
+  struct Step: Hashable, Sendable {
+    /// The time until the next question; nil when all is asked.
+    var pause: TimeSpan?
+    /// The notice, once.
+    var notice: InterruptionNoticeSource?
+    /// What a log should say.
+    var remark: String?
+  }
+
+  /// Half of the shortest notice that a cloud gives.
+  static let longestPause = TimeSpan.seconds(15)
+
+  private enum Service {
+    case aws(EC2Metadata)
+    case gcp(ComputeEngineMetadata)
+    case azure(AzureMetadata)
+  }
+
+  private var service: Service
+  private let interval: TimeSpan
+  private let acknowledges: Bool
+  private var pause: TimeSpan
+  private var trouble: MetadataError?
+  /// The acknowledgement that is due once the node has handed its work over.
+  private var acknowledgement: MetadataRequest?
+
+  init(_ source: InterruptionSource) {
+    service =
+      switch source.cloud {
+      case .aws: .aws(EC2Metadata())
+      case .gcp: .gcp(ComputeEngineMetadata())
+      case .azure: .azure(AzureMetadata())
+      }
+    interval = source.interval
+    acknowledges = source.acknowledges
+    pause = source.interval
+  }
+
+  /// What to ask now; nil while there is only a notice to acknowledge, and the node still hands its work over.
+  func request(at now: Instant, isHandingOver: Bool) -> MetadataRequest? {
+    if let acknowledgement { return isHandingOver ? nil : acknowledgement }
+    return switch service {
+    case .aws(let inquiry): inquiry.request(at: now)
+    case .gcp(let inquiry): inquiry.request
+    case .azure(let inquiry): inquiry.request
+    }
+  }
+
+  /// Takes what became of a question.
+  mutating func take(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant) -> Step {
+    if acknowledgement != nil { return takeAcknowledged(answer) }
+    switch find(answer, to: request, at: now) {
+    case .notice(let notice):
+      if acknowledges, case .azure(let inquiry) = service { acknowledgement = inquiry.acknowledgement }
+      pause = interval
+      return Step(pause: acknowledgement.map { _ in interval }, notice: notice)
+    case .nothing:
+      pause = interval
+      defer { trouble = nil }
+      return Step(pause: interval, remark: trouble.map { _ in "the metadata service answers again" })
+    case .askMore:
+      return Step(pause: .zero)
+    case .trouble(let found):
+      defer { trouble = found }
+      let remark = "no notice of an interruption can come from the metadata service: \(found) (\(answer))"
+      return Step(pause: grownPause(), remark: found == trouble ? nil : remark)
+    }
+  }
+
+  private mutating func find(
+    _ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant
+  ) -> MetadataOutcome {
+    switch service {
+    case .aws(var inquiry):
+      defer { service = .aws(inquiry) }
+      return inquiry.take(answer, to: request, at: now)
+    case .gcp(var inquiry):
+      defer { service = .gcp(inquiry) }
+      return inquiry.take(answer)
+    case .azure(var inquiry):
+      defer { service = .azure(inquiry) }
+      return inquiry.take(answer)
+    }
+  }
+
+  private mutating func takeAcknowledged(_ answer: MetadataAnswer) -> Step {
+    switch answer {
+    case .response(200, _, _): Step(remark: "the notice is acknowledged")
+    // The event is over, or not known any more.
+    case .response(400..<429, _, _): Step(remark: "the notice cannot be acknowledged (\(answer))")
+    default: Step(pause: grownPause())
+    }
+  }
+
+  private mutating func grownPause() -> TimeSpan {
+    defer { pause = max(interval, min(pause + pause, MetadataSession.longestPause)) }
+    return pause
+  }
+}

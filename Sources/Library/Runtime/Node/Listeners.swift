@@ -1,0 +1,110 @@
+import Glibc
+import NIOCore
+import NIOPosix
+import RaftBase
+import RaftNodeConfig
+
+extension NodeConfiguration {
+  /// Where others reach the node, which with a transport of the program's own need not be where it listens.
+  fileprivate var addressForOthers: NetworkAddress { nodes.first { $0.node == node }?.address ?? listen }
+}
+
+/// The sockets that a node listens on.
+struct Listeners: Sendable {
+  /// All of them.
+  var all: [any Channel] = []
+  /// Where other nodes connect.
+  var nodes: NetworkAddress
+  /// Where clients connect that speak RESP.
+  var clients: NetworkAddress?
+  /// Where the status page is.
+  var status: NetworkAddress?
+
+  /// Opens the sockets that the host's configuration asks for, all or none.
+  static func open(for host: NodeHost, group: any EventLoop) -> EventLoopFuture<Listeners> {
+    let configuration = host.configuration
+    guard let transport = host.transport else { return openSockets(for: host, nodes: configuration.listen, group) }
+    return transport.listen(at: configuration.listen).flatMap { openSockets(for: host, nodes: nil, group) }
+  }
+
+  /// The same; the program's own transport, if there is one, listens for nodes already.
+  private static func openSockets(
+    for host: NodeHost, nodes: NetworkAddress?, _ group: any EventLoop
+  ) -> EventLoopFuture<Listeners> {
+    let configuration = host.configuration
+    let addresses: [(Kind, NetworkAddress?)] = [
+      (.nodes, nodes), (.clients, configuration.clients), (.status, configuration.status),
+    ]
+    let wanted = addresses.compactMap { kind, address in address.map { (kind: kind, address: $0) } }
+    let opened = wanted.map { kind, address in open(kind, address, host, group) }
+    return EventLoopFuture.whenAllComplete(opened, on: group).flatMapThrowing { results in
+      var listeners = Listeners(nodes: nodes ?? configuration.addressForOthers)
+      var failure: (any Error)?
+      for (want, result) in zip(wanted, results) {
+        switch result {
+        case .success(let channel): listeners.note(want.kind, want.address, channel)
+        case .failure(let error):
+          let reason = TransportErrorText.words(error)
+          failure =
+            failure ?? NodeRefusal.network("cannot listen on \(want.address) for \(want.kind.rawValue): \(reason)")
+        }
+      }
+      if let failure {
+        for channel in listeners.all { channel.close(promise: nil) }
+        throw failure
+      }
+      return listeners
+    }
+  }
+
+  private enum Kind: String {
+    case nodes
+    case clients
+    case status
+  }
+
+  private mutating func note(_ kind: Kind, _ address: NetworkAddress, _ channel: any Channel) {
+    all.append(channel)
+    let bound = NetworkAddress(host: address.host, port: UInt16(channel.localAddress?.port ?? Int(address.port)))
+    switch kind {
+    case .nodes: nodes = bound
+    case .clients: clients = bound
+    case .status: status = bound
+    }
+  }
+
+  private static func open(
+    _ kind: Kind, _ address: NetworkAddress, _ host: NodeHost, _ group: any EventLoop
+  ) -> EventLoopFuture<any Channel> {
+    let socket: CInt
+    do { socket = try listener(at: address) } catch { return group.makeFailedFuture(error) }
+    return ServerBootstrap(group: group)
+      .serverChannelOption(.backlog, value: 1_024)
+      .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .childChannelOption(.writeBufferWaterMark, value: NodeHost.choke)
+      // A client of RESP may close its side once it has asked: it is answered.
+      .childChannelOption(.allowRemoteHalfClosure, value: kind == .clients)
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          let pipeline = channel.pipeline.syncOperations
+          switch kind {
+          case .status: try StatusPage.attach(to: pipeline, host: host)
+          case .nodes:
+            if let security = host.security { try pipeline.addHandler(security.serverHandler()) }
+            try pipeline.addHandler(FrameConnection(host: host, to: nil))
+          case .clients:
+            if let security = host.security { try pipeline.addHandler(security.serverHandler()) }
+            try pipeline.addHandler(RESPHandler(host: host))
+          }
+        }
+      }
+      .withBoundSocket(socket)
+  }
+
+  /// A socket with an address of its own, which no program inherits that this process starts: the address would be taken
+  /// for as long as that program runs, whatever becomes of the node.
+  private static func listener(at address: NetworkAddress) throws -> CInt {
+    let resolved = try SocketAddress.makeAddressResolvingHost(address.host, port: Int(address.port))
+    return try resolved.withSockAddr { try TCPSocket.listener(at: $0, socklen_t($1)) }
+  }
+}

@@ -1,0 +1,222 @@
+import Glibc
+import NIOCore
+import Raft
+import RaftBase
+import RaftFiles
+import RaftKeyValue
+import RaftNodeConfig
+import RaftReplica
+import RaftStorage
+import RaftTransport
+import RaftWire
+
+/// What a node starts from: its configuration, and for members what the disk holds.
+final class NodeStartup: @unchecked Sendable {
+  let configuration: NodeConfiguration
+  let introduction: NodeIntroduction
+  let random: RandomSource
+  /// Which start of the node it is: differs from the one before, in the 24 bits that names are made from.
+  let start: UInt64
+  /// Which process of a member this is; nil for the fleet.
+  let run: MemberRun?
+  /// The counts in a member's directory; nil for the fleet, and on the program's own files.
+  private(set) var startCounter: StartCounter?
+  /// Writes the ``RejectionMarker`` on the program's own files; nil without them.
+  private(set) var markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
+  /// Where a driven node reports; nil for others.
+  let reports: ReportWriter?
+  /// Called on the node's loop for whatever happens to it, from the first moment on.
+  var onEvent: (@Sendable (Event) -> Void)?
+  /// The program's own transport between nodes; nil: TCP.
+  var transport: (any NodeTransport)?
+  /// What the group replicates beside keys; nil for nothing.
+  private let machine: InitialMachine?
+  private var log: OpenedLog?
+  private var recovered: RecoveredStorage?
+  /// Where the first group's large snapshots are written; nil where they are kept in memory.
+  private let snapshotDirectory: SnapshotDirectory?
+  /// The log that the groups beside the first one share, and what it holds.
+  private var groupLog: OpenedLog?
+  private var recoveredGroups: RecoveredStorage?
+
+  /// Reads what there is; for members, opens the log, which lies on `files` or in the directory of the configuration, and may
+  /// play a known-bad variant.
+  init(
+    _ configuration: NodeConfiguration, creates: Bool, reports: ReportWriter? = nil, mutant: StorageMutant? = nil,
+    machine: InitialMachine? = nil, files: (any LogFiles)? = nil
+  ) throws(NodeRefusal) {
+    try configuration.checkIsolation()
+    self.configuration = configuration
+    self.reports = reports
+    self.machine = machine
+    if configuration.role.isMember, let files {
+      guard configuration.groupCount == 1 else {
+        throw .configuration(
+          "groups: found \(configuration.groupCount) and files of the program's own, expected 1: those hold the log of one group"
+        )
+      }
+      let opened = try ForeignLog.open(files, configuration, creates: creates)
+      (log, recovered, snapshotDirectory) = (.foreign(opened.log), opened.recovered, nil)
+      start = opened.log.start
+      markForeignFilesRejected = opened.log.markRejected
+    } else if configuration.role.isMember {
+      guard let data = configuration.data else {
+        throw .configuration("data: found none, expected a directory: a member has a log")
+      }
+      let opened = try OpenedLog.open(configuration, in: data, creates: creates)
+      (log, recovered, snapshotDirectory) = (opened.log, opened.recovered, opened.log.snapshotDirectory)
+      if let mutant { opened.log.play(mutant) }
+      let groups = data + "/groups"
+      if configuration.groupCount > 1 {
+        let opened = try OpenedLog.open(configuration, in: groups, creates: creates)
+        (groupLog, recoveredGroups) = (opened.log, opened.recovered)
+      } else if access(groups, F_OK) == 0 {
+        throw .configuration("groups: found 1, expected more, since there is a log of several in \(groups)")
+      }
+      let counter = try StartCounter(directory: data)
+      (start, startCounter) = (counter.number, counter)
+    } else {
+      snapshotDirectory = nil
+      start = configuration.life ?? NodeStartup.clockStart()
+    }
+    let storage = log?.incarnation
+    var system = SystemRandomNumberGenerator()
+    random = RandomSource(seed: system.next())
+    let announced = startCounter?.announced ?? start
+    run = configuration.role.isMember ? MemberRun(start: announced, mark: system.next()) : nil
+    introduction = NodeIntroduction(
+      node: configuration.node, incarnation: storage ?? start,
+      role: configuration.role, locality: configuration.locality(of: configuration.site), site: configuration.site)
+  }
+
+  /// Gives the log back, for a start that failed later.
+  func abandon() { (log, groupLog) = (nil, nil) }
+
+  /// Starts the thread that writes the log; nil for the fleet.
+  func openDisk(report: @escaping @Sendable (StorageReport) -> Void) -> StorageWriter? {
+    guard let log = log.take() else { return nil }
+    return OpenedLog.write(log, report: report)
+  }
+
+  /// Starts the groups beside the first one, and the thread that writes their log; nil where there are none.
+  func openGroups(for host: NodeHost) throws(NodeRefusal) -> (table: GroupTable, disk: StorageWriter)? {
+    guard let recovered = recoveredGroups.take(), let opened = groupLog.take() else { return nil }
+    var servers: [Server] = []
+    var random = random
+    let log = try sharedLog(recovered)
+    // Thrift would save no message and no write: all these groups share both.
+    var raft = configuration.group.settings
+    raft.thriftInterval = .zero
+    for number in 1..<configuration.groupCount {
+      let state: RecoveredStorage
+      do throws(StorageError) {
+        state = try log.state(of: GroupID(UInt16(number)), bootstrap: configuration.bootstrap)
+      } catch {
+        throw .storage(error)
+      }
+      servers.append(try server(state, serverSettings(.memory), RandomSource(seed: random.next()), raft: raft))
+    }
+    let disk = OpenedLog.write(opened) { report in host.loop.execute { host.groups?.take(report) } }
+    return (GroupTable(host: host, disk: disk, log: log, servers: servers), disk)
+  }
+
+  private func sharedLog(_ recovered: RecoveredStorage) throws(NodeRefusal) -> SharedLog {
+    do throws(StorageError) {
+      return try SharedLog(recovered, groups: configuration.groupCount)
+    } catch {
+      throw .storage(error)
+    }
+  }
+
+  /// Starts what runs.
+  func process() throws(NodeRefusal) -> ServerProcess {
+    let now = MonotonicClock.now
+    switch configuration.role {
+    case .voter, .learner:
+      var settings = serverSettings(try tables())
+      settings.snapshotDirectory = snapshotDirectory
+      if snapshotDirectory != nil { settings.maximumSnapshotBytes = ServerSettings.largestStoredSnapshot }
+      return .member(try server(recovered.take()!, settings, random))
+    case .secretary:
+      var settings = SecretarySettings(locality: introduction.locality)
+      if let capacity = configuration.secretaryCapacity { settings.capacity = UInt16(clamping: capacity) }
+      let raft = configuration.group.settings
+      settings.enlistmentInterval = min(raft.heartbeatInterval, raft.relayTimeout / 3)
+      settings.longestHold = raft.electionTimeout.lowerBound / 2
+      settings.feedExpiry = raft.feedExpiry
+      return .secretary(
+        SecretaryServer(
+          id: configuration.node, incarnation: Incarnation(start), settings: settings,
+          contacts: configuration.members, now: now))
+    case .observer:
+      var observer = ObserverSettings()
+      observer.feed = configuration.feed
+      if reports != nil {
+        // In an experiment `group.heartbeat` sets these, as it does in the simulator.
+        observer.requestInterval = configuration.group.raft.heartbeatInterval
+        observer.sourceTimeout = configuration.group.raft.heartbeatInterval * 4
+      }
+      var settings = serverSettings(.memory)
+      settings.maximumSnapshotBytes = ServerSettings.largestStoredSnapshot
+      return .observer(
+        ObserverServer(
+          id: configuration.node, incarnation: Incarnation(start), observer: observer,
+          settings: settings, sources: configuration.members, now: now))
+    }
+  }
+
+  /// The server of a member.
+  private func server(
+    _ recovered: RecoveredStorage, _ settings: ServerSettings, _ random: RandomSource, raft: Settings? = nil
+  ) throws(NodeRefusal) -> Server {
+    do throws(ServerRefusal) {
+      return try Server(
+        id: configuration.node, state: recovered.state, snapshot: recovered.snapshot,
+        raft: raft ?? configuration.group.settings, settings: settings, random: random, incarnation: start,
+        now: MonotonicClock.now)
+    } catch {
+      throw .server(error)
+    }
+  }
+
+  /// Where the keys are kept; to be asked for once the log's lock says that no other process uses the directory.
+  private func tables() throws(NodeRefusal) -> TableSource {
+    do throws(TableFailure) {
+      return try TableSource(configuration.store, in: (configuration.data ?? "") + "/store")
+    } catch {
+      throw .server(.storeFailed(error))
+    }
+  }
+
+  private func serverSettings(_ tables: TableSource) -> ServerSettings {
+    var settings = configuration.serverSettings
+    settings.tables = tables
+    settings.machine = machine
+    settings.reportsApplied = reports?.reportsApplied == true
+    return settings
+  }
+
+  /// Seconds of the clock, in the 24 bits that a start has. A start that is lower than the one before, since the clock was
+  /// set back or half a year went by, is refused only while the earlier one is still connected.
+  private static func clockStart() -> UInt64 {
+    UInt64(MonotonicClock.timeOfDay.nanoseconds / 1_000_000_000) & 0xFF_FFFF
+  }
+}
+
+extension NodeConfiguration {
+  /// The members that are known from the start.
+  var members: [NodeID] { nodes.filter { $0.role.isMember && $0.node != node }.map(\.node) }
+
+  /// How servers answer clients.
+  var serverSettings: ServerSettings {
+    var settings = ServerSettings()
+    settings.snapshotEvery = group.snapshotEvery ?? 0
+    settings.keepEntries = group.keepEntries
+    settings.maximumRetainedBytes = group.maximumRetainedBytes
+    settings.boundedAge = group.boundedAge
+    settings.maximumQueueing = group.maximumQueueing
+    settings.readIndexInterval = group.readIndexInterval
+    settings.servesFollowerReads = followerReads
+    return settings
+  }
+}

@@ -1,0 +1,50 @@
+import Glibc
+import RaftBase
+import RaftNodeConfig
+
+/// Tells whether the network that this process sees is a closed one: that of a testbed, in which plain text harms nobody.
+enum IsolatedNetwork {
+  /// The name that a testbed gives to the one interface of a host.
+  static let interface = "wan0"
+
+  /// Why the network is not closed; nil when it is.
+  static var refusal: String? {
+    var list: UnsafeMutablePointer<ifaddrs>?
+    guard getifaddrs(&list) == 0 else { return "the interfaces cannot be listed: \(SystemError.reason())" }
+    defer { freeifaddrs(list) }
+    var next = list
+    while let entry = next?.pointee {
+      next = entry.ifa_next
+      let name = String(cString: entry.ifa_name)
+      let flags = Int32(truncatingIfNeeded: entry.ifa_flags)
+      guard flags & Int32(IFF_UP) != 0, flags & Int32(IFF_LOOPBACK) == 0 else { continue }
+      if name != interface { return "the interface \(name) is up" }
+    }
+    return hasWayOut ? "a default route leads out of it" : nil
+  }
+
+  private static var hasWayOut: Bool {
+    guard let file = fopen("/proc/thread-self/net/route", "r") else { return true }
+    defer { fclose(file) }
+    var line = [CChar](repeating: 0, count: 512)
+    while fgets(&line, Int32(line.count), file) != nil {
+      let fields = String(decoding: line.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        .split { $0 == "\t" || $0 == " " }
+      // The destination and its mask.
+      if fields.count > 7, fields[1] == "00000000", fields[7] == "00000000" { return true }
+    }
+    return false
+  }
+}
+
+extension NodeConfiguration {
+  /// Refuses a configuration that relies on a closed network where there is none.
+  ///
+  /// Throws ``NodeRefusal/configuration(_:)`` with what was found.
+  package func checkIsolation() throws(NodeRefusal) {
+    guard isolated, let reason = IsolatedNetwork.refusal else { return }
+    throw .configuration(
+      "isolated: found a network that is not closed (\(reason)), expected none but \(IsolatedNetwork.interface) and "
+        + "loopback; anywhere else nodes need `tls`")
+  }
+}

@@ -1,0 +1,55 @@
+import COpenSSL
+import Glibc
+import RaftBase
+import RaftNodeConfig
+
+/// What all connections of a process share: its certificate and key, and the authority that it believes.
+///
+/// OpenSSL only reads it once it is set up, and counts its users by itself: hence the promise to the compiler.
+final class TLSContext: @unchecked Sendable {
+  let pointer: OpaquePointer
+
+  /// Reads the files, which are in PEM.
+  init(_ files: TLSFiles) throws(TLSFailure) {
+    for file in [files.certificate, files.key, files.authority] where access(file, R_OK) != 0 {
+      throw TLSFailure("\(file): \(SystemError.reason())")
+    }
+    // Nothing is torn down at the exit of the process, when its loops may still be running.
+    OPENSSL_init_crypto(UInt64(OPENSSL_INIT_NO_ATEXIT), nil)
+    ERR_clear_error()
+    guard let context = SSL_CTX_new(TLS_method()) else { throw TLSFailure("OpenSSL cannot be started") }
+    pointer = context
+    guard tls_restrict(context) == 1 else { throw TLSFailure("the system's OpenSSL does not speak TLS 1.3") }
+    guard SSL_CTX_use_certificate_chain_file(context, files.certificate) == 1 else {
+      throw TLSFailure("\(files.certificate) has no certificate in PEM that can be used")
+    }
+    var isEncrypted = false
+    guard TLSContext.useKey(files.key, in: context, &isEncrypted) else {
+      throw TLSFailure(ofKey: files.key, for: files.certificate, isEncrypted: isEncrypted)
+    }
+    // OpenSSL keeps one certificate and key for each algorithm, and compares a key only with the certificate of its own.
+    guard SSL_CTX_check_private_key(context) == 1 else {
+      throw TLSFailure(mismatchedKey: files.key, for: files.certificate)
+    }
+    guard SSL_CTX_load_verify_locations(context, files.authority, nil) == 1 else {
+      throw TLSFailure("\(files.authority) has no certificate in PEM that can be used")
+    }
+    // Both ends show a certificate. Which name it has to have depends on what the other end then says that it is.
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nil)
+  }
+
+  deinit { SSL_CTX_free(pointer) }
+
+  private static func useKey(_ file: String, in context: OpaquePointer, _ isEncrypted: inout Bool) -> Bool {
+    withUnsafeMutablePointer(to: &isEncrypted) { isEncrypted in
+      // OpenSSL itself would ask for a passphrase at the terminal.
+      SSL_CTX_set_default_passwd_cb(context) { _, _, _, isEncrypted in
+        isEncrypted?.storeBytes(of: true, as: Bool.self)
+        return -1
+      }
+      SSL_CTX_set_default_passwd_cb_userdata(context, isEncrypted)
+      defer { SSL_CTX_set_default_passwd_cb_userdata(context, nil) }
+      return SSL_CTX_use_PrivateKey_file(context, file, SSL_FILETYPE_PEM) == 1
+    }
+  }
+}

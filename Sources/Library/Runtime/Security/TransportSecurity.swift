@@ -1,0 +1,50 @@
+import Raft
+import RaftNodeConfig
+
+/// Mutual TLS between the nodes of a cluster: each side shows a certificate that the cluster's authority signed and that
+/// names the node.
+struct TransportSecurity: Sendable {
+  private let context: TLSContext
+
+  /// Reads the files.
+  ///
+  /// Throws ``SecurityRefusal`` when one of them cannot be used.
+  init(_ files: TLSFiles) throws(SecurityRefusal) {
+    do throws(TLSFailure) {
+      context = try TLSContext(files)
+    } catch {
+      throw SecurityRefusal(files: files, reason: error.words)
+    }
+  }
+
+  /// Reads the files that a configuration names; nil when it names none.
+  static func reading(_ files: TLSFiles?) throws(SecurityRefusal) -> TransportSecurity? {
+    guard let files else { return nil }
+    return try TransportSecurity(files)
+  }
+
+  /// The handler of a connection that this node opens.
+  func clientHandler() -> TLSHandler { TLSHandler(context, .client) }
+
+  /// The handler of a connection that another node opens.
+  func serverHandler() -> TLSHandler { TLSHandler(context, .server) }
+
+  /// The name that the certificate of a node carries: `node-3.eraft`.
+  static func name(of node: NodeID) -> String { "node-\(node.rawValue).eraft" }
+
+  /// The name that the certificate of an administrator carries.
+  static let administrator = "admin.eraft"
+}
+
+/// Why the files of mutual TLS cannot be used.
+package struct SecurityRefusal: Error, Sendable, CustomStringConvertible {
+  /// The files that were named.
+  package var files: TLSFiles
+  /// What is wrong with one of them.
+  package var reason: String
+
+  /// The value as a sentence.
+  package var description: String {
+    "mutual TLS cannot be set up from \(files.certificate), \(files.key) and \(files.authority): \(reason)"
+  }
+}

@@ -1,0 +1,38 @@
+import Raft
+import RaftReplica
+
+extension NodeStatus {
+  /// The other members that a leader hears from. A ``GroupView`` needs their statuses too.
+  package var activePeers: [NodeID] { members.filter { $0.isActive && $0.node != node.node }.map(\.node) }
+}
+
+extension GroupView {
+  /// The view that the statuses of real nodes give; nil unless `leader` leads.
+  package init?(leader: NodeStatus, others: [NodeStatus]) {
+    guard leader.part == .leader, let configuration = leader.configuration else { return nil }
+    let members = leader.members.map { status in
+      var member = Member(node: status.node, match: status.match, isActive: status.isActive)
+      if case .snapshot(let received, _) = status.sending { member.snapshotBytes = Int(clamping: received) }
+      return member
+    }
+    self.init(
+      leader: leader.node.node, term: leader.term, configuration: configuration, lastIndex: leader.lastIndex,
+      members: members)
+    for status in others + [leader] where status.fault == nil {
+      guard let configuration = status.configuration else { continue }
+      reports[status.node.node] = Report(
+        configuration: configuration, appliedIndex: status.appliedIndex,
+        isFitToLead: !status.isRetiring && status.diskTrouble == nil)
+    }
+  }
+}
+
+extension AdminRefusal {
+  /// Whether the state of the group is the reason, which the next ``GroupView`` shows, rather than the node that was asked.
+  package var isFromRaft: Bool {
+    switch self {
+    case .configuration, .transfer, .busy: true
+    default: false
+    }
+  }
+}

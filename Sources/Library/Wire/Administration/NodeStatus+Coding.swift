@@ -1,0 +1,136 @@
+import Raft
+import RaftReplica
+
+extension NodeStatus {
+  /// The bytes between the introduction and what is there only sometimes: part, term, leader, five indices, three flags.
+  private static let numbersSize = 1 + 8 + 4 + 5 * 8 + 3
+
+  var encodedSize: Int {
+    node.encodedSize + NodeStatus.numbersSize + (configuration?.encodedSize ?? 0)
+      + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
+      + (fault.map { 4 + $0.utf8.count } ?? 0) + Sending.encodedSize * members.count
+      + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
+  }
+
+  func write(to writer: inout WireWriter) {
+    node.write(to: &writer)
+    writer.byte(part.code)
+    writer.term(term)
+    writer.optionalNode(leader)
+    for index in [firstIndex, lastIndex, commitIndex, appliedIndex, snapshotIndex] { writer.index(index) }
+    writer.flag(isRetiring)
+    writer.flag(configuration != nil)
+    writer.flag(fault != nil)
+    configuration?.write(to: &writer)
+    writer.number(UInt32(members.count))
+    for member in members { member.write(to: &writer) }
+    writer.number(UInt32(fleet.count))
+    for node in fleet { node.write(to: &writer) }
+    if let fault { writer.text(fault) }
+    // At the end, in the order in which versions began to write it, since earlier ones neither write nor read it.
+    for member in members { Sending.write(member.sending, to: &writer) }
+    writer.text(diskTrouble ?? "")
+    addresses.write(to: &writer)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    let node = try NodeIntroduction(from: &reader)
+    try reader.need(NodeStatus.numbersSize, .fields)
+    self.init(node: node, part: try Responder(from: &reader))
+    term = reader.term()
+    leader = reader.optionalNode()
+    firstIndex = reader.index()
+    lastIndex = reader.index()
+    commitIndex = reader.index()
+    appliedIndex = reader.index()
+    snapshotIndex = reader.index()
+    isRetiring = try reader.flag()
+    let hasConfiguration = try reader.flag()
+    let hasFault = try reader.flag()
+    if hasConfiguration { configuration = try Configuration(from: &reader) }
+    let memberCount = try reader.count(.members, limit: reader.limits.listLength, minimumSize: Member.encodedSize)
+    members.reserveCapacity(memberCount)
+    for _ in 0..<memberCount { members.append(try Member(from: &reader)) }
+    let fleetCount = try reader.count(.fleet, limit: reader.limits.listLength, minimumSize: FleetNode.encodedSize)
+    fleet.reserveCapacity(fleetCount)
+    for _ in 0..<fleetCount { fleet.append(try FleetNode(from: &reader)) }
+    if hasFault { fault = try reader.text() }
+    guard reader.remaining > 0 else { return }
+    try reader.need(Sending.encodedSize * members.count, .fields)
+    for place in members.indices { members[place].sending = try Sending.read(from: &reader) }
+    guard reader.remaining > 0 else { return }
+    let trouble = try reader.text()
+    diskTrouble = trouble.isEmpty ? nil : trouble
+    guard reader.remaining > 0 else { return }
+    addresses = try [PeerAddress](from: &reader)
+  }
+}
+
+/// A byte for the way, and two numbers that only a snapshot needs.
+extension NodeStatus.Sending {
+  fileprivate static let encodedSize = 17
+
+  fileprivate static func write(_ sending: NodeStatus.Sending?, to writer: inout WireWriter) {
+    let (code, received, size): (UInt8, UInt64, UInt64) =
+      switch sending {
+      case nil: (0, 0, 0)
+      case .probing: (1, 0, 0)
+      case .replicating: (2, 0, 0)
+      case .snapshot(let received, let size): (3, received, size)
+      }
+    writer.byte(code)
+    writer.number(received)
+    writer.number(size)
+  }
+
+  /// Reads what was asked for before; nil for a member of which nothing is said.
+  fileprivate static func read(from reader: inout WireReader) throws(WireError) -> NodeStatus.Sending? {
+    let code = reader.byte()
+    let (received, size) = (reader.number(UInt64.self), reader.number(UInt64.self))
+    switch code {
+    case 0: return nil
+    case 1: return .probing
+    case 2: return .replicating
+    case 3: return .snapshot(received: received, of: size)
+    default: throw reader.error(.unknownValue(.progress, found: UInt64(code)), back: 17)
+    }
+  }
+}
+
+extension NodeStatus.Member {
+  fileprivate static let encodedSize = 21
+
+  fileprivate func write(to writer: inout WireWriter) {
+    writer.node(node)
+    writer.index(match)
+    writer.index(next)
+    writer.flag(isActive)
+  }
+
+  /// Reads a line whose bytes were asked for before.
+  fileprivate init(from reader: inout WireReader) throws(WireError) {
+    let node = reader.node()
+    let match = reader.index()
+    let next = reader.index()
+    self.init(node: node, match: match, next: next, isActive: try reader.flag())
+  }
+}
+
+extension NodeStatus.FleetNode {
+  fileprivate static let encodedSize = 8
+
+  fileprivate func write(to writer: inout WireWriter) {
+    writer.node(node)
+    writer.byte(role.rawValue)
+    writer.number(serves)
+    writer.flag(isRetiring)
+  }
+
+  /// Reads a line whose bytes were asked for before.
+  fileprivate init(from reader: inout WireReader) throws(WireError) {
+    let node = reader.node()
+    let role = try StartRole(from: &reader)
+    let serves = reader.number(UInt16.self)
+    self.init(node: node, role: role, serves: serves, isRetiring: try reader.flag())
+  }
+}

@@ -1,0 +1,33 @@
+import RaftNetworkModel
+
+extension TransferTariff {
+  /// Google Cloud's prices between VMs, as skyplane-project/skyplane records them (`skyplane/compute/gcp`, Apache-2.0).
+  package static let google2022: TransferTariff = {
+    let names = LatencyTable.builtIn.flatMap(\.sites).filter { Provider(region: $0) == .gcp }
+    return TransferTariff(
+      regions: names.map { source in
+        Region(
+          name: source, elsewhere: perGibibyte(cents: 8),
+          exceptions: Dictionary(names.map { ($0, googleRate(from: source, to: $0)) }) { first, _ in first },
+          betweenZones: perGibibyte(cents: 1))
+      })
+  }()
+
+  /// The prices of AWS and of Google. There is none for data from one to the other.
+  package static func builtIn(for provider: Provider) -> TransferTariff { provider == .aws ? aws2022 : google2022 }
+
+  private static func googleRate(from source: String, to destination: String) -> TransferRate {
+    switch (GoogleContinent(region: source), GoogleContinent(region: destination)) {
+    case (.northAmerica, .northAmerica): perGibibyte(cents: 1)
+    case (.europe, .europe): perGibibyte(cents: 2)
+    case (.asia, .asia): perGibibyte(cents: 5)
+    case (.oceania, _), (_, .oceania): perGibibyte(cents: 15)
+    default: perGibibyte(cents: 8)
+    }
+  }
+
+  /// Google prices 2^30 bytes, where AWS's prices are read as being for 10^9.
+  private static func perGibibyte(cents: Int64) -> TransferRate {
+    TransferRate(nanoUSDPerGigabyte: (cents * 10_000_000 * 1_000_000_000 + 1 << 29) >> 30)
+  }
+}

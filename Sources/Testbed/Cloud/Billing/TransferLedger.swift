@@ -1,0 +1,45 @@
+import RaftBase
+import RaftNetworkModel
+
+/// Collects the bytes that a run sends and prices them.
+package struct TransferLedger: Sendable {
+  /// The sites' regions; a site's number is its place in this list.
+  package let regions: [String]
+  /// By source and destination.
+  private let rates: [TransferRate]
+  private var bytes: [UInt64]
+  /// By site.
+  private var crossZoneBytes: [UInt64]
+
+  /// Opens an empty ledger for the sites of a run.
+  ///
+  /// Throws ``TariffError`` when the tariff has no price for a region.
+  package init(regions: [String], tariff: TransferTariff) throws(TariffError) {
+    self.regions = regions
+    var rates: [TransferRate] = []
+    for source in regions {
+      for destination in regions { rates.append(try tariff.rate(from: source, to: destination)) }
+    }
+    self.rates = rates
+    bytes = [UInt64](repeating: 0, count: rates.count)
+    crossZoneBytes = [UInt64](repeating: 0, count: regions.count)
+  }
+
+  /// Enters bytes sent from one site to another, or within one.
+  package mutating func add(bytes count: UInt64, from source: SiteID, to destination: SiteID) {
+    bytes[source.slot * regions.count + destination.slot] += count
+  }
+
+  /// Enters how many of the bytes sent within a site went from one zone to another.
+  package mutating func add(crossZoneBytes count: UInt64, at site: SiteID) { crossZoneBytes[site.slot] += count }
+
+  /// The charges so far, by source and destination.
+  package var charges: [TransferCharge] {
+    bytes.indices.filter { bytes[$0] > 0 }.map { index in
+      let (source, destination) = index.quotientAndRemainder(dividingBy: regions.count)
+      return TransferCharge(
+        source: SiteID(UInt16(source)), destination: SiteID(UInt16(destination)), bytes: bytes[index],
+        crossZoneBytes: source == destination ? min(crossZoneBytes[source], bytes[index]) : nil, rate: rates[index])
+    }
+  }
+}

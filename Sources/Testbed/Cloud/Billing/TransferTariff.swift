@@ -1,0 +1,61 @@
+import RaftBase
+import RaftNetworkModel
+
+/// What data costs that leaves a region, billed to the sender; what comes in is free.
+package struct TransferTariff: Hashable, Sendable {
+  /// The price out of one region.
+  package struct Region: Hashable, Sendable {
+    /// The region's name.
+    package var name: String
+    /// To any other region without a price of its own.
+    package var elsewhere: TransferRate
+    /// To regions with a price of their own.
+    package var exceptions: [String: TransferRate]
+    /// From one of its zones to another, sender's and receiver's charge together.
+    package var betweenZones: TransferRate
+
+    /// Describes a region's prices.
+    package init(
+      name: String, elsewhere: TransferRate, exceptions: [String: TransferRate] = [:],
+      betweenZones: TransferRate = .free
+    ) {
+      self.name = name
+      self.elsewhere = elsewhere
+      self.exceptions = exceptions
+      self.betweenZones = betweenZones
+    }
+  }
+
+  /// The regions.
+  package var regions: [Region]
+
+  /// Makes a tariff.
+  package init(regions: [Region]) { self.regions = regions }
+
+  /// What one gigabyte costs; within a region, that is the price between two of its zones.
+  ///
+  /// Throws ``TariffError`` when a region is not in the tariff.
+  package func rate(from source: String, to destination: String) throws(TariffError) -> TransferRate {
+    guard let region = regions.first(where: { $0.name == source }) else { throw unknown(source) }
+    if destination == source { return region.betweenZones }
+    guard regions.contains(where: { $0.name == destination }) else { throw unknown(destination) }
+    return region.exceptions[destination] ?? region.elsewhere
+  }
+
+  private func unknown(_ region: String) -> TariffError {
+    TariffError(region: region, nearest: NearestName.of(region, among: regions.map(\.name)))
+  }
+}
+
+/// A region for which a tariff has no price.
+package struct TariffError: Error, Hashable, Sendable, CustomStringConvertible {
+  /// The region's name.
+  package let region: String
+  /// The region of the tariff that is probably meant.
+  package let nearest: String?
+
+  /// The error in one line.
+  package var description: String {
+    "the tariff of data transfer has no region '\(excerpt(region))'\(suggestion(nearest))"
+  }
+}

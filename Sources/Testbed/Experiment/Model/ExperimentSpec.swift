@@ -1,0 +1,109 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+import RaftPolicies
+import RaftWorkload
+
+/// An experiment: everything that a run is a function of, together with the binary.
+///
+/// Names are as the spec gives them; ``nodes`` and ``siteID(of:)`` map them to the numbers that the other modules use.
+package struct ExperimentSpec: Hashable, Sendable {
+  /// What the experiment is called; part of the run directory's name.
+  package var name = ""
+  /// What all random draws derive from.
+  package var seed: UInt64 = 1
+  /// Where the experiment runs.
+  package var world = WorldKind.simulated
+  /// How long the workload runs.
+  package var duration = TimeSpan.seconds(60)
+  /// How long the run goes on before its operations count.
+  package var warmup = TimeSpan.zero
+  /// The names of the sites; a site's place in the list is its ``SiteID``.
+  package var sites: [String] = []
+  /// The availability zones of the sites; a site that is left out has one.
+  package var zones = PerSite.everywhere(ZonePlan.count(1))
+  /// What lies between the sites.
+  package var links = LinkPlan()
+  /// The system that is run.
+  package var system = SystemKind.raft
+  /// The secretaries and observers at the start.
+  package var fleet = FleetPlan()
+  /// The spot markets.
+  package var spot = SpotPlan()
+  /// Who decides about the membership.
+  package var policy = PolicyPlan()
+  /// What may be spent.
+  package var budget = BudgetPlan()
+  /// What things cost; nil means that nothing is billed.
+  package var costs: CostPlan?
+  /// How steady states are fast-forwarded; nil simulates all of the run.
+  package var sampling: Sampling?
+  /// The group's members and settings.
+  package var group = GroupPlan()
+  /// The machine that every node runs on.
+  package var resources = MachinePresets.m5Large.model
+  /// The machines of `world: remote`.
+  package var hosts = HostPlan()
+  /// What the clients do, phase after phase in the order of their starts.
+  package var workload: [WorkloadPhase] = []
+  /// How clients ask, wait and retry.
+  package var clients = ClientSettings()
+  /// What breaks and what changes, in the order of the spec.
+  package var faults: [TimedFault] = []
+  /// What an operation must take at most to count as good.
+  package var objectives = Objectives()
+  /// What is written down and checked.
+  package var record = Recording()
+  /// What `eraft sweep` varies; empty for a spec that is one run.
+  package var sweep: [SweepAxis] = []
+
+  /// An experiment without sites, members and load, to be filled in.
+  init() {}
+}
+
+/// Where an experiment runs.
+package enum WorldKind: String, Hashable, Sendable, CaseIterable {
+  /// Under virtual time, in one thread.
+  case simulated
+  /// With real processes on this machine, which delay what they send.
+  case local
+  /// With real processes, each in a network namespace of its own, behind a switch that delays their packets.
+  case netns
+  /// With real processes on machines that are reached over ssh, and the links that lie between those.
+  case remote
+
+  /// Whether nodes are real processes, in real time.
+  package var isReal: Bool { self != .simulated }
+}
+
+/// The longest that an operation may take to count towards goodput; nil means that any success counts.
+package struct Objectives: Hashable, Sendable {
+  /// For reads.
+  package var read: TimeSpan?
+  /// For everything else.
+  package var write: TimeSpan?
+}
+
+/// What a run writes down and checks.
+package struct Recording: Hashable, Sendable {
+  /// The share of operations that get a row in `latency.csv`, in 0 ... 1.
+  package var latencyRatio = 1.0
+  /// Whether `history.jsonl` is written and checked for linearizability.
+  package var history = true
+  /// The length of the windows that counts and quantiles are given for.
+  package var windows = TimeSpan.seconds(1)
+  /// When the invariants are checked.
+  package var checks = Checks.end
+  /// Whether every packet between the nodes is captured, and the links are verified by that.
+  package var packets = false
+
+  /// When a run's invariants are checked.
+  package enum Checks: String, Hashable, Sendable, CaseIterable {
+    /// Not at all.
+    case none
+    /// Once, when the run has ended.
+    case end
+    /// After every simulated step: slow, and finds the step that broke something.
+    case everyStep = "every-step"
+  }
+}

@@ -1,0 +1,76 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftNetworkModel
+
+/// A machine that specs may name.
+package struct MachinePreset: Hashable, Sendable {
+  /// What it can do.
+  package var model: MachineModel
+  /// Where the figures come from.
+  package var source: String
+}
+
+/// The machines that specs may name.
+///
+/// | value of an AWS preset | source |
+/// | --- | --- |
+/// | egress, disk throughput | published: the baseline network and EBS bandwidth in the EC2 user guide; bursts are not modelled |
+/// | CPU costs | measured by `eraft calibrate` on one virtual machine that is not an EC2 instance; assumed to hold for every type |
+/// | fsync time | assumed: 1 ms |
+///
+/// A node handles all messages on one thread, so more vCPUs do not lower its costs.
+package enum MachinePresets {
+  static let published =
+    "network and disk throughput: AWS baselines; CPU: by eraft calibrate on a virtual machine outside EC2; sync time: assumed"
+
+  /// A machine that takes no time for anything.
+  package static let ideal = MachinePreset(model: .ideal, source: "by definition: nothing takes time")
+  /// 2 vCPU (burstable), 1 GiB; 0.064 Gbps (burst 5), EBS 87 Mbps; CPU credits are not modelled.
+  package static let t3Micro = instance(InstanceCatalog.t3Micro, disk: 87)
+  /// 2 vCPU (burstable), 4 GiB; 0.256 Gbps (burst 5), EBS 347 Mbps; CPU credits are not modelled.
+  package static let t3Medium = instance(InstanceCatalog.t3Medium, disk: 347)
+  /// 2 vCPU, 4 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
+  package static let c5Large = instance(InstanceCatalog.c5Large, disk: 650)
+  /// 2 vCPU, 8 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
+  package static let m5Large = instance(InstanceCatalog.m5Large, disk: 650)
+  /// 4 vCPU, 16 GiB; 1.25 Gbps (burst 10), EBS 1150 Mbps.
+  package static let m5ExtraLarge = instance(
+    "m5.xlarge", egress: Bandwidth(bitsPerSecond: 1_250_000_000), disk: 1_150)
+  /// 2 vCPU, 16 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
+  package static let r5Large = instance(InstanceCatalog.r5Large, disk: 650)
+
+  /// What `eraft calibrate` found of the real server on another, faster virtual machine of two shared cores (medians of three runs of
+  /// 3 s a load, 2026-11-25; the costs explain each node's time within 36 to 59 %). Its network card was not measured.
+  ///
+  /// A turn of the loop, with its system calls, costs far more than a message in it: an idle server pays 18 us for each
+  /// message, a busy one a fraction of 1 us.
+  package static let measured = MachinePreset(
+    model: MachineModel(
+      name: "measured", cpuPerTurn: .nanoseconds(17_486), cpuPerMessage: .nanoseconds(258),
+      cpuPerKibibyte: .nanoseconds(337), cpuPerOperation: .nanoseconds(406), egress: nil,
+      diskSync: .nanoseconds(101_662), diskThroughput: Bandwidth(bitsPerSecond: 10_383_000_000)),
+    source: "by eraft calibrate on two shared virtual cores, but for the network")
+
+  /// All of them, in the order in which they are listed.
+  package static let all = [ideal, t3Micro, t3Medium, c5Large, m5Large, m5ExtraLarge, r5Large, measured]
+
+  /// The machine of that name.
+  package static func named(_ name: String) -> MachineModel? { all.first { $0.model.name == name }?.model }
+
+  /// A type of the catalog of prices, with its disk's throughput in Mbps.
+  private static func instance(_ type: InstanceType, disk: UInt64) -> MachinePreset {
+    instance(type.name.rawValue, egress: type.network, disk: disk)
+  }
+
+  /// The CPU costs are the medians of three runs of `eraft calibrate --seconds 2` (0.2.0, 2026-12-26) on two vCPUs of an AMD EPYC
+  /// under nested virtualisation.
+  private static func instance(_ name: String, egress: Bandwidth, disk: UInt64) -> MachinePreset {
+    MachinePreset(
+      model: MachineModel(
+        name: name, cpuPerTurn: .nanoseconds(106_126), cpuPerMessage: .nanoseconds(308),
+        cpuPerKibibyte: .nanoseconds(1_022), cpuPerOperation: .nanoseconds(1_448), egress: egress,
+        diskSync: .milliseconds(1), diskThroughput: Bandwidth(bitsPerSecond: disk * 1_000_000)),
+      source: published)
+  }
+}

@@ -1,0 +1,55 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// A node that takes part in an experiment, from the start or from the fault that adds it.
+package struct NodePlan: Hashable, Sendable {
+  /// Its number, dense from 0 in the order of ``ExperimentSpec/nodes``.
+  package var id: NodeID
+  /// Its name, such as `us-east-1.0`: the site and its number within the site.
+  package var name: String
+  /// Where it is.
+  package var site: SiteID
+  /// How it comes into the group.
+  package var origin: Origin
+
+  /// How a node comes into its group.
+  package enum Origin: Hashable, Sendable {
+    /// It is a voter from the start.
+    case voter
+    /// It is a learner from the start.
+    case learner
+    /// The fault at this place in ``ExperimentSpec/faults`` adds it.
+    case added(byFault: Int)
+  }
+}
+
+extension ExperimentSpec {
+  /// All nodes: voters site by site, then learners, then those that faults add, numbered within each site in this order.
+  package var nodes: [NodePlan] {
+    var plans: [NodePlan] = []
+    var counts = Array(repeating: 0, count: sites.count)
+    func place(at site: String, _ origin: NodePlan.Origin) {
+      guard let siteID = siteID(of: site) else { return }
+      plans.append(
+        NodePlan(
+          id: NodeID(UInt32(plans.count)), name: "\(site).\(counts[siteID.slot])", site: siteID, origin: origin))
+      counts[siteID.slot] += 1
+    }
+    for entry in group.voters {
+      for _ in 0..<entry.count { place(at: entry.site, .voter) }
+    }
+    for entry in group.learners {
+      for _ in 0..<entry.count { place(at: entry.site, .learner) }
+    }
+    for (position, timed) in faults.enumerated() {
+      if case .add(let site, _, _) = timed.fault { place(at: site, .added(byFault: position)) }
+    }
+    return plans
+  }
+
+  /// The number of a site; nil when the experiment has none of that name.
+  package func siteID(of name: String) -> SiteID? {
+    sites.firstIndex(of: name).map { SiteID(UInt16($0)) }
+  }
+}

@@ -1,0 +1,96 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftNetworkModel
+
+/// The availability zones of a site.
+package enum ZonePlan: Hashable, Sendable {
+  /// This many, named like the provider's: `us-east-1a`, `us-east1-a`. A single zone has no name.
+  case count(Int)
+  /// These.
+  case named([String])
+}
+
+/// An item of `spot.pools`: which pools it selects, and what is different in them. Nil selects or keeps everything.
+package struct PoolOverride: Hashable, Sendable {
+  package var site: String?
+  package var zone: String?
+  /// Also puts the type on offer there.
+  package var instance: InstanceTypeName?
+  package var price: PricePlan?
+  package var revocation: RevocationPlan?
+  package var capacity: Int?
+
+  func selects(site: String, zone: String?) -> Bool { (self.site ?? site) == site && (self.zone ?? zone) == zone }
+}
+
+/// One instance type in one zone of one site, with all that the spec says about it.
+package struct PoolPlan: Hashable, Sendable {
+  package var id: MarketID
+  /// The name of its site.
+  package var site: String
+  /// Whether `fleet.instance` or `spot.pools` lists it. The other pools are there for the members' type.
+  package var isListed: Bool
+  package var price: PricePlan
+  package var revocation: RevocationPlan
+  /// The most spot instances at a time; nil for no limit.
+  package var capacity: Int?
+}
+
+extension ExperimentSpec {
+  /// The members' instance type.
+  package var memberType: InstanceTypeName { InstanceTypeName(resources.name) }
+
+  /// The zones of a site; `[nil]` for a site that has one zone without a name.
+  package func zones(at site: String) -> [String?] {
+    switch zones[site] ?? .count(1) {
+    case .named(let names): return names
+    case .count(1): return [nil]
+    case .count(let count):
+      let separator = Provider(region: site) == .aws && site.last?.isNumber == true ? "" : "-"
+      return "abcdefghijklmnopqrstuvwxyz".prefix(count).map { "\(site)\(separator)\($0)" }
+    }
+  }
+
+  /// All pools, by site and zone. Each zone has the fleet's type, the types of `spot.pools`, and the members' type.
+  package var pools: [PoolPlan] {
+    sites.enumerated().flatMap { place, site in
+      zones(at: site).flatMap { zone in
+        let overrides = spot.pools.filter { $0.selects(site: site, zone: zone) }
+        let listed = (system.hasFleet ? [fleet.instance] : []) + overrides.compactMap(\.instance)
+        var seen: Set<InstanceTypeName> = []
+        return (listed + [memberType]).filter { seen.insert($0).inserted }.map { type in
+          var pool = PoolPlan(
+            id: MarketID(site: SiteID(UInt16(place)), zone: zone, type: type), site: site,
+            isListed: listed.contains(type), price: spot.price, revocation: spot.revocation, capacity: spot.capacity)
+          for item in overrides where item.instance ?? type == type {
+            pool.price = item.price ?? pool.price
+            pool.revocation.base = item.revocation?.base ?? pool.revocation.base
+            pool.revocation.shocks = item.revocation?.shocks ?? pool.revocation.shocks
+            pool.capacity = item.capacity ?? pool.capacity
+          }
+          return pool
+        }
+      }
+    }
+  }
+
+  /// When a site's instances are revoked, by `plan` or else by `spot.revocation`; never at a site without a trace.
+  package func revocation(at site: String, by plan: RevocationPlan? = nil) -> RevocationModel {
+    let plan = plan ?? spot.revocation
+    let revocation: Revocation =
+      switch plan.base {
+      case .model(let model): model
+      case .availability(let series, let offset):
+        series[site].map { .trace(.availability(begin($0, at: offset))) } ?? .none
+      case .counts(let series, let rule, let offset):
+        series[site].map { .trace(.counts(begin($0, at: offset), rule)) } ?? .none
+      }
+    return RevocationModel(revocation, shocks: plan.shocks)
+  }
+}
+
+extension MachineModel {
+  /// Whether it is a provider's instance type, and not a custom, calibrated or ideal machine.
+  package var isInstanceType: Bool { name.contains(".") }
+}

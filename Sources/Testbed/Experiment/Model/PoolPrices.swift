@@ -1,0 +1,90 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftNetworkModel
+
+/// A price and where it comes from.
+package struct PriceQuote: Hashable, Sendable {
+  package var rate: HourlyRate
+  package var source: PriceSource
+}
+
+/// What instances cost and how they are billed.
+extension ExperimentSpec {
+  /// Whose billing rules and transfer prices apply at a site.
+  package func provider(at site: String) -> Provider { costs?.provider ?? Provider(region: site) }
+
+  /// How instances at a site are billed.
+  package func billingRule(at site: SiteID) -> BillingRule {
+    switch (provider(at: sites[site.slot]), costs?.billing ?? .perSecond) {
+    case (.aws, .perSecond): .aws
+    case (.aws, .perHour): .awsBefore2017
+    case (.gcp, .perSecond): .gcp
+    case (.gcp, .perHour): BillingRule(unit: .startedHour, refund: .firstMinute)
+    }
+  }
+
+  /// The transfer prices of the sites, which belong to one provider where transfer is billed.
+  package var transferTariff: TransferTariff {
+    guard costs?.transfer == true, let site = sites.first else {
+      return TransferTariff(regions: sites.map { TransferTariff.Region(name: $0, elsewhere: .free) })
+    }
+    return .builtIn(for: Provider(region: site))
+  }
+
+  /// The on-demand price of a type at a site: `costs.on_demand` for the members' type, else the catalog's price, else
+  /// `costs.on_demand`, else an estimate; nil without any of these.
+  package func onDemandQuote(of type: InstanceTypeName, at site: String) -> PriceQuote? {
+    let own = costs?.onDemand.map { PriceQuote(rate: $0, source: .spec) }
+    if type == memberType, let own { return own }
+    let listed = InstanceCatalog.named(type)
+    return listed?.price(in: site).map { PriceQuote(rate: $0.onDemand, source: .catalog) } ?? own
+      ?? listed?.estimatedPrice(in: site).map { PriceQuote(rate: $0.onDemand, source: .estimate) }
+  }
+
+  /// The same as a rate; free where there is no price, which only specs without costs get away with.
+  package func onDemandPrice(of type: InstanceTypeName, at site: String) -> HourlyRate {
+    onDemandQuote(of: type, at: site)?.rate ?? .free
+  }
+
+  /// A pool's typical spot price: the catalog's, else an estimate from its on-demand price; nil without either.
+  package func typicalSpotQuote(of pool: PoolPlan) -> PriceQuote? {
+    let zones = zones(at: pool.site)
+    let index = zones.firstIndex(of: pool.id.zone) ?? 0
+    let type = InstanceCatalog.named(pool.id.type)
+    if let listed = type?.price(in: pool.site) {
+      return PriceQuote(rate: listed.spot(inZone: index, of: zones.count), source: .catalog)
+    }
+    let rate =
+      costs?.onDemand.map { PriceEstimates.spot(onDemand: $0) }
+      ?? type?.estimatedPrice(in: pool.site)?.spot(inZone: index, of: zones.count)
+    return rate.map { PriceQuote(rate: $0, source: .estimate) }
+  }
+
+  /// Where the level of a pool's spot price comes from; nil when it has none.
+  package func spotSource(of pool: PoolPlan) -> PriceSource? {
+    switch pool.price {
+    case .constant, .recorded, .generated(median: .some, _, _): .spec
+    case .catalog, .generated(median: nil, _, _): typicalSpotQuote(of: pool)?.source
+    }
+  }
+
+  /// Where a pool's spot or on-demand price comes from; nil when it has none.
+  package func priceSource(of pool: PoolPlan, _ purchase: Purchase) -> PriceSource? {
+    purchase == .spot ? spotSource(of: pool) : onDemandQuote(of: pool.id.type, at: pool.site)?.source
+  }
+
+  /// A pool's spot price over the run. Generated prices come from a stream that belongs to the pool's name.
+  package func spotPrices(of pool: PoolPlan) throws(ModelError) -> PriceSeries {
+    let typical = typicalSpotQuote(of: pool)?.rate ?? .free
+    switch pool.price {
+    case .catalog: return .constant(typical)
+    case .constant(let rate): return .constant(rate)
+    case .recorded(let series, let offset): return series[pool.site].map { begin($0, at: offset) } ?? .constant(typical)
+    case .generated(let median, let deviation, let reversion):
+      var random = RandomSource(seed: seed, name: "prices of \(pool.id.type)@\(pool.id.zone ?? pool.site)")
+      return try GeneratedPrices(median: median ?? typical, deviation: deviation, reversion: reversion)
+        .series(until: duration, random: &random)
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+import RaftWorkload
+
+/// What a run of a spec needs, roughly. The sizes per operation are rounded from simulated runs of three voters.
+package struct RunEstimate: Sendable {
+  /// Operations that are executed: in a sampled run, only those of its steady windows.
+  package var operations = 0.0
+  /// Bytes of the simulator's process at its peak.
+  package var memory = 52e6
+  /// Bytes of the run directory.
+  package var disk = 0.0
+  /// Whether the number of operations rests on an assumed latency.
+  package var hasClosedLoop = false
+
+  package init(_ spec: ExperimentSpec) {
+    let share = spec.sampling.map { min(1, $0.window.seconds / $0.epoch.seconds) } ?? 1
+    let nodes = Double(spec.nodes.count + spec.fleet.observers.reduce(0) { $0 + $1.count })
+    var (retained, stored) = (0.0, 0.0)
+    for (position, phase) in spec.workload.enumerated() {
+      let end = min(spec.duration, spec.workload.dropFirst(position + 1).first?.load.start ?? spec.duration)
+      guard end > phase.load.start else { continue }
+      var count = 0.0
+      for site in phase.sites {
+        count += share * arrivals(phase.arrival(at: site), in: end - phase.load.start, phase.load, spec, site)
+      }
+      let total = phase.load.mix.weights.reduce(0) { $0 + $1.weight }
+      func number(_ matches: (OperationKind) -> Bool) -> Double {
+        count * phase.load.mix.weights.reduce(0) { $0 + (matches($1.kind) ? $1.weight : 0) } / total
+      }
+      let (writes, keys) = (number { !$0.isRead }, Double(phase.load.keyCount))
+      let value =
+        switch phase.load.value {
+        case .constant(let size): Double(size)
+        case .uniform(let sizes): Double(sizes.lowerBound + sizes.upperBound) / 2
+        }
+      let commands = count + number { $0 == .readModifyWrite || $0 == .compareAndSwap }
+      let scanned = number { $0 == .scan } * Double(spec.clients.longestScan) / 2
+      operations += count
+      disk += count * spec.record.latencyRatio * 90
+      if spec.record.history {
+        disk += commands * (205 + value) + scanned * (15 + value) + min(keys, count + scanned) * (230 + value)
+        if spec.record.checks != .none { memory += (commands + scanned) * 120 + writes * (30 + value * 1.15) }
+      }
+      let kept = spec.group.snapshotEvery.map { Double(($0 + spec.group.keepEntries) * spec.group.count) } ?? .infinity
+      retained = max(retained, min(writes, kept) * (value + 450))
+      stored = max(stored, min(writes, keys) * (value + 100) / 2)
+    }
+    memory += nodes * (retained + stored)
+    disk += share * spec.duration.seconds / spec.record.windows.seconds * 600 * Double(spec.sites.count + 1)
+  }
+
+  private mutating func arrivals(
+    _ arrival: Arrival, in span: TimeSpan, _ load: LoadPhase, _ spec: ExperimentSpec, _ site: String
+  ) -> Double {
+    switch arrival {
+    case .poisson(let rate), .constant(let rate): return rate * span.seconds
+    case .trace(let points):
+      let ends = points.dropFirst().map(\.time) + [span]
+      return zip(points, ends).reduce(0) { $0 + $1.0.rate * max(0, (min($1.1, span) - $1.0.time).seconds) }
+    case .closed(let clients, let think):
+      hasClosedLoop = true
+      let cycle = (think + load.thinkJitter).seconds + Self.latency(from: site, spec)
+      return Double(clients) * span.seconds / cycle
+    }
+  }
+
+  /// The seconds of an operation without queueing: a round trip to a voter and one to its quorum, averaged over the voters.
+  private static func latency(from site: String, _ spec: ExperimentSpec) -> Double {
+    let processing = 0.001
+    let voters = spec.nodes.filter { $0.origin == .voter }.map(\.site)
+    guard let links = try? spec.links.table(sites: spec.sites), let client = spec.siteID(of: site), !voters.isEmpty
+    else { return processing }
+    func roundTrip(_ one: SiteID, _ other: SiteID) -> Double {
+      (links[one, other].delay + links[other, one].delay).seconds
+    }
+    let sum = voters.reduce(0) { sum, leader in
+      sum + roundTrip(client, leader) + voters.map { roundTrip(leader, $0) }.sorted()[voters.count / 2]
+    }
+    return processing + sum / Double(voters.count)
+  }
+}

@@ -1,0 +1,114 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftNetworkModel
+
+/// The spot markets: what instances cost and when they are revoked, in every pool unless ``pools`` says otherwise.
+package struct SpotPlan: Hashable, Sendable {
+  /// The price of a spot instance over time.
+  package var price = PricePlan.catalog
+  /// When instances are taken back.
+  package var revocation = RevocationPlan()
+  /// How long before it is taken back an instance is told; nil for never.
+  package var notice: TimeSpan? = .seconds(120)
+  /// The probability that the notice is lost.
+  package var noticeLost = 0.0
+  /// How long before its notice an instance is told that it is at risk; nil for never.
+  package var rebalance: TimeSpan?
+  /// From the request until the instance exists, and from then until its node works.
+  package var startUp = StartUp(pending: .seconds(30), boot: .zero)
+  /// The most spot instances that run in one pool at a time; nil for no limit.
+  package var capacity: Int?
+  /// Further instance types, and pools that differ from the rest. Later items override earlier ones.
+  package var pools: [PoolOverride] = []
+
+  /// What markets call the notice.
+  package var noticeRule: NoticeRule {
+    NoticeRule(
+      notice: notice.map { NoticeRule.Signal(lead: $0, lost: noticeLost) },
+      rebalance: rebalance.map { NoticeRule.Signal(lead: $0) })
+  }
+
+  /// The most steps that recorded prices and traces may have together, so that the spec of a run directory, which holds
+  /// them, can be read again.
+  static let stepLimit = 20_000
+
+  /// How many steps recorded prices and traces have together.
+  var stepCount: Int {
+    pools.reduce(price.stepCount + revocation.base.stepCount) {
+      $0 + ($1.price?.stepCount ?? 0) + ($1.revocation?.base.stepCount ?? 0)
+    }
+  }
+
+  /// Forgets what is recorded of other sites.
+  mutating func keep(_ sites: [String]) {
+    price.keep(sites)
+    revocation.base.keep(sites)
+    for position in pools.indices {
+      pools[position].price?.keep(sites)
+      pools[position].revocation?.base.keep(sites)
+    }
+  }
+}
+
+/// Where spot prices come from.
+package enum PricePlan: Hashable, Sendable {
+  /// The mean spot price of the site's region in the catalog.
+  case catalog
+  /// One price for all sites.
+  case constant(HourlyRate)
+  /// A walk around a median, drawn anew for every pool; nil takes the catalog's mean for the median.
+  case generated(median: HourlyRate?, deviation: Double, reversion: TimeSpan)
+  /// What was once paid, read from a file or given in the spec.
+  case recorded(PerSite<PriceSeries>, offset: TraceOffset)
+}
+
+/// When spot instances are taken back.
+package struct RevocationPlan: Hashable, Sendable {
+  /// What takes them back one by one, or all of a site's at once.
+  package var base = BaseRevocation.model(.none)
+  /// Shocks on top of it; nil for none.
+  package var shocks: CorrelatedShocks?
+}
+
+/// A revocation model by itself, as specs give it.
+package enum BaseRevocation: Hashable, Sendable {
+  /// A model, the same at all sites.
+  case model(Revocation)
+  /// Whether instances could be had once.
+  case availability(PerSite<StepSeries<Bool>>, offset: TraceOffset)
+  /// How many instances there were once.
+  case counts(PerSite<StepSeries<Int>>, CountRule, offset: TraceOffset)
+}
+
+extension PricePlan {
+  fileprivate var stepCount: Int {
+    if case .recorded(let series, _) = self { series.stepCount() } else { 0 }
+  }
+
+  fileprivate mutating func keep(_ sites: [String]) {
+    if case .recorded(let series, let offset) = self { self = .recorded(series.only(sites), offset: offset) }
+  }
+}
+
+extension BaseRevocation {
+  fileprivate var stepCount: Int {
+    switch self {
+    case .model: 0
+    case .availability(let series, _): series.stepCount()
+    case .counts(let series, _, _): series.stepCount()
+    }
+  }
+
+  fileprivate mutating func keep(_ sites: [String]) {
+    switch self {
+    case .model: break
+    case .availability(let series, let offset): self = .availability(series.only(sites), offset: offset)
+    case .counts(let series, let rule, let offset): self = .counts(series.only(sites), rule, offset: offset)
+    }
+  }
+}
+
+extension PerSite {
+  fileprivate func stepCount<Step>() -> Int where Value == StepSeries<Step> { values.reduce(0) { $0 + $1.steps.count } }
+}

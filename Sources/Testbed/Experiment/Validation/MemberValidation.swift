@@ -1,0 +1,36 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftNetworkModel
+import RaftPolicies
+
+/// Checks `group.leader`, members on spot instances, and when added members can exist.
+extension Validation {
+  func checkMembers() {
+    checkFirstLeader()
+    var spotKeys = spec.group.market == .spot ? ["group.market"] : []
+    let startUp = spec.spot.startUp.pending + spec.spot.startUp.boot
+    for (position, timed) in spec.faults.enumerated() {
+      guard case .add(_, _, let market) = timed.fault else { continue }
+      if market == .spot { spotKeys.append("faults[\(position)].market") }
+      guard knowsDuration, case .once(let moment) = timed.timing, moment + startUp >= spec.duration else { continue }
+      reading.warn(
+        "faults[\(position)].add",
+        "found a node that needs \(DurationText.format(startUp)) for spot.start_up and spot.boot: the run ends before it "
+          + "joins")
+    }
+    if let key = spotKeys.first, !spec.budget.isUnlimited {
+      reading.refuse(
+        key, "found spot together with a budget, expected on-demand: members cannot be dismissed when prices rise")
+    }
+  }
+
+  private func checkFirstLeader() {
+    guard let site = spec.group.leader, requireSite(site, "group.leader") else { return }
+    if spec.system == .multiRaft {
+      reading.refuse("group.leader", "found it with system: multi-raft, whose groups are led from the sites in turn")
+    } else if !spec.group.voters.contains(where: { $0.site == site && $0.count > 0 }), !reading.blames("group.voters") {
+      reading.refuse("group.leader", "found \(site), expected a site that has a voter")
+    }
+  }
+}

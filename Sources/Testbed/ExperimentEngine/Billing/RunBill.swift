@@ -1,0 +1,83 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftNetworkModel
+import RaftTraces
+
+/// What a run costs in whatever world: every instance's life, then the data between sites.
+package struct RunBill {
+  /// An instance on the bill, and who it was there for.
+  package struct Item {
+    package var charge: InstanceCharge
+    package var name: String
+    package var role: NodeRole
+  }
+
+  package let plan: RunPlan
+  /// In the order of the requests.
+  package let items: [Item]
+
+  /// The instances as rows, then the data: `bytes` went from one site to another, `crossZoneBytes` between a site's zones.
+  package func rows(bytes: (SiteID, SiteID) -> UInt64, crossZoneBytes: (SiteID) -> UInt64) throws -> [CostRow] {
+    var rows = items.map { row($0) }
+    var ledger = try TransferLedger(regions: plan.spec.sites, tariff: plan.spec.transferTariff)
+    let sites = plan.spec.sites.indices.map { SiteID(UInt16($0)) }
+    for from in sites {
+      ledger.add(crossZoneBytes: crossZoneBytes(from), at: from)
+      for to in sites { ledger.add(bytes: bytes(from, to), from: from, to: to) }
+    }
+    for charge in ledger.charges {
+      rows.append(
+        CostRow(
+          from: plan.spec.sites[charge.source.slot], to: plan.spec.sites[charge.destination.slot],
+          bytes: Int(clamping: charge.bytes), crossZoneBytes: charge.crossZoneBytes.map { Int(clamping: $0) },
+          cost: charge.cost.nanoUSD))
+    }
+    return rows
+  }
+
+  private func row(_ item: Item) -> CostRow {
+    let charge = item.charge
+    return CostRow(
+      instance: item.name, role: item.role, site: plan.spec.sites[charge.life.market.site.slot],
+      type: "\(charge.life.market.type)", market: charge.life.purchase.rawValue, start: charge.life.launched,
+      end: charge.life.ended, endedBy: charge.life.endedBy.rawValue, billed: charge.billed,
+      cost: charge.cost.nanoUSD, zone: charge.life.market.zone)
+  }
+
+  /// Every price that something on the bill was paid by, until the last billed second begins.
+  package func prices(_ settings: [MarketSettings]) -> [PriceRow] {
+    struct Kind: Hashable {
+      var market: MarketID
+      var purchase: Purchase
+    }
+    var ends: [Kind: Instant] = [:]
+    var kinds: [Kind] = []
+    for item in items {
+      let life = item.charge.life
+      let kind = Kind(market: life.market, purchase: life.purchase)
+      if ends[kind] == nil { kinds.append(kind) }
+      ends[kind] = max(ends[kind] ?? .zero, life.ended, life.launched + item.charge.billed)
+    }
+    var rows: [PriceRow] = []
+    let pools = plan.spec.pools
+    for kind in kinds {
+      let source = pools.first { $0.id == kind.market }.flatMap { plan.spec.priceSource(of: $0, kind.purchase) }
+      let series =
+        settings.first { $0.id == kind.market }?.prices(kind.purchase)
+        ?? .constant(plan.spec.onDemandPrice(of: kind.market.type, at: plan.spec.sites[kind.market.site.slot]))
+      var step: (at: Instant, value: HourlyRate)? = (.zero, series.value(at: .zero))
+      while let (at, price) = step, at <= ends[kind]! {
+        rows.append(
+          PriceRow(
+            at: at, site: plan.spec.sites[kind.market.site.slot], instance: "\(kind.market.type)",
+            market: kind.purchase.rawValue, price: price.nanoUSDPerHour, zone: kind.market.zone,
+            source: source?.rawValue))
+        step = series.change(after: at)
+      }
+    }
+    // Of one moment in the order of the bill.
+    return rows.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }.map(\.element)
+  }
+}

@@ -1,0 +1,134 @@
+import Raft
+import RaftExperiment
+import RaftKeyValue
+import RaftNetworkModel
+import RaftSimulation
+import RaftTraces
+import RaftWorkload
+
+/// Simulates a run again, traces the spans around some of its operations and elections, and explains them.
+package final class Replay {
+  /// The most messages and turns in one trace: about 500 MB.
+  static let recordLimit = 2_000_000
+
+  private let run: ExperimentRun
+  private let world: SimulatedWorld
+  private let trace: SimulationTrace
+  private let subjects: [ReplaySubject]
+  private var explanations: [Explanation?]
+  private var names: ReplayNames
+
+  /// Prepares a replay that writes its own traces to `directory`; `revocations` are those of the recorded run.
+  package init(
+    _ spec: ExperimentSpec, of subjects: [ReplaySubject], revocations: [RevocationRow], directory: String
+  ) throws {
+    let rows = subjects.compactMap { if case .operation(let row) = $0 { row } else { nil } }
+    // The operations ahead of it explain why one was queued.
+    let queueing = rows.filter { $0.started > $0.intended }.compactMap { spec.siteID(of: $0.site) }
+    let trace = SimulationTrace(clients: Set(rows.map(\.client)), sites: Set(queueing))
+    var world: SimulatedWorld?
+    run = try ExperimentRun(spec, directory: directory) { plan, openRecording in
+      let made = try SimulatedWorld(plan, trace: trace, openRecording: openRecording)
+      world = made
+      return made
+    }
+    (self.world, self.trace, self.subjects) = (world!, trace, subjects)
+    explanations = subjects.map { _ in nil }
+    names = ReplayNames(run.traces.recorder.names, revocations: revocations, clock: run.traces.clock)
+  }
+
+  /// Runs until all subjects are explained, or with `toEnd` as long as the recorded run.
+  ///
+  /// Throws if a subject does not recur exactly as recorded.
+  package func explain(
+    toEnd: Bool = false, isInterrupted: () -> Bool = { false }, progress: (RunProgress) -> Void = { _ in }
+  ) throws -> [Explanation] {
+    var failure: RunRefusal?
+    _ = try run.run(
+      isInterrupted: {
+        do throws(RunRefusal) {
+          if failure == nil { try poll(isOver: false) }
+        } catch {
+          failure = error
+        }
+        if isInterrupted() { failure = RunRefusal("interrupted") }
+        return failure != nil || (!toEnd && pending.isEmpty)
+      }, progress: progress)
+    if let failure { throw failure }
+    try poll(isOver: true)
+    return explanations.compactMap { $0 }
+  }
+
+  private var pending: [Int] { subjects.indices.filter { explanations[$0] == nil } }
+
+  /// Called between two steps of the engine, which are at most a slice apart.
+  private func poll(isOver: Bool) throws(RunRefusal) {
+    let (now, clock) = (world.simulation.now, run.traces.clock)
+    let isFull = trace.messages.count + trace.turns.count > Self.recordLimit
+    names.update(run.traces.recorder.names, at: now, crashed: trace.crashes.lazy.map(\.node))
+    for index in pending {
+      let end = subjects[index].end(by: clock)
+      guard isOver || now > end + (isFull ? .microseconds(1) : subjects[index].margin) else { continue }
+      explanations[index] = try explain(subjects[index])
+    }
+    let isNeeded = pending.contains { index in
+      clock.simulated(subjects[index].start) <= now + subjects[index].margin + SimulatedWorld.slice
+    }
+    if isFull, isNeeded { throw RunRefusal("the span has over \(Self.recordLimit) events, which is too many to trace") }
+    world.simulation.setTracing(isNeeded)
+  }
+
+  private func explain(_ subject: ReplaySubject) throws(RunRefusal) -> Explanation {
+    let path =
+      switch subject {
+      case .operation(let row): try criticalPath(of: row)
+      case .election(let row, _): try criticalPath(of: row)
+      }
+    return Explanation(subject, path)
+  }
+
+  private func criticalPath(of row: LatencyRow) throws(RunRefusal) -> CriticalPath {
+    let candidates = trace.operations.filter {
+      $0.client == row.client && names.clock.run($0.intended.inMicroseconds) == row.intended
+    }
+    let match = candidates.first {
+      $0.kind == row.operation && $0.attempts == row.attempts && OutcomeWord($0.outcome) == row.outcome
+        && $0.ended.inMicroseconds - $0.intended.inMicroseconds == row.latency
+    }
+    guard let match, trace.start <= match.intended else {
+      let found = candidates.first.map { "took \($0.ended - $0.intended) and \($0.attempts) attempts" }
+      throw Self.mismatch(
+        "the recorded \(row.operation.rawValue) took \(row.latency) and \(row.attempts) attempts, and in the replay it "
+          + (found ?? "did not occur"))
+    }
+    var path = CriticalPath(trace, names: names, from: match.intended, to: match.ended)
+    path.explain(match)
+    return path
+  }
+
+  private func criticalPath(of row: ElectionRow) throws(RunRefusal) -> CriticalPath {
+    let won = trace.turns.firstIndex { turn in
+      turn.role == .leader && turn.after.term == row.term && names.clock.run(turn.at.inMicroseconds) == row.won
+        && names.name(of: .node(turn.node), at: turn.at) == row.newLeader
+    }
+    guard let won else {
+      throw Self.mismatch("in the replay, \(row.newLeader) did not win term \(row.term.rawValue) at the recorded time")
+    }
+    let (winner, end) = (TracedMessage.Party.node(trace.turns[won].node), trace.turns[won].at)
+    var path = CriticalPath(trace, names: names, from: min(names.clock.simulated(row.lost), end), to: end)
+    path.explainCampaign(wonIn: won)
+    let started = names.clock.simulated(row.started)
+    // The recorded time is rounded, and may be that of the winning campaign.
+    if path.cursor > started + .microseconds(1) {
+      path.add(.failedCampaigns, since: started, at: winner, "earlier campaigns found no majority")
+    }
+    path.add(.electionTimeout, since: path.floor, at: winner, "no voter has campaigned yet")
+    return path
+  }
+
+  private static func mismatch(_ detail: String) -> RunRefusal {
+    RunRefusal(
+      "the replay does not match the run: \(detail). The spec, the traces or a policy changed, or the policy is not "
+        + "deterministic")
+  }
+}

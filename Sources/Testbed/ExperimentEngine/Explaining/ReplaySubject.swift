@@ -1,0 +1,68 @@
+import Raft
+import RaftNetworkModel
+import RaftSimulation
+import RaftTraces
+
+/// What a replay explains, as the run recorded it.
+package enum ReplaySubject: Sendable {
+  case operation(LatencyRow)
+  /// With its number among the rows of `elections.csv`, from 1.
+  case election(ElectionRow, number: Int)
+
+  /// On the run's clock.
+  package var start: Instant {
+    switch self {
+    case .operation(let row): row.intended
+    case .election(let row, _): row.lost
+    }
+  }
+
+  /// In simulated time.
+  func end(by clock: RunClock) -> Instant {
+    switch self {
+    case .operation(let row): clock.simulated(row.intended) + row.latency
+    case .election(let row, _): clock.simulated(row.won)
+    }
+  }
+
+  /// How long tracing starts before it and goes on after it: queues fill earlier, and a late reply explains a timeout.
+  var margin: TimeSpan {
+    guard case .operation(let row) = self else { return .milliseconds(200) }
+    return min(max(row.latency * 2, .milliseconds(200)), .seconds(5))
+  }
+}
+
+/// The names of nodes during a replay. They depend on the time, since the fleet reuses node IDs.
+struct ReplayNames {
+  let revocations: [RevocationRow]
+  let clock: RunClock
+  private var tables: [(since: Instant, names: NameTable)]
+
+  init(_ names: NameTable, revocations: [RevocationRow], clock: RunClock) {
+    (self.revocations, self.clock, tables) = (revocations, clock, [(.zero, names)])
+  }
+
+  /// Remembers the names from now on, if a node that went down has a successor.
+  mutating func update(_ names: NameTable, at now: Instant, crashed: some Sequence<NodeID>) {
+    let last = tables.count - 1
+    if crashed.contains(where: { names.node($0) != tables[last].names.node($0) }) {
+      tables.append((now, names))
+    } else {
+      tables[last].names = names
+    }
+  }
+
+  func name(of party: TracedMessage.Party, at time: Instant) -> String {
+    let names = (tables.last { $0.since < time } ?? tables[0]).names
+    switch party {
+    case .node(let node): return names.node(node)
+    case .clients(let site): return "client@\(names.site(site))"
+    }
+  }
+
+  /// The name of a node that went down, and whether the run recorded a revocation then.
+  func loss(of node: NodeID, at time: Instant) -> (name: String, isRevoked: Bool) {
+    let (name, at) = (name(of: .node(node), at: time), clock.run(time).inMicroseconds)
+    return (name, revocations.contains { $0.node == name && $0.at <= at })
+  }
+}

@@ -1,0 +1,139 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftKeyValue
+import RaftNetworkModel
+import RaftPolicies
+import RaftReplica
+import RaftSimulation
+import RaftTraces
+import RaftWorkload
+
+/// A spec turned into numbers: what a world needs to begin.
+package struct RunPlan {
+  package let spec: ExperimentSpec
+  package let nodes: [NodePlan]
+  package let links: LinkTable
+  package let delays: LatencyMatrix
+  /// The keys that exist when the run begins.
+  package let keys: PreparedKeys
+
+  package init(_ spec: ExperimentSpec) throws {
+    self.spec = spec
+    nodes = spec.nodes
+    links = try spec.laidLinks.table(sites: spec.sites)
+    delays = try spec.rankingMatrix.delays(sites: spec.sites)
+    keys = PreparedKeys(for: spec.workload.map(\.load))
+  }
+
+  package var names: NameTable {
+    var names = NameTable(sites: spec.sites, groups: (0..<spec.group.count).map { "g\($0)" })
+    for node in nodes { names.add(node.id, name: node.name, site: node.site) }
+    return names
+  }
+
+  /// The members of the group when the run begins.
+  package var initialNodes: [NodePlan] {
+    nodes.filter { if case .added = $0.origin { false } else { true } }
+  }
+
+  package var configuration: Configuration {
+    Configuration(
+      voters: nodes.filter { $0.origin == .voter }.map(\.id), learners: nodes.filter { $0.origin == .learner }.map(\.id)
+    )
+  }
+
+  package var serverSettings: ServerSettings {
+    var settings = ServerSettings()
+    settings.snapshotEvery = spec.group.snapshotEvery ?? 0
+    settings.keepEntries = spec.group.keepEntries
+    settings.maximumRetainedBytes = spec.group.maximumRetainedBytes
+    settings.servesFollowerReads = spec.clients.linearizableReads == .nearest
+    settings.reportsApplied = spec.record.checks != .none
+    settings.boundedAge = spec.group.boundedAge
+    settings.maximumQueueing = spec.group.maximumQueueing
+    settings.readIndexInterval = spec.group.readIndexInterval
+    return settings
+  }
+
+  package var setup: SimulationSetup {
+    var setup = SimulationSetup(
+      links: links, nodes: groupNodes,
+      configuration: configuration, raft: spec.group.settings, server: serverSettings, seed: spec.seed,
+      checksEveryStep: spec.record.checks == .everyStep)
+    setup.modelsSnapshots = true
+    setup.congestion = spec.links.congestion
+    setup.prepare(keys, groups: spec.system == .multiRaft ? spec.group.count : 1)
+    return setup
+  }
+
+  /// The machines of the voters of one group, as the spec has them.
+  package var groupNodes: [SimulationSetup.Node] { groupNodes(on: memberType) }
+
+  /// The machines of the voters of one group, on instances of a type.
+  package func groupNodes(on type: InstanceTypeName) -> [SimulationSetup.Node] {
+    initialNodes.map { SimulationSetup.Node(site: $0.site, machine: machine(of: type)) }
+  }
+
+  /// The sites that groups are led from, in turn.
+  package var homes: [SiteID] {
+    spec.group.voters.filter { $0.count > 0 }.compactMap { spec.siteID(of: $0.site) }
+  }
+
+  /// The voter that `group.leader` makes the first leader.
+  package var firstLeader: NodePlan? {
+    nodes.first { $0.origin == .voter && spec.sites[$0.site.slot] == spec.group.leader }
+  }
+
+  /// How observers take their feed.
+  package var observerSettings: ObserverSettings {
+    var settings = ObserverSettings()
+    settings.feed = spec.fleet.feed
+    settings.requestInterval = spec.group.raft.heartbeatInterval
+    settings.sourceTimeout = spec.group.raft.heartbeatInterval * 4
+    return settings
+  }
+
+  /// The instance type of members, unless a policy asks for another.
+  package var memberType: InstanceTypeName { InstanceTypeName(spec.resources.name) }
+
+  /// What an instance of a type can do; custom, calibrated and ideal `resources` apply to every type.
+  package func machine(of type: InstanceTypeName) -> MachineModel {
+    spec.resources.isInstanceType ? MachinePresets.named(type.rawValue) ?? spec.resources : spec.resources
+  }
+
+  /// The servers in the order in which clients of a site ask them: nearest first, then by number.
+  package func servers(nearest site: SiteID, among nodes: [NodeID], at sites: (NodeID) -> SiteID) -> [NodeID] {
+    nodes.sorted { left, right in
+      let (first, second) = (delays.roundTrip(site, sites(left)), delays.roundTrip(site, sites(right)))
+      return first != second ? first < second : left < right
+    }
+  }
+
+  /// The clients of all sites that have any.
+  package func clients() throws -> [SiteClients] {
+    let busy = spec.busySites
+    return try busy.enumerated().map { rank, site in
+      let here = SiteID(UInt16(site))
+      let phases = spec.workload.map { $0.load(at: spec.sites[site], outOf: busy.count) }
+      return try SiteClients(
+        site: here, place: SitePlace(index: rank, of: busy.count),
+        servers: servers(nearest: here, among: initialNodes.map(\.id), at: { nodes[$0.slot].site }), phases: phases,
+        stop: spec.duration, settings: spec.clients,
+        random: RandomSource(seed: spec.seed, stream: 0xC11E << 16 | UInt64(site)))
+    }
+  }
+
+  package var recorderSettings: RecorderSettings {
+    get throws {
+      let ratio = spec.record.latencyRatio
+      return try RecorderSettings(
+        window: spec.record.windows, horizon: spec.clients.operationDeadline + spec.clients.attemptTimeout,
+        warmup: spec.warmup,
+        objective: LatencyObjective(read: spec.objectives.read, write: spec.objectives.write),
+        latencies: ratio >= 1 ? .all : ratio <= 0 ? .none : .share(Ratio(millionths: Int64(ratio * 1e6))),
+        load: spec.duration)
+    }
+  }
+}

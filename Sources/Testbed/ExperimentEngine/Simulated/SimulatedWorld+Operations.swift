@@ -1,0 +1,185 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftNetworkModel
+import RaftPolicies
+import RaftSimulation
+import RaftTraces
+
+/// The engine's queries and operations, on simulated machines.
+extension SimulatedWorld {
+  // MARK: State
+
+  var groups: [(id: GroupID, configuration: Configuration)] {
+    simulation.groupIDs.map { ($0, memberships[$0.place].current) }
+  }
+
+  func state(of group: GroupID) -> GroupState {
+    let isUnconfirmed = memberships[group.place].isChangePending
+    guard let leader = simulation.leader(of: group) else {
+      return GroupState(leader: nil, isChangePending: isUnconfirmed)
+    }
+    return GroupState(
+      leader: leader,
+      isChangePending: isUnconfirmed || simulation.hasPendingConfiguration(leader)
+        || simulation.configuration(of: leader).isJoint)
+  }
+
+  func state(of node: NodeID) -> NodeState {
+    let status: ProcessStatus =
+      switch simulation.status(node) {
+      case .running: .running
+      case .paused: .paused
+      case .down: .down
+      case .failed: .over
+      }
+    return NodeState(
+      site: simulation.site(of: node), endpoint: simulation.endpoint(of: node), status: status,
+      failure: simulation.failure(node)?.description)
+  }
+
+  func counters(of node: NodeID) -> MachineCounters {
+    var counters = simulation.counters(node)
+    if let skipped = fastForward?.skippedUsage.nodes[node] { counters += skipped }
+    counters.until = traces.clock.run(counters.until)
+    return counters
+  }
+
+  func bytes(from: SiteID, to: SiteID) -> UInt64 {
+    let skipped = fastForward?.skippedUsage.bytes[from.slot * plan.spec.sites.count + to.slot] ?? 0
+    return UInt64(simulation.bytesSent(from: from, to: to) + skipped)
+  }
+
+  func crossZoneBytes(at site: SiteID) -> UInt64 {
+    UInt64(simulation.crossZoneBytes(at: site) + (fastForward?.skippedUsage.crossZoneBytes[site.slot] ?? 0))
+  }
+
+  // MARK: Nodes
+
+  func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID {
+    disturb(.planned)
+    let machine = plan.machine(of: request.type)
+    let node: NodeID? =
+      switch request.role {
+      case .secretary:
+        try? simulation.hire(
+          .secretary(capacity: UInt16(clamping: plan.spec.fleet.capacity)), at: request.site, machine: machine)
+      case .observer: try? simulation.hire(.observer(plan.observerSettings), at: request.site, machine: machine)
+      default: try? simulation.addMachine(SimulationSetup.Node(site: request.site, machine: machine), to: request.group)
+      }
+    guard let node else { throw RunRefusal("no machine could be added") }
+    if let name = request.name {
+      traces.recorder.names.add(node, name: name, site: request.site)
+    } else {
+      traces.recorder.names.addNext(node, in: simulation)
+    }
+    return node
+  }
+
+  func perform(_ operation: NodeOperation, on node: NodeID) {
+    switch operation {
+    case .notice, .setZone: disturb(.planned)
+    // A node that was told to leave has handed its work over.
+    case .terminate where simulation.isFleet(node) && simulation.fleetStatus(node) == .leaving: break
+    default: disturb(.fault)
+    }
+    switch operation {
+    case .setZone(let zone): simulation.place(node, inZone: zone)
+    case .crash: simulation.crash(node)
+    case .restart: simulation.restart(node)
+    case .pause: simulation.pause(node)
+    case .resume: simulation.resume(node)
+    case .notice: simulation.noticeRevocation(node)
+    case .terminate: simulation.terminate(node)
+    case .setClockError(let error): simulation.setClockError(node, partsPerMillion: error)
+    case .beginDiskFault(let fault): set(fault, of: node, isInForce: true)
+    case .endDiskFault(let fault): set(fault, of: node, isInForce: false)
+    }
+  }
+
+  private func set(_ fault: DiskFault, of node: NodeID, isInForce: Bool) {
+    switch fault {
+    case .slow(let delay): simulation.slowDisk(node, by: isInForce ? delay : .zero)
+    case .stall: simulation.stallDisk(node, isInForce)
+    case .full: simulation.fillDisk(node, isInForce)
+    case .tornTail: simulation.setDiskTail(node, isInForce ? .torn : .lost)
+    case .lostTail: simulation.setDiskTail(node, .lost)
+    case .readError: if isInForce { simulation.failNextRead(node) }
+    }
+  }
+
+  // MARK: Groups
+
+  func send(_ command: LeaderCommand, to leader: NodeID) {
+    disturb(.planned)
+    switch command {
+    case .transferLeadership(let node, let effect):
+      do throws(TransferRefusal) { try simulation.transferLeadership(from: leader, to: node) } catch {
+        events.append(.transferRejected(effect, reason: "\(error)"))
+      }
+    case .propose(let change, let group):
+      guard (try? simulation.propose(change, to: leader)) != nil, case .addLearner(let node) = change.steps.first else {
+        return
+      }
+      let members = simulation.configuration(of: group).members
+      tellClients(of: group, members.contains(node) ? members : members + [node])
+    }
+  }
+
+  func requestView(of group: GroupID) {
+    let view = simulation.leader(of: group).flatMap { simulation.view(from: $0) }
+    // A learner that catches up is a transient.
+    if view != nil { disturb(.planned) }
+    events.append(.groupViewed(group, view))
+  }
+
+  /// Tells all clients which nodes serve a group.
+  func tellClients(of group: GroupID, _ nodes: [NodeID]) {
+    let plan = plan
+    let sites = nodes.map { simulation.site(of: $0) }
+    simulation.setServers(of: group) { site in
+      plan.servers(nearest: site, among: nodes, at: { node in sites[nodes.firstIndex(of: node) ?? 0] })
+    }
+  }
+
+  func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
+    throws(RunRefusal) -> GroupID
+  {
+    guard let group = try? simulation.scaleOut(plan.groupNodes(on: type), ledFrom: home) else {
+      throw RunRefusal(SkipReason.changePending.rawValue)
+    }
+    traces.recorder.groupBegan(group.place, at: simulation.now)
+    for node in simulation.members(of: group) { traces.recorder.names.addNext(node, in: simulation) }
+    memberships.append(MembershipWatch(simulation.configuration(of: group), group: group.place, decidedBy: decidedBy))
+    memberships[group.place].reportAdded(at: simulation.now, reason: reason, into: traces)
+    return group
+  }
+
+  func removeGroup(_ group: GroupID) throws(RunRefusal) {
+    guard let leader = simulation.leader(of: group) else { throw RunRefusal("nobody leads") }
+    guard (try? simulation.scaleIn(group, from: simulation.site(of: leader))) == true else {
+      throw RunRefusal(SkipReason.changePending.rawValue)
+    }
+  }
+
+  // MARK: Network
+
+  func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
+    disturb(.fault)
+    return try simulation.begin(partition)
+  }
+
+  func beginLinkFault(_ changes: [LinkChange]) throws(NetworkError) -> LinkFaultID {
+    disturb(.fault)
+    return try simulation.beginLinkFault(changes)
+  }
+
+  func perform(_ operation: NetworkOperation) {
+    disturb(.fault)
+    switch operation {
+    case .heal(let partition): simulation.heal(partition)
+    case .healAll: simulation.healAll()
+    case .endLinkFault(let id): simulation.endLinkFault(id)
+    }
+  }
+}

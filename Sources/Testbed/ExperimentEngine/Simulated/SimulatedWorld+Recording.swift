@@ -1,0 +1,169 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftKeyValue
+import RaftReplica
+import RaftSimulation
+import RaftTraces
+import RaftVerification
+import RaftWorkload
+
+/// From what the world saw to traces and checks.
+extension SimulatedWorld {
+  func collect(through limit: Instant) throws -> [WorldEvent] {
+    defer { events.removeAll(keepingCapacity: true) }
+    takeLeadership()
+    for event in simulation.observations.events {
+      guard case .configurationApplied(let configuration, let index) = event.event else { continue }
+      let group = simulation.group(of: event.node)
+      let confirmed = memberships[group.place].applied(
+        configuration, at: index, by: event.node, time: event.at, into: traces)
+      for (configuration, removed) in confirmed {
+        if !removed.isEmpty { tellClients(of: group, configuration.members) }
+        events.append(
+          .configurationConfirmed(configuration, in: group, removed: removed, at: traces.clock.run(event.at)))
+      }
+    }
+    for groupChange in simulation.observations.groupChanges { note(groupChange) }
+    for observation in simulation.observations.applied {
+      let group = simulation.group(of: observation.node).place
+      while lastAudited.count <= group { lastAudited.append(.zero) }
+      guard observation.command.index > lastAudited[group] else { continue }
+      lastAudited[group] = observation.command.index
+      audit.applied(
+        client: observation.command.client, sequence: observation.command.sequence, at: observation.command.index)
+    }
+    try takeCommands()
+    // They are looked at where they are: to take them out would copy each.
+    var seen = Observations()
+    swap(&seen, &simulation.observations)
+    let router = simulation.router
+    try seen.records.withUnsafeBufferPointer { records in
+      for place in records.indices {
+        try recording.record(records[place], group: router.group(of: records[place].key).place)
+        fastForward?.detector.record(records[place])
+      }
+    }
+    let hasChanged = !events.isEmpty || !seen.leadership.isEmpty
+    seen.removeAll()
+    swap(&seen, &simulation.observations)
+    if hasChanged { disturb(.planned) }
+    return events
+  }
+
+  /// Takes the commands that ended, which need not be in order with anything else.
+  func takeCommands() throws {
+    var commands: ContiguousArray<CommandRecord> = []
+    swap(&commands, &simulation.observations.commands)
+    let (awaitsValues, isChecked) = (traces.awaitsValues, plan.spec.record.checks != .none)
+    commands.withUnsafeBufferPointer { commands in
+      for place in commands.indices {
+        if awaitsValues { traces.noteAnswer(of: commands[place]) }
+        recording.count(commands[place])
+        if isChecked { audit.acknowledged(commands[place]) }
+      }
+    }
+    if plan.spec.record.history { packed.append(contentsOf: commands) }
+    commands.removeAll(keepingCapacity: true)
+    swap(&commands, &simulation.observations.commands)
+    if packed.size >= RunTraces.bytesAtOnce { try handOverCommands() }
+  }
+
+  /// Gives the commands that were packed to the thread that writes and gathers the history.
+  func handOverCommands() throws {
+    try traces.addToHistory(packed)
+    if plan.spec.record.checks != .none { history.add(packed) }
+    packed = PackedCommands(roomFor: packed)
+  }
+
+  /// Campaigns and changes of leadership, merged in the order of time; a campaign comes before what it leads to.
+  private func takeLeadership() {
+    var changes = simulation.observations.leadership[...]
+    for event in simulation.observations.events {
+      guard case .campaignStarted(let campaign, let term) = event.event else { continue }
+      while let change = changes.first, change.at < event.at { report(changes.removeFirst()) }
+      traces.recorder.campaignStarted(
+        group: simulation.group(of: event.node).place, node: event.node, term: term, at: event.at,
+        campaign: campaign)
+    }
+    for change in changes { report(change) }
+  }
+
+  private func report(_ change: LeadershipChange) {
+    let group = simulation.group(of: change.node)
+    traces.recorder.note(change, group: group.place)
+    if case .elected(let node, _, let at) = change {
+      memberships[group.place].elected(node, at: at)
+      events.append(.elected(node, in: group, at: traces.clock.run(at)))
+    }
+  }
+
+  /// A change of the groups was carried through.
+  private func note(_ groupChange: GroupChange) {
+    let group: GroupID
+    switch groupChange.change {
+    case .added(let added): return events.append(.groupAdded(added, at: traces.clock.run(groupChange.ended)))
+    case .removed(let removed): group = removed
+    }
+    events.append(.groupRemoved(group, members: simulation.members(of: group), at: traces.clock.run(groupChange.ended)))
+    traces.recorder.groupEnded(group.place, at: groupChange.ended)
+    memberships[group.place].removed(at: groupChange.ended, into: traces)
+  }
+}
+
+extension GroupID {
+  /// The group's place in tables by group.
+  package var place: Int { Int(rawValue) }
+}
+
+extension NameTable {
+  /// Gives a member's machine the next name of its site.
+  package mutating func addNext(_ node: NodeID, in simulation: borrowing Simulation) {
+    let site = simulation.site(of: node)
+    var number = 0
+    for slot in 0..<node.slot where simulation.site(of: NodeID(UInt32(slot))) == site { number += 1 }
+    add(node, site: site, number: number)
+  }
+}
+
+extension ElectionTrigger {
+  package init(_ cause: LeaderLoss) {
+    self =
+      switch cause {
+      case .crash: .crash
+      case .pause: .pause
+      case .partition: .partition
+      case .stepDown: .stepDown
+      case .transfer: .transfer
+      case .removal: .removal
+      }
+  }
+}
+
+extension Recorder {
+  /// Records what became of a group's leader.
+  package mutating func note(_ change: LeadershipChange, group: Int) {
+    switch change {
+    case .lost(let node, let cause, let at):
+      leaderLost(group: group, node: node, at: at, cause: ElectionTrigger(cause))
+    case .resumed(let node, let at): leaderResumed(group: group, node: node, at: at)
+    case .elected(let node, let term, let at): leaderElected(group: group, node: node, term: term, at: at)
+    }
+  }
+}
+
+extension LeadershipChange {
+  /// The node that leads, or does no longer.
+  package var node: NodeID {
+    switch self {
+    case .lost(let node, _, _), .resumed(let node, _), .elected(let node, _, _): node
+    }
+  }
+
+  /// When it happened.
+  package var at: Instant {
+    switch self {
+    case .lost(_, _, let at), .resumed(_, let at), .elected(_, _, let at): at
+    }
+  }
+}

@@ -1,0 +1,141 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftNetworkModel
+import RaftPolicies
+import RaftSimulation
+import RaftTraces
+import RaftVerification
+import RaftWorkload
+
+/// The backend of simulated runs. The simulation and the recorder use simulated time, and the engine the run's clock.
+final class SimulatedWorld: WorldBackend {
+  /// The most simulated time between two progress reports and checks for an interruption.
+  static let slice = TimeSpan.milliseconds(100)
+
+  /// Commands are collected in batches so small that their keys and values are still in the CPU cache.
+  static let commandsAtOnce = 16
+
+  let plan: RunPlan
+  let recording: RunRecording
+  var simulation: Simulation
+  /// What the engine has not collected yet.
+  var events: [WorldEvent] = []
+  /// Gathered on another thread, which keeps the simulation's own data in the CPU cache.
+  var history: ThreadedFold<History, PackedCommands, Never>
+  /// Commands that neither the history nor the traces have yet.
+  var packed = PackedCommands()
+  var audit = DurabilityAudit()
+  /// By group: how far its log was audited.
+  var lastAudited: [LogIndex] = []
+  /// By group.
+  var memberships: [MembershipWatch]
+  /// Nil unless the run is sampled.
+  var fastForward: FastForward?
+  private var traffic: TrafficSampler
+
+  /// With a `trace`, the simulation is traced from its first message on.
+  init(_ plan: RunPlan, trace: SimulationTrace? = nil, openRecording: () throws -> RunRecording) throws {
+    let spec = plan.spec
+    guard spec.world == .simulated else {
+      throw RunRefusal("found world: \(spec.world.rawValue), expected simulated")
+    }
+    var simulation = try Simulation.make(plan.setup)
+    simulation.trace = trace
+    simulation.setTracing(true)
+    if spec.system == .multiRaft {
+      try simulation.split(intoGroups: spec.group.count, nodes: plan.groupNodes, ledFrom: plan.homes)
+    }
+    if let leader = plan.firstLeader { simulation.campaign(leader.id) }
+    for clients in try plan.clients() { try simulation.addClients(clients) }
+    let recording = try openRecording()
+    for slot in plan.initialNodes.count..<simulation.machineCount {
+      recording.traces.recorder.names.addNext(NodeID(UInt32(slot)), in: simulation)
+    }
+    self.plan = plan
+    self.recording = recording
+    let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
+    history = ThreadedFold(empty, on: recording.traces.queue) { history, commands in
+      for command in commands { history.append(command) }
+    }
+    memberships = simulation.groupIDs.map { MembershipWatch(simulation.configuration(of: $0), group: $0.place) }
+    traffic = TrafficSampler(WindowPlan(length: spec.record.windows, clock: recording.traces.clock))
+    fastForward = spec.sampling.map { FastForward(plan, $0) }
+    self.simulation = simulation
+    for membership in memberships { membership.reportInitial(to: traces) }
+  }
+
+  var traces: RunTraces { recording.traces }
+
+  var now: Instant { traces.clock.run(simulation.now) }
+
+  var progress: WorldProgress {
+    // Operations in flight at the end of the load have until their deadline.
+    let clients = plan.spec.clients
+    let drained = Instant.zero + plan.spec.duration + clients.operationDeadline + clients.attemptTimeout
+    var progress = WorldProgress(
+      known: now, hasOperationsInFlight: now < drained && !simulation.clientsAreDrained,
+      isHalted: simulation.violation != nil, events: simulation.eventCount)
+    progress.isSkipPending = fastForward?.isCommitted ?? false
+    return progress
+  }
+
+  func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws {
+    try launchFleet()
+  }
+
+  func advance(to limit: Instant, nextCut: (Instant) -> Instant) throws {
+    // First, since a window that it plans moves the other deadlines.
+    let look = fastForward?.prepareStep(simulation, traces, nextCut: nextCut) ?? .distantFuture
+    let next = max(simulation.now, min(look, traces.clock.simulated(limit), traffic.next, simulation.now + Self.slice))
+    while !simulation.run(until: next, orCommands: Self.commandsAtOnce) { try takeCommands() }
+    fastForward?.finishStep(&simulation)
+  }
+
+  /// A transient begins.
+  func disturb(_ disturbance: FastForward.Disturbance) { fastForward?.disturb(disturbance, simulation) }
+
+  func sampleTraffic() {
+    if simulation.now >= traffic.next { traffic.sample(simulation, into: traces) }
+  }
+
+  func stop(isComplete: Bool) -> Instant {
+    // Other clients may have seen the effects of operations in flight, so the history needs them.
+    simulation.abandonClients()
+    traffic.sample(simulation, into: traces)
+    return now
+  }
+
+  func check() throws -> (report: CheckReport, remarks: [String]) {
+    try handOverCommands()
+    var report = CheckReport()
+    guard plan.spec.record.checks != .none else { return (report, []) }
+    var details: [String] = []
+    if let violation = simulation.violation { details.append(violation.description) }
+    for slot in 0..<simulation.machineCount {
+      var invariants = Invariants()
+      let node = NodeID(UInt32(slot))
+      if let found = invariants.check(simulation.node(node)) { details.append("\(node): \(found)") }
+      if let failure = simulation.failure(node), failure.breaksPromise { details.append("\(node): \(failure)") }
+    }
+    report.add(.invariants, details.isEmpty ? .pass : .fail, details: details)
+    report.add(simulation.groupIDs.flatMap { ReplicaDigest.disagreements(among: replicas(of: $0)) })
+    report.add(audit.result())
+    if plan.spec.record.history { report.add(LinearizabilityChecker().check(history.settled())) }
+    return (report, [])
+  }
+
+  /// What the running replicas of a group hold, observers included.
+  private func replicas(of group: GroupID) -> [ReplicaDigest] {
+    var replicas: [ReplicaDigest] = []
+    for node in simulation.members(of: group) where simulation.status(node) == .running {
+      replicas.append(
+        ReplicaDigest(node: node, applied: simulation.appliedIndex(of: node), digest: simulation.digest(node)))
+    }
+    for node in simulation.fleet where simulation.fleetStatus(node) == .working && simulation.group(of: node) == group {
+      guard let state = simulation.observerState(node) else { continue }
+      replicas.append(ReplicaDigest(node: node, applied: state.applied, digest: state.digest))
+    }
+    return replicas
+  }
+}

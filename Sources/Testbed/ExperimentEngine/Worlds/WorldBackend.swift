@@ -1,0 +1,142 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftNetworkModel
+import RaftSimulation
+import RaftVerification
+
+/// The nodes, clients and network that a spec runs on: simulated machines or real processes.
+///
+/// A backend executes operations and reports what happened. ``ExperimentRun`` makes all decisions: it owns the schedule,
+/// faults, fleet, policy and bill.
+package protocol WorldBackend: AnyObject {
+  // MARK: Running
+
+  var recording: RunRecording { get }
+  /// The run's clock, which all instants of this protocol use.
+  var now: Instant { get }
+  var progress: WorldProgress { get }
+  /// Starts the initial members. `launchFleet` is called before the clock starts.
+  func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws
+  /// Lets time pass until `limit` at most. A world that fast-forwards asks `nextCut` when the engine will next change
+  /// anything, up to a bound, and may then skip past `limit`, but not past that cut.
+  func advance(to limit: Instant, nextCut: (_ bound: Instant) -> Instant) throws
+  /// Records the operations that ended up to `limit`, and returns the events that the engine has not seen.
+  func collect(through limit: Instant) throws -> [WorldEvent]
+  /// Writes a row of traffic for each node if a window has ended.
+  func sampleTraffic()
+  /// Abandons operations in flight and stops all nodes; returns when the run ended.
+  func stop(isComplete: Bool) throws -> Instant
+  /// The result of the correctness checks, and the world's caveats.
+  func check() throws -> (report: CheckReport, remarks: [String])
+
+  // MARK: State
+
+  /// The groups in the order of their numbers, with the newest confirmed configuration of each.
+  var groups: [(id: GroupID, configuration: Configuration)] { get }
+  func state(of group: GroupID) -> GroupState
+  func state(of node: NodeID) -> NodeState
+  func counters(of node: NodeID) -> MachineCounters
+  /// How many bytes the nodes of one site have sent to another.
+  func bytes(from: SiteID, to: SiteID) -> UInt64
+  /// How many of the bytes within a site went from a node in one zone to a node in another.
+  func crossZoneBytes(at site: SiteID) -> UInt64
+
+  // MARK: Operations
+
+  /// Starts a node with an empty disk.
+  func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID
+  func perform(_ operation: NodeOperation, on node: NodeID)
+  /// The answer, if any, is an event.
+  func send(_ command: LeaderCommand, to leader: NodeID)
+  /// Asks the members of a group for their status. Exactly one ``WorldEvent/groupViewed(_:_:)`` follows.
+  func requestView(of group: GroupID)
+  /// Asks only a group's leader for its status, for monitoring: this does not end a steady state. `completion` is called
+  /// once, immediately or later, with nil if no leader replied.
+  func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void)
+  /// The same for the last index that an observer has applied.
+  func probeObserver(_ node: NodeID, completion: @escaping (LogIndex?) -> Void)
+  /// Adds a group whose voters are placed like those of the first, and starts to move keys to it.
+  func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
+    throws(RunRefusal) -> GroupID
+  /// Starts to move a group's keys to the other groups.
+  func removeGroup(_ group: GroupID) throws(RunRefusal)
+  func begin(_ partition: Partition) throws(NetworkError) -> PartitionID
+  func beginLinkFault(_ changes: [LinkChange]) throws(NetworkError) -> LinkFaultID
+  func perform(_ operation: NetworkOperation)
+}
+
+/// How far a world has run.
+package struct WorldProgress {
+  /// All operations that ended up to this instant can be collected. Reports of real processes arrive with a delay.
+  package var known: Instant
+  /// Whether clients still wait for replies.
+  package var hasOperationsInFlight: Bool
+  /// Whether an invariant was violated, after which nothing happens.
+  package var isHalted: Bool
+  /// Whether a steady window is being measured, whose skip is still to come.
+  package var isSkipPending = false
+  package var events: UInt64
+
+  package init(known: Instant, hasOperationsInFlight: Bool, isHalted: Bool = false, events: UInt64) {
+    self.known = known
+    self.hasOperationsInFlight = hasOperationsInFlight
+    self.isHalted = isHalted
+    self.events = events
+  }
+}
+
+/// What a world knows of a group.
+package struct GroupState {
+  package var leader: NodeID?
+  /// Whether a configuration change is in flight.
+  package var isChangePending: Bool
+
+  package init(leader: NodeID?, isChangePending: Bool) {
+    self.leader = leader
+    self.isChangePending = isChangePending
+  }
+}
+
+/// What a leader reports of its group.
+package struct LeaderProbe {
+  /// Without the reports of other members.
+  package var view: GroupView
+  /// The size of a snapshot.
+  package var stateBytes: Int
+
+  package init(view: GroupView, stateBytes: Int) {
+    self.view = view
+    self.stateBytes = stateBytes
+  }
+}
+
+/// What a world knows of a node.
+package struct NodeState {
+  package var site: SiteID
+  package var endpoint: EndpointID
+  package var status: ProcessStatus
+  /// Why its last start failed.
+  package var failure: String?
+
+  package init(site: SiteID, endpoint: EndpointID, status: ProcessStatus, failure: String?) {
+    self.site = site
+    self.endpoint = endpoint
+    self.status = status
+    self.failure = failure
+  }
+}
+
+/// The state of a node's process.
+package enum ProcessStatus {
+  case starting
+  case running
+  case paused
+  /// It crashed and may restart.
+  case down
+  /// It ended permanently.
+  case over
+
+  /// Whether the process exists, running or paused.
+  package var isUp: Bool { self == .running || self == .paused }
+}

@@ -1,0 +1,67 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftNetworkModel
+import RaftTraces
+
+/// A node that a world is to start.
+package struct NodeRequest {
+  /// A new member starts as a learner.
+  package var role: NodeRole
+  package var site: SiteID
+  package var type: InstanceTypeName
+  package var group = GroupID.first
+  /// Nil for the next member name of the site.
+  package var name: String?
+}
+
+/// What the engine does to one node.
+package enum NodeOperation {
+  /// Places the node in a zone, by the zone's index within its site, for ``WorldBackend/crossZoneBytes(at:)``.
+  case setZone(Int)
+  case crash
+  case restart
+  case pause
+  case resume
+  /// Tells the node that its instance ends soon.
+  case notice(timeLeft: TimeSpan)
+  /// Ends the node permanently.
+  case terminate
+  /// Only simulated machines have clock and disk faults; validation rejects them in other worlds.
+  case setClockError(partsPerMillion: Int64)
+  case beginDiskFault(DiskFault)
+  case endDiskFault(DiskFault)
+}
+
+/// What the engine asks of a group's leader.
+package enum LeaderCommand {
+  case propose(ConfigurationChange, in: GroupID)
+  /// `effect` identifies the request if it is rejected.
+  case transferLeadership(to: NodeID, effect: ActionLog.Effect)
+}
+
+/// What the engine does to the network, other than starting a partition or a link fault.
+package enum NetworkOperation {
+  case heal(PartitionID)
+  case healAll
+  case endLinkFault(LinkFaultID)
+}
+
+/// What a world reports to the engine.
+package enum WorldEvent {
+  /// A process that was launched accepts connections. Simulated nodes run from the moment of their launch.
+  case started(NodeID)
+  case elected(NodeID, in: GroupID, at: Instant)
+  /// A majority of its voters has applied a configuration.
+  case configurationConfirmed(Configuration, in: GroupID, removed: [NodeID], at: Instant)
+  /// The reply to ``WorldBackend/requestView(of:)``; nil when no leader replied.
+  case groupViewed(GroupID, GroupView?)
+  case transferRejected(ActionLog.Effect, reason: String)
+  /// A new group has its share of the keys.
+  case groupAdded(GroupID, at: Instant)
+  case groupRemoved(GroupID, members: [NodeID], at: Instant)
+  /// The provider of a real machine announced its revocation.
+  case providerNotice(NodeID, terminatesAt: Instant)
+  /// The real machine of a secretary or observer is gone.
+  case machineLost(NodeID)
+}

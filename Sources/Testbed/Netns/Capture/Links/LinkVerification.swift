@@ -1,0 +1,30 @@
+import Raft
+import RaftNetworkModel
+import RaftTraces
+
+/// Holds the links of a run to their models, by what was captured on both sides of the switch.
+package enum LinkVerification {
+  /// How much later than their models say packets are still known again.
+  private static let timeout: Int64 = 1_000_000_000
+
+  /// Reads the capture and the switch's orders of a run, and says what its links were; writes nothing.
+  ///
+  /// It takes some 40 bytes of memory for each packet captured. Throws ``CaptureError/noCapture(directory:)`` when the
+  /// run has no capture, and other errors when its files cannot be read.
+  package static func verify(
+    run directory: String, bounds: LinkBounds = LinkBounds()
+  ) throws(CaptureError) -> LinkReport {
+    let capture = try RunCapture(run: directory)
+    let timeline = try SwitchTimeline(run: directory)
+    var tails = JitterTails()
+    let longest = timeline.models.map { tails.longestFlight($0) }.max() ?? 0
+    var pairing = TransitPairing(longestFlight: .nanoseconds(longest + Self.timeout))
+    try capture.forEach { packet, headers in pairing.add(packet, headers) }
+    var examination = LinkExamination(timeline: timeline, tails: tails, end: pairing.span?.upperBound ?? 0)
+    for transit in pairing.transits { examination.add(transit) }
+    let judgement = LinkJudgement(bounds: bounds, unseen: capture.report?.dropped ?? 0)
+    let rows = examination.rows(judgement)
+    return LinkReport(
+      rows: rows, strays: examination.strays(beyond: bounds.p99), bounds: bounds, remarks: capture.remarks)
+  }
+}

@@ -1,0 +1,122 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+import RaftTraces
+
+/// What the switch was told, as a function of time: who was who, which link had which model, which pairs were cut off.
+///
+/// Moments are nanoseconds since 1970, as in captures. An order is in force from somewhere between ``earliness``
+/// before the moment that was recorded for it and ``settling`` after it, when the switch has surely read it.
+struct SwitchTimeline {
+  /// How long an order may take to be in force, on a machine that has much else to do.
+  static let settling: Int64 = 100_000_000
+  /// How long before the recorded moment an order may be in force: whoever gave it may have looked at the clock later.
+  static let earliness: Int64 = 50_000_000
+
+  /// The moment from which the run counts.
+  let origin: Int64
+  /// The hosts by number; a number may be given again.
+  private var hosts: [Int: StepFunction<SwitchHost>] = [:]
+  private var links: [SitePair: StepFunction<LinkModel>] = [:]
+  private var cuts: [EndpointPair: StepFunction<Bool>] = [:]
+  private var jittered: Set<SitePair> = []
+
+  /// Two sites, in the direction of a link.
+  struct SitePair: Hashable {
+    var from: SiteID
+    var to: SiteID
+  }
+
+  private struct EndpointPair: Hashable {
+    var from: EndpointID
+    var to: EndpointID
+  }
+
+  /// Reads the orders of a run.
+  init(run: String) throws(CaptureError) {
+    let rows: [SwitchRow]
+    do throws(TraceError) {
+      rows = try CSVReader<SwitchRow>.readAll(path: "\(run)/\(TraceFile.switch.name)").rows
+    } catch { throw .traces(error) }
+    try self.init(rows)
+  }
+
+  /// Takes recorded orders.
+  init(_ rows: [SwitchRow]) throws(CaptureError) {
+    var orders: [(at: Int64, order: SwitchOrder)] = []
+    var origin: Int64?
+    for (number, row) in rows.enumerated() {
+      // The header is the first line.
+      guard let order = SwitchOrder(line: row.order) else { throw .unknownOrder(line: number + 2, order: row.order) }
+      if case .origin(let moment) = order { origin = moment }
+      orders.append((row.at.nanoseconds, order))
+    }
+    guard let origin else { throw .noOrigin }
+    self.origin = origin
+    var latest = Int64.min
+    for (at, order) in orders {
+      // Orders are followed in their order, whatever two clocks say.
+      latest = max(latest, origin &+ at)
+      follow(order, at: latest)
+    }
+  }
+
+  private mutating func follow(_ order: SwitchOrder, at time: Int64) {
+    switch order {
+    case .host(let host): hosts[host.number, default: StepFunction()].append(host, at: time)
+    case .link(let from, let to, let model):
+      let pair = SitePair(from: from, to: to)
+      links[pair, default: StepFunction()].append(model, at: time)
+      let routes = model.routes?.classes ?? []
+      let jitters = [model.jitter] + routes.compactMap(\.jitter)
+      if jitters.contains(where: { $0 != Jitter.none }) { jittered.insert(pair) }
+    case .cut(let from, let to): cuts[EndpointPair(from: from, to: to), default: StepFunction()].append(true, at: time)
+    case .join(let from, let to):
+      cuts[EndpointPair(from: from, to: to), default: StepFunction()].append(false, at: time)
+    case .origin, .go, .count: break
+    }
+  }
+
+  /// A moment of the capture in the run's own time.
+  func instant(of time: Int64) -> Instant { Instant(nanoseconds: time - origin) }
+
+  /// The host with a number at a moment.
+  func host(_ number: Int, at time: Int64) -> SwitchHost? { hosts[number]?.value(at: time) }
+
+  /// The name of the host that has an address at a moment.
+  func name(of address: UInt32, at time: Int64) -> String {
+    guard let number = HostAddress.number(of: address) else { return "unknown" }
+    return host(number, at: time)?.name ?? "host \(number)"
+  }
+
+  /// The link between two hosts' sites at a moment; nil when there was none.
+  ///
+  /// Within a site there is one without delay when nobody said otherwise.
+  func model(_ pair: SitePair, at time: Int64) -> LinkModel? {
+    links[pair]?.value(at: time) ?? (pair.from == pair.to ? LinkModel(delay: .zero) : nil)
+  }
+
+  /// Whether the link changed so shortly before a moment that the one before may have been in force still.
+  func isSettling(_ pair: SitePair, at time: Int64) -> Bool {
+    links[pair]?.changes(after: time - Self.settling, to: time + Self.earliness) ?? false
+  }
+
+  /// Whether two hosts were cut off from each other at a moment; nil while that changes.
+  func isCut(from source: SwitchHost, to target: SwitchHost, at time: Int64) -> Bool? {
+    guard let steps = cuts[EndpointPair(from: source.endpoint, to: target.endpoint)] else { return false }
+    if steps.changes(after: time - Self.settling, to: time + Self.earliness) { return nil }
+    return steps.value(at: time) ?? false
+  }
+
+  /// Whether two hosts may have been cut off from each other at any moment between two.
+  func mayBeCut(from source: SwitchHost, to target: SwitchHost, between start: Int64, and end: Int64) -> Bool {
+    guard let steps = cuts[EndpointPair(from: source.endpoint, to: target.endpoint)] else { return false }
+    return steps.values(from: start - Self.settling, to: end + Self.earliness).contains(true)
+  }
+
+  /// Whether delays between two sites are random at any time.
+  func hasJitter(_ pair: SitePair) -> Bool { jittered.contains(pair) }
+
+  /// All models that links had.
+  var models: [LinkModel] { links.values.flatMap(\.all) }
+}

@@ -1,0 +1,152 @@
+import HeapModule
+import Raft
+import RaftNetworkModel
+
+/// The wide area between hosts: given a packet and the time, it says when the packet is due at the other end, and keeps
+/// it in its queue until then.
+///
+/// A pure state machine: the time and the packets' numbers come from its host, which has their bytes.
+///
+/// ## What a link does
+/// Delay, routes, jitter, loss, duplication and bandwidth are those of ``RaftNetworkModel/Network``, where the links are
+/// unordered: whole packets are lost and duplicated. What ordered links emulate there, retransmissions and their waits, the
+/// kernels of the hosts do here themselves. A link whose model is ordered keeps packets from one host to another in
+/// their order and delivers none twice: a packet that would overtake another is due at the same time, and leaves after it.
+/// A packet that finds more bytes waiting than the link's queue may hold is dropped, on links of both kinds. The bytes of a
+/// packet are counted from its IP header on.
+///
+/// ## What a cut does
+/// A packet between two endpoints that are cut is dropped when it comes and when it is due, without a word to its sender.
+/// What is due after the two were joined again was never in the cut's way.
+///
+/// ## Changes
+/// A change holds for packets that come after it; those on their way arrive as they would have.
+package struct WideAreaSwitch: Sendable {
+  /// The highest number of a host.
+  package static let highestHost = 65_534
+  /// A packet is counted as late when it leaves later than this after its time.
+  package static let lateness = TimeSpan.milliseconds(1)
+
+  private let seed: UInt64
+  private var links = SiteLinks()
+  private var hosts = HostPairs()
+  private var queue = Heap<DuePacket>()
+  private var sequence: UInt32 = 0
+  /// What concerns no pair of hosts; what only the host of the switch knows stays zero.
+  package private(set) var totals = SwitchTotals()
+
+  /// Makes a switch without hosts; `capacity` packets can be on their way before memory is asked for again.
+  package init(seed: UInt64, capacity: Int = 0) {
+    self.seed = seed
+    queue.reserveCapacity(capacity)
+  }
+
+  /// Whether packets are forwarded.
+  package var isForwarding: Bool { links.network != nil }
+
+  /// What went between each ordered pair of hosts that had traffic, in the order of their numbers.
+  package var traffic: [(from: Int, to: Int, counters: PairCounters)] { hosts.traffic }
+
+  // MARK: Packets
+
+  /// Takes a packet that one host sent to another; when it is due, ``release(by:at:)`` gives its number back.
+  ///
+  /// The calls for one link are to be made in the order of time.
+  package mutating func take(packet: UInt32, from: Int, to: Int, bytes: Int, at now: Instant) -> PacketFate {
+    let (source, target) = (hosts.place(of: from), hosts.place(of: to))
+    guard isForwarding, source >= 0, target >= 0, source != target else {
+      totals.strange &+= 1
+      return .strange
+    }
+    totals.received &+= 1
+    hosts[source, target].counters.received &+= 1
+    hosts[source, target].counters.bytes &+= UInt64(truncatingIfNeeded: bytes)
+    if hosts[source, target].isCut {
+      hosts[source, target].counters.cut &+= 1
+      return .cut
+    }
+    let (site, otherSite) = (hosts.hosts[source].site, hosts.hosts[target].site)
+    switch links.transmit(source, target, bytes: bytes, at: now) {
+    case .deliver(var due):
+      if links.keepsOrder(site, otherSite) {
+        due = max(due, hosts[source, target].lastDue)
+        hosts[source, target].lastDue = due
+      }
+      enqueue(packet, from: source, to: target, due: due, isLast: true)
+      return .due(due)
+    case .twice(let first, let second):
+      hosts[source, target].counters.duplicated &+= 1
+      enqueue(packet, from: source, to: target, due: first, isLast: false)
+      enqueue(packet, from: source, to: target, due: second, isLast: true)
+      return .dueTwice(first, second)
+    case .lost where links.wasOverflow(site, otherSite):
+      hosts[source, target].counters.overflowed &+= 1
+      return .overflowed
+    case .lost:
+      hosts[source, target].counters.lost &+= 1
+      return .lost
+    case .blocked: preconditionFailure("a network without partitions blocked a packet")
+    }
+  }
+
+  /// When the next packet is due; ``Raft/Instant/distantFuture`` when none is on its way.
+  package var nextDue: Instant { queue.min?.due ?? .distantFuture }
+
+  /// Takes the next packet out of the queue when it is due by `limit`, and counts how late it is `now`.
+  ///
+  /// A limit a little after `now` makes up for the time that it takes to hand a packet over.
+  package mutating func release(by limit: Instant, at now: Instant) -> Departure? {
+    guard let next = queue.min, next.due <= limit else { return nil }
+    queue.removeMin()
+    let (from, to) = (Int(next.from), Int(next.to))
+    let passes = !hosts[from, to].isCut
+    if passes {
+      let lateness = now - next.due
+      hosts[from, to].counters.sent &+= 1
+      if lateness > Self.lateness { hosts[from, to].counters.late &+= 1 }
+      totals.lateness.add(lateness)
+    } else {
+      hosts[from, to].counters.cut &+= 1
+    }
+    return Departure(
+      packet: next.packet, host: hosts.hosts[to].number, due: next.due, passes: passes, isLast: next.isLast)
+  }
+
+  @inline(__always)
+  private mutating func enqueue(_ packet: UInt32, from: Int, to: Int, due: Instant, isLast: Bool) {
+    sequence &+= 1
+    queue.insert(
+      DuePacket(
+        due: due, sequence: sequence, packet: packet, from: UInt16(truncatingIfNeeded: from),
+        to: UInt16(truncatingIfNeeded: to), isLast: isLast))
+  }
+
+  // MARK: Orders
+
+  /// Follows an order; what only the host of the switch can do (`origin`, `count`) changes nothing.
+  ///
+  /// When it throws, nothing has changed.
+  package mutating func follow(_ order: SwitchOrder, at now: Instant) throws(OrderRefusal) {
+    switch order {
+    case .host(let host): try add(host)
+    case .link(let from, let to, let model): try links.set(from: from, to: to, model, at: now)
+    case .cut(let from, let to): hosts.setCut(true, from: from, to: to)
+    case .join(let from, let to): hosts.setCut(false, from: from, to: to)
+    case .go: try links.begin(hosts: hosts.hosts, seed: seed, at: now)
+    case .origin, .count: break
+    }
+  }
+
+  private mutating func add(_ host: SwitchHost) throws(OrderRefusal) {
+    guard (1...Self.highestHost).contains(host.number) else { throw .impossibleHost(host.number) }
+    let known = hosts.place(of: host.number)
+    if known >= 0 {
+      try links.place(host, at: known)
+      hosts.replace(known, with: host)
+    } else {
+      guard hosts.hosts.count < Network.mostEndpoints else { throw .network(.tooManyEndpoints) }
+      try links.place(host, at: nil)
+      hosts.append(host)
+    }
+  }
+}

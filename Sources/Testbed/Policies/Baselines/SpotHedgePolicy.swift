@@ -1,0 +1,91 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// `spot-hedge`: SpotHedge of SkyServe (Mao et al., EuroSys 2025), for the observers of each site.
+///
+/// * The target `N` follows the load, after it has stayed high for `upscale_seconds` or low for `downscale_seconds`.
+/// * `N + extra` spot nodes are requested, in the least used of the pools without a recent preemption. When fewer than two
+///   such pools remain, all become eligible again.
+/// * While only `S` spot nodes are ready, `min(N, N + extra - S)` on-demand nodes run.
+struct SpotHedgePolicy: MembershipPolicy {
+  private let values: PolicyParameters
+  private var secretaries: SecretaryRule
+  private var secretaryPools: PoolHistory
+  private var preempting: Set<Placement> = []
+  private var upscale: [SiteID: RecommendationWindow] = [:]
+  private var downscale: [SiteID: RecommendationWindow] = [:]
+  private var wanted: [SiteID: Int] = [:]
+
+  init(_ values: PolicyParameters) {
+    self.values = values
+    secretaries = SecretaryRule(values)
+    secretaryPools = PoolHistory(retry: values.span(.retry))
+  }
+
+  var wakeUps: Set<PolicyEvent.Kind> { [.start, .notice, .rebalance, .termination, .ready, .rejection] }
+
+  mutating func decide(_ observation: Observation) -> [ProposedAction] {
+    for site in observation.sites where !observation.isTransferringState(at: site.id) {
+      let count = ReadDemand(site, in: observation).observers(at: values.number(.target))
+      let lowest = upscale[site.id, default: .init()].add(count, at: observation.at, length: values.span(.upscale))
+        .lowest
+      let range = downscale[site.id, default: .init()].add(count, at: observation.at, length: values.span(.downscale))
+      wanted[site.id] = max(lowest, min(wanted[site.id] ?? 0, range.highest))
+    }
+    return react(to: observation)
+  }
+
+  mutating func react(to observation: Observation) -> [ProposedAction] {
+    secretaryPools.record(observation)
+    for event in observation.events {
+      guard let pool = event.placement, pool.market == .spot else { continue }
+      if event.kind == .ready { preempting.remove(pool) }
+      if [.notice, .rebalance, .termination, .rejection].contains(event.kind) { preempting.insert(pool) }
+    }
+    var actions: [ProposedAction] = []
+    for site in observation.sites.map(\.id) {
+      actions += hedge(at: site, observation)
+      let count = secretaries.count(at: site, in: observation)
+      actions += secretaryPools.maintain(count, .secretary, at: site, on: .spot, in: observation)
+    }
+    return actions
+  }
+
+  private mutating func hedge(at site: SiteID, _ observation: Observation) -> [ProposedAction] {
+    let present = observation.dismissalOrder(.observer, at: site)
+    wanted[site] = wanted[site] ?? present.count
+    let target = min(max(values.count(.minimum), wanted[site] ?? 0), observation.limits.instancesPerSite)
+    let base = min(target, values.count(.baseOnDemand))
+    let spotTarget = target > 0 ? target - base + values.count(.extra) : 0
+    func isBargain(_ node: NodeObservation) -> Bool { observation.isBargain(node.price, at: site) }
+    var spot = present.filter { $0.placement.market == .spot && isBargain($0) }
+    var overpriced = present.filter { $0.placement.market == .spot && !isBargain($0) }
+    var onDemand = present.filter { $0.placement.market == .onDemand }
+    var reason = "\(spotTarget) spot nodes for a target of \(target) at \(observation.name(of: site))"
+    var actions = spot.trim(to: spotTarget, because: reason)
+    actions += overpriced.trim(
+      to: target - (spot + onDemand).count(where: \.isServing), because: "more expensive than on demand")
+    // SkyServe probes without pause. Here that would end fast-forward for a whole drought, so a rejection waits an epoch.
+    if observation.trigger == nil || !secretaryPools.isShort(site, in: observation) {
+      var used = spot.map(\.placement)
+      while used.count < spotTarget, let offer = nextPool(at: site, used: used, observation) {
+        used.append(offer.placement)
+        actions += observation.hire(1, .observer, from: offer, because: reason)
+      }
+    }
+    let ready = spot.count(where: \.isServing)
+    let fallback = base + min(target - base, spotTarget - ready)
+    reason = "\(ready) of \(spotTarget) spot nodes are ready at \(observation.name(of: site))"
+    actions += onDemand.trim(to: fallback, because: reason)
+    let offer = observation.cheapestOffer(at: site, in: .onDemand)
+    return observation.hire(fallback - onDemand.count, .observer, from: offer, because: reason) + actions
+  }
+
+  private mutating func nextPool(at site: SiteID, used: [Placement], _ observation: Observation) -> Offer? {
+    let offers = observation.spotOffers(at: site)
+    if offers.count(where: { !preempting.contains($0.placement) }) < 2 { preempting.subtract(offers.map(\.placement)) }
+    func use(_ offer: Offer) -> Int { used.count { $0 == offer.placement } }
+    return offers.filter { !preempting.contains($0.placement) }.min { use($0) < use($1) }
+  }
+}

@@ -1,0 +1,185 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// The market that a policy keeps voters in.
+package enum VoterMarket: String, Hashable, Sendable, CaseIterable {
+  /// The one that they start in.
+  case keep
+  case spot
+  case onDemand = "on-demand"
+}
+
+/// Keeps the voters of the first group alive, at their sites and in one market.
+///
+/// A voter is replaced from its notice or loss on, on demand if spot capacity is short. While nothing is wrong, one voter at
+/// a time moves to the wanted market, and leadership returns to the site that it started at.
+package struct VoterKeeper {
+  /// The reason that marks a standby learner.
+  static let standbyTag = "standby for a failed voter"
+
+  /// As in Consul's Autopilot, a voter that is silent for so long is replaced, too; nil leaves it alone. Policies have no
+  /// timers, so a value above the election timeout takes effect at the next decision.
+  var lastContact: TimeSpan?
+  /// As in Autopilot's redundancy zones, so many learners wait to be promoted in place of a failed voter.
+  var standbys = 0
+
+  private let market: VoterMarket
+  private var pools: PoolHistory
+  /// A lost voter is in no observation.
+  private var lastSeen: [NodeID: Placement] = [:]
+  private var firstMarket: Purchase?
+  private var home: SiteID?
+  /// The pools of the successors that the current decision requests.
+  private var chosen: [Placement] = []
+
+  package init(market: VoterMarket, retry: TimeSpan = .seconds(300)) {
+    self.market = market
+    pools = PoolHistory(retry: retry)
+  }
+
+  var wakeUps: Set<PolicyEvent.Kind> {
+    let kinds: Set<PolicyEvent.Kind> = [.start, .notice, .rebalance, .termination, .rejection, .membershipChange]
+    return lastContact == nil ? kinds : kinds.union([.voterUnhealthy])
+  }
+
+  mutating func review(_ observation: Observation) -> [ProposedAction] {
+    pools.record(observation)
+    chosen = []
+    guard let group = observation.groups.first else { return [] }
+    let present = group.voters.compactMap(observation.node)
+    lastSeen = lastSeen.filter { group.voters.contains($0.key) }
+    for node in present { lastSeen[node.id] = node.placement }
+    firstMarket = firstMarket ?? present.first?.placement.market
+    if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
+
+    let failing = group.voters.filter { !group.removing.contains($0) && isFailing($0, in: group, observation) }
+    if !failing.isEmpty { return replace(failing, in: group, observation) }
+    guard !group.isChangePending else { return [] }
+    if let leader = observation.leader(of: group), leader.site != home,
+      let heir = present.first(where: { $0.site == home && $0.isServing && $0.health?.isHealthy != false })
+    {
+      return [ProposedAction(.transferLeadership(group: group.id, to: heir.id), because: "back to the leader's site")]
+    }
+    guard observation.trigger == nil || observation.trigger == .start else { return [] }
+    return migration(of: present, observation) + missingStandby(of: group, present, observation)
+  }
+
+  private var wantedMarket: Purchase {
+    switch market {
+    case .keep: firstMarket ?? .onDemand
+    case .spot: .spot
+    case .onDemand: .onDemand
+    }
+  }
+
+  private func isFailing(_ voter: NodeID, in group: GroupObservation, _ observation: Observation) -> Bool {
+    guard let node = observation.node(voter), !node.isLeaving else { return true }
+    // Without a leader every voter looks silent.
+    guard let lastContact, let health = node.health, group.leader != nil else { return false }
+    return !health.isHealthy && health.lastContact >= lastContact
+  }
+
+  private mutating func replace(_ failing: [NodeID], in group: GroupObservation, _ observation: Observation)
+    -> [ProposedAction]
+  {
+    let successors = group.joining.compactMap(observation.node).filter(\.isStaying)
+    var waiting = standbyLearners(of: group, observation).filter(\.isServing)
+    var surplus = group.voters.count { !group.removing.contains($0) } - observation.limits.votersPerGroup
+    var promotions = successors.count { $0.replaces == nil }
+    var actions: [ProposedAction] = []
+    for voter in failing where !successors.contains(where: { $0.replaces == voter }) {
+      let node = observation.node(voter)
+      let reason = "voter \(voter) is \(node == nil ? "lost" : node?.isLeaving == true ? "leaving" : "unhealthy")"
+      if surplus > 0 {
+        surplus -= 1
+        actions.append(ProposedAction(.removeVoter(voter), because: "\(reason), and a standby took its place"))
+      } else if promotions > 0 {
+        promotions -= 1
+      } else if let standby = waiting.popLast() {
+        actions.append(ProposedAction(.promote(standby.id), because: reason))
+      } else if let site = lastSeen[voter]?.site {
+        let market = pools.isShort(site, in: observation) ? .onDemand : wantedMarket
+        guard
+          let offer = pool(market, at: site, for: voter, observation)
+            ?? pool(.onDemand, at: site, for: voter, observation)
+        else {
+          continue
+        }
+        chosen.append(offer.placement)
+        actions.append(ProposedAction(.replaceVoter(voter, at: offer.placement), because: reason))
+      }
+    }
+    return actions
+  }
+
+  private func migration(of voters: [NodeObservation], _ observation: Observation) -> [ProposedAction] {
+    for voter in voters {
+      let isSpot = voter.placement.market == .spot
+      let isOverpriced = isSpot && !observation.isBargain(voter.price, at: voter.site)
+      guard voter.placement.market != wantedMarket || isOverpriced else { continue }
+      let fallback = isOverpriced ? pool(.onDemand, at: voter.site, for: voter.id, observation) : nil
+      guard let offer = pool(wantedMarket, at: voter.site, for: voter.id, observation) ?? fallback else { continue }
+      let reason = "moves voter \(voter.id) to \(offer.placement.market.rawValue)"
+      return [ProposedAction(.replaceVoter(voter.id, at: offer.placement), because: reason)]
+    }
+    return []
+  }
+
+  private func standbyLearners(of group: GroupObservation, _ observation: Observation) -> [NodeObservation] {
+    observation.nodes.filter {
+      $0.role == .learner && $0.reason == Self.standbyTag && $0.isStaying && !group.joining.contains($0.id)
+    }
+  }
+
+  private func missingStandby(of group: GroupObservation, _ voters: [NodeObservation], _ observation: Observation)
+    -> [ProposedAction]
+  {
+    let count = standbyLearners(of: group, observation).count
+    guard count < standbys, !voters.isEmpty else { return [] }
+    let site = voters[count % voters.count].site
+    guard let offer = pool(wantedMarket, at: site, observation) ?? pool(.onDemand, at: site, observation) else {
+      return []
+    }
+    return [ProposedAction(.addLearner(group: group.id, at: offer.placement), because: Self.standbyTag)]
+  }
+
+  /// The cheapest pool among those in the zones with the fewest members that stay. A spot pool never gets a majority.
+  private func pool(_ market: Purchase, at site: SiteID, for voter: NodeID? = nil, _ observation: Observation) -> Offer?
+  {
+    let replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces) + [voter].compactMap { $0 })
+    let members = observation.nodes.filter { $0.fleetRole == nil && $0.site == site && !$0.isDismissed }
+    let staying = members.filter { $0.isStaying && !replaced.contains($0.id) }.map(\.placement) + chosen
+    let majority = observation.limits.votersPerGroup / 2 + 1
+    var offers = observation.offers.filter { $0.placement.site == site && $0.placement.market == .onDemand }
+    if market == .spot {
+      offers = pools.spotOffers(at: site, in: observation).filter { offer in
+        majority == 1 || members.count { $0.id != voter && $0.placement == offer.placement } + 1 < majority
+      }
+    }
+    func crowd(_ offer: Offer) -> Int { staying.count { $0.site == site && $0.zone == offer.placement.zone } }
+    return offers.filter(\.takesVoters).min { (crowd($0), $0.price) < (crowd($1), $1.price) }
+  }
+}
+
+/// Adds a ``VoterKeeper`` to a policy that sizes a fleet.
+package struct ManagedVoters: MembershipPolicy {
+  private var policy: any MembershipPolicy
+  private var keeper: VoterKeeper
+
+  package init(_ policy: any MembershipPolicy, keeper: VoterKeeper) {
+    self.policy = policy
+    self.keeper = keeper
+  }
+
+  package var lookahead: Lookahead { policy.lookahead }
+  package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps.union(keeper.wakeUps) }
+
+  package mutating func decide(_ observation: Observation) -> [ProposedAction] {
+    keeper.review(observation) + policy.decide(observation)
+  }
+
+  package mutating func react(to observation: Observation) -> [ProposedAction] {
+    keeper.review(observation) + policy.react(to: observation)
+  }
+}

@@ -1,0 +1,103 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// The actions of an external policy: one line, a JSON list of objects.
+///
+/// ```json
+/// [{"action":"hire","role":"observer","site":"us-east-1","instance":"c5.large","market":"spot","reason":"busy"}]
+/// ```
+///
+/// `group` may be left out while there is one group, and `zone` always. An empty list means that nothing should change.
+package enum ActionJSON {
+  /// The longest answer that is read, in bytes.
+  package static let longestAnswer = 64 << 10
+  /// The most actions in an answer.
+  package static let mostActions = 256
+
+  /// The line for a list of actions, without its end.
+  package static func encode(_ actions: [ProposedAction], in observation: Observation) -> [UInt8] {
+    var writer = JSONWriter()
+    writer.array(nil, actions) { json, proposal in
+      json.object { write(proposal, to: &$0, in: observation) }
+    }
+    return writer.bytes
+  }
+
+  /// Writes the members of an action's object.
+  static func write(_ proposal: ProposedAction, to json: inout JSONWriter, in observation: Observation) {
+    json.string(ActionKey.action.rawValue, proposal.action.kind.rawValue)
+    fields(&json, proposal.action, observation)
+    json.string(ActionKey.reason.rawValue, proposal.reason)
+  }
+
+  /// The actions that a line spells. Everything that is not wholly understood is an error.
+  package static func decode(
+    _ line: [UInt8], in observation: Observation
+  ) throws(ActionDecodingError) -> [ProposedAction] {
+    guard line.count <= longestAnswer else { throw .tooLong(found: line.count, limit: longestAnswer) }
+    var reader = JSONReader(strict: line[...], deepest: 8)
+    let value: JSONValue
+    do throws(UserFileError) {
+      value = try reader.value()
+      try reader.end(expected: "the end of the line")
+    } catch { throw .syntax(at: reader.offset, expected: error.expected) }
+    guard case .array(let elements) = value else { throw .notAList(found: value.sketch) }
+    guard elements.count <= mostActions else { throw .tooManyActions(found: elements.count, limit: mostActions) }
+    var actions: [ProposedAction] = []
+    for (place, element) in elements.enumerated() {
+      let reader = try ActionReader(element, place: place, observation: observation)
+      actions.append(try reader.proposal())
+    }
+    return actions
+  }
+
+  private static func fields(_ json: inout JSONWriter, _ action: Action, _ observation: Observation) {
+    func group(_ id: GroupID) { json.integer(ActionKey.group.rawValue, id.rawValue) }
+    func node(_ id: NodeID) { json.integer(ActionKey.node.rawValue, id.rawValue) }
+    func placement(_ placement: Placement) {
+      json.string(ActionKey.site.rawValue, observation.name(of: placement.site))
+      json.string(ActionKey.instance.rawValue, placement.instance.rawValue)
+      json.string(ActionKey.market.rawValue, placement.market.rawValue)
+      if let zone = placement.zone { json.string(ActionKey.zone.rawValue, zone) }
+    }
+    switch action {
+    case .hire(let role, let id, let place):
+      json.string(ActionKey.role.rawValue, role.rawValue)
+      group(id)
+      placement(place)
+    case .dismiss(let id), .removeVoter(let id), .removeLearner(let id), .promote(let id), .demote(let id): node(id)
+    case .replaceVoter(let id, let place):
+      node(id)
+      placement(place)
+    case .addVoter(let id, let place), .addLearner(let id, let place):
+      group(id)
+      placement(place)
+    case .transferLeadership(let id, let target):
+      group(id)
+      node(target)
+    case .addGroup(let instance): json.string(ActionKey.instance.rawValue, instance.rawValue)
+    case .removeGroup(let id): group(id)
+    }
+  }
+}
+
+/// The keys of an action.
+enum ActionKey: String, Hashable, CaseIterable {
+  case action, role, group, node, site, instance, market, zone, reason
+
+  /// The keys that a kind of action takes.
+  static func keys(of kind: Action.Kind) -> [ActionKey] {
+    let own: [ActionKey] =
+      switch kind {
+      case .hire: [.role, .group, .site, .instance, .market, .zone]
+      case .dismiss, .removeVoter, .removeLearner, .promote, .demote: [.node]
+      case .replaceVoter: [.node, .site, .instance, .market, .zone]
+      case .addVoter, .addLearner: [.group, .site, .instance, .market, .zone]
+      case .transferLeadership: [.group, .node]
+      case .addGroup: [.instance]
+      case .removeGroup: [.group]
+      }
+    return [.action] + own + [.reason]
+  }
+}

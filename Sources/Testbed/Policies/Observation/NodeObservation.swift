@@ -1,0 +1,160 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// The stateless roles that come and go.
+package enum FleetRole: String, Hashable, Sendable, CaseIterable {
+  /// Takes log replication off the leader.
+  case secretary
+  /// Takes reads off the voters.
+  case observer
+}
+
+/// One node on one instance, as it was in the last epoch.
+package struct NodeObservation: Hashable, Sendable {
+  /// What a node is there for.
+  package enum Role: String, Hashable, Sendable, CaseIterable {
+    /// Votes, leads and follows.
+    case voter
+    /// Receives the log and does not vote.
+    case learner
+    /// A secretary of the fleet.
+    case secretary
+    /// An observer of the fleet.
+    case observer
+  }
+
+  /// How far a node is.
+  package enum State: String, Hashable, Sendable, CaseIterable {
+    /// Its instance is booked and does not serve yet.
+    case starting
+    /// It serves.
+    case running
+    /// Its process is down; its instance and its disk are still there.
+    case down
+  }
+
+  /// The node.
+  package var id: NodeID
+  /// Its group.
+  package var group: GroupID
+  /// What it is there for.
+  package var role: Role
+  /// How far it is.
+  package var state: State
+  /// Where its instance comes from.
+  package var placement: Placement
+  /// What its instance costs now.
+  package var price: HourlyRate
+  /// The share of the epoch in which its CPU was busy, in 0 ... 1.
+  package var cpuBusyRatio: Double
+  /// The share of the epoch in which its network card was sending, in 0 ... 1.
+  package var egressBusyRatio: Double
+  /// Bytes sent per second.
+  package var egressBytesPerSecond: Double
+  /// Reads it answered per second.
+  package var readsPerSecond: Double
+  /// How long its instance has been booked.
+  package var age: TimeSpan
+  /// When its instance will be taken away, when that has been announced.
+  package var revokedAt: Instant?
+  /// When its provider sent a rebalance recommendation: the instance is at risk, and a notice is likely to follow.
+  package var rebalanceAt: Instant?
+  /// The number of its instance. Unlike ``id``, it does not change at boot and is never reused.
+  package var instanceID: Int
+  /// The reason of the action that requested it, which a policy can use as a tag.
+  package var reason = ""
+  /// Whether it runs and is still fetching the state, or waiting for its role.
+  package var isCatchingUp = false
+  /// How long it took from the request until it served; nil before that, and for the initial members.
+  package var readyAfter: TimeSpan?
+  /// Whether it was dismissed or removed, and only hands its work over.
+  package var isDismissed = false
+  /// The voter that it is about to replace.
+  package var replaces: NodeID?
+  /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
+  package var health: MemberHealth?
+
+  /// Makes an observation of a node that has done nothing yet.
+  package init(
+    id: NodeID, group: GroupID, role: Role, state: State, placement: Placement, price: HourlyRate,
+    age: TimeSpan = .zero
+  ) {
+    self.id = id
+    instanceID = Int(id.rawValue)
+    self.group = group
+    self.role = role
+    self.state = state
+    self.placement = placement
+    self.price = price
+    self.age = age
+    cpuBusyRatio = 0
+    egressBusyRatio = 0
+    egressBytesPerSecond = 0
+    readsPerSecond = 0
+    revokedAt = nil
+  }
+
+  /// Where it is.
+  package var site: SiteID { placement.site }
+  /// Whether its instance has received a notice or a rebalance recommendation.
+  package var isLeaving: Bool { revokedAt != nil || rebalanceAt != nil }
+  /// Whether it does the work of its role.
+  package var isServing: Bool { state == .running && !isCatchingUp }
+  /// Whether it can be counted on: neither its provider nor the policy is about to end it.
+  package var isStaying: Bool { !isLeaving && !isDismissed }
+  /// The busier of its CPU and its network card, in 0 ... 1.
+  package var busyRatio: Double { max(cpuBusyRatio, egressBusyRatio) }
+  /// Its role in the fleet; nil for a member of the group.
+  package var fleetRole: FleetRole? {
+    switch role {
+    case .voter, .learner: nil
+    case .secretary: .secretary
+    case .observer: .observer
+    }
+  }
+}
+
+/// A member as its leader sees it.
+package struct MemberHealth: Hashable, Sendable {
+  /// False once it has been silent for the longest election timeout. All members are silent while nobody leads.
+  package var isHealthy: Bool
+  /// How many entries of the leader's log it is missing; nil while nobody leads.
+  package var lag: Int?
+  /// For how long it has been silent; zero while it replies.
+  package var lastContact: TimeSpan
+
+  package init(isHealthy: Bool, lag: Int?, lastContact: TimeSpan) {
+    self.isHealthy = isHealthy
+    self.lag = lag
+    self.lastContact = lastContact
+  }
+}
+
+/// One Raft group's configuration.
+package struct GroupObservation: Hashable, Sendable {
+  /// The group.
+  package var id: GroupID
+  /// The voters of its configuration, also those whose instances are gone.
+  package var voters: [NodeID]
+  /// Its leader, when one is known.
+  package var leader: NodeID?
+  /// Whether a change of its configuration or a transfer of its leadership is under way.
+  package var isChangePending: Bool
+  /// Nodes that were requested as voters and are still booting or catching up.
+  package var joining: [NodeID] = []
+  /// Members whose removal is in progress.
+  package var removing: [NodeID] = []
+  /// How many more voters may fail before the quorum is lost.
+  package var failureTolerance = 0
+  /// The size of the state that a new node fetches.
+  package var stateBytes = 0
+
+  /// Makes an observation.
+  package init(id: GroupID, voters: [NodeID], leader: NodeID?, isChangePending: Bool = false) {
+    self.id = id
+    self.voters = voters
+    self.leader = leader
+    self.isChangePending = isChangePending
+  }
+}

@@ -1,0 +1,61 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// A pool of like capacity, from which an instance is taken: one fault domain.
+package struct Placement: Hashable, Comparable, Sendable {
+  /// Where.
+  package var site: SiteID
+  /// The availability zone; nil at a site without zones. In an action, nil spreads nodes over the site's zones.
+  package var zone: String?
+  /// On what kind of machine.
+  package var instance: InstanceTypeName
+  /// How it is bought.
+  package var market: Purchase
+
+  /// Makes a placement.
+  package init(site: SiteID, zone: String? = nil, instance: InstanceTypeName, market: Purchase) {
+    self.site = site
+    self.zone = zone
+    self.instance = instance
+    self.market = market
+  }
+
+  /// Whether a node at `other` is one that was asked for with this placement.
+  package func covers(_ other: Placement) -> Bool {
+    site == other.site && instance == other.instance && market == other.market && (zone == nil || zone == other.zone)
+  }
+
+  /// Orders by site, then on-demand before spot, then instance type, then zone.
+  package static func < (left: Placement, right: Placement) -> Bool {
+    if left.site != right.site { return left.site < right.site }
+    if left.market != right.market { return left.market == .onDemand }
+    return (left.instance, left.zone ?? "") < (right.instance, right.zone ?? "")
+  }
+}
+
+/// Capacity that can be had now, and what it costs.
+package struct Offer: Hashable, Sendable {
+  /// The pool.
+  package var placement: Placement
+  /// The price now.
+  package var price: HourlyRate
+  /// The estimated rate at which an instance of this pool is revoked, per hour; zero for on-demand capacity.
+  package var interruptionsPerHour: Double
+  /// Whether voters can be placed there, too, and not only nodes of the fleet.
+  package var takesVoters: Bool
+  /// When the pool last rejected a request of this run.
+  package var rejectedAt: Instant?
+  /// The NIC of the instance type; nil when it is unlimited.
+  package var egressBytesPerSecond: Double?
+
+  /// Makes an offer.
+  package init(
+    placement: Placement, price: HourlyRate, interruptionsPerHour: Double = 0, takesVoters: Bool = true
+  ) {
+    self.placement = placement
+    self.price = price
+    self.interruptionsPerHour = interruptionsPerHour
+    self.takesVoters = takesVoters
+  }
+}

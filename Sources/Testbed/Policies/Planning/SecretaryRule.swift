@@ -1,0 +1,47 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// Keeps one secretary at each site with many replicas, or where it would relieve a busy member.
+///
+/// A secretary relays the log to the followers at its site and feeds the observers there.
+struct SecretaryRule {
+  /// A secretary is hired only if it can take this share of a node's time off a member.
+  private static let leastRelief = 0.15
+
+  /// The highest utilisation wanted.
+  private let target: Double
+  /// A site with so many followers and observers always has a secretary: each write is a burst of as many copies.
+  private let fanOut: Int
+  private var wanted: Set<SiteID> = []
+
+  init(_ values: PolicyParameters) { (target, fanOut) = (values.number(.target), values.count(.fanOut)) }
+
+  /// How many secretaries a site should have. Reconsidered only at the end of an epoch.
+  mutating func count(at site: SiteID, in observation: Observation) -> Int {
+    guard observation.limits.fleetRoles.contains(.secretary), let group = observation.groups.first else { return 0 }
+    let here = observation.nodes.filter { $0.site == site && $0.isStaying }
+    if observation.trigger == .start, here.contains(where: { $0.role == .secretary }) { wanted.insert(site) }
+    guard observation.trigger == nil, let leader = observation.leader(of: group),
+      !observation.isTransferringState(at: site)
+    else { return wanted.contains(site) ? 1 : 0 }
+    let receivers = here.filter { $0.role != .secretary && $0.id != leader.id }
+    let followers = receivers.count { $0.role != .observer }
+    let sources = here.filter { $0.role == .voter } + (followers >= 2 ? [leader] : [])
+    let busiest = sources.map(\.busyRatio).max() ?? leader.busyRatio
+    // The least busy replica is busy with reads, which a secretary does not take over.
+    let readWork = receivers.filter(observation.servedWholeEpoch).map(\.busyRatio).min() ?? 0
+    if receivers.count < 2 {
+      wanted.remove(site)
+    } else if receivers.count >= fanOut {
+      wanted.insert(site)
+    } else if let secretary = here.first(where: { $0.role == .secretary }) {
+      // Its work would go back to the members.
+      let isIdle = secretary.busyRatio < Self.leastRelief / 2 || busiest + secretary.busyRatio < target
+      if observation.servedWholeEpoch(secretary), isIdle { wanted.remove(site) }
+    } else if busiest > target, busiest - readWork > Self.leastRelief {
+      wanted.insert(site)
+    }
+    return wanted.contains(site) ? 1 : 0
+  }
+}

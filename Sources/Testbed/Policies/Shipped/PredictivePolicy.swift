@@ -1,0 +1,50 @@
+import RaftBase
+import RaftNetworkModel
+
+/// `predictive`: plans as `budget` does for a load that it forecasts from the epochs it has seen, site by site and for
+/// reads and writes apart. Prices are taken to stay.
+package struct PredictivePolicy: MembershipPolicy {
+  /// What may be set.
+  package struct Settings: Hashable, Sendable {
+    /// How the next epoch's load is forecast; by default with a season of 24 epochs.
+    package var forecast: HoltWinters.Settings
+    /// How the fleet is sized.
+    package var sizing: FleetSizing
+
+    /// Makes settings.
+    package init(forecast: HoltWinters.Settings = HoltWinters.Settings(), sizing: FleetSizing = FleetSizing()) {
+      self.forecast = forecast
+      self.sizing = sizing
+    }
+  }
+
+  /// The settings.
+  package let settings: Settings
+  private var controller: FleetController
+  private var series: [SiteID: Pair] = [:]
+
+  /// Makes the policy.
+  package init(_ settings: Settings = Settings()) {
+    self.settings = settings
+    controller = FleetController(settings.sizing)
+  }
+
+  /// Takes the last epoch's load in and plans for the next.
+  package mutating func decide(_ observation: Observation) -> [ProposedAction] {
+    let loads = observation.sites.map { site in
+      var pair = series[site.id] ?? Pair(settings.forecast)
+      pair.reads.observe(site.reads.offeredPerSecond)
+      pair.writes.observe(site.writes.offeredPerSecond)
+      series[site.id] = pair
+      return SiteLoad(site: site.id, readsPerSecond: pair.reads.forecast, writesPerSecond: pair.writes.forecast)
+    }
+    return controller.decide(observation, expecting: [EpochForecast(loads: loads, offers: observation.offers)])
+  }
+
+  private struct Pair {
+    var reads: HoltWinters
+    var writes: HoltWinters
+
+    init(_ settings: HoltWinters.Settings) { (reads, writes) = (HoltWinters(settings), HoltWinters(settings)) }
+  }
+}

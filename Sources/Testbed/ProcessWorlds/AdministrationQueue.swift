@@ -1,0 +1,34 @@
+import RaftExperiment
+import RaftExperimentEngine
+import RaftRuntime
+import RaftWire
+import Synchronization
+
+/// Sends orders to nodes while the run goes on; their answers are taken when the run looks for them.
+final class AdministrationQueue: Sendable {
+  /// What came of an order.
+  typealias Answer = Result<AdminAnswer, AdministrationError>
+
+  private let answers = Mutex<[(order: Int, answer: Answer)]>([])
+
+  /// Has somebody send an order; its answer will bear the number.
+  func send(_ order: AdminOrder, to address: NetworkAddress, by administrator: Administrator, number: Int) {
+    Task.detached { [self] in
+      let answer: Answer
+      do throws(AdministrationError) {
+        answer = .success(try await administrator.ask(order, of: address))
+      } catch {
+        answer = .failure(error)
+      }
+      answers.withLock { $0.append((number, answer)) }
+    }
+  }
+
+  /// The answers that have come by now.
+  func take() -> [(order: Int, answer: Answer)] {
+    answers.withLock { answers in
+      defer { answers.removeAll() }
+      return answers
+    }
+  }
+}

@@ -1,0 +1,40 @@
+import Foundation
+import RaftBase
+import RaftExperimentEngine
+
+/// The directory of a run's processes: their configurations, logs and data, below the run directory.
+///
+/// It goes when the run ends, however that ends.
+final class ProcessDirectory {
+  /// The directory's name in the run directory.
+  static let name = "processes"
+  /// The run directory.
+  let run: String
+  /// Its path.
+  let path: String
+  private var guardian: GuardedDirectory?
+
+  /// Makes the directory; what an earlier run left in its place goes. With `keeps` it stays at the end.
+  init(in run: String, keeps: Bool) throws {
+    self.run = URL(fileURLWithPath: run).standardizedFileURL.path
+    path = self.run + "/" + ProcessDirectory.name
+    if FileManager.default.fileExists(atPath: path) { try FileManager.default.removeItem(atPath: path) }
+    try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: false)
+    guard !keeps else { return }
+    guardian = try GuardedDirectory(guarding: path)
+  }
+
+  /// Writes a file.
+  func write(_ text: String, to name: String) throws {
+    try Data(text.utf8).write(to: URL(fileURLWithPath: "\(path)/\(name)"))
+  }
+
+  /// The last lines of a file, for messages.
+  func tail(of name: String) -> String {
+    let text = (try? String(contentsOfFile: "\(path)/\(name)", encoding: .utf8)) ?? ""
+    return text.split(separator: "\n").suffix(3).joined(separator: "\n")
+  }
+
+  /// Removes the directory, when all processes have ended.
+  func remove() { guardian?.remove() }
+}

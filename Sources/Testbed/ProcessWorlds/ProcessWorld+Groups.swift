@@ -1,0 +1,156 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftExperimentEngine
+import RaftKeyValue
+import RaftNetworkModel
+import RaftPolicies
+import RaftReplica
+import RaftRuntime
+import RaftTraces
+import RaftWire
+import RaftWorkload
+import Synchronization
+
+/// Several groups of real processes, each with its share of the keys, and nodes and a log of its own.
+extension ProcessWorld {
+  /// Divides the keys before any is written: adds groups until there are `count`, each with as many voters as the first one, and where
+  /// that has them.
+  func divideKeys(among count: Int) {
+    while memberGroups.count < count {
+      guard let group = makeGroup(on: plan.memberType) else { return }
+      merger.follow(memberGroups[group.place].configuration, network: network)
+    }
+    if count > 1 { merger.router = .dividing(among: count) }
+  }
+
+  /// Makes the nodes of one more group, none of which is started; nil, and on record, when that cannot be.
+  private func makeGroup(on type: InstanceTypeName) -> GroupID? {
+    let group = GroupID(UInt16(memberGroups.count))
+    var members: [NodeID] = []
+    for planned in plan.initialNodes {
+      guard let id = addNode(nextName(at: planned.site), at: planned.site, .voter, on: type, in: group) else {
+        return nil
+      }
+      members.append(id)
+    }
+    memberGroups.append(ProcessGroup(Configuration(voters: members)))
+    return group
+  }
+
+  func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
+    throws(RunRefusal) -> GroupID
+  {
+    guard move == nil else { throw RunRefusal(SkipReason.changePending.rawValue) }
+    guard let group = makeGroup(on: type) else { throw RunRefusal("no machine could be added") }
+    let new = memberGroups[group.place]
+    merger.follow(new.configuration, network: network, decidedBy: decidedBy)
+    merger.set(group, isThere: true, reason: reason, at: now)
+    for member in new.first {
+      try startNewNode(member)
+      tellLoads(of: nodes[member.slot])
+    }
+    tellServers(of: group)
+    move(.added(group), to: merger.router.adding(group))
+    return group
+  }
+
+  func removeGroup(_ group: GroupID) throws(RunRefusal) {
+    guard move == nil, group != .first, let next = merger.router.removing(group) else {
+      throw RunRefusal(SkipReason.changePending.rawValue)
+    }
+    move(.removed(group), to: next)
+  }
+
+  // MARK: Moving keys
+
+  private func move(_ change: ProcessKeyMove.Change, to next: KeyRouter) {
+    var servers: [GroupID: [NodeID]] = [:]
+    for (id, configuration) in groups { servers[id] = configuration.members }
+    var mover = KeyMover(from: merger.router, to: next, servers: servers)
+    mover.start(at: now)
+    move = ProcessKeyMove(mover: mover, change: change)
+  }
+
+  /// Goes on with a move: takes answers, and sends what is to be asked next. Nobody delays that: it is no node's traffic.
+  func moveKeys() {
+    guard var current = move else { return }
+    for (node, reply) in moverReplies.take() { current.mover.receive(reply, from: node, at: now) }
+    if now >= current.mover.nextDeadline { current.mover.advance(to: now) }
+    for send in current.mover.sends {
+      let node = nodes[send.to.slot]
+      // One that is down does not answer, and another one is asked after a while.
+      guard node.status.isUp, let administrator = try? testbed.administrator(of: node.id) else { continue }
+      let address = testbed.administeredAddress(of: node.id, listeningAt: node.address)
+      moverReplies.ask(send.request, of: node.id, at: address, by: administrator)
+    }
+    current.mover.sends.removeAll()
+    move = current
+    if current.mover.isDone { endMove(current) }
+  }
+
+  private func endMove(_ ended: ProcessKeyMove) {
+    move = nil
+    merger.router = ended.mover.new
+    for load in loads { load.child.send(ended.mover.new.order) }
+    switch ended.change {
+    case .added(let group): events.append(.groupAdded(group, at: now))
+    case .removed(let group):
+      memberGroups[group.place].isRemoved = true
+      let members = nodes.filter { $0.group == group }.map(\.id)
+      for member in members { perform(.terminate, on: member) }
+      merger.set(group, isThere: false, at: now)
+      events.append(.groupRemoved(group, members: members, at: now))
+    }
+  }
+
+  // MARK: Clients
+
+  /// Tells clients whom to ask in a group, nearest first.
+  func tellServers(of group: GroupID) {
+    for load in loads {
+      let members = memberGroups[group.place].configuration.members
+      let servers = plan.servers(nearest: load.site, among: members, at: { self.nodes[$0.slot].site })
+      let list = servers.map { "\($0.rawValue)" }.joined(separator: " ")
+      load.child.send(group == .first ? "servers \(list)" : "group \(group.rawValue) \(list)")
+    }
+  }
+
+  /// The file from which clients know all members, those of each group one behind the other.
+  func clientsFile() throws -> String {
+    let first = nodes[memberGroups[0].first[0].slot]
+    var configuration = nodeFile(of: first)
+    configuration.nodes = memberGroups.flatMap(\.first).map { known(nodes[$0.slot]) }
+    try directory.write(NodeFile.yaml(configuration), to: "clients.yaml")
+    return "\(directory.path)/clients.yaml"
+  }
+}
+
+extension KeyRouter {
+  /// The keys divided among the first groups, before any was written.
+  static func dividing(among count: Int) -> KeyRouter {
+    KeyRouter(groups: (0..<count).map { GroupID(UInt16($0)) }, version: RoutingVersion(0).next)
+  }
+}
+
+/// What groups answered to whoever moves keys, until the run looks for it.
+final class MoverReplies: Sendable {
+  private let replies = Mutex<[(from: NodeID, reply: ClientReply)]>([])
+
+  /// Has somebody ask a node. One that does not answer is as good as silent.
+  func ask(_ request: ShardRequest, of node: NodeID, at address: NetworkAddress, by administrator: Administrator) {
+    Task.detached { [self] in
+      guard let reply = try? await administrator.ask(request, of: address) else { return }
+      replies.withLock { $0.append((node, reply)) }
+    }
+  }
+
+  /// The answers that have come by now.
+  func take() -> [(from: NodeID, reply: ClientReply)] {
+    replies.withLock { replies in
+      defer { replies.removeAll() }
+      return replies
+    }
+  }
+}

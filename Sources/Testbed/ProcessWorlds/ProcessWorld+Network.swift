@@ -1,0 +1,86 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetworkModel
+import RaftRuntime
+import RaftWire
+import RaftWorkload
+
+extension RunPlan {
+  /// The place of a real node in the network: the members that the spec names come first, then the clients of each site, then all
+  /// others.
+  func endpoint(ofProcess node: NodeID) -> EndpointID {
+    EndpointID(UInt32(node.slot < nodes.count ? node.slot : node.slot + spec.sites.count))
+  }
+}
+
+/// Keeps links as the network of the run says.
+extension ProcessWorld {
+  func endpoint(of node: NodeID) -> EndpointID { plan.endpoint(ofProcess: node) }
+
+  func endpoint(of site: SiteID) -> EndpointID { EndpointID(UInt32(plan.nodes.count + site.slot)) }
+
+  /// The network has changed: leadership may have, and senders are told.
+  func networkChanged() {
+    merger.set(network, at: now)
+    tellLinks()
+  }
+
+  /// Tells the testbed, or every sender that works, what of the links it does not know yet.
+  func tellLinks() {
+    guard testbed.sendersDelay else { return testbed.adopt(network) }
+    let working = nodes.indices.filter { nodes[$0].status == .running }
+    for from in working {
+      for to in nodes.indices where to != from && nodes[to].wasStarted {
+        guard let update = news(.node(nodes[from].id), .node(nodes[to].id)) else { continue }
+        let key = LinkKey(from: .node(nodes[from].id), to: .node(nodes[to].id))
+        let (life, sent) = (nodes[from].lives, now)
+        ask(.setLink(update), of: from) { run, answer in
+          // It is told again with the next change.
+          if case .success(.done) = answer { return }
+          if run.toldLinks[key] == update { run.toldLinks[key] = nil }
+          // A node that was crashed or paused meanwhile gets the update when it runs again.
+          let node = run.nodes[from]
+          guard node.status == .running, node.lives == life, run.missedLinkUpdates[node.id] == nil else { return }
+          let reason = if case .failure(let error) = answer { error.reason } else { "the node rejected it" }
+          run.missedLinkUpdates[node.id] =
+            "a network fault was not injected or not healed at \(node.name) at \(sent.nanoseconds / 1_000_000_000) s (\(reason))"
+        }
+      }
+    }
+    for load in loads {
+      for node in nodes where node.wasStarted && node.role != .secretary {
+        if let update = news(.clients(load.site), .node(node.id)) { load.child.send(update.order(isBack: false)) }
+        if let update = news(.node(node.id), .clients(load.site)) { load.child.send(update.order(isBack: true)) }
+      }
+    }
+  }
+
+  /// The present state of a link, unless its sender knows it.
+  private func news(_ from: NetworkEnd, _ to: NetworkEnd) -> LinkUpdate? {
+    let key = LinkKey(from: from, to: to)
+    let update = state(key, in: network)
+    let known = toldLinks[key] ?? state(key, in: merger.firstNetwork)
+    guard update != known else { return nil }
+    toldLinks[key] = update
+    return update
+  }
+
+  private func state(_ key: LinkKey, in network: Network) -> LinkUpdate {
+    func place(_ end: NetworkEnd) -> (site: SiteID, endpoint: EndpointID, node: NodeID?) {
+      switch end {
+      case .node(let node): (nodes[node.slot].site, endpoint(of: node), node)
+      case .clients(let site): (site, endpoint(of: site), nil)
+      }
+    }
+    let (from, to) = (place(key.from), place(key.to))
+    let model = network.link(from: from.site, to: to.site)
+    let isThere = Int(max(from.endpoint, to.endpoint).rawValue) < network.sites.count
+    // A load knows its links by the node at the other end.
+    return LinkUpdate(
+      peer: to.node ?? from.node!, delay: model.delay, jitter: model.jitter,
+      lossPerMillion: UInt32((model.loss * 1e6).rounded()), bitsPerSecond: model.bandwidth?.bitsPerSecond,
+      isPartitioned: isThere && network.isBlocked(from: from.endpoint, to: to.endpoint))
+  }
+}

@@ -1,0 +1,122 @@
+import Glibc
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetworkModel
+import RaftRuntime
+import RaftSimulation
+import RaftTraces
+import RaftWire
+
+/// The engine's queries and operations, on real processes.
+extension ProcessWorld {
+  // MARK: State
+
+  var groups: [(id: GroupID, configuration: Configuration)] {
+    memberGroups.indices.filter { !memberGroups[$0].isRemoved }.map { place in
+      (GroupID(UInt16(place)), memberGroups[place].configuration)
+    }
+  }
+
+  func state(of group: GroupID) -> GroupState {
+    let group = memberGroups[group.place]
+    return GroupState(
+      leader: group.leader, isChangePending: group.configuration.isJoint || group.confirmations.hasPending)
+  }
+
+  func state(of id: NodeID) -> NodeState {
+    let node = nodes[id.slot]
+    return NodeState(site: node.site, endpoint: endpoint(of: id), status: node.status, failure: node.failure)
+  }
+
+  func counters(of node: NodeID) -> MachineCounters { merger.counters(of: node) }
+
+  func bytes(from: SiteID, to: SiteID) -> UInt64 { merger.bytes(from: from, to: to) }
+
+  func crossZoneBytes(at site: SiteID) -> UInt64 { merger.crossZoneBytes(at: site) }
+
+  // MARK: Nodes
+
+  func perform(_ operation: NodeOperation, on id: NodeID) {
+    switch operation {
+    case .setZone(let zone): merger.place(id, inZone: zone)
+    case .crash: kill(id, leaving: .down)
+    case .restart: restart(id)
+    case .pause:
+      signal(SIGSTOP, to: id)
+      nodes[id.slot].status = .paused
+      merger.set(id, running: false, cause: .pause, at: now)
+    case .resume: resume(id)
+    case .notice(let timeLeft):
+      nodes[id.slot].isLeaving = true
+      ask(.interrupt(InterruptionNotice(action: .terminate, timeLeft: timeLeft)), of: id.slot)
+      if nodes[id.slot].role == .observer { tellReaders(nodes[id.slot].site) }
+    case .terminate:
+      kill(id, leaving: .over)
+      if nodes[id.slot].role == .observer { tellReaders(nodes[id.slot].site) }
+    case .setClockError, .beginDiskFault, .endDiskFault:
+      failures.append("\(nodes[id.slot].name): real processes have no clock or disk faults")
+    }
+  }
+
+  private func signal(_ number: Int32, to node: NodeID) {
+    if let child = nodes[node.slot].child { testbed.signal(number, to: child, of: .node(node)) }
+  }
+
+  private func kill(_ id: NodeID, leaving status: ProcessStatus) {
+    // It does nothing from the signal on, although reaping it may take a while.
+    merger.set(id, running: false, cause: .crash, at: now)
+    signal(SIGKILL, to: id)
+    nodes[id.slot].status = status
+    noteLost(id)
+  }
+
+  private func restart(_ id: NodeID) {
+    guard nodes[id.slot].status == .down else { return }
+    do {
+      try start(id)
+      nodes[id.slot].failure = nil
+    } catch {
+      nodes[id.slot].status = .down
+      nodes[id.slot].failure = "\(error)"
+    }
+  }
+
+  private func resume(_ id: NodeID) {
+    guard nodes[id.slot].status == .paused else { return }
+    signal(SIGCONT, to: id)
+    nodes[id.slot].status = .running
+    merger.set(id, running: true, cause: .pause, at: now)
+    tellLinks()
+  }
+
+  /// Tells the clients of a site which observers there are at it.
+  func tellReaders(_ site: SiteID) {
+    guard let load = loads.first(where: { $0.site == site }) else { return }
+    let readers = nodes.filter { $0.role == .observer && $0.site == site && $0.status.isUp && !$0.isLeaving }
+    load.child.send("readers \(readers.map { "\($0.id.rawValue)" }.joined(separator: " "))")
+  }
+
+  // MARK: Network
+
+  func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
+    defer { networkChanged() }
+    return try network.begin(partition)
+  }
+
+  func beginLinkFault(_ changes: [LinkChange]) throws(NetworkError) -> LinkFaultID {
+    defer { networkChanged() }
+    return try network.beginLinkFault(changes, at: now)
+  }
+
+  func perform(_ operation: NetworkOperation) {
+    defer { networkChanged() }
+    switch operation {
+    case .heal(let partition): network.heal(partition)
+    case .healAll: network.healAll()
+    case .endLinkFault(let id): network.endLinkFault(id, at: now)
+    }
+  }
+}

@@ -1,0 +1,28 @@
+import Raft
+import RaftExperimentEngine
+import RaftKeyValue
+import RaftWire
+
+/// Monitoring asks real nodes for their status.
+extension ProcessWorld {
+  /// A node's status has no state size, so that of the keys loaded at the start stands in.
+  func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void) {
+    guard let leader = memberGroups[group.place].leader, nodes[leader.slot].status == .running else {
+      return completion(nil)
+    }
+    ask(.status, of: leader.slot) { world, answer in
+      guard case .success(.status(let status)) = answer, let view = GroupView(leader: status, others: []) else {
+        return completion(nil)
+      }
+      let bytes = Store(prepared: world.plan.keys).estimatedSnapshotBytes / max(1, world.groups.count)
+      completion(LeaderProbe(view: view, stateBytes: bytes))
+    }
+  }
+
+  func probeObserver(_ node: NodeID, completion: @escaping (LogIndex?) -> Void) {
+    ask(.status, of: node.slot) { _, answer in
+      guard case .success(.status(let status)) = answer else { return completion(nil) }
+      completion(status.appliedIndex)
+    }
+  }
+}

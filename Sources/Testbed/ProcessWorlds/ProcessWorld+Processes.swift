@@ -1,0 +1,288 @@
+import Foundation
+import Glibc
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftExperimentEngine
+import RaftKeyValue
+import RaftNetworkModel
+import RaftRuntime
+import RaftSimulation
+import RaftTraces
+import RaftWire
+import RaftWorkload
+
+/// Starts processes and listens to them.
+extension ProcessWorld {
+  /// Starts all processes and tells them to begin when all are there: elections begin with the load.
+  func startProcesses(_ isInterrupted: () -> Bool, launchFleet: () throws -> Void) throws {
+    try testbed.open(network, in: directory, executable: executable)
+    for member in memberGroups.flatMap(\.first) { try start(member, waits: true) }
+    let known = try clientsFile()
+    try launchFleet()
+    for site in plan.spec.sites.indices {
+      let name = plan.spec.sites[site]
+      guard plan.spec.workload.contains(where: { $0.sites.contains(name) }) else { continue }
+      let here = SiteID(UInt16(site))
+      let child = try testbed.start(
+        [
+          executable, "load", "\(directory.path)/spec.yaml", "--config", known, "--site", name, "--driven",
+        ], errors: "\(directory.path)/load-\(site).log", for: .clients(here))
+      loads.append((here, child, clockAhead: testbed.clock(of: .clients(here)).ahead, isDone: false, told: .zero))
+    }
+    let deadline = MonotonicClock.now + Self.timeout
+    while !(nodes.allSatisfy { !$0.wasStarted || merger.isUp($0.id) }
+      && loads.allSatisfy { merger.isUp($0.site) })
+    {
+      pump(for: .milliseconds(20))
+      if let failure = failures.first { throw RunRefusal(failure) }
+      if isInterrupted() { throw RunRefusal("interrupted before the run began") }
+      if MonotonicClock.now > deadline {
+        throw RunRefusal("the processes did not start within \(Self.timeout)")
+      }
+    }
+    let start = MonotonicClock.now
+    origin = start
+    testbed.begin()
+    merger.begin(at: start)
+    for node in nodes where node.status == .starting { node.child?.send("go") }
+    for load in loads {
+      tellReaders(load.site)
+      load.child.send("go \((start + load.clockAhead).nanoseconds)")
+    }
+  }
+
+  /// Starts a node's process; one that waits is told to begin together with the others.
+  func start(_ id: NodeID, waits: Bool = false) throws {
+    // Its directory and its port must be free again.
+    nodes[id.slot].child?.end()
+    let node = nodes[id.slot]
+    try directory.write(NodeFile.yaml(nodeFile(of: node)), to: "node-\(id.rawValue).yaml")
+    var command = [executable, "node", "--config", file(of: id), "--driven", "--log-level", "notice"]
+    if node.role.isMember, !node.wasStarted { command.append("--create") }
+    if plan.spec.record.checks != .none { command.append("--report-applied") }
+    let child = try testbed.start(command, errors: "\(directory.path)/node-\(id.rawValue).log", for: .node(id))
+    nodes[id.slot].child = child
+    nodes[id.slot].status = .starting
+    nodes[id.slot].lives += 1
+    if !waits { child.send("go") }
+  }
+
+  private func file(of id: NodeID) -> String { "\(directory.path)/node-\(id.rawValue).yaml" }
+
+  /// What a node is told at its start: a new group's members know each other, others know everybody there is.
+  func nodeFile(of node: ProcessNode) -> NodeConfiguration {
+    var configuration = NodeConfiguration()
+    configuration.cluster = cluster
+    (configuration.node, configuration.role, configuration.site) = (node.id, node.role, plan.spec.sites[node.site.slot])
+    configuration.sites = plan.spec.sites
+    configuration.listen = node.address
+    configuration.group = plan.spec.group
+    testbed.adapt(&configuration, to: plan.spec.laidLinks)
+    configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
+    configuration.writes = .redirect
+    configuration.feed = plan.spec.fleet.feed
+    if node.role == .secretary { configuration.secretaryCapacity = plan.spec.fleet.capacity }
+    if node.role.isMember {
+      configuration.data = "data-\(node.id.rawValue)"
+    } else {
+      configuration.life = node.lives + 1
+    }
+    let first = memberGroups[node.group.place].first
+    for other in nodes where other.group == node.group {
+      let isFirst = first.contains(other.id)
+      // Who creates its log takes the members that it knows for the group's first ones.
+      guard isFirst || (node.wasStarted || !node.role.isMember) && other.id != node.id && other.status.isUp else {
+        continue
+      }
+      configuration.nodes.append(known(other))
+    }
+    return configuration
+  }
+
+  func known(_ node: ProcessNode) -> KnownNode {
+    KnownNode(node: node.id, role: node.role, site: plan.spec.sites[node.site.slot], address: node.address)
+  }
+
+  // MARK: Listening
+
+  /// Waits for reports for a time at most, and takes those that came.
+  func pump(for span: TimeSpan) {
+    failures += testbed.takeFailures()
+    var descriptors: [pollfd] = []
+    for node in nodes {
+      if let output = node.child?.output {
+        descriptors.append(pollfd(fd: output, events: Int16(POLLIN), revents: 0))
+      }
+    }
+    for case let output? in loads.map(\.child.output) {
+      descriptors.append(pollfd(fd: output, events: Int16(POLLIN), revents: 0))
+    }
+    let pause = max(.zero, min(span, lastPump + Self.pumpInterval - MonotonicClock.now))
+    if pause > .zero { usleep(UInt32(pause.nanoseconds / 1_000)) }
+    let milliseconds = Int32(clamping: ((span - pause).nanoseconds + 999_999) / 1_000_000)
+    guard poll(&descriptors, nfds_t(descriptors.count), milliseconds) > 0 else { return }
+    lastPump = MonotonicClock.now
+    for slot in nodes.indices {
+      guard let child = nodes[slot].child else { continue }
+      let ahead = testbed.clock(of: .node(nodes[slot].id)).ahead
+      for line in child.takeLines() { hear(line, of: slot, clockAhead: ahead) }
+      if child.output == nil, nodes[slot].child === child { noteEnd(of: slot) }
+    }
+    for place in loads.indices {
+      let clock = testbed.clock(of: .clients(loads[place].site))
+      for line in loads[place].child.takeLines() { hear(line, ofLoad: place, clock: clock) }
+      if loads[place].child.output == nil, !loads[place].isDone {
+        loads[place].isDone = true
+        if testbed.isLost(.clients(loads[place].site)) {
+          merger.lostClients.append(plan.spec.sites[loads[place].site.slot])
+          continue
+        }
+        failures.append(
+          "the load of \(plan.spec.sites[loads[place].site.slot]) ended before its time: "
+            + directory.tail(of: "load-\(loads[place].site.slot).log"))
+      }
+    }
+  }
+
+  private func hear(_ line: String, of slot: Int, clockAhead: TimeSpan) {
+    guard let report = NodeReport(line: line, clockAhead: clockAhead) else { return }
+    let id = nodes[slot].id
+    switch report {
+    case .ready: noteReady(slot)
+    case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
+    case .failed(let reason): failures.append("\(nodes[slot].name): \(reason)")
+    case .role(let role, let term, _): memberGroups[nodes[slot].group.place].note(role, of: id, in: term)
+    case .configuration(let new, let index, _): configurationApplied(new, at: index, by: id)
+    case .notice(let timeLeft, let at): noteNotice(slot, timeLeft, at: .zero + (at - (origin ?? at)))
+    default: break
+    }
+    merger.take(report, of: id, life: nodes[slot].lives)
+  }
+
+  private func hear(_ line: String, ofLoad place: Int, clock: HostClock) {
+    let ahead = loads[place].clockAhead
+    guard let report = LoadReport(line: line, clockAhead: ahead) else { return }
+    switch report {
+    case .done: loads[place].isDone = true
+    case .failed(let reason):
+      loads[place].isDone = true
+      failures.append("the load of \(plan.spec.sites[loads[place].site.slot]): \(reason)")
+    case .up: merger.noteUp(loads[place].site)
+    case .command(var command):
+      // The checker needs an interval that contains the true one.
+      command.started = max(origin ?? .zero, clock.driverTimes(of: command.started + ahead).lowerBound)
+      command.ended = max(command.started, command.ended, clock.driverTimes(of: command.ended + ahead).upperBound)
+      merger.take(command)
+    case .operation(var record):
+      // A new offset must not move an operation before the start of the run.
+      let early = max(.zero, (origin ?? .zero) - record.intended)
+      (record.intended, record.started, record.ended) = (
+        record.intended + early, record.started + early, record.ended + early
+      )
+      merger.take(record)
+    case .traffic(let links): merger.take(links, ofClientsAt: loads[place].site)
+    case .told(let moment):
+      // The offset follows the drift only here, and never so far that a later operation would end before an earlier `told`.
+      let told = Instant.zero + (moment - (origin ?? moment))
+      let correction = min(clock.ahead - ahead, max(.zero, told - loads[place].told))
+      (loads[place].clockAhead, loads[place].told) = (ahead + correction, told - correction)
+      harness.recordLateness(MonotonicClock.now - (moment - correction))
+    case .stalled(let span):
+      harness.recordStall(of: "the load of \(plan.spec.sites[loads[place].site.slot])", for: span)
+    case .filled: break
+    }
+  }
+
+  /// A node listens: it learns what of the network has changed.
+  private func noteReady(_ slot: Int) {
+    nodes[slot].status = .running
+    nodes[slot].failure = nil
+    merger.set(nodes[slot].id, running: true, cause: .crash, at: now)
+    toldLinks = toldLinks.filter { $0.key.from != .node(nodes[slot].id) }
+    tellLinks()
+    if nodes[slot].role.isMember {
+      if !memberGroups[nodes[slot].group.place].first.contains(nodes[slot].id) { introduce(slot) }
+    } else {
+      events.append(.started(nodes[slot].id))
+      guard nodes[slot].role == .observer else { return }
+      tellLoads(of: nodes[slot])
+      tellReaders(nodes[slot].site)
+    }
+  }
+
+  /// A node can no longer lead.
+  func noteLost(_ id: NodeID) {
+    let group = nodes[id.slot].group.place
+    if memberGroups[group].leader == id { memberGroups[group].leader = nil }
+  }
+
+  /// A node's machine is to go, by the word of its real provider.
+  private func noteNotice(_ slot: Int, _ timeLeft: TimeSpan, at moment: Instant) {
+    let (said, left) = (Self.seconds(moment - .zero), Self.seconds(timeLeft))
+    notices.append("\(nodes[slot].name) was told after \(said) s that its machine goes in \(left) s")
+    nodes[slot].isRevoked = true
+    events.append(.providerNotice(nodes[slot].id, terminatesAt: moment + timeLeft))
+  }
+
+  private static func seconds(_ span: TimeSpan) -> String { String(format: "%.1f", span.seconds) }
+
+  /// A process is gone; if nobody ended it, that is a failure.
+  private func noteEnd(of slot: Int) {
+    let log = directory.tail(of: "node-\(nodes[slot].id.rawValue).log")
+    nodes[slot].child?.end()
+    nodes[slot].child = nil
+    if nodes[slot].status == .over || nodes[slot].status == .down { return }
+    let (id, isOfFleet) = (nodes[slot].id, !nodes[slot].role.isMember)
+    if isOfFleet, nodes[slot].isRevoked || testbed.isLost(.node(id)) { return events.append(.machineLost(id)) }
+    nodes[slot].status = .down
+    merger.set(nodes[slot].id, running: false, cause: .crash, at: now)
+    noteLost(id)
+    if nodes[slot].isRevoked || testbed.isLost(.node(id)) { return }
+    failures.append("\(nodes[slot].name) ended by itself: \(log)")
+  }
+
+  // MARK: Orders
+
+  /// Sends an order to a node, and does something with its answer.
+  func ask(
+    _ order: AdminOrder, of slot: Int,
+    then: @escaping (ProcessWorld, AdministrationQueue.Answer) -> Void = { _, _ in }
+  ) {
+    orderCount += 1
+    awaited[orderCount] = then
+    do {
+      let administrator = try testbed.administrator(of: nodes[slot].id)
+      let address = testbed.administeredAddress(of: nodes[slot].id, listeningAt: nodes[slot].address)
+      administration.send(order, to: address, by: administrator, number: orderCount)
+    } catch {
+      failures.append("\(nodes[slot].name) cannot be asked: \(error)")
+    }
+  }
+
+  func takeAnswers() {
+    for (order, answer) in administration.take() { awaited.removeValue(forKey: order)?(self, answer) }
+  }
+
+  /// Tells all nodes and clients how to reach a node.
+  private func introduce(_ slot: Int) {
+    let node = nodes[slot]
+    // Only a member knows which storage it has: peers that were told of another would reject it.
+    let address = PeerAddress(
+      node: NodeIntroduction(
+        node: node.id, incarnation: node.role.isMember ? 0 : 1, role: node.role, locality: Locality(node.site.rawValue),
+        site: plan.spec.sites[node.site.slot]),
+      host: node.address.host, port: node.address.port)
+    for other in nodes.indices where other != slot && nodes[other].status.isUp && nodes[other].group == node.group {
+      ask(.introduce([address]), of: other)
+    }
+    tellLoads(of: node)
+  }
+
+  func tellLoads(of node: ProcessNode) {
+    for load in loads {
+      load.child.send("node \(node.id.rawValue) \(plan.spec.sites[node.site.slot]) \(node.address)")
+    }
+  }
+}

@@ -1,0 +1,217 @@
+import Foundation
+import Glibc
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetns
+import RaftNetworkModel
+import RaftPolicies
+import RaftRuntime
+import RaftSimulation
+import RaftTraces
+import RaftVerification
+import RaftWire
+import RaftWorkload
+
+/// The backend of the worlds of real processes: an `eraft node` for each node and an `eraft load` for each site with clients.
+///
+/// Time is the machine's monotonic clock, counted from the moment at which nodes and clients are told to begin.
+final class ProcessWorld: WorldBackend {
+  /// How long reports are held back at least, so that those of several processes are taken in the order of time.
+  static let lag = TimeSpan.milliseconds(200)
+  /// The least time between two reads of the pipes. Waking for every report would take a CPU core from the nodes.
+  static let pumpInterval = TimeSpan.milliseconds(2)
+  /// How long processes may take to start.
+  static let timeout = TimeSpan.seconds(30)
+
+  let plan: RunPlan
+  let executable: String
+  let directory: ProcessDirectory
+  let cluster: ClusterID
+  let testbed: any Testbed
+  let administration = AdministrationQueue()
+  let recording: RunRecording
+  /// What the engine has not collected yet.
+  var events: [WorldEvent] = []
+  var nodes: [ProcessNode] = []
+  /// The load processes, by the site of their clients, and the clock offset with which their times are converted, and up to when
+  /// each has told what ended.
+  var loads: [(site: SiteID, child: PipedProcess, clockAhead: TimeSpan, isDone: Bool, told: Instant)] = []
+  var network: Network
+  /// What each pair of ends was told of the link between them.
+  var toldLinks: [LinkKey: LinkUpdate] = [:]
+  /// The first link update that each running node did not get, as a remark.
+  var missedLinkUpdates: [NodeID: String] = [:]
+  /// What is to be done with answers that have not come.
+  var awaited: [Int: (ProcessWorld, AdministrationQueue.Answer) -> Void] = [:]
+  var orderCount = 0
+
+  /// The groups that there are or were, by number.
+  var memberGroups: [ProcessGroup]
+  /// Keys that are being moved between groups, and the answers that came of it.
+  var move: ProcessKeyMove?
+  let moverReplies = MoverReplies()
+
+  var merger: ReportMerger
+  /// The moment from which the run counts, by the machine's clock; nil before it began.
+  var origin: Instant?
+  /// What real providers said of machines that they take back, a sentence each.
+  var notices: [String] = []
+  /// What nodes and loads said of their failing.
+  var failures: [String] = []
+  var harness = HarnessDelays()
+  /// When the pipes were last read, by the machine's clock.
+  var lastPump = Instant.zero
+
+  /// When the run ended; nil while it goes on.
+  private var stopped: Instant?
+
+  init(_ plan: RunPlan, executable: String, keepsFiles: Bool, openRecording: () throws -> RunRecording) throws {
+    let spec = plan.spec
+    var generator = SystemRandomNumberGenerator()
+    let cluster = ClusterID(high: generator.next(), low: generator.next())
+    // Before any file: where descriptors are short, it is known now.
+    let testbed = try Self.testbed(of: plan, cluster: cluster, executable: executable)
+    recording = try openRecording()
+    let ends = plan.nodes.map(\.site) + spec.sites.indices.map { SiteID(UInt16($0)) }
+    let network = try Network(plan.links, endpoints: ends, seed: spec.seed)
+    for node in plan.nodes {
+      let place = NewEndpoint(
+        end: .node(node.id), name: node.name, site: node.site, siteName: spec.sites[node.site.slot],
+        guest: node.origin == .voter ? .voter : .learner, endpoint: EndpointID(UInt32(node.id.slot)),
+        egress: plan.machine(of: plan.memberType).egress)
+      nodes.append(
+        ProcessNode(
+          id: node.id, name: node.name, site: node.site, role: node.origin == .voter ? .voter : .learner,
+          address: try testbed.settle(place), type: plan.memberType))
+    }
+    for site in spec.busySites {
+      let place = NewEndpoint(
+        end: .clients(SiteID(UInt16(site))), name: "clients@\(spec.sites[site])", site: SiteID(UInt16(site)),
+        siteName: spec.sites[site], guest: .clients,
+        endpoint: EndpointID(UInt32(plan.nodes.count + site)))
+      _ = try testbed.settle(place)
+    }
+    self.directory = try ProcessDirectory(in: recording.traces.directory.path, keeps: keepsFiles)
+    self.plan = plan
+    self.cluster = cluster
+    self.testbed = testbed
+    self.network = network
+    self.executable = executable
+    memberGroups = [ProcessGroup(plan.configuration)]
+    merger = ReportMerger(plan, network: network)
+    for _ in nodes { merger.noteNode(in: .first) }
+    merger.follow(plan.configuration, network: network)
+    if spec.system == .multiRaft { divideKeys(among: spec.group.count) }
+    merger.reportInitial(to: traces)
+    if let congestion = testbed.congestion { traces.recordCongestionControl(congestion.rawValue) }
+  }
+
+  /// Where the processes of a world stand.
+  private static func testbed(of plan: RunPlan, cluster: ClusterID, executable: String) throws -> any Testbed {
+    if plan.spec.world == .remote {
+      return try RemoteTestbed(plan.spec.hosts, cluster: cluster, executable: executable)
+    }
+    guard plan.spec.world == .netns else { return try LoopbackTestbed(cluster: cluster) }
+    let fleet = plan.spec.fleet.secretaries + plan.spec.fleet.observers
+    let members = plan.nodes.count + (plan.spec.group.count - 1) * plan.initialNodes.count
+    return try NamespaceTestbed(
+      cluster: cluster, hosts: members + plan.spec.busySites.count + fleet.reduce(0) { $0 + $1.count },
+      for: plan.spec)
+  }
+
+  var traces: RunTraces { recording.traces }
+
+  var now: Instant { stopped ?? origin.map { .zero + (MonotonicClock.now - $0) } ?? .zero }
+
+  var progress: WorldProgress {
+    WorldProgress(known: known, hasOperationsInFlight: !loads.allSatisfy(\.isDone), events: UInt64(merger.count))
+  }
+
+  /// Up to when everything is known: on a busy machine a load may fall behind, and operations must be taken in their order.
+  private var known: Instant {
+    stopped != nil ? .distantFuture : loads.reduce(now - Self.lag) { $1.isDone ? $0 : min($0, $1.told) }
+  }
+
+  func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws {
+    if let failure = failures.first { throw RunRefusal(failure) }
+    try directory.write(plan.spec.canonicalYAML, to: "spec.yaml")
+    try loadKeys(isInterrupted, progress)
+    try startProcesses(isInterrupted, launchFleet: launchFleet)
+  }
+
+  func advance(to limit: Instant, nextCut: (Instant) -> Instant) {
+    let longest = TimeSpan.milliseconds(move == nil ? 20 : 1)
+    pump(for: max(.zero, min(limit, merger.nextSample, now + longest) - now))
+    takeAnswers()
+    moveKeys()
+  }
+
+  func collect(through limit: Instant) throws -> [WorldEvent] {
+    defer { events.removeAll() }
+    for case .elected(let node, _, let at) in try merger.settle(through: min(known, limit), into: recording) {
+      events.append(.elected(node, in: nodes[node.slot].group, at: at))
+    }
+    return events
+  }
+
+  func sampleTraffic() {
+    if now >= merger.nextSample { sample() }
+  }
+
+  func stop(isComplete: Bool) -> Instant {
+    for load in loads where !load.isDone { load.child.send("abandon") }
+    while !loads.allSatisfy(\.isDone) { pump(for: .milliseconds(20)) }
+    let ended = now
+    // The last commands must reach every replica before replicas are compared.
+    let settled = ended + plan.grace + plan.longestDelay
+    while now < settled { pump(for: settled - now) }
+    sample()
+    let answered = now + .seconds(1)
+    while now < answered, !merger.hasAllSamples { pump(for: .milliseconds(10)) }
+    tearDown()
+    merger.endSamples(into: traces)
+    for order in testbed.switchOrders { traces.recorder.switchOrder(order.order, at: order.at) }
+    stopped = isComplete ? max(ended, merger.last) : ended
+    return now
+  }
+
+  func check() -> (report: CheckReport, remarks: [String]) {
+    var report = merger.check(failures: failures)
+    if loads.contains(where: { testbed.clock(of: .clients($0.site)).exceededDrift }) {
+      report.doubtLinearizability(
+        because: "the clock of a machine with clients jumped or drifted too fast, which can cause a false violation")
+    }
+    let missed = missedLinkUpdates.sorted { $0.key < $1.key }.map(\.value)
+    return (report, missed + notices + testbed.remarks + harness.remarks)
+  }
+
+  /// Ends all processes and removes what they left.
+  func tearDown() {
+    for node in nodes {
+      if let child = node.child { testbed.signal(SIGKILL, to: child, of: .node(node.id)) }
+    }
+    for load in loads { load.child.signal(SIGKILL) }
+    for slot in nodes.indices {
+      nodes[slot].child?.end()
+      nodes[slot].child = nil
+    }
+    for load in loads { load.child.end() }
+    testbed.close()
+    directory.remove()
+  }
+}
+
+extension CheckReport {
+  /// Turns a violation of linearizability into `unknown`.
+  fileprivate mutating func doubtLinearizability(because reason: String) {
+    var report = CheckReport()
+    for item in items {
+      let isDoubted = item.check == .linearizability && item.verdict == .fail
+      report.add(item.check, isDoubted ? .unknown : item.verdict, details: (isDoubted ? [reason] : []) + item.details)
+    }
+    self = report
+  }
+}

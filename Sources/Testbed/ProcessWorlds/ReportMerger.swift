@@ -1,0 +1,324 @@
+import HeapModule
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+import RaftRuntime
+import RaftSimulation
+import RaftTraces
+import RaftVerification
+import RaftWorkload
+
+/// Puts the reports of all processes into one order, that of time, and turns them into traces and checks.
+struct ReportMerger {
+  /// Something that happened, and when.
+  private struct ReportedEvent: Comparable {
+    enum What {
+      case report(NodeID, NodeReport)
+      case command(CommandRecord)
+      case record(OperationRecord)
+      case status(NodeID, running: Bool, cause: LeaderLoss)
+      case network(Network)
+      /// A group came or went, and why it came.
+      case group(GroupID, isThere: Bool, reason: String)
+    }
+
+    var at: Instant
+    var what: What
+    /// Keeps events of one instant in the order in which they were reported.
+    var sequence = 0
+
+    static func < (left: Self, right: Self) -> Bool { (left.at, left.sequence) < (right.at, right.sequence) }
+    static func == (left: Self, right: Self) -> Bool { left.sequence == right.sequence }
+  }
+
+  /// What is followed of a group.
+  private struct FollowedGroup {
+    var membership: MembershipWatch
+    var watch: LeadershipWatch
+    var effects = AppliedCommands()
+  }
+
+  /// The network as it was when the run began.
+  let firstNetwork: Network
+  /// Which group has which keys.
+  var router = KeyRouter()
+  /// How much has been reported.
+  private(set) var count = 0
+  /// The sites whose clients were lost with their machine: nobody knows what they had asked for last.
+  var lostClients: [String] = []
+  /// The end of the last operation.
+  private(set) var last = Instant.zero
+
+  private let plan: RunPlan
+  private var groups: [FollowedGroup] = []
+  /// The group of each node, by its number.
+  private var groupOfNode: [GroupID] = []
+  private var origin = Instant.zero
+  private var pending = Heap<ReportedEvent>()
+  private var nextSequence = 0
+  private var audit = DurabilityAudit()
+  private var history: History
+  private var upNodes: Set<NodeID> = []
+  private var upSites: Set<SiteID> = []
+  private var samples: TrafficSamples
+  /// When the next window of traffic is to begin.
+  private var nextWindow: Instant
+
+  init(_ plan: RunPlan, network: Network) {
+    self.plan = plan
+    firstNetwork = network
+    history = History(boundedAge: plan.spec.group.boundedAge, initial: plan.keys)
+    samples = TrafficSamples()
+    nextWindow = .zero + plan.spec.record.windows
+  }
+
+  // MARK: Groups
+
+  /// Follows one more group, which has the next number; `decidedBy` says who wanted one that comes while the run goes on.
+  mutating func follow(_ configuration: Configuration, network: Network, decidedBy: String = "spec") {
+    let plan = plan
+    groups.append(
+      FollowedGroup(
+        membership: MembershipWatch(configuration, group: groups.count, decidedBy: decidedBy),
+        watch: LeadershipWatch(configuration, network: network) { plan.endpoint(ofProcess: $0) }))
+  }
+
+  /// Notes to which group a new node belongs; nodes come in the order of their numbers.
+  mutating func noteNode(in group: GroupID) { groupOfNode.append(group) }
+
+  /// Reports the members that groups begin with.
+  func reportInitial(to traces: RunTraces) { for group in groups { group.membership.reportInitial(to: traces) } }
+
+  /// Notes that a group came or went.
+  mutating func set(_ group: GroupID, isThere: Bool, reason: String = "", at now: Instant) {
+    insert(ReportedEvent(at: now, what: .group(group, isThere: isThere, reason: reason)))
+  }
+
+  private func place(of node: NodeID) -> Int { node.slot < groupOfNode.count ? groupOfNode[node.slot].place : 0 }
+
+  // MARK: Starting
+
+  /// Whether a node's process runs.
+  func isUp(_ node: NodeID) -> Bool { upNodes.contains(node) }
+  /// Whether the process of a site's clients runs.
+  func isUp(_ site: SiteID) -> Bool { upSites.contains(site) }
+  /// Notes that the process of a site's clients runs.
+  mutating func noteUp(_ site: SiteID) { upSites.insert(site) }
+
+  /// The run counts from a moment of the machine's clock.
+  mutating func begin(at origin: Instant) { self.origin = origin }
+
+  // MARK: Taking
+
+  /// Takes what a node's process reports, the `life`-th of the node.
+  mutating func take(_ report: NodeReport, of node: NodeID, life: UInt64) {
+    count += 1
+    switch report {
+    case .up: upNodes.insert(node)
+    case .applied(let command):
+      if groups[place(of: node)].effects.add(command, at: node) {
+        audit.applied(client: command.client, sequence: command.sequence, at: command.index)
+      }
+    case .sample(let sample): samples.take(sample, of: node, life: life)
+    case .role(_, _, let at), .campaign(_, _, let at), .configuration(_, _, let at): add(at, .report(node, report))
+    case .ready, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
+    }
+  }
+
+  /// Takes an operation that ended.
+  mutating func take(_ record: OperationRecord) {
+    count += 1
+    var record = record
+    record.intended = time(record.intended)
+    record.started = time(record.started)
+    record.ended = time(record.ended)
+    last = max(last, record.ended)
+    insert(ReportedEvent(at: record.ended, what: .record(record)))
+  }
+
+  /// Takes what the clients of a site sent to nodes and got from them so far.
+  mutating func take(_ links: [NodeSample.Link], ofClientsAt site: SiteID) { samples.take(links, ofClientsAt: site) }
+
+  /// Takes a command that ended.
+  mutating func take(_ command: CommandRecord) {
+    count += 1
+    var command = command
+    command.started = time(command.started)
+    command.ended = time(command.ended)
+    insert(ReportedEvent(at: command.ended, what: .command(command)))
+  }
+
+  /// Notes what the driver did to a node's process.
+  mutating func set(_ node: NodeID, running: Bool, cause: LeaderLoss, at now: Instant) {
+    insert(ReportedEvent(at: now, what: .status(node, running: running, cause: cause)))
+  }
+
+  /// Notes what the driver did to the network.
+  mutating func set(_ network: Network, at now: Instant) { insert(ReportedEvent(at: now, what: .network(network))) }
+
+  private func time(_ instant: Instant) -> Instant { .zero + (instant - origin) }
+
+  private mutating func add(_ at: Instant, _ what: ReportedEvent.What) {
+    insert(ReportedEvent(at: max(.zero, time(at)), what: what))
+  }
+
+  private mutating func insert(_ event: ReportedEvent) {
+    pending.insert(ReportedEvent(at: event.at, what: event.what, sequence: nextSequence))
+    nextSequence += 1
+  }
+
+  // MARK: Settling
+
+  /// Turns all that happened until a moment into traces; what became of the leadership.
+  mutating func settle(through moment: Instant, into recording: RunRecording) throws -> [LeadershipChange] {
+    let traces = recording.traces
+    var changes: [LeadershipChange] = []
+    while let next = pending.min?.at, next <= moment {
+      let event = pending.removeMin()
+      switch event.what {
+      case .command(let command):
+        try settle(command, into: traces)
+        recording.count(command)
+      case .record(let record):
+        try recording.record(record, group: router.group(of: record.key).place)
+      case .report(let node, let report):
+        changes += settle(report, of: node, at: event.at, into: traces)
+      case .status(let node, let running, let cause):
+        let group = place(of: node)
+        let change = groups[group].watch.set(node, running: running, cause: cause, at: event.at)
+        changes += note(change, of: group, into: traces)
+      case .network(let network):
+        for group in groups.indices {
+          changes += note(groups[group].watch.set(network, at: event.at), of: group, into: traces)
+        }
+      case .group(let group, true, let reason):
+        traces.recorder.groupBegan(group.place, at: event.at)
+        groups[group.place].membership.reportAdded(at: event.at, reason: reason, into: traces)
+      case .group(let group, false, _):
+        traces.recorder.groupEnded(group.place, at: event.at)
+        groups[group.place].membership.removed(at: event.at, into: traces)
+      }
+    }
+    return changes
+  }
+
+  private mutating func settle(_ command: CommandRecord, into traces: RunTraces) throws {
+    try traces.record(command)
+    guard plan.spec.record.checks != .none else { return }
+    if plan.spec.record.history { history.append(command) }
+    audit.acknowledged(command)
+  }
+
+  private mutating func settle(
+    _ report: NodeReport, of node: NodeID, at now: Instant, into traces: RunTraces
+  ) -> [LeadershipChange] {
+    let group = place(of: node)
+    switch report {
+    case .role(let role, let term, _):
+      return note(groups[group].watch.role(role, of: node, term: term, at: now), of: group, into: traces)
+    case .campaign(let campaign, let term, _):
+      groups[group].watch.campaign(campaign, term: term)
+      traces.recorder.campaignStarted(group: group, node: node, term: term, at: now, campaign: campaign)
+    case .configuration(let configuration, let index, _):
+      groups[group].watch.took(configuration, at: index)
+      _ = groups[group].membership.applied(configuration, at: index, by: node, time: now, into: traces)
+    default: break
+    }
+    return []
+  }
+
+  private mutating func note(
+    _ changes: [LeadershipChange], of group: Int, into traces: RunTraces
+  ) -> [LeadershipChange] {
+    for change in changes {
+      traces.recorder.note(change, group: group)
+      if case .elected(let node, _, let at) = change { groups[group].membership.elected(node, at: at) }
+    }
+    return changes
+  }
+
+  // MARK: Samples
+
+  /// When nodes are to be looked at next: not while some have yet to answer, as on a busy machine, since what they did would
+  /// count for the next window; but one that stands still is waited for no longer than a window.
+  var nextSample: Instant { samples.isComplete ? nextWindow : nextWindow + plan.spec.record.windows }
+
+  /// A look at these nodes begins.
+  mutating func beginSample(of nodes: [TrafficSamples.Subject], at now: Instant, into traces: RunTraces) {
+    samples.write(into: traces)
+    samples.begin(nodes, at: now)
+    while nextWindow <= now { nextWindow = nextWindow + plan.spec.record.windows }
+  }
+
+  /// Whether all nodes that were looked at have answered.
+  var hasAllSamples: Bool { samples.isComplete }
+
+  /// The last look is over.
+  mutating func endSamples(into traces: RunTraces) { samples.write(into: traces) }
+
+  /// What a node has done in all its lives, up to the last look.
+  func counters(of node: NodeID) -> MachineCounters { samples.total[node] ?? MachineCounters() }
+
+  /// How many bytes went from one site to another, by what nodes counted.
+  func bytes(from: SiteID, to: SiteID) -> UInt64 { samples.bytes(from: from, to: to) }
+
+  func crossZoneBytes(at site: SiteID) -> UInt64 { samples.crossZoneBytes[site] ?? 0 }
+
+  mutating func place(_ node: NodeID, inZone zone: Int) { samples.zones[node] = zone }
+
+  // MARK: Checking
+
+  /// What the checks find.
+  func check(failures: [String]) -> CheckReport {
+    var report = CheckReport()
+    guard plan.spec.record.checks != .none else { return report }
+    var details = failures
+    for group in groups {
+      if let found = group.watch.twoLeaders {
+        details.append("\(found.first) and \(found.second) both led term \(found.term)")
+      }
+      details += group.effects.disagreements
+    }
+    report.add(.invariants, details.isEmpty ? .pass : .fail, details: details)
+    let replicas = Dictionary(grouping: samples.replicas) { place(of: $0.node) }
+    report.add(replicas.sorted { $0.key < $1.key }.flatMap { ReplicaDigest.disagreements(among: $0.value) })
+    report.add(audit.result())
+    guard plan.spec.record.history else { return report }
+    if lostClients.isEmpty {
+      report.add(LinearizabilityChecker().check(history))
+    } else {
+      report.add(
+        .linearizability, .unknown,
+        details: ["the clients at \(lostClients.joined(separator: ", ")) were lost with what they had under way"])
+    }
+    return report
+  }
+}
+
+/// Which command stands at each place of the log, by what any node applied there.
+struct AppliedCommands {
+  private var commands: ContiguousArray<AppliedCommand?> = []
+  /// Places at which two nodes applied different commands, the first few.
+  private(set) var disagreements: [String] = []
+
+  /// Takes what a node applied; whether it is news.
+  mutating func add(_ command: AppliedCommand, at node: NodeID) -> Bool {
+    let place = Int(clamping: command.index.rawValue)
+    guard place < 1 << 26 else { return false }
+    while commands.count <= place { commands.append(nil) }
+    guard let known = commands[place] else {
+      commands[place] = command
+      return true
+    }
+    if known != command, disagreements.count < 10 {
+      disagreements.append(
+        "\(node) applied command \(command.sequence.rawValue) of client \(command.client.rawValue) at index "
+          + "\(command.index), others command \(known.sequence.rawValue) of client \(known.client.rawValue)")
+    }
+    return false
+  }
+}

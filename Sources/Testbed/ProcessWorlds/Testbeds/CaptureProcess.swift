@@ -1,0 +1,47 @@
+import Glibc
+import Raft
+import RaftBase
+import RaftExperimentEngine
+import RaftRuntime
+
+/// The process that captures the packets of a run.
+final class CaptureProcess {
+  /// How long it may take to begin, and to write what it still has.
+  private static let timeout = TimeSpan.seconds(10)
+
+  private let child: PipedProcess
+  private var failures: [String] = []
+  private var hasEnded = false
+
+  /// Starts `eraft capture record` in the network namespace of this thread, and waits until it listens.
+  init(_ executable: String, into directory: String, errors: String) throws {
+    child = try PipedProcess([executable, "capture", "record", directory], errors: .file(errors))
+    let deadline = MonotonicClock.now + Self.timeout
+    while MonotonicClock.now < deadline {
+      if child.takeLines().contains(where: { $0.hasPrefix("ready") }) { return }
+      if child.output == nil { throw RunRefusal("the capture could not begin: see \(errors)") }
+      usleep(1_000)
+    }
+    throw RunRefusal("the capture did not begin within \(Self.timeout)")
+  }
+
+  /// What went wrong since the last call.
+  func takeFailures() -> [String] {
+    if !hasEnded {
+      _ = child.takeLines()
+      if child.output == nil {
+        hasEnded = true
+        failures.append("the capture ended before its time")
+      }
+    }
+    defer { failures = [] }
+    return failures
+  }
+
+  /// Has it write what it still has, and waits for its end.
+  func end() {
+    guard !hasEnded else { return }
+    hasEnded = true
+    child.finish(within: Self.timeout)
+  }
+}

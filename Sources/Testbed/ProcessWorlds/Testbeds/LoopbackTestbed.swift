@@ -1,0 +1,50 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetworkModel
+import RaftRuntime
+
+/// All processes stand side by side on loopback, and whoever sends delays what it sends.
+final class LoopbackTestbed: Testbed {
+  private var ports = PortPool()
+  private let administrator: Administrator
+  private var egress: [NetworkEnd: Bandwidth] = [:]
+
+  init(cluster: ClusterID) throws { administrator = try Administrator(of: cluster, tls: nil) }
+
+  var sendersDelay: Bool { true }
+
+  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress {
+    guard case .node = endpoint.end else { return NetworkAddress(host: "127.0.0.1", port: 0) }
+    egress[endpoint.end] = endpoint.egress
+    return NetworkAddress(host: "127.0.0.1", port: try ports.take())
+  }
+
+  func open(_ network: Network, in directory: ProcessDirectory, executable: String) {}
+
+  func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan) {
+    configuration.links = links
+    // Beside the node files, which all lie in one directory.
+    configuration.sharedLinks = "link-reservations"
+    configuration.egress = egress[.node(configuration.node)]
+  }
+
+  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess {
+    try PipedProcess(command, errors: .file(errors))
+  }
+
+  func administrator(of node: NodeID) -> Administrator { administrator }
+
+  func adopt(_ network: Network) {}
+
+  func begin() {}
+
+  var switchOrders: [(at: Instant, order: String)] { [] }
+
+  func takeFailures() -> [String] { [] }
+
+  var remarks: [String] { [] }
+
+  func close() {}
+}

@@ -1,0 +1,190 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetns
+import RaftNetworkModel
+import RaftRuntime
+
+/// Every node and the clients of every site stand in a network namespace of their own, with the system's real TCP, and a
+/// switch between them delays their packets.
+final class NamespaceTestbed: Testbed {
+  /// Where nodes listen; nobody else is in their namespaces.
+  private static let port: UInt16 = 7_000
+  /// How many namespaces are made at a time once the run goes on.
+  private static let reserve = 4
+
+  private let cluster: ClusterID
+  private let seed: UInt64
+  private let capturesPackets: Bool
+  private let algorithm: CongestionControl
+  /// What this machine cannot do as the spec asks.
+  private let limitations: [String]
+  /// The cards that nodes emulate themselves because the kernel would not, and why it would not.
+  private var egressInNodes: [NetworkEnd: Bandwidth] = [:]
+  private var egressFailure: NamespaceRefusal?
+  private let namespaces: NamespaceNetwork
+  private var spare: Range<Int>
+  private var hosts: [NetworkEnd: SwitchHost] = [:]
+  private var administrators: [NodeID: Administrator] = [:]
+
+  private var wan: RecordedSwitch?
+  private var capture: CaptureProcess?
+  /// What the switch was told last.
+  private var links: [LinkModel] = []
+  private var cuts: Set<Direction> = []
+
+  private struct Direction: Hashable {
+    var from: EndpointID
+    var to: EndpointID
+  }
+
+  /// Makes namespaces for as many as will be there at the start.
+  init(cluster: ClusterID, hosts count: Int, for spec: ExperimentSpec) throws {
+    self.cluster = cluster
+    seed = spec.seed
+    capturesPackets = spec.record.packets
+    algorithm = NamespaceNetwork.congestionControl(for: spec.links.congestion)
+    limitations = spec.machineLimitations
+    namespaces = try NamespaceNetwork()
+    spare = try namespaces.addHosts(count)
+  }
+
+  deinit { close() }
+
+  // MARK: Places
+
+  var sendersDelay: Bool { false }
+
+  var congestion: CongestionControl? { algorithm }
+
+  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress {
+    if spare.isEmpty { spare = try namespaces.addHosts(Self.reserve) }
+    let host = SwitchHost(
+      number: spare.removeFirst(), endpoint: endpoint.endpoint, site: endpoint.site, name: endpoint.name)
+    hosts[endpoint.end] = host
+    try namespaces.setCongestionControl(algorithm, ofHost: host.number)
+    do throws(NamespaceRefusal) {
+      if let rate = endpoint.egress { try namespaces.limitEgress(to: rate, ofHost: host.number) }
+    } catch {
+      egressInNodes[endpoint.end] = endpoint.egress
+      egressFailure = error
+    }
+    wan?.order(.host(host))
+    return NetworkAddress(host: NamespaceNetwork.address(ofHost: host.number), port: Self.port)
+  }
+
+  func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan) {
+    configuration.isolated = true
+    configuration.egress = egressInNodes[.node(configuration.node)]
+  }
+
+  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess {
+    guard let host = hosts[end] else { throw RunRefusal("\(end) has no place in the network") }
+    return try namespaces.run(in: .host(host.number)) { () throws(SystemError) in
+      try PipedProcess(command, errors: .file(errors))
+    }
+  }
+
+  func administrator(of node: NodeID) throws -> Administrator {
+    if let administrator = administrators[node] { return administrator }
+    guard let host = hosts[.node(node)] else { throw RunRefusal("\(node) has no place in the network") }
+    // What the driver says goes over the node's own loopback: it is in no capture, and no partition stops it.
+    let administrator = try namespaces.run(in: .host(host.number)) {
+      try Administrator.inThisNamespace(of: cluster)
+    }
+    administrators[node] = administrator
+    return administrator
+  }
+
+  // MARK: The way between them
+
+  func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws {
+    if capturesPackets {
+      capture = try namespaces.run(in: .wideArea) {
+        try CaptureProcess(executable, into: "\(directory.run)/capture", errors: "\(directory.path)/capture.log")
+      }
+    }
+    let wan = try namespaces.run(in: .wideArea) {
+      try RecordedSwitch(executable, seed: seed, errors: "\(directory.path)/wan.log")
+    }
+    self.wan = wan
+    for host in hosts.values.sorted(by: { $0.number < $1.number }) { wan.order(.host(host)) }
+    adopt(network)
+    try wan.begin()
+  }
+
+  func begin() { wan?.setOrigin() }
+
+  func adopt(_ network: Network) {
+    guard let wan else { return }
+    let sites = (0..<network.siteCount).map { SiteID(UInt16($0)) }
+    var place = 0
+    for from in sites {
+      for to in sites {
+        let model = network.link(from: from, to: to)
+        if place == links.count {
+          links.append(model)
+          wan.order(.link(from: from, to: to, model))
+        } else if links[place] != model {
+          links[place] = model
+          wan.order(.link(from: from, to: to, model))
+        }
+        place += 1
+      }
+    }
+    let ends = hosts.values.map(\.endpoint).filter { $0.slot < network.sites.count }.sorted { $0.slot < $1.slot }
+    for from in ends {
+      for to in ends where to != from {
+        let direction = Direction(from: from, to: to)
+        if network.isBlocked(from: from, to: to) {
+          if cuts.insert(direction).inserted { wan.order(.cut(from: from, to: to)) }
+        } else if cuts.remove(direction) != nil {
+          wan.order(.join(from: from, to: to))
+        }
+      }
+    }
+  }
+
+  // MARK: The end
+
+  func takeFailures() -> [String] { (wan?.takeFailures() ?? []) + (capture?.takeFailures() ?? []) }
+
+  var switchOrders: [(at: Instant, order: String)] { wan?.orders ?? [] }
+
+  var remarks: [String] {
+    var remarks = limitations
+    if let egressFailure {
+      remarks.append(
+        "resources.egress: nodes limited their own output, without acks and retransmissions: \(egressFailure)")
+    }
+    if wan?.scheduling == .normal {
+      remarks.append("the switch had no real-time class: packets may have been late by milliseconds")
+    }
+    if let totals = wan?.totals, totals.unwanted > 0 {
+      remarks.append("\(totals.unwanted) of \(totals.received) packets were lost that no link was to lose")
+    }
+    return remarks
+  }
+
+  func close() {
+    capture?.end()
+    wan?.end()
+    for administrator in administrators.values { administrator.end() }
+    administrators = [:]
+    namespaces.remove()
+  }
+}
+
+extension ExperimentSpec {
+  /// What this machine, unlike others, cannot do as the spec asks. Each is a warning at the start and a remark in the manifest.
+  package var machineLimitations: [String] {
+    guard world == .netns, links.congestion == .cubic, NamespaceNetwork.congestionControl(for: .cubic) != .cubic else {
+      return []
+    }
+    return [
+      "links.congestion: this kernel does not allow cubic in network namespaces "
+        + "(net.ipv4.tcp_allowed_congestion_control), so the run uses reno"
+    ]
+  }
+}

@@ -1,0 +1,79 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetworkModel
+import RaftRuntime
+
+/// Where the processes of a run stand, and what lies between them.
+protocol Testbed: AnyObject {
+  /// Whether whoever sends delays what it sends, as the links of the spec would; otherwise the testbed delays it.
+  var sendersDelay: Bool { get }
+
+  /// Whether all processes see the files of the run, and the loopback of the first.
+  var sharesFiles: Bool { get }
+
+  /// The TCP congestion control that the testbed set; nil if it sets none.
+  var congestion: CongestionControl? { get }
+
+  /// Finds a place for somebody who is new; nodes listen there.
+  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress
+
+  /// Makes the way between those who are there, with the links as they are now; `directory` is that of the run, and
+  /// `executable` this program.
+  func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws
+
+  /// Says in a node's file how it is to use the network.
+  func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan)
+
+  /// Starts a program where somebody stands.
+  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess
+
+  /// Sends a signal to a process that was started for somebody.
+  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd)
+
+  /// What is known by now of the clock that somebody's process reads.
+  func clock(of end: NetworkEnd) -> HostClock
+
+  /// Whether the machine on which somebody stands is lost, which is no fault of the process that ended with it.
+  func isLost(_ end: NetworkEnd) -> Bool
+
+  /// Who gives orders to a node.
+  func administrator(of node: NodeID) throws -> Administrator
+
+  /// Where that one reaches it.
+  func administeredAddress(of node: NodeID, listeningAt address: NetworkAddress) -> NetworkAddress
+
+  /// The links are others, or some are cut.
+  func adopt(_ network: Network)
+
+  /// The run counts from now.
+  func begin()
+
+  /// What the switch between the processes was told, by the run's time; nothing where there is none.
+  var switchOrders: [(at: Instant, order: String)] { get }
+
+  /// What went wrong since the last call.
+  func takeFailures() -> [String]
+
+  /// What should be known of the links of the run beside its traces, a sentence each; complete once it is closed.
+  var remarks: [String] { get }
+
+  /// Gives back all that was made, once those who stood there have ended.
+  func close()
+}
+
+/// On one machine.
+extension Testbed {
+  var sharesFiles: Bool { true }
+
+  var congestion: CongestionControl? { nil }
+
+  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd) { process.signal(number) }
+
+  func clock(of end: NetworkEnd) -> HostClock { HostClock() }
+
+  func isLost(_ end: NetworkEnd) -> Bool { false }
+
+  func administeredAddress(of node: NodeID, listeningAt address: NetworkAddress) -> NetworkAddress { address }
+}

@@ -1,0 +1,174 @@
+import Raft
+import RaftBase
+import RaftExperimentEngine
+import RaftNetworkModel
+import RaftRuntime
+import RaftSimulation
+import RaftTraces
+import RaftVerification
+
+/// Turns what nodes say of themselves at the ends of windows into rows of traffic.
+struct TrafficSamples {
+  /// A node that is looked at.
+  struct Subject {
+    var node: NodeID
+    var group: GroupID
+    var site: SiteID
+    var role: NodeRole
+    /// The network card that the spec gives its machine; nil for one without a limit.
+    var card: Bandwidth?
+  }
+
+  /// What a node's process said; the next process of the node counts from nothing.
+  private struct Look {
+    var sample: NodeSample
+    var life: UInt64
+  }
+
+  private var start = Instant.zero
+  private var end = Instant.zero
+  private var subjects: [Subject] = []
+  private var found: [NodeID: Look] = [:]
+  private var before: [NodeID: Look] = [:]
+  private var sites: [NodeID: SiteID] = [:]
+  private var crossed: [[UInt64]] = []
+  /// The index of each node's zone within its site, where the site has zones.
+  var zones: [NodeID: Int] = [:]
+  /// What the nodes of each site have sent from one of its zones to another.
+  private(set) var crossZoneBytes: [SiteID: UInt64] = [:]
+  /// What nodes and the clients of each site said to each other, as these counted it from their side.
+  private var clients: [SiteID: [NodeID: NodeSample.Link]] = [:]
+  private var clientsBefore: [SiteID: [NodeID: NodeSample.Link]] = [:]
+  /// What each node has done in all its lives, up to the last look.
+  private(set) var total: [NodeID: MachineCounters] = [:]
+  private var isOpen = false
+
+  /// What the last look found of replicas' states.
+  private(set) var replicas: [ReplicaDigest] = []
+
+  /// Whether all that were looked at have answered.
+  var isComplete: Bool { subjects.allSatisfy { found[$0.node] != nil } }
+
+  mutating func begin(_ subjects: [Subject], at now: Instant) {
+    self.subjects = subjects
+    for subject in subjects { sites[subject.node] = subject.site }
+    found = [:]
+    // Where nobody answered in time, the window goes on.
+    (start, end) = (isOpen ? start : end, now)
+    isOpen = true
+  }
+
+  mutating func take(_ sample: NodeSample, of node: NodeID, life: UInt64) {
+    found[node] = Look(sample: sample, life: life)
+  }
+
+  /// Takes what the clients of a site sent to nodes and got from them since they began.
+  mutating func take(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
+    for link in links { clients[site, default: [:]][link.node] = link }
+  }
+
+  /// Writes the rows of the window whose end the last look was.
+  mutating func write(into traces: RunTraces) {
+    guard isOpen, end > start, subjects.contains(where: { found[$0.node] != nil }) else { return }
+    isOpen = false
+    replicas = []
+    var committed = CommittedByGroup()
+    for subject in subjects where subject.role.isMember {
+      if let look = found[subject.node] { committed.note(look.sample.commit, in: subject.group) }
+    }
+    for subject in subjects.sorted(by: { $0.node < $1.node }) {
+      guard let look = found[subject.node] else { continue }
+      let sample = look.sample
+      if let digest = sample.digest {
+        replicas.append(ReplicaDigest(node: subject.node, applied: sample.applied, digest: digest))
+      }
+      let last = before[subject.node]
+      let change = sample.since(last?.life == look.life ? last?.sample : nil)
+      before[subject.node] = look
+      let counters = counters(change, of: subject)
+      total[subject.node, default: MachineCounters()] += counters
+      traces.recorder.traffic(
+        from: start, to: end, node: subject.node,
+        role: sample.role.map { subject.role == .learner ? .learner : .init($0) } ?? subject.role,
+        counters: TrafficCounters(counters), cpuBusy: counters.cpuBusy,
+        nicBusy: subject.card.map { _ in counters.egressBusy },
+        log: LogGauges(last: sample.last, commit: sample.commit, applied: sample.applied),
+        behind: subject.role.isMember ? committed.entriesMissing(after: sample.applied, in: subject.group) : nil)
+    }
+  }
+
+  /// What a node did in the window. Its process may have used several processors, and the card of this machine may be
+  /// faster than the spec's: neither works for longer than the window.
+  private mutating func counters(_ sample: NodeSample, of subject: Subject) -> MachineCounters {
+    var counters = MachineCounters()
+    counters.until = end
+    counters.cpuBusy = min(sample.processor, end - start)
+    for link in sample.links { count(link, with: sites[link.node], from: subject.site, in: &counters) }
+    for link in sample.links where sites[link.node] == subject.site && zones[link.node] != zones[subject.node] {
+      crossZoneBytes[subject.site, default: 0] += UInt64(max(0, link.bytesOut))
+    }
+    for (site, links) in clients {
+      guard let link = links[subject.node] else { continue }
+      // What went out to clients is what came in to them.
+      let theirs = link.since(clientsBefore[site]?[subject.node])
+      var own = theirs
+      (own.framesOut, own.bytesOut) = (theirs.framesIn, theirs.bytesIn)
+      (own.framesIn, own.bytesIn) = (theirs.framesOut, theirs.bytesOut)
+      count(own, with: site, from: subject.site, in: &counters)
+      clientsBefore[site, default: [:]][subject.node] = link
+    }
+    counters.egressBusy = min(subject.card?.time(forBytes: counters.bytesOut) ?? .zero, end - start)
+    return counters
+  }
+
+  private mutating func count(
+    _ link: NodeSample.Link, with other: SiteID?, from site: SiteID, in counters: inout MachineCounters
+  ) {
+    counters.messagesOut += link.framesOut
+    counters.bytesOut += link.bytesOut
+    counters.messagesIn += link.framesIn
+    counters.bytesIn += link.bytesIn
+    guard let other else { return }
+    if other == site { counters.localBytesOut += link.bytesOut } else { counters.wanBytesOut += link.bytesOut }
+    let size = max(site.slot, other.slot) + 1
+    while crossed.count < size { crossed.append([]) }
+    while crossed[site.slot].count < size { crossed[site.slot].append(0) }
+    crossed[site.slot][other.slot] += UInt64(max(0, link.bytesOut))
+  }
+
+  func bytes(from: SiteID, to: SiteID) -> UInt64 {
+    guard from.slot < crossed.count, to.slot < crossed[from.slot].count else { return 0 }
+    return crossed[from.slot][to.slot]
+  }
+}
+
+extension NodeSample {
+  /// What was done since another look at the same process.
+  func since(_ before: NodeSample?) -> NodeSample {
+    guard let before else { return self }
+    var change = self
+    change.processor = processor - before.processor
+    for place in change.links.indices {
+      change.links[place] = change.links[place].since(before.links.first { $0.node == change.links[place].node })
+    }
+    return change
+  }
+}
+
+extension NodeSample.Link {
+  /// What was said since another look at the same ends.
+  func since(_ before: NodeSample.Link?) -> NodeSample.Link {
+    guard let before else { return self }
+    var change = self
+    change.framesOut -= before.framesOut
+    change.bytesOut -= before.bytesOut
+    change.framesIn -= before.framesIn
+    change.bytesIn -= before.bytesIn
+    return change
+  }
+}
+
+extension NodeRole {
+  /// Whether the node has a log and is one of its group.
+  fileprivate var isMember: Bool { self != .secretary && self != .observer }
+}

@@ -1,0 +1,204 @@
+import Raft
+import RaftReplica
+import RaftStorage
+
+/// A disk on which only completed writes survive a crash: a first-in-first-out queue with group commit.
+///
+/// Everything that waits when a durable write starts becomes durable together when it ends.
+struct SimulatedDisk {
+  enum Request: Sendable {
+    case write(Write)
+    case snapshot(SnapshotSave)
+
+    var bytes: Int {
+      switch self {
+      case .write(let write):
+        var bytes = 32
+        for entry in write.entries { bytes += entry.cost }
+        return bytes
+      case .snapshot(let save): return 96 + save.content.count
+      }
+    }
+  }
+
+  /// What a start finds.
+  var contents: DiskContents
+  /// The files that the real log writes, on a disk of files; ``contents`` is then what they must hold.
+  let files: FileDisk?
+  /// What was there before the disk was wiped: what it once acknowledged counts.
+  private var wiped: DiskContents?
+  /// Added to every durable write while the disk is slow.
+  var extraDelay = TimeSpan.zero
+  /// Whether nothing becomes durable for now.
+  var isStalled = false
+  /// Whether only a reserve is left: writes go on, and the server is told.
+  var isNearlyFull = false
+  /// Whether the next start finds the disk unreadable.
+  var failsNextRead = false
+  /// Whether the next durable write to end fails.
+  var failsNextWrite = false
+  /// Where the machine crashes.
+  var crashPoint: DiskCrashPoint?
+  /// What the next crash does to writes under way.
+  var nextTail = DiskTail.lost
+  /// Whether a durable write failed: none succeeds after it, or it might stand behind a hole.
+  var hasFailed = false
+  /// Time spent on durable writes, all of the last one included, and from when until when that one is under way.
+  private var booked = TimeSpan.zero
+  private var workStart = Instant.zero
+  private var workEnd = Instant.zero
+
+  /// What waits, and what is being made durable.
+  private var waiting: ContiguousArray<Request> = []
+  private var waitingBytes = 0
+  private(set) var underWay: ContiguousArray<Request> = []
+  /// Whether a snapshot on files waits for the next durable write: kept here, where the path of a message may ask.
+  private var isStaging = false
+  /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
+  private var background: SnapshotSave?
+  private var backgroundEnd = Instant.distantFuture
+  /// Whether no durable write is under way.
+  private(set) var isIdle = true
+
+  init(_ state: DurableState, identity: StorageIdentity, files: FileDisk? = nil) {
+    contents = DiskContents(state, identity: identity)
+    self.files = files
+  }
+
+  var state: DurableState { contents.state }
+  var snapshot: [UInt8]? { contents.snapshot }
+  var snapshotContent: SnapshotBytes? { contents.modelledSnapshot ?? contents.snapshot.map { SnapshotBytes($0) } }
+  var hasWork: Bool { !waiting.isEmpty || isStaging }
+  /// Whether the durable write that begins or ends next is not like any other.
+  var isArmed: Bool { failsNextWrite || crashPoint != nil || files != nil }
+
+  mutating func submit(_ request: Request) {
+    waitingBytes += request.bytes
+    waiting.append(request)
+  }
+
+  /// Writes a member's own snapshot without holding up its log, as real nodes do on another thread. It becomes durable with
+  /// the first write that starts after `end`.
+  mutating func writeInBackground(_ save: SnapshotSave, until end: Instant) {
+    (background, backgroundEnd) = (save, end)
+  }
+
+  /// Starts to make durable all that waits, at a moment; how long it takes.
+  mutating func start(_ times: ServiceTimes, at time: Instant) -> TimeSpan {
+    if time >= backgroundEnd, let save = background.take() {
+      backgroundEnd = .distantFuture
+      waiting.append(.snapshot(save))
+    }
+    swap(&waiting, &underWay)
+    isIdle = false
+    let span = times.disk(bytes: waitingBytes) + extraDelay
+    waitingBytes = 0
+    booked = booked + span
+    (workStart, workEnd) = (time, time + span)
+    return span
+  }
+
+  /// For how long the disk has worked by a moment.
+  func busy(by now: Instant) -> TimeSpan { workEnd > now ? booked - (workEnd - max(workStart, now)) : booked }
+
+  /// The durable write that is under way ends here.
+  mutating func stopWork(at now: Instant) {
+    booked = busy(by: now)
+    workEnd = min(workEnd, now)
+  }
+
+  /// Takes the end of the durable write: notes the highest sequence number and the snapshots that are durable now.
+  mutating func complete(_ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>) {
+    for request in underWay {
+      contents.store(request)
+      switch request {
+      case .write(let write): sequence = write.sequence
+      case .snapshot(let save): saves.append(save)
+      }
+    }
+    endUnderWay()
+  }
+
+  /// The durable write that was under way has ended; `isStaging` says whether a snapshot needs more of them.
+  mutating func endUnderWay(isStaging: Bool = false) {
+    underWay.removeAll(keepingCapacity: true)
+    isIdle = true
+    self.isStaging = isStaging
+  }
+
+  /// The durable write fails: a random number of the oldest records in it, none or all, reached the medium.
+  mutating func fail(_ random: inout RandomSource) {
+    for request in underWay.prefix(drawReached(&random)) { contents.store(request) }
+    forgetPending()
+    failsNextWrite = false
+    hasFailed = true
+  }
+
+  /// The durable write fails and is taken for a completed one, see ``DiskDefect/ignoresWriteFailures``.
+  mutating func failUnnoticed(
+    _ random: inout RandomSource, _ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>
+  ) {
+    let before = contents
+    let reached = underWay.prefix(drawReached(&random))
+    complete(&sequence, &saves)
+    contents = before
+    contents.mayHaveHoles = true
+    for request in reached { contents.store(request) }
+    failsNextWrite = false
+  }
+
+  private func drawReached(_ random: inout RandomSource) -> Int {
+    Int(random.next(below: UInt64(underWay.count + 1)))
+  }
+
+  /// The machine loses power; what that did to writes that were under way, if any were.
+  mutating func crash(_ random: inout RandomSource, _ counts: inout StorageCounts) -> DiskTail? {
+    if let files { crash(files, &random, &counts) } else { crash(&random) }
+  }
+
+  /// The same for a disk of records.
+  mutating func crash(_ random: inout RandomSource) -> DiskTail? {
+    defer { forgetOrders() }
+    let pending = hasFailed ? [] : underWay + waiting
+    let tail = pending.isEmpty ? nil : nextTail
+    if tail == .torn {
+      // At least one is torn: it is shorter than it says, and recovery ends the log before it.
+      let whole = Int(random.next(below: UInt64(pending.count)))
+      for request in pending.prefix(whole) { contents.store(request) }
+      let length = pending[whole].bytes
+      contents.torn = DiskContents.TornRecord(
+        length: length, present: 1 + Int(random.next(below: UInt64(length - 1))))
+    }
+    return tail
+  }
+
+  /// Forgets everything; the machine is down.
+  mutating func wipe() {
+    wiped = contents
+    contents = .wiped
+    isNearlyFull = false
+    files?.wipe()
+  }
+
+  /// Whether the entry at a position would survive a crash, or did until the disk was wiped.
+  func holds(_ position: LogPosition) -> Bool {
+    if contents.identity == nil, let wiped { return wiped.holds(position) }
+    return contents.holds(position)
+  }
+
+  /// Forgets what only the machine that is going down was to do.
+  mutating func forgetOrders() {
+    nextTail = .lost
+    crashPoint = nil
+    forgetPending()
+  }
+
+  mutating func forgetPending() {
+    (background, backgroundEnd) = (nil, .distantFuture)
+    waiting.removeAll()
+    waitingBytes = 0
+    underWay.removeAll()
+    isIdle = true
+    isStaging = false
+  }
+}

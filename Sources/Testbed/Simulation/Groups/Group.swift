@@ -1,0 +1,23 @@
+import Raft
+import RaftNetworkModel
+import RaftReplica
+import RaftVerification
+
+/// One Raft group of a simulation: who belongs to it, who leads it, and what is checked of it as a whole.
+struct Group: Sendable {
+  /// Its members' machines, those that left or failed included, in order of their numbers.
+  var members: ContiguousArray<NodeID> = []
+  var tracker = LeadershipTracker()
+  var checker = InvariantChecker()
+  /// Whether the group was removed, and all its machines with it.
+  var isRemoved = false
+  /// The sizes and states of its snapshots; nil when they are encoded.
+  var snapshots: SnapshotModel?
+  var commits = RecentCommits()
+  var skipped = SkippedWrites()
+}
+
+extension GroupID {
+  /// The group's place among those that there ever were.
+  var slot: Int { Int(rawValue) }
+}

@@ -1,0 +1,162 @@
+import Raft
+import RaftBase
+import RaftNetworkModel
+
+/// What leaves a machine: over its network card, then over its TCP connection and the link.
+extension Simulation {
+  /// Sends what a machine's CPU is done with at `ready`.
+  @inline(__always)
+  mutating func send(
+    _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, ready: Instant
+  ) {
+    let machine = machines + slot
+    if isTracing { traceSend(event, slot, bytes, ready: ready) }
+    let span = cardTime(slot, bytes: bytes)
+    let departure = max(ready, machine.pointee.card.free) + TimeSpan(nanoseconds: span)
+    if machine.pointee.card.isSending || departure.nanoseconds - now.nanoseconds > NetworkCard.horizon {
+      wait(NetworkCard.QueuedMessage(event: event, target: target, bytes: bytes, ready: ready), slot)
+    } else {
+      leave(event, slot, to: target, bytes, span, at: departure)
+    }
+  }
+
+  /// For how many nanoseconds a message occupies a machine's card. Headers matter on a saturated card, whose segments are full.
+  @inline(__always)
+  func cardTime(_ slot: Int, bytes: Int) -> Int64 {
+    machines[slot].times.nic(bytes: usesTCP ? TCPSegment.wireBytes(inFullSegments: bytes) : bytes)
+  }
+
+  /// Lets a message wait for the card.
+  @inline(never)
+  private mutating func wait(_ message: consuming NetworkCard.QueuedMessage, _ slot: Int) {
+    if isTracing { message.traceTag = sendingTag }
+    machines[slot].card.add(message)
+    if !machines[slot].card.isSending { sendWaiting(slot) }
+  }
+
+  /// The message that was leaving has left: the next ones follow.
+  mutating func depart(_ slot: Int) {
+    guard let message = machines[slot].card.end() else { return }
+    let span = cardTime(slot, bytes: message.bytes)
+    if isTracing { sendingTag = message.traceTag }
+    leave(message.event, slot, to: message.target, message.bytes, span, at: now)
+    sendWaiting(slot)
+  }
+
+  private mutating func sendWaiting(_ slot: Int) {
+    let machine = machines + slot
+    while let message = machine.pointee.card.next() {
+      let span = cardTime(slot, bytes: message.bytes)
+      let start = max(message.ready, machine.pointee.card.free)
+      let departure = start + TimeSpan(nanoseconds: span)
+      if departure.nanoseconds - now.nanoseconds > NetworkCard.horizon {
+        machine.pointee.card.begin(message, at: start)
+        return queue.schedule(at: departure, .depart(slot, incarnation: machine.pointee.incarnation))
+      }
+      if isTracing { sendingTag = message.traceTag }
+      leave(message.event, slot, to: message.target, message.bytes, span, at: departure)
+    }
+  }
+
+  /// Counts a message that leaves the card, and gives it to the network.
+  @inline(__always)
+  private mutating func leave(
+    _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, _ span: Int64,
+    at departure: Instant
+  ) {
+    let machine = machines + slot
+    let (from, to) = (machine.pointee.site, network.sites[target.slot])
+    machine.pointee.counters.messagesOut += 1
+    machine.pointee.counters.bytesOut += bytes
+    if from == to {
+      machine.pointee.counters.localBytesOut += bytes
+      zoneTraffic.count(bytes, from: machine.pointee.endpoint, to: target, at: from)
+    } else {
+      machine.pointee.counters.wanBytesOut += bytes
+    }
+    transferred[from.slot * network.siteCount + to.slot] += bytes
+    machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
+    machine.pointee.card.free = departure
+    if departure > now {
+      machine.pointee.card.note(
+        NetworkCard.Departure(
+          at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: to),
+        at: now)
+    }
+    if isTracing { traceSending { $0.leaving = departure - TimeSpan(nanoseconds: span) } }
+    transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
+  }
+
+  /// Gives something to the network that leaves its sender at a moment.
+  @inline(__always)
+  mutating func transmit(
+    _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
+  ) {
+    if isTracing { traceTransmission(from: from, to: to, at: departure) }
+    if usesTCP {
+      switch tcp.send(bytes: bytes, from: from, to: to, turn: now, at: departure, over: &network) {
+      case .deliver(let arrival): return queue.schedule(at: arrival, message)
+      case .enqueue: return enqueueOnConnection(message, from: from, to: to, bytes, at: departure)
+      case .bypass: break
+      }
+    }
+    switch network.transmit(from: from, to: to, bytes: bytes, at: departure) {
+    case .deliver(let arrival):
+      queue.schedule(at: arrival, message)
+    case .twice(let first, let second):
+      queue.schedule(at: first, copy message)
+      if isTracing { traceTransmission(from: from, to: to, at: departure) }
+      queue.schedule(at: second, message)
+    case .lost, .blocked:
+      if isTracing { traceSending { $0.loss = $0.loss ?? .link } }
+    }
+  }
+
+  // MARK: TCP
+
+  /// Leaves a message in the event queue's slab until its connection knows when it arrives.
+  @inline(never)
+  private mutating func enqueueOnConnection(
+    _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
+  ) {
+    if isTracing { traceSending { $0.wasQueued = true } }
+    let isUrgent = message.isUrgent
+    let token = queue.hold(message)
+    tcp.enqueue(token: token, bytes: bytes, isUrgent: isUrgent, from: from, to: to, at: departure, now: now)
+    executeTCPActions()
+  }
+
+  /// Schedules the deliveries and timers that the connections ask for.
+  @inline(never)
+  mutating func executeTCPActions() {
+    guard !tcp.actions.isEmpty else { return }
+    for index in tcp.actions.indices {
+      switch tcp.actions[index] {
+      case .deliver(let token, let arrival): queue.schedule(held: token, at: arrival)
+      case .drop(let token): _ = queue.take(token)
+      case .setTimer(let timer, let time): queue.schedule(at: time, .tcp(timer))
+      }
+    }
+    tcp.actions.removeAll(keepingCapacity: true)
+  }
+
+  /// Closes an endpoint's TCP connections: what waits in them is lost, and the next ones begin with slow start.
+  mutating func closeConnections(of endpoint: EndpointID) {
+    tcp.closeConnections(of: endpoint, at: now, over: network)
+    executeTCPActions()
+  }
+
+  // MARK: Looking
+
+  /// What a machine has done since the start.
+  package func counters(_ node: NodeID) -> MachineCounters { machines[node.slot].counters(at: now) }
+
+  /// How many bytes have left the machines of a site for another, or for their own: what their provider bills.
+  package func bytesSent(from: SiteID, to: SiteID) -> Int {
+    var bytes = transferred[from.slot * network.siteCount + to.slot]
+    for node in (0..<machineCount).map({ NodeID(UInt32($0)) }) + fleet where machines[node.slot].site == from {
+      bytes -= machines[node.slot].card.bytes(to: to, leavingAfter: now)
+    }
+    return bytes
+  }
+}

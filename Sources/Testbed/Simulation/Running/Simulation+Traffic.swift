@@ -1,0 +1,176 @@
+import DequeModule
+import Raft
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+import RaftStorage
+import RaftWorkload
+
+/// What arrives, what is written, and what clients send.
+extension Simulation {
+  // MARK: Arriving
+
+  /// Puts something that lies in the queue's slab in front of a machine's CPU.
+  @inline(__always)
+  mutating func arrive(_ place: Int, _ bytes: UInt32, at slot: Int) {
+    let machine = machines + slot
+    machine.pointee.counters.messagesIn += 1
+    machine.pointee.counters.bytesIn += Int(bytes)
+    // Nothing stands in its way: it is a turn of its own.
+    if machine.pointee.times.hasInstantCPU, machine.pointee.cpuFree <= now, machine.pointee.inbox.isEmpty,
+      !machine.pointee.isTurnScheduled, machine.pointee.status == .running, !machine.pointee.hasDiskNews
+    {
+      takeIn(place, slot, waited: .zero, at: machine.pointee.clock.local(now))
+      endTurn(slot)
+      return
+    }
+    guard machine.pointee.inbox.count < Simulation.inboxLimit else {
+      machine.pointee.counters.overflowed += 1
+      if isTracing { traceArrival(place, loss: .inboxFull) }
+      _ = queue.take(place)
+      return
+    }
+    let arrival = Machine.Arrival(place: UInt32(truncatingIfNeeded: place), bytes: bytes, since: now)
+    if let oldest = machine.pointee.inbox.first, now - oldest.since > Machine.overtakingDelay,
+      setup.server.maximumQueueing != nil, machine.pointee.status == .running, queue.payload(place).pointee.isUrgent
+    {
+      machine.pointee.insertAheadOfBacklog(arrival)
+    } else {
+      machine.pointee.inbox.append(arrival)
+    }
+    if !machine.pointee.isTurnScheduled { serve(slot) }
+  }
+
+  /// Gives what arrived to whatever runs on the machine.
+  @inline(__always)
+  mutating func takeIn(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
+    if isTracing { return deliverTraced(place, slot, waited: waited, at: local) }
+    deliver(place, slot, waited: waited, at: local)
+  }
+
+  @inline(__always)
+  mutating func deliver(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
+    let process = machines[slot].process
+    switch queue.take(place) {
+    case .deliver(let envelope, _, _): process.take(envelope, at: local)
+    case .request(let request, _, let from, _, _):
+      let address = ClientAddress(UInt64(from))
+      if let limit = setup.server.maximumQueueing {
+        var delay = waited
+        let backlog = machines[slot].card.replyBytes
+        if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(cardTime(slot, bytes: backlog)) }
+        if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
+      }
+      process.take(request, from: address, at: local)
+    case .order(let request, _, _, _): process.take(request, from: Simulation.moverAddress, at: local)
+    case .reply, .answer, .mover, .depart, .tcp, .cpu, .timer, .disk, .clients: break
+    }
+  }
+
+  // MARK: Disks
+
+  /// Gives a server's writes and snapshots to its disk, from `time` on.
+  @inline(__always)
+  mutating func persist(_ slot: Int, at time: Instant) {
+    let effects = machines[slot].process.effectsPointer
+    if !effects.pointee.writes.isEmpty || !effects.pointee.frozen.isEmpty || !effects.pointee.snapshots.isEmpty {
+      submitWrites(slot)
+    }
+    if machines[slot].disk.hasWork { startDisk(slot, at: time) }
+  }
+
+  mutating func submitWrites(_ slot: Int) {
+    let machine = machines + slot
+    if machine.pointee.process.isFleet { return }
+    for place in machine.pointee.process.server.effects.writes.indices {
+      machine.pointee.disk.submit(.write(machine.pointee.process.server.effects.writes[place]))
+    }
+    for place in machine.pointee.process.server.effects.frozen.indices {
+      if let model = groups[machine.pointee.group.slot].snapshots {
+        let save = machine.pointee.process.server.effects.frozen[place].modelled(by: model)
+        machine.pointee.disk.writeInBackground(save, until: now + machine.pointee.times.disk(bytes: save.content.count))
+        continue
+      }
+      // Here it takes no time: the model charges for what is written.
+      guard let save = try? machine.pointee.process.server.effects.frozen[place].encoded() else {
+        machine.pointee.process.server.snapshotGivenUp()
+        continue
+      }
+      machine.pointee.disk.submit(.snapshot(save))
+    }
+    for place in machine.pointee.process.server.effects.snapshots.indices {
+      machine.pointee.disk.submit(.snapshot(machine.pointee.process.server.effects.snapshots[place]))
+    }
+  }
+
+  /// Starts a durable write when the disk is idle and something waits.
+  mutating func startDisk(_ slot: Int, at time: Instant) {
+    let machine = machines + slot
+    guard machine.pointee.disk.hasWork, machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled,
+      !machine.pointee.disk.hasFailed
+    else { return }
+    if machine.pointee.disk.crashPoint == .beforeWrite {
+      machine.pointee.isDoomed = true
+      return
+    }
+    let span = machine.pointee.disk.start(machine.pointee.times, at: time)
+    if isTracing { traceSyncStart(slot, at: time) }
+    if span == .zero && time <= now {
+      endDurableWrite(slot)
+      // A snapshot may take several.
+      if machine.pointee.disk.hasWork { startDisk(slot, at: time) }
+    } else {
+      queue.schedule(at: time + span, .disk(slot, incarnation: machine.pointee.incarnation))
+    }
+  }
+
+  /// A durable write has ended.
+  mutating func completeDisk(_ slot: Int) {
+    endDurableWrite(slot)
+    startDisk(slot, at: now)
+    if crashIfDoomed(slot) { return }
+    if !machines[slot].isTurnScheduled { serve(slot) }
+  }
+
+  @inline(__always)
+  private mutating func endDurableWrite(_ slot: Int) {
+    let machine = machines + slot
+    if isTracing { traceSyncEnd(slot) }
+    if machine.pointee.disk.isArmed { return endArmedWrite(slot) }
+    machine.pointee.disk.complete(&machine.pointee.durable, &machine.pointee.saved)
+    if machine.pointee.disk.contents.gap != nil { reportGap(slot) }
+  }
+
+  // MARK: Clients
+
+  /// Sends what clients want to send, notes what ended, and sets their timer. Their machines take no time.
+  mutating func drainClients(_ slot: Int) {
+    if !clients[slot].sends.isEmpty { sendRequests(slot) }
+    if !clients[slot].commands.isEmpty { observations.commands.takeAll(from: &clients[slot].commands) }
+    if !clients[slot].records.isEmpty {
+      if isTracing { traceOperations(of: slot) }
+      observations.records.takeAll(from: &clients[slot].records)
+    }
+    let deadline = clients[slot].nextDeadline
+    guard deadline < clientArmed[slot] else { return }
+    let time = max(deadline, now + .nanoseconds(1))
+    guard time < clientArmed[slot] else { return }
+    clientArmed[slot] = time
+    queue.schedule(at: time, .clients(slot))
+  }
+
+  private mutating func sendRequests(_ slot: Int) {
+    clients[slot].sends.turnRound()
+    while let send = clients[slot].sends.popLast() {
+      let server = send.to
+      let request = (consume send).request
+      guard exists(server) else { continue }
+      let bytes = MessageSizes.bytes(request)
+      let message = SimulatedEvent.request(
+        consume request, to: server, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
+        incarnation: machines[server.slot].incarnation)
+      if isTracing { traceRequest(message, from: slot, bytes) }
+      transmit(message, from: clientEndpoints[slot], to: machines[server.slot].endpoint, bytes, at: now)
+    }
+  }
+}

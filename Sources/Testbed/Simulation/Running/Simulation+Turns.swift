@@ -1,0 +1,178 @@
+import DequeModule
+import Raft
+import RaftNetworkModel
+import RaftReplica
+
+/// What a machine's CPU does.
+///
+/// A server works in turns, like an event loop on real sockets: it takes in what has arrived (up to a bound), ends the
+/// turn, and sends what follows. A turn begins when the CPU is free and something waits; taking in its inputs takes
+/// their service times; at that moment the server sees them all. What it executed and what it sends then occupies the
+/// CPU, each message leaving when the CPU is done with it. What arrives meanwhile waits for the next turn. So an idle
+/// server reacts to each message by itself, and a busy one batches. With service times of zero nothing waits.
+extension Simulation {
+  /// Lets a machine begin its next turn; carried out at once when that takes no time.
+  mutating func serve(_ slot: Int) {
+    let machine = machines + slot
+    while machine.pointee.status == .running, !machine.pointee.isTurnScheduled {
+      let size = min(machine.pointee.inbox.count, Simulation.batchLimit)
+      var service: Int64 = 0
+      if !machine.pointee.times.hasInstantCPU {
+        service = machine.pointee.times.perTurn
+        for place in 0..<size { service += machine.pointee.times.cpu(bytes: Int(machine.pointee.inbox[place].bytes)) }
+      }
+      let span = TimeSpan(nanoseconds: service)
+      let end = max(now, machine.pointee.cpuFree) + span
+      machine.pointee.turnSize = size
+      machine.pointee.cpuFree = end
+      machine.pointee.counters.cpuBusy = machine.pointee.counters.cpuBusy + span
+      if end > now {
+        machine.pointee.isTurnScheduled = true
+        machine.pointee.turnEnd = end
+        queue.schedule(at: end, .cpu(slot, incarnation: machine.pointee.incarnation))
+        return
+      }
+      takeTurn(slot)
+      if !machine.pointee.hasWork { return }
+    }
+  }
+
+  /// The CPU has taken in what the turn began with.
+  mutating func endScheduledTurn(_ slot: Int) {
+    machines[slot].isTurnScheduled = false
+    takeTurn(slot)
+    if machines[slot].hasWork { serve(slot) }
+  }
+
+  private mutating func takeTurn(_ slot: Int) {
+    let machine = machines + slot
+    let local = machine.pointee.clock.local(now)
+    if machine.pointee.hasDiskNews, !tellDiskNews(slot) { return }
+    var left = machine.pointee.turnSize
+    machine.pointee.turnSize = 0
+    while left > 0, let arrival = machine.pointee.inbox.popFirst() {
+      left -= 1
+      takeIn(Int(arrival.place), slot, waited: now - max(arrival.since, machine.pointee.resumedAt), at: local)
+    }
+    endTurn(slot)
+  }
+
+  /// Tells a server what its disk did since its last turn; false when the machine crashed over it.
+  private mutating func tellDiskNews(_ slot: Int) -> Bool {
+    let machine = machines + slot
+    let local = machine.pointee.clock.local(now)
+    if machine.pointee.durable > machine.pointee.reported {
+      machine.pointee.reported = machine.pointee.durable
+      machine.pointee.process.server.writesCompleted(through: machine.pointee.durable, at: local)
+    }
+    if machine.pointee.disk.files != nil { tellRoom(slot) }
+    if !machine.pointee.saved.isEmpty {
+      let saved = machine.pointee.saved
+      machine.pointee.saved.removeAll()
+      for save in saved { machine.pointee.process.server.snapshotSaved(save, at: local) }
+    }
+    if machine.pointee.hasWriteFailure {
+      machine.pointee.hasWriteFailure = false
+      machine.pointee.process.server.writeFailed(at: local)
+    } else if machine.pointee.disk.crashPoint == .beforeMessages {
+      crashBeforeMessages(slot)
+      return false
+    }
+    return true
+  }
+
+  /// Ends a server's turn: fires a deadline that has come, carries out what the server wants at the times that the
+  /// resources allow, and sets the timer.
+  mutating func endTurn(_ slot: Int) {
+    let machine = machines + slot
+    let local = machine.pointee.clock.local(now)
+    if machine.pointee.process.deadline <= local {
+      if isTracing { traceTimeout(slot) }
+      machine.pointee.process.advance(to: local)
+    }
+    machine.pointee.process.endTurn(at: local)
+    emit(slot)
+    if crashIfDoomed(slot) { return }
+    // A disk that takes no time completes within the turn, and what follows from that belongs to it.
+    while machine.pointee.hasDiskNews, !machine.pointee.isTurnScheduled, machine.pointee.status == .running,
+      machine.pointee.cpuFree <= now
+    {
+      guard tellDiskNews(slot) else { return }
+      machine.pointee.process.server.endTurn(at: local)
+      emit(slot)
+      if crashIfDoomed(slot) { return }
+    }
+    if machine.pointee.hasDiskNews, !machine.pointee.isTurnScheduled { serve(slot) }
+    noteState(of: slot)
+    armTimer(slot)
+  }
+
+  /// Carries out what a server wants. Messages are taken from the end of a list that was turned round: so they are moved, and
+  /// not copied.
+  private mutating func emit(_ slot: Int) {
+    let machine = machines + slot
+    observe(slot)
+    if isTracing { traceTurn(slot) }
+    let began = max(now, machine.pointee.cpuFree)
+    var ready = began
+    if machine.pointee.process.effects.operations > 0 {
+      let count = machine.pointee.process.effects.operations + machine.pointee.process.effects.additionalKeys
+      let cost = machine.pointee.times.perOperation * Int64(count)
+      ready = ready + TimeSpan(nanoseconds: cost)
+    }
+    persist(slot, at: ready)
+    let effects = machine.pointee.process.effectsPointer
+    effects.pointee.messages.turnRound()
+    while let envelope = effects.pointee.messages.popLast() {
+      guard exists(envelope.receiver) else { continue }
+      let target = envelope.receiver.slot
+      let bytes = MessageSizes.bytes(envelope)
+      ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
+      let message = SimulatedEvent.deliver(
+        consume envelope, bytes: UInt32(truncatingIfNeeded: bytes), incarnation: machines[target].incarnation)
+      send(message, slot, to: machines[target].endpoint, bytes, ready: ready)
+    }
+    effects.pointee.replies.turnRound()
+    while let addressed = effects.pointee.replies.popLast() {
+      let bytes = MessageSizes.bytes(addressed)
+      ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
+      let address = addressed.to
+      let reply = (consume addressed).reply
+      if address == Simulation.moverAddress {
+        sendToMover(consume reply, slot, bytes, ready: ready)
+        continue
+      }
+      let target = UInt32(truncatingIfNeeded: address.rawValue)
+      let message = SimulatedEvent.reply(consume reply, from: machine.pointee.id, to: target)
+      send(message, slot, to: clientEndpoints[Int(target)], bytes, ready: ready)
+    }
+    machine.pointee.counters.cpuBusy = machine.pointee.counters.cpuBusy + (ready - began)
+    machine.pointee.cpuFree = ready
+    effects.pointee.removeAll()
+  }
+
+  // MARK: Timers
+
+  /// Keeps one timer event in the queue for each machine; a deadline that moves away re-arms when the event fires.
+  mutating func armTimer(_ slot: Int) {
+    let deadline = machines[slot].clock.virtual(machines[slot].process.deadline)
+    guard deadline < machines[slot].timerArmed else { return }
+    let time = max(deadline, now + .nanoseconds(1))
+    guard time < machines[slot].timerArmed else { return }
+    machines[slot].timerArmed = time
+    queue.schedule(at: time, .timer(slot, incarnation: machines[slot].incarnation))
+  }
+
+  mutating func onTimer(_ slot: Int) {
+    guard machines[slot].timerArmed == now else { return }
+    machines[slot].timerArmed = .distantFuture
+    if now >= groups[machines[slot].group.slot].commits.nextSample { sampleCommitIndex(of: machines[slot].group) }
+    guard machines[slot].status == .running else { return }
+    if machines[slot].process.deadline > machines[slot].clock.local(now) {
+      armTimer(slot)
+    } else if !machines[slot].isTurnScheduled {
+      // A turn that is under way ends with the deadline, and sets the timer.
+      serve(slot)
+    }
+  }
+}

@@ -1,0 +1,475 @@
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+import RaftStorage
+import RaftVerification
+import RaftWorkload
+
+/// How a simulation is set up: who is where at the start.
+package struct SimulationSetup: Sendable {
+  /// A node of the first group.
+  package struct Node: Sendable {
+    /// Where it is.
+    package var site: SiteID
+    /// Its machine.
+    package var machine: MachineModel
+    /// Makes a node.
+    package init(site: SiteID, machine: MachineModel) {
+      self.site = site
+      self.machine = machine
+    }
+  }
+
+  /// The links between sites.
+  package var links: LinkTable
+  /// The congestion control of the TCP connections on ordered links. With nil there are none, and each message crosses its link
+  /// independently (``RaftNetworkModel/Network/transmit(from:to:bytes:at:)``): for the fuzzer, which needs schedules, not timings.
+  package var congestion: CongestionControl?
+  /// The nodes of the first group; a node's number is its place in the list. Further groups are added later.
+  package var nodes: [Node]
+  /// The first configuration of the first group.
+  package var configuration: Configuration
+  /// The settings of every node's consensus.
+  package var raft: Settings
+  /// The settings of every server.
+  package var server: ServerSettings
+  /// The keys that exist before the first command, by the number of the group that has them. With `modelsSnapshots` the first
+  /// members start from a snapshot of them, which every other node has to fetch; without, all nodes have them for free.
+  package var prepared: [PreparedKeys] = []
+  /// What all random draws derive from.
+  package var seed: UInt64
+  /// Whether each step's node is checked against its own invariants and those of the group.
+  package var checksEveryStep: Bool
+  /// How the members' real logs use their disks, which are of files then; nil for disks that keep records.
+  package var storage: StorageSettings?
+  /// How these logs treat their files wrongly: for showing that checkers find it, and nothing else.
+  package var storageDefect: StorageDefect?
+  /// Whether snapshots have the size of a real node's and are not encoded, see ``RaftReplica/SnapshotModel``: for runs that
+  /// measure. The fuzzer encodes them, since it tests the encoding and damages it. Not together with `storage`.
+  package var modelsSnapshots = false
+  /// How many pending events there is room for at first.
+  package var expectedEvents = 4_096
+
+  #if Mutants
+    /// The known-bad variant that every server plays; none but under the fuzzer.
+    package var mutant: Mutant?
+  #endif
+
+  /// Makes a setup.
+  package init(
+    links: LinkTable, nodes: [Node], configuration: Configuration, raft: Settings, server: ServerSettings,
+    seed: UInt64, checksEveryStep: Bool = false
+  ) {
+    self.links = links
+    self.nodes = nodes
+    self.configuration = configuration
+    self.raft = raft
+    self.server = server
+    self.seed = seed
+    self.checksEveryStep = checksEveryStep
+  }
+}
+
+/// What is to happen at an instant.
+enum SimulatedEvent: Sendable {
+  case deliver(Envelope, bytes: UInt32, incarnation: UInt32)
+  case request(ClientRequest, to: NodeID, from: UInt32, bytes: UInt32, incarnation: UInt32)
+  case reply(ClientReply, from: NodeID, to: UInt32)
+  indirect case order(ShardRequest, to: NodeID, bytes: UInt32, incarnation: UInt32)
+  indirect case answer(ClientReply, from: NodeID)
+  case mover(RoutingVersion)
+  case depart(Int, incarnation: UInt32)
+  case tcp(TCPNetwork.Timer)
+  case cpu(Int, incarnation: UInt32)
+  case timer(Int, incarnation: UInt32)
+  case disk(Int, incarnation: UInt32)
+  case clients(Int)
+
+  /// What reaches a machine and waits for its CPU.
+  struct Arrival {
+    /// Who sent it.
+    enum Sender {
+      case node(NodeID)
+      case clients(Int)
+      case mover
+    }
+
+    var sender: Sender
+    var receiver: NodeID
+    var bytes: UInt32
+    /// The receiver's incarnation when it was sent.
+    var incarnation: UInt32
+  }
+
+  /// The client that the event brings a reply, and the place of its site's clients.
+  @inline(__always)
+  var answered: (site: Int, client: ClientID)? {
+    if case .reply(let reply, _, let to) = self { (Int(to), reply.client) } else { nil }
+  }
+
+  /// What arrives with the event, without a copy of it; nil for whatever waits for no CPU.
+  @inline(__always)
+  var arrival: Arrival? {
+    switch self {
+    case .deliver(let envelope, let bytes, let incarnation):
+      Arrival(sender: .node(envelope.sender), receiver: envelope.receiver, bytes: bytes, incarnation: incarnation)
+    case .request(_, let to, let from, let bytes, let incarnation):
+      Arrival(sender: .clients(Int(from)), receiver: to, bytes: bytes, incarnation: incarnation)
+    case .order(_, let to, let bytes, let incarnation):
+      Arrival(sender: .mover, receiver: to, bytes: bytes, incarnation: incarnation)
+    case .reply, .answer, .mover, .depart, .tcp, .cpu, .timer, .disk, .clients: nil
+    }
+  }
+}
+
+/// The virtual host of servers: one thread, virtual time in nanoseconds, a run that is a function of setup and seed.
+///
+/// Every message waits for its receiver's CPU, is processed when the CPU is done with it, and what the server then
+/// sends takes CPU time, then the sender's network card, its TCP connection and the link. While a CPU is busy what arrives
+/// queues, and up to ``batchLimit`` items of the queue are one turn of the server, as in a real event loop: that is
+/// how batches grow under load. A resource whose service time is zero takes no time at all.
+package struct Simulation: ~Copyable {
+  /// The most messages that one turn of a server takes from its queue.
+  package static let batchLimit = 64
+  /// The most messages that wait for a machine's CPU; further ones are lost.
+  package static let inboxLimit = 1 << 17
+
+  /// The present.
+  package internal(set) var now = Instant.zero
+  /// What was seen since the owner last took it.
+  package var observations = Observations()
+  /// How many events have taken place.
+  package internal(set) var eventCount: UInt64 = 0
+  /// A hash over the order and kind of all events: equal for equal runs.
+  package internal(set) var fingerprint: UInt64 = 0
+  /// The first violation of an invariant that was seen; nothing takes place from then on, while time passes.
+  package internal(set) var violation: InvariantBreach?
+  /// The network between all endpoints.
+  package internal(set) var network: Network
+  /// The connections over it, unless the setup has no congestion control.
+  var tcp: TCPNetwork
+  let usesTCP: Bool
+  let setup: SimulationSetup
+  var machines: UnsafeMutablePointer<Machine>
+  /// How many bytes machines have sent, or are about to, by the ordered pair of their sites.
+  var transferred: ContiguousArray<Int>
+  var zoneTraffic = ZoneTraffic()
+  /// How many machines there are, those that are down included.
+  package internal(set) var machineCount = 0
+  /// How many machines of the fleet there ever were at a time; they stand behind ``firstFleetNode``.
+  var fleetCount = 0
+  private var machineCapacity: Int
+  /// Whether a violation was seen.
+  var isHalted = false
+  var checkers: [Invariants] = []
+  /// The configuration in force at each node when it was checked last.
+  var checkedConfigurations: [Configuration] = []
+  /// What the nodes of earlier incarnations counted.
+  var retiredCounters = NodeCounters()
+  var retiredSecretaries = SecretaryCounters()
+  var retiredObservers = ObserverCounters()
+  var queue: EventQueue<SimulatedEvent>
+  var clients: [SiteClients] = []
+  var clientEndpoints: [EndpointID] = []
+  var clientArmed: [Instant] = []
+  var random: RandomSource
+  /// The groups that there ever were, by number.
+  var groups: ContiguousArray<Group> = [Group()]
+  /// Which group has which keys, as clients are told.
+  package internal(set) var router = KeyRouter()
+  /// The keys that are being moved between groups.
+  var move: KeyMove?
+  /// Where movers have been on the network, once at each site.
+  var moverEndpoints: ContiguousArray<EndpointID> = []
+  /// How often faults of disks had an effect.
+  package internal(set) var diskFaultCounts = DiskFaultCounts()
+  /// What the logs on disks of files went through.
+  package internal(set) var storageCounts = StorageCounts()
+  /// How hosts treat disks of records wrongly: for showing that checkers find it, and nothing else.
+  package var diskDefect: DiskDefect?
+  /// Whether any partition is in force: otherwise what arrives need not ask.
+  var isPartitioned = false
+  /// Where a replay records what happens; nil in all other runs.
+  package var trace: SimulationTrace?
+  /// Whether messages and turns are traced at present. Hot paths test this flag, which involves no ARC.
+  package internal(set) var isTracing = false
+
+  /// Sets up machines that have never run.
+  ///
+  /// Throws ``RaftNetworkModel/NetworkError`` when the links are impossible and ``Server/ServerRefusal`` when a node is, and
+  /// ``Storage/StorageError`` when settings of storage are.
+  package static func make(_ setup: SimulationSetup) throws -> Simulation {
+    var simulation = Simulation(setup, try Network(setup.links, seed: setup.seed))
+    for node in setup.nodes { _ = try simulation.addMachine(node, configuration: setup.configuration) }
+    return simulation
+  }
+
+  private init(_ setup: SimulationSetup, _ network: Network) {
+    self.setup = setup
+    self.network = network
+    tcp = TCPNetwork(setup.congestion ?? CongestionControl.none, siteCount: network.siteCount)
+    usesTCP = setup.congestion != nil
+    transferred = ContiguousArray(repeating: 0, count: network.siteCount * network.siteCount)
+    random = RandomSource(seed: setup.seed, stream: 0x5117)
+    queue = EventQueue(capacity: setup.expectedEvents)
+    machineCapacity = max(8, setup.nodes.count)
+    machines = .allocate(capacity: machineCapacity)
+  }
+
+  deinit {
+    let fleet = machines + Simulation.firstFleetNode.slot
+    for slot in 0..<machineCount { machines[slot].process.deallocate() }
+    for place in 0..<fleetCount { fleet[place].process.deallocate() }
+    machines.deinitialize(count: machineCount)
+    if fleetCount > 0 { fleet.deinitialize(count: fleetCount) }
+    machines.deallocate()
+  }
+
+  /// Makes room for a fleet behind the members: untouched memory costs nothing.
+  mutating func reserveFleet() {
+    let needed = Simulation.firstFleetNode.slot + Simulation.fleetCapacity
+    if machineCapacity < needed { moveMachines(toCapacity: needed) }
+  }
+
+  private mutating func moveMachines(toCapacity capacity: Int) {
+    machineCapacity = capacity
+    let larger = UnsafeMutablePointer<Machine>.allocate(capacity: machineCapacity)
+    larger.moveInitialize(from: machines, count: machineCount)
+    machines.deallocate()
+    machines = larger
+  }
+
+  // MARK: Setting up
+
+  /// Adds a machine with an empty disk to a group; it serves once the group's leader adds it to the configuration.
+  package mutating func addMachine(
+    _ node: SimulationSetup.Node, configuration: Configuration? = nil, to group: GroupID = .first
+  ) throws -> NodeID {
+    precondition(machineCount < Simulation.firstFleetNode.slot, "there are too many machines")
+    if machineCount == machineCapacity { moveMachines(toCapacity: machineCapacity * 2) }
+    let slot = machineCount
+    let id = NodeID(UInt32(slot))
+    let endpoint = try network.addEndpoint(at: node.site)
+    let bootstrap = configuration ?? Configuration(voters: [])
+    if setup.modelsSnapshots, groups[group.slot].snapshots == nil { groups[group.slot].snapshots = SnapshotModel() }
+    let initial = configuration.flatMap { initialSnapshot(of: group, $0) }
+    var state = DurableState(bootstrap: bootstrap)
+    if let initial { state.snapshot = initial.description }
+    let server = try makeServer(id, of: group, state, snapshot: initial?.content, incarnation: 1, now: now)
+    // Storages are numbered as they are set up, so that no two have one number.
+    let identity = StorageIdentity(cluster: ClusterID(high: 0, low: 0), node: id, incarnation: UInt64(slot) + 1)
+    let files = try setup.storage.map {
+      try FileDisk(identity, bootstrap: bootstrap, settings: $0, defect: setup.storageDefect)
+    }
+    (machines + slot).initialize(
+      to: Machine(
+        identity: identity, group: group, site: node.site, endpoint: endpoint, model: node.machine,
+        process: .member(server), bootstrap: bootstrap, files: files))
+    if let initial { machines[slot].disk.contents.store(.snapshot(initial)) }
+    machineCount += 1
+    groups[group.slot].members.append(id)
+    for place in clients.indices { clients[place].setSite(of: id, to: node.site) }
+    checkers.append(Invariants())
+    checkedConfigurations.append(server.node.configuration)
+    armTimer(slot)
+    if fleetCount > 0 { placeMembers() }
+    refreshFleet()
+    return id
+  }
+
+  func makeServer(
+    _ id: NodeID, of group: GroupID, _ state: DurableState, snapshot: SnapshotBytes?, incarnation: UInt32, now: Instant
+  ) throws(ServerRefusal) -> Server {
+    var server = try Server(
+      id: id, state: state, snapshot: snapshot, raft: setup.raft, settings: serverSettings(of: group),
+      random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | UInt64(incarnation)),
+      incarnation: UInt64(incarnation), now: now)
+    #if Mutants
+      if let mutant = setup.mutant { server.play(mutant) }
+    #endif
+    return server
+  }
+
+  /// Adds the clients of a site, which begin at once.
+  ///
+  /// Throws ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
+  package mutating func addClients(_ siteClients: SiteClients) throws {
+    let endpoint = try network.addEndpoint(at: siteClients.site)
+    clientEndpoints.append(endpoint)
+    tcp.addClients(endpoint)
+    clients.append(siteClients)
+    clientArmed.append(.distantFuture)
+    let slot = clients.count - 1
+    introduceGroups(toClients: slot)
+    // What begins at once is to know the observers, too.
+    refreshFleet()
+    clients[slot].start(at: now)
+    drainClients(slot)
+  }
+
+  // MARK: Running
+
+  /// Runs to `end`; everything that is due by then has taken place, up to the first ``violation``.
+  package mutating func run(until end: Instant) { _ = run(until: end, orCommands: .max) }
+
+  /// The same, but it stops when ``observations`` has so many commands; whether it has come to the end.
+  package mutating func run(until end: Instant, orCommands limit: Int) -> Bool {
+    while !isHalted, let (time, slot) = queue.next(notAfter: end) {
+      now = time
+      eventCount &+= 1
+      if let upcoming = queue.upcoming { prefetch(for: upcoming) }
+      happen(slot)
+      if observations.commands.count >= limit { return false }
+    }
+    now = max(now, end)
+    return true
+  }
+
+  /// Lets the next event take place if it is due at `end` or before; otherwise time passes to `end`. Whether there was
+  /// one.
+  package mutating func step(until end: Instant) -> Bool {
+    if !isHalted, let (time, slot) = queue.next(notAfter: end) {
+      now = time
+      eventCount &+= 1
+      happen(slot)
+      return true
+    }
+    now = max(now, end)
+    return false
+  }
+
+  /// Stops clients from beginning anything new; what is under way ends.
+  package mutating func stopClients() {
+    for slot in clients.indices {
+      clients[slot].stop(at: now)
+      drainClients(slot)
+    }
+  }
+
+  /// Ends all clients at once: what is under way ends without an answer.
+  package mutating func abandonClients() {
+    for slot in clients.indices {
+      clients[slot].abandon(at: now)
+      drainClients(slot)
+    }
+  }
+
+  /// Whether no client waits for anything.
+  package var clientsAreDrained: Bool {
+    for slot in clients.indices where !clients[slot].isDrained { return false }
+    return true
+  }
+
+  @inline(__always)
+  private mutating func prefetch(for place: Int) {
+    guard let (site, client) = queue.payload(place).pointee.answered else { return }
+    clients[site].prefetch(client)
+  }
+
+  /// Lets the event with a place in the queue's slab take place. What arrives at a machine stays there until its CPU takes
+  /// it in.
+  @inline(__always)
+  private mutating func happen(_ place: Int) {
+    if let arrival = queue.payload(place).pointee.arrival { return reach(arrival, place) }
+    switch queue.take(place) {
+    case .deliver, .request, .order: break
+    case .reply(let reply, let from, let to):
+      let slot = Int(to)
+      note(3, slot)
+      let isLost = isCut(machines[from.slot].endpoint, clientEndpoints[slot])
+      if isTracing { traceArrival(place, loss: isLost ? .partition : nil) }
+      guard !isLost else { return }
+      clients[slot].receive(reply, from: from, at: now)
+      drainClients(slot)
+    case .answer(let reply, let from):
+      note(10, from.slot)
+      takeAnswer(reply, from: from)
+    case .mover(let version):
+      note(11, 0)
+      advanceMover(version)
+    case .depart(let slot, let incarnation):
+      note(8, slot)
+      if machines[slot].incarnation == incarnation { depart(slot) }
+    case .tcp(let timer):
+      note(12, 0)
+      tcp.fire(timer, at: now, over: &network)
+      executeTCPActions()
+    case .cpu(let slot, let incarnation):
+      note(4, slot)
+      // One that stood still ends its turn later.
+      guard machines[slot].incarnation == incarnation, machines[slot].status == .running,
+        machines[slot].isTurnScheduled, machines[slot].turnEnd == now
+      else { return }
+      endScheduledTurn(slot)
+    case .timer(let slot, let incarnation):
+      note(5, slot)
+      if machines[slot].incarnation == incarnation { onTimer(slot) }
+    case .disk(let slot, let incarnation):
+      note(6, slot)
+      // Nobody reads the disk of a machine that failed, so that nothing more need happen to it.
+      guard machines[slot].incarnation == incarnation, machines[slot].isUp else { return }
+      completeDisk(slot)
+    case .clients(let slot):
+      note(7, slot)
+      guard clientArmed[slot] == now else { return }
+      clientArmed[slot] = .distantFuture
+      clients[slot].advance(to: now)
+      drainClients(slot)
+    }
+  }
+
+  /// Something reaches a machine, unless the machine is another one by now or the way to it is cut.
+  @inline(__always)
+  private mutating func reach(_ arrival: SimulatedEvent.Arrival, _ place: Int) {
+    let slot = arrival.receiver.slot
+    let from: EndpointID?
+    switch arrival.sender {
+    case .node(let sender):
+      note(1, slot)
+      from = machines[sender.slot].endpoint
+    case .clients(let sender):
+      note(2, slot)
+      from = clientEndpoints[sender]
+    case .mover:
+      note(9, slot)
+      from = move?.endpoint
+    }
+    guard let from, machines[slot].incarnation == arrival.incarnation, machines[slot].isUp,
+      !isCut(from, machines[slot].endpoint)
+    else {
+      if isTracing {
+        let isSameProcess = machines[slot].incarnation == arrival.incarnation && machines[slot].isUp
+        traceArrival(place, loss: isSameProcess ? .partition : .receiverDown)
+      }
+      _ = queue.take(place)
+      return
+    }
+    if isTracing { traceArrival(place) }
+    arrive(place, arrival.bytes, at: slot)
+  }
+
+  /// Whether what is in flight between two endpoints is lost to a partition.
+  @inline(__always)
+  func isCut(_ from: EndpointID, _ to: EndpointID) -> Bool {
+    isPartitioned && network.isBlocked(from: from, to: to)
+  }
+
+  /// Mixes what a server knows into the fingerprint.
+  @inline(__always)
+  mutating func noteState(of slot: Int) {
+    let node = machines + slot
+    if node.pointee.process.isFleet { return }
+    note(
+      node.pointee.process.server.node.term.rawValue << 8,
+      slot ^ Int(node.pointee.process.server.node.commitIndex.rawValue) << 16)
+  }
+
+  @inline(__always)
+  private mutating func note(_ kind: UInt64, _ slot: Int) {
+    let value = UInt64(bitPattern: now.nanoseconds) &* 31 &+ kind &* 0x9E37_79B9_7F4A_7C15 &+ UInt64(slot)
+    fingerprint = (fingerprint ^ value) &* 0xBF58_476D_1CE4_E5B9
+    fingerprint ^= fingerprint >> 29
+  }
+}

@@ -1,0 +1,39 @@
+import Raft
+import RaftKeyValue
+import RaftReplica
+import RaftStorage
+
+extension SimulationSetup {
+  /// Gives all groups that there are at the start, `groups` of them, their share of the keys.
+  package mutating func prepare(_ keys: PreparedKeys, groups: Int) {
+    let ids = (0..<groups).map { GroupID(UInt16($0)) }
+    guard ids.count > 1 else {
+      prepared = [keys]
+      return
+    }
+    let router = KeyRouter(groups: ids)
+    prepared = ids.map { keys.share(of: $0, by: router) }
+  }
+}
+
+extension Simulation {
+  /// The settings of a group's servers. A group that is added later begins without keys: they are moved to it.
+  func serverSettings(of group: GroupID) -> ServerSettings {
+    var settings = setup.server
+    settings.prepared = setup.prepared.indices.contains(group.slot) ? setup.prepared[group.slot] : nil
+    settings.snapshotModel = groups[group.slot].snapshots
+    return settings
+  }
+
+  /// The snapshot of the prepared keys that a group's first members start from. It takes index 1, so that no log goes back to
+  /// the beginning and no other node can get the keys by replaying one.
+  func initialSnapshot(of group: GroupID, _ configuration: Configuration) -> SnapshotSave? {
+    let settings = serverSettings(of: group)
+    guard let model = settings.snapshotModel, let keys = settings.prepared else { return nil }
+    let last = LogPosition(index: LogIndex(1), term: .zero)
+    let store = Store(limits: settings.limits, prepared: keys, machine: settings.machine)
+    return SnapshotSave(
+      description: SnapshotDescription(last: last, configuration: configuration),
+      content: model.snapshot(of: store, at: last.index), replacesLog: false)
+  }
+}

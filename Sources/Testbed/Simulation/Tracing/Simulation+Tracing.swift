@@ -1,0 +1,203 @@
+import Raft
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+import RaftWorkload
+
+/// Fills the ``trace``. The hot paths call these only while ``isTracing``; none of them changes the simulation.
+extension Simulation {
+  /// Starts or ends a span of the trace; either discards the span before.
+  package mutating func setTracing(_ isOn: Bool) {
+    guard let trace, isOn != isTracing else { return }
+    isTracing = isOn
+    trace.reset(at: now)
+    guard isOn else { return }
+    for slot in Array(0..<machineCount) + fleet.map(\.slot) {
+      trace.nodes[slot] = SimulationTrace.NodeState(log: logState(slot))
+    }
+  }
+
+  private func logState(_ slot: Int) -> SimulationTrace.LogState {
+    switch machines[slot].process {
+    case .member(let server):
+      return server.pointee.withNode { node in
+        SimulationTrace.LogState(
+          term: node.pointee.term, last: node.pointee.lastPosition.index, durable: node.pointee.durableIndex,
+          commit: node.pointee.commitIndex, applied: node.pointee.appliedIndex)
+      }
+    case .secretary(let server): return SimulationTrace.LogState(commit: server.pointee.node.held.committed)
+    case .observer(let server):
+      let applied = server.pointee.applied.index
+      return SimulationTrace.LogState(last: applied, durable: applied, commit: applied, applied: applied)
+    }
+  }
+
+  // MARK: Turns
+
+  /// Delivers a message like `deliver`, and records what it changed.
+  @inline(never)
+  mutating func deliverTraced(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
+    guard let trace, let id = trace.inFlight.removeValue(forKey: place), trace.messages[id].receivedIn == nil,
+      trace.nodes[slot]?.inputs.contains(id) != true
+    else { return deliver(place, slot, waited: waited, at: local) }
+    let (outputs, replies) = (pendingOutputs(slot), machines[slot].process.effects.replies.count)
+    trace.messages[id].before = logState(slot)
+    deliver(place, slot, waited: waited, at: local)
+    trace.messages[id].after = logState(slot)
+    trace.messages[id].hadEffect = pendingOutputs(slot) > outputs
+    trace.nodes[slot, default: .init()].inputs.append(id)
+    guard trace.messages[id].kind == .request else { return }
+    if machines[slot].process.effects.replies.count > replies {
+      trace.nodes[slot]?.answered[replies] = id
+    } else {
+      trace.nodes[slot]?.requests.append(id)
+    }
+  }
+
+  private func pendingOutputs(_ slot: Int) -> Int {
+    guard case .member(let server) = machines[slot].process else { return 0 }
+    return server.pointee.withNode { $0.pointee.effects.reads.count + $0.pointee.effects.messages.count }
+  }
+
+  @inline(never)
+  func traceTimeout(_ slot: Int) { trace?.nodes[slot, default: .init()].hadTimeout = true }
+
+  /// Records the turn whose effects are about to be executed.
+  @inline(never)
+  func traceTurn(_ slot: Int) {
+    guard let trace else { return }
+    var state = trace.nodes[slot] ?? .init()
+    let (turn, log) = (trace.turns.count, logState(slot))
+    let isSyncReported = machines[slot].reported == machines[slot].durable
+    trace.turns.append(
+      SimulationTrace.Turn(
+        node: machines[slot].id, at: now, previous: state.lastTurn, inputs: state.inputs,
+        sync: isSyncReported ? state.sync.take() : nil, hadTimeout: state.hadTimeout,
+        role: machines[slot].process.isFleet ? nil : machines[slot].process.server.node.role, before: state.log,
+        after: log))
+    for id in state.inputs { trace.messages[id].receivedIn = turn }
+    // A retry that is rejected on receipt overtakes the attempt that waits; all other replies keep the order of requests.
+    for (position, addressed) in machines[slot].process.effects.replies.enumerated() {
+      guard addressed.to != Simulation.moverAddress,
+        trace.records(addressed.reply.client, at: clients[Int(addressed.to.rawValue)].site)
+      else { continue }
+      let waiting = state.requests.firstIndex { id in
+        trace.messages[id].client == addressed.reply.client && trace.messages[id].sequence == addressed.reply.sequence
+      }
+      state.replying.append(state.answered[position] ?? waiting.map { state.requests.remove(at: $0) })
+    }
+    (state.lastTurn, state.log, state.inputs, state.hadTimeout, state.answered) = (turn, log, [], false, [:])
+    trace.nodes[slot] = state
+  }
+
+  @inline(never)
+  func traceSyncStart(_ slot: Int, at time: Instant) { trace?.nodes[slot, default: .init()].syncStart = time }
+
+  @inline(never)
+  func traceSyncEnd(_ slot: Int) {
+    let start = trace?.nodes[slot]?.syncStart ?? .zero
+    trace?.nodes[slot, default: .init()].sync = SimulationTrace.Sync(start: start, end: now)
+  }
+
+  // MARK: Messages
+
+  /// Records what a node hands to its NIC.
+  @inline(never)
+  func traceSend(_ event: SimulatedEvent, _ slot: Int, _ bytes: Int, ready: Instant) {
+    guard let trace else { return }
+    trace.sending = nil
+    func message(to receiver: TracedMessage.Party) -> TracedMessage {
+      TracedMessage(
+        kind: .reply, from: .node(machines[slot].id), to: receiver, group: machines[slot].group, bytes: bytes,
+        sentIn: trace.nodes[slot]?.lastTurn, sent: now, ready: ready)
+    }
+    var traced: TracedMessage
+    switch event {
+    case .deliver(let envelope, _, _):
+      traced = message(to: .node(envelope.receiver))
+      traced.describe(envelope.message)
+    case .reply(let reply, _, let to) where trace.records(reply.client, at: clients[Int(to)].site):
+      traced = message(to: .clients(clients[Int(to)].site))
+      traced.describe(reply)
+      if let request = trace.nodes[slot]?.replying.popFirst() ?? nil {
+        trace.messages[request].reply = trace.messages.count
+      }
+    default: return
+    }
+    trace.sending = trace.messages.count
+    trace.messages.append(traced)
+  }
+
+  /// Records a request that the clients in `slot` hand to the network.
+  @inline(never)
+  func traceRequest(_ event: SimulatedEvent, from slot: Int, _ bytes: Int) {
+    guard let trace else { return }
+    trace.sending = nil
+    guard case .request(let request, let server, _, _, _) = event, trace.records(request.client, at: clients[slot].site)
+    else {
+      return
+    }
+    trace.sending = trace.messages.count
+    trace.messages.append(
+      TracedMessage(
+        kind: .request, from: .clients(clients[slot].site), to: .node(server), group: machines[server.slot].group,
+        bytes: bytes, client: request.client, sequence: request.sequence, isRead: request.operation.isRead, sent: now,
+        ready: now, leaving: now, loss: machines[server.slot].isUp ? nil : .receiverDown))
+  }
+
+  /// Identifies the message being sent while it waits in a NIC queue; -1 if it is not traced.
+  var sendingTag: Int {
+    @inline(never) get { trace.flatMap { trace in trace.sending.map { $0 + trace.discarded } } ?? -1 }
+    @inline(never) nonmutating set {
+      guard let trace else { return }
+      trace.sending = newValue >= trace.discarded ? newValue - trace.discarded : nil
+    }
+  }
+
+  /// Changes the message being sent, if it is traced.
+  @inline(never)
+  func traceSending(_ change: (inout TracedMessage) -> Void) {
+    if let trace, let id = trace.sending { change(&trace.messages[id]) }
+  }
+
+  /// Records that the message being sent enters the network, and takes the next slot of the event queue.
+  @inline(never)
+  func traceTransmission(from: EndpointID, to: EndpointID, at departure: Instant) {
+    guard let trace else { return }
+    // The key mover's orders are not traced, and find the message before them here.
+    if from == move?.endpoint { trace.sending = nil }
+    trace.inFlight[queue.nextSlot] = trace.sending
+    let (source, target) = (network.sites[from.slot], network.sites[to.slot])
+    let delay = network.link(from: source, to: target).delay
+    let isLinkBusy = network.wait(from: source, to: target, at: departure) > .zero
+    let isBlocked = network.isBlocked(from: from, to: to)
+    traceSending { message in
+      (message.left, message.propagation, message.wasQueued) = (departure, delay, isLinkBusy)
+      if isBlocked { message.loss = message.loss ?? .partition }
+    }
+  }
+
+  /// Records that the message in a slot of the event queue reached its receiver, or why it did not.
+  @inline(never)
+  func traceArrival(_ place: Int, loss: TracedMessage.Loss? = nil) {
+    guard let trace, let id = trace.inFlight[place] else { return }
+    if loss == .inboxFull || trace.messages[id].arrived == nil {
+      (trace.messages[id].arrived, trace.messages[id].loss) = (loss == nil ? now : nil, loss)
+    }
+  }
+
+  @inline(never)
+  func traceOperations(of slot: Int) {
+    guard let trace else { return }
+    trace.operations += clients[slot].records.filter { trace.records($0.client, at: $0.site) }
+  }
+
+  // MARK: Rare events, recorded whenever there is a trace
+
+  func traceCrash(of node: NodeID) {
+    guard let trace else { return }
+    trace.crashes.append((node, now))
+    trace.endPause(of: node, at: now)
+    trace.nodes[node.slot] = nil
+  }
+}

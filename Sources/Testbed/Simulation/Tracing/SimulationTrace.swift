@@ -1,0 +1,97 @@
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNetworkModel
+import RaftWorkload
+
+/// What happened in a span of a simulation, in enough detail to follow causes backwards: each message links to the turn that sent
+/// it and the turn that received it. Messages and turns are identified by their indices.
+package final class SimulationTrace {
+  /// How far a node's log is.
+  package struct LogState: Sendable {
+    package var term = Term.zero
+    package var last = LogIndex.zero
+    package var durable = LogIndex.zero
+    package var commit = LogIndex.zero
+    package var applied = LogIndex.zero
+  }
+
+  /// One durable write of a disk.
+  package struct Sync: Sendable {
+    package var start: Instant
+    package var end: Instant
+  }
+
+  /// One turn of a node.
+  package struct Turn: Sendable {
+    package var node: NodeID
+    package var at: Instant
+    /// The node's turn before this one.
+    package var previous: Int?
+    /// The traced messages that it received, in order.
+    package var inputs: [Int]
+    /// The last durable write whose completion it learned of.
+    package var sync: Sync?
+    /// Whether one of the node's timers fired in it.
+    package var hadTimeout: Bool
+    /// Nil for secretaries and observers.
+    package var role: Role?
+    package var before: LogState
+    package var after: LogState
+  }
+
+  /// The clients, and the sites of further clients, whose requests and operations are recorded; others would only fill memory.
+  private let clients: Set<ClientID>
+  private let sites: Set<SiteID>
+  /// When the present span began.
+  package internal(set) var start = Instant.zero
+  package internal(set) var messages: [TracedMessage] = []
+  package internal(set) var turns: [Turn] = []
+  package internal(set) var operations: [OperationRecord] = []
+
+  // These are rare, and recorded for the whole run.
+  package internal(set) var leadership: [(group: GroupID, change: LeadershipChange)] = []
+  package internal(set) var crashes: [(node: NodeID, at: Instant)] = []
+  package internal(set) var pauses: [(node: NodeID, start: Instant, end: Instant)] = []
+
+  /// What is collected for a node's next turn.
+  struct NodeState {
+    var lastTurn: Int?
+    var log = LogState()
+    var inputs: [Int] = []
+    var syncStart = Instant.zero
+    var sync: Sync?
+    var hadTimeout = false
+    /// Requests that it received and has not answered.
+    var requests: [Int] = []
+    /// Requests that it answered on receipt, by the index of the reply among the turn's.
+    var answered: [Int: Int] = [:]
+    /// The requests of the traced replies that the present turn has yet to send.
+    var replying: ArraySlice<Int?> = []
+  }
+
+  /// By the node's slot.
+  var nodes: [Int: NodeState] = [:]
+  /// The message that is being sent.
+  var sending: Int?
+  /// The messages in flight, by their slots in the event queue.
+  var inFlight: [Int: Int] = [:]
+  /// How many messages earlier spans had. A NIC queue may outlast a span, so it counts from the first one.
+  var discarded = 0
+
+  package init(clients: Set<ClientID>, sites: Set<SiteID>) { (self.clients, self.sites) = (clients, sites) }
+
+  func records(_ client: ClientID, at site: SiteID) -> Bool { sites.contains(site) || clients.contains(client) }
+
+  /// Discards the present span.
+  func reset(at now: Instant) {
+    discarded += messages.count
+    (start, messages, turns, operations) = (now, [], [], [])
+    (nodes, sending, inFlight) = ([:], nil, [:])
+  }
+
+  /// Closes the pause of a node that resumes or crashes.
+  func endPause(of node: NodeID, at now: Instant) {
+    if let index = pauses.lastIndex(where: { $0.node == node }) { pauses[index].end = min(pauses[index].end, now) }
+  }
+}

@@ -1,0 +1,307 @@
+import Raft
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+import RaftWorkload
+
+/// Turns what happens in a run into the rows of its trace files. Pure: it is told the time and does no I/O.
+///
+/// Operations must be reported in the order in which they ended, each at most ``RecorderSettings/horizon`` after its
+/// intended start, and those still pending at the end of the run as `unknown` before ``finish(at:)``. The caller
+/// takes the rows from ``rows`` and empties it, at the latest when ``hasManyRows`` says so.
+///
+/// Some rows come later than what they tell of: a window of intended starts when no operation can end in it any more, an
+/// outage when none can end that waited through it.
+package struct Recorder: Sendable {
+  /// The rows not taken yet.
+  package var rows = TraceRows()
+  /// The names of sites, nodes and groups; nodes may be added while the run goes on.
+  package var names: NameTable
+  /// The settings.
+  package let settings: RecorderSettings
+  /// The recorder is told simulated time, except in rows that it is given whole.
+  package let clock: RunClock
+
+  private var grid: CellGrid
+  private var latencyWindows: LatencyWindows
+  private var availabilityWindows: AvailabilityWindows
+  /// One per group and kind of operation.
+  private var outages: [OutageDetector]
+  private var elections: [ElectionTracker]
+  private var causes: CauseFinder
+  private var openFaults: [(id: FaultID, row: FaultRow)] = []
+  private var faultCount = 0
+  private var summary: SummaryBuilder
+  /// How large the fleet is, and which group it serves.
+  private var fleet = (group: 0, secretaries: 0, observers: 0)
+  private var catchingUp: CatchUpWatch
+  private var now = Instant.zero
+
+  /// How many past events are remembered as possible causes of outages: bounded by what is recent.
+  var rememberedCauses: Int { causes.count }
+
+  /// Makes a recorder for a run that begins at instant zero with the groups that have names.
+  package init(names: NameTable, settings: RecorderSettings, clock: RunClock = RunClock()) {
+    self.clock = clock
+    self.names = names
+    self.settings = settings
+    grid = CellGrid(sites: names.sites, active: settings.kinds)
+    let windows = WindowPlan(length: settings.window, clock: clock)
+    latencyWindows = LatencyWindows(windows, cells: grid.count)
+    availabilityWindows = AvailabilityWindows(windows, horizon: settings.horizon, cells: grid.count)
+    let detector = OutageDetector(threshold: settings.outageThreshold, horizon: settings.horizon)
+    outages = Array(repeating: detector, count: names.groups.count * OutageKind.allCases.count)
+    elections = Array(repeating: ElectionTracker(), count: names.groups.count)
+    causes = CauseFinder(threshold: settings.outageThreshold)
+    summary = SummaryBuilder(warmup: settings.warmup, cells: grid.count, clock: clock)
+    catchingUp = CatchUpWatch(timeout: settings.outageThreshold)
+  }
+
+  /// Whether enough rows have gathered to be worth taking.
+  package var hasManyRows: Bool {
+    rows.latency.count >= 1_024 || rows.availability.count >= 1_024 || rows.traffic.count >= 1_024
+  }
+
+  /// Notes an operation that ended.
+  package mutating func record(_ record: OperationRecord, group: Int = 0) {
+    let (intended, ended) = (record.intended.inMicroseconds, record.ended.inMicroseconds)
+    advance(to: ended)
+    let cell = grid.cell(site: record.site, kind: record.kind)
+    let kind = OutageKind(record.kind)
+    let latency = ended - intended
+    let outcome = OutcomeWord(record.outcome)
+    let bound = kind == .read ? settings.objective.read : settings.objective.write
+    let isGood = outcome == .ok && bound.map { latency <= $0 } ?? true
+    if outcome == .ok { latencyWindows.record(latency, cell: cell, isGood: isGood) }
+    availabilityWindows.record(outcome, intended: min(intended, ended), cell: cell, isGood: isGood)
+    summary.record(outcome, intended: intended, latency: latency, cell: cell, isRead: kind == .read, isGood: isGood)
+    var found: [OutageDetector.Interval] = []
+    outages[lane(group, kind)].record(
+      intended: intended, ended: ended, isSuccess: outcome == .ok, found: { found.append($0) })
+    if !found.isEmpty { report(found, group: group, kind: kind) }
+    if settings.latencies.includes(record) {
+      rows.latency.append(
+        LatencyRow(
+          intended: intended, started: record.started.inMicroseconds, site: names.site(record.site),
+          client: record.client,
+          operation: record.kind, consistency: kind == .read ? record.consistency : nil, group: names.group(group),
+          server: record.server.map { names.node($0) }, role: record.role.map { NodeRole($0) }, latency: latency,
+          attempts: record.attempts, outcome: outcome))
+      if clock.isSampled { rows.latency[rows.latency.count - 1].weight = clock.weight(at: intended) }
+    }
+  }
+
+  /// Whether nobody has read a value so far, so that answers to reads are of interest.
+  var awaitsValues: Bool { !summary.readsFoundValues }
+
+  /// Notes what a read was answered.
+  mutating func noteAnswer(_ result: OperationResult) {
+    summary.readsFoundValues =
+      switch result {
+      case .value(let value): value != nil
+      case .values(let values): values.contains { $0 != nil }
+      case .present(let count), .length(let count): count > 0
+      default: true
+      }
+  }
+
+  /// Tells the time: closes the windows that cannot change any more. Operations tell it too.
+  package mutating func advance(to instant: Instant) {
+    guard instant > now else { return }
+    now = instant
+    while latencyWindows.end < now {
+      latencyWindows.close(at: latencyWindows.end, grid: grid, into: &rows.latencyWindows)
+    }
+    while availabilityWindows.due < now { availabilityWindows.close(grid: grid, into: &rows.availability) }
+  }
+
+  /// Gives a weight to a span of simulated time that begins after all that was recorded. Its borders are whole microseconds.
+  package mutating func beginSteadyWindow(from start: Instant, to end: Instant, weight: Int) {
+    clock.addWindow(from: start, to: end, weight: weight)
+    rows.segments.append(SegmentRow(start: clock.run(start), end: clock.run(end: end), weight: weight))
+    latencyWindows.replan()
+    availabilityWindows.replan()
+    summary.warmup = clock.simulated(.zero + settings.warmup)
+  }
+
+  /// When the load ends, in simulated time.
+  private var loadEnd: Instant { settings.load.map { clock.simulated(.zero + $0) } ?? .distantFuture }
+
+  /// Ends the run: writes all windows up to `end`, the outages that last, and the faults that were not ended.
+  package mutating func finish(at end: Instant) -> Summary {
+    let end = end.inMicroseconds
+    advance(to: end)
+    latencyWindows.finish(at: end, grid: grid, into: &rows.latencyWindows)
+    availabilityWindows.finish(at: end, grid: grid, into: &rows.availability)
+    for group in elections.indices {
+      for kind in OutageKind.allCases {
+        var found: [OutageDetector.Interval] = []
+        outages[lane(group, kind)].finish { found.append($0) }
+        report(found, group: group, kind: kind)
+      }
+      if let loss = elections[group].loss { summary.addLeaderless(from: loss.start, to: end) }
+    }
+    rows.faults.append(contentsOf: openFaults.map(\.row))
+    openFaults.removeAll()
+    return summary.summary(
+      loadEnd: min(loadEnd, end), end: end, grid: grid, late: availabilityWindows.late,
+      stragglers: catchingUp.stragglers(names: names))
+  }
+
+  private func lane(_ group: Int, _ kind: OutageKind) -> Int {
+    precondition(elections.indices.contains(group), "a group that was never said to begin")
+    return group * 2 + (kind == .read ? 0 : 1)
+  }
+
+  private mutating func report(_ found: [OutageDetector.Interval], group: Int, kind: OutageKind) {
+    for var interval in found {
+      // After the load nobody asks, so the lack of a success says nothing about the group.
+      interval.end = min(interval.end, loadEnd)
+      guard interval.length > settings.outageThreshold else { continue }
+      summary.add(interval, kind: kind)
+      let cause = causes.cause(of: interval.start, group: group, current: elections[group].loss, names: names)
+      rows.outages.append(
+        OutageRow(
+          group: names.group(group), kind: kind, start: interval.start, end: interval.end,
+          duration: clock.weightedSpan(from: interval.start, to: interval.end), cause: cause))
+    }
+  }
+
+  private mutating func pruneCauses() {
+    guard causes.wantsPruning else { return }
+    let earliest = outages.map { $0.earliestStart(now: now) }.min() ?? now
+    causes.prune(before: earliest)
+  }
+}
+
+// What happens to nodes and groups.
+extension Recorder {
+  /// Notes that a group begins, which need not have a name.
+  package mutating func groupBegan(_ group: Int, at: Instant) {
+    while elections.count <= group {
+      elections.append(ElectionTracker(isThere: false))
+      let detector = OutageDetector(threshold: settings.outageThreshold, horizon: settings.horizon)
+      outages.append(contentsOf: repeatElement(detector, count: OutageKind.allCases.count))
+    }
+    elections[group].begin(at: at)
+  }
+
+  /// Notes that a group was removed.
+  package mutating func groupEnded(_ group: Int, at: Instant) {
+    if let loss = elections[group].end(at: at) { summary.addLeaderless(from: loss.start, to: at) }
+  }
+
+  /// Notes that a group lost its leader: it crashed, stalled, was cut off or stepped down.
+  ///
+  /// The loss of a node that does not lead the group, or is lost already, is ignored.
+  package mutating func leaderLost(group: Int = 0, node: NodeID, at: Instant, cause: ElectionTrigger) {
+    elections[group].lost(node, at: at, trigger: cause)
+  }
+
+  /// Notes that the lost leader works again and leads as before: it was paused or cut off too briefly to be replaced.
+  package mutating func leaderResumed(group: Int = 0, node: NodeID, at: Instant) {
+    guard let interval = elections[group].resumed(node, at: at) else { return }
+    summary.addLeaderless(from: interval.start, to: at)
+    causes.add(interval, group: group)
+    pruneCauses()
+  }
+
+  /// Notes that a node asks for votes, or whether it would get them.
+  package mutating func campaignStarted(group: Int = 0, node: NodeID, term: Term, at: Instant, campaign: Campaign) {
+    elections[group].campaignStarted(campaign, term: term, at: at)
+  }
+
+  /// Notes that a node won an election.
+  package mutating func leaderElected(group: Int = 0, node: NodeID, term: Term, at: Instant) {
+    guard let election = elections[group].elected(node, term: term, at: at) else { return }
+    let weight = clock.weight(at: at.inMicroseconds)
+    summary.countElection(weight: weight)
+    summary.addLeaderless(from: election.lost, to: at)
+    causes.add(
+      .init(start: election.lost, end: at, trigger: election.trigger, old: election.old), group: group)
+    pruneCauses()
+    rows.elections.append(
+      ElectionRow(
+        group: names.group(group), term: term, trigger: election.trigger,
+        oldLeader: election.old.map { names.node($0) },
+        oldSite: election.old.map { names.site(of: $0) }, newLeader: names.node(node), newSite: names.site(of: node),
+        lost: election.lost, started: election.started, won: at, rounds: election.rounds,
+        leaderless: clock.weightedSpan(from: election.lost, to: at)))
+    rows.elections[rows.elections.count - 1].weight = weight
+  }
+
+  /// Notes a change of voters or fleet.
+  package mutating func membershipChanged(
+    group: Int = 0, at: Instant, _ change: MembershipChange, node: NodeID, role: NodeRole, market: String? = nil,
+    decidedBy: String, reason: String? = nil, counts: MembershipRow.Counts
+  ) {
+    var counts = counts
+    switch change {
+    case .initial where role != .learner, .addVoter: catchingUp.add(node, group: group)
+    case .addLearner, .remove: catchingUp.remove(node)
+    case .initial, .hire, .dismiss, .revoke: break
+    }
+    if change.isOfFleet {
+      fleet = (group, counts.secretaries, counts.observers)
+    } else if group == fleet.group {
+      // Whoever tells of members knows nothing of the fleet that serves them.
+      (counts.secretaries, counts.observers) = (fleet.secretaries, fleet.observers)
+    }
+    rows.membership.append(
+      MembershipRow(
+        at: at, group: names.group(group), change: change, node: names.node(node), role: role,
+        site: names.site(of: node), market: market, decidedBy: decidedBy, reason: reason, counts: counts))
+  }
+
+  /// Notes what a node sent, received and worked in a window; busy times are nil when they are not known.
+  package mutating func traffic(
+    from start: Instant, to end: Instant, node: NodeID, role: NodeRole, counters: TrafficCounters,
+    cpuBusy: TimeSpan? = nil, nicBusy: TimeSpan? = nil, diskBusy: TimeSpan? = nil, log: LogGauges, behind: Int? = nil
+  ) {
+    catchingUp.look(at: end, node, log)
+    let length = (end - start).nanoseconds
+    func share(_ busy: TimeSpan?) -> Ratio? { busy.flatMap { Ratio($0.nanoseconds, of: length) } }
+    rows.traffic.append(
+      TrafficRow(
+        start: start, end: end, node: names.node(node), site: names.site(of: node), role: role, counters: counters,
+        cpuBusy: share(cpuBusy), nicBusy: share(nicBusy), diskBusy: share(diskBusy), log: log,
+        behind: behind))
+    rows.traffic[rows.traffic.count - 1].weight = clock.weight(at: start)
+  }
+
+  /// Notes an order that the switch between network namespaces was given.
+  package mutating func switchOrder(_ order: String, at: Instant) {
+    rows.switchOrders.append(SwitchRow(at: at, order: order))
+  }
+
+  /// Notes a fault whose end is known, that is over at once, or that was not done.
+  package mutating func fault(_ row: FaultRow) {
+    rows.faults.append(row)
+    faultCount += 1
+    guard row.outcome == .injected else { return }
+    causes.add(
+      FaultID(rawValue: faultCount), label: row.label, start: clock.simulated(row.at),
+      end: clock.simulated(row.until ?? row.at))
+    pruneCauses()
+  }
+
+  /// Notes a fault that lasts until ``faultEnded(_:at:_:)``, or until the end of the run; its row is written then.
+  package mutating func faultBegan(_ row: FaultRow) -> FaultID {
+    faultCount += 1
+    let id = FaultID(rawValue: faultCount)
+    openFaults.append((id, row))
+    if row.outcome == .injected { causes.add(id, label: row.label, start: clock.simulated(row.at), end: nil) }
+    return id
+  }
+
+  /// Notes the end of a fault, on the run's clock; one that has ended already is ignored. `change` may change its row.
+  package mutating func faultEnded(_ id: FaultID, at: Instant, _ change: (inout FaultRow) -> Void = { _ in }) {
+    guard let index = openFaults.firstIndex(where: { $0.id == id }) else { return }
+    var row = openFaults.remove(at: index).row
+    row.until = at
+    change(&row)
+    rows.faults.append(row)
+    causes.end(id, at: clock.simulated(at))
+    pruneCauses()
+  }
+}

@@ -1,0 +1,167 @@
+import Raft
+import RaftKeyValue
+import RaftReplica
+import RaftWorkload
+
+/// How an operation ended, as the client knows it.
+package enum OutcomeWord: String, Hashable, Sendable, CaseIterable {
+  /// It took effect once.
+  case ok
+  /// It certainly took no effect.
+  case failed
+  /// It may or may not have taken effect.
+  case unknown
+
+  /// The word for an outcome.
+  package init(_ outcome: OperationRecord.Outcome) {
+    self =
+      switch outcome {
+      case .ok: .ok
+      case .failed: .failed
+      case .unknown: .unknown
+      }
+  }
+
+  /// The word for a command's outcome.
+  package init(_ outcome: CommandRecord.Outcome) { self.init(OperationRecord.Outcome(outcome)) }
+}
+
+/// The part that a node plays.
+package enum NodeRole: String, Hashable, Sendable, CaseIterable {
+  /// The voter that leads the term.
+  case leader
+  /// A voter that follows.
+  case follower
+  /// A voter that asks whether it would win an election.
+  case preCandidate = "pre-candidate"
+  /// A voter that asks for votes.
+  case candidate
+  /// A voter, whatever its part in the term.
+  case voter
+  /// A member without a vote.
+  case learner
+  /// A stateless fan-out device for replication.
+  case secretary
+  /// A stateless server of reads.
+  case observer
+
+  /// The word for who answered a client.
+  package init(_ responder: Responder) {
+    switch responder {
+    case .member(let role): self.init(role)
+    case .secretary: self = .secretary
+    case .observer: self = .observer
+    }
+  }
+
+  /// The word for a role of the consensus core.
+  package init(_ role: Role) {
+    self =
+      switch role {
+      case .leader: .leader
+      case .follower: .follower
+      case .preCandidate: .preCandidate
+      case .candidate: .candidate
+      }
+  }
+}
+
+/// Why a group needed a new leader.
+package enum ElectionTrigger: String, Hashable, Sendable, CaseIterable {
+  /// The run began.
+  case initial
+  /// The leader crashed.
+  case crash
+  /// The leader stalled.
+  case pause
+  /// The leader was cut off from a quorum.
+  case partition
+  /// The leader's machine was taken away.
+  case revocation
+  /// The leader left the group.
+  case removal
+  /// The leader gave up by itself: check quorum, or a message of a higher term.
+  case stepDown = "step-down"
+  /// The leader handed its leadership over.
+  case transfer
+  /// Others replaced a leader that had not been seen to fail.
+  case timeout
+}
+
+/// The two kinds of operation that an outage can concern.
+package enum OutageKind: String, Hashable, Sendable, CaseIterable {
+  /// Operations that change nothing.
+  case read
+  /// Operations that change the store.
+  case write
+
+  /// What an operation of a kind counts as: what also writes is a write.
+  @inline(__always)
+  package init(_ kind: OperationKind) {
+    self =
+      switch kind {
+      case .read, .scan: .read
+      case .update, .insert, .readModifyWrite, .delete, .compareAndSwap, .increment, .append: .write
+      }
+  }
+}
+
+/// What happened to the membership.
+package enum MembershipChange: String, Hashable, Sendable, CaseIterable {
+  /// The node was a member when the run began.
+  case initial
+  /// The node became a voter.
+  case addVoter = "add-voter"
+  /// The node became a learner.
+  case addLearner = "add-learner"
+  /// The node left the group.
+  case remove
+  /// A secretary or observer was hired.
+  case hire
+  /// A secretary or observer was dismissed.
+  case dismiss
+  /// The node's spot instance was taken away.
+  case revoke
+
+  /// Whether it is one of the fleet, and not of a group's members.
+  var isOfFleet: Bool {
+    switch self {
+    case .hire, .dismiss, .revoke: true
+    case .initial, .addVoter, .addLearner, .remove: false
+    }
+  }
+}
+
+/// Whether a link was what the run says.
+package enum LinkVerdict: String, Hashable, Sendable, CaseIterable {
+  /// It was, as far as its packets can show.
+  case ok
+  /// Packets came through where the link was cut.
+  case leaky
+  /// More or fewer packets were lost than its loss allows.
+  case lossy
+  /// More or fewer packets came twice than its duplication allows.
+  case repeating
+  /// Packets overtook others although the link keeps order.
+  case disordered
+  /// Packets took longer than the model says.
+  case late
+  /// Packets took less time than the model says.
+  case early
+  /// Less came through in a second than should have.
+  case slow
+  /// More came through in a second than its bandwidth allows.
+  case fast
+  /// There were too few packets to say.
+  case unchecked
+}
+
+/// What became of a fault.
+package enum FaultOutcome: String, Hashable, Sendable, CaseIterable {
+  /// It was done.
+  case injected
+  /// There was nothing to do it to.
+  case skipped
+  /// It could not be done.
+  case failed
+}

@@ -1,0 +1,99 @@
+import ProcessIntrinsics
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+
+/// Records of commands with copies of their keys and values, for another thread.
+///
+/// The records themselves share these with stores and clients. Two threads that count references to the same memory take it from each
+/// other's processor all the time, which costs more than the copy.
+package struct PackedCommands: Sendable {
+  /// A record without its operation and result.
+  private struct Header: Sendable {
+    var client: ClientID
+    var sequence: SequenceNumber
+    var started: Instant
+    var ended: Instant
+    var attempts: Int
+    var server: NodeID?
+    var site: SiteID
+    var consistency: ReadConsistency
+    var role: Responder?
+    var outcome: OperationRecord.Outcome
+  }
+
+  private var headers: ContiguousArray<Header> = []
+  private var operations = PackedOperations(capacity: 0)
+
+  /// None so far.
+  package init() {}
+
+  /// None so far, and room for a little more than others take.
+  package init(roomFor others: PackedCommands) {
+    headers.reserveCapacity(others.headers.count + others.headers.count / 8)
+    operations = PackedOperations(capacity: others.operations.size + others.operations.size / 8)
+  }
+
+  /// How many bytes they take.
+  package var size: Int { headers.count * MemoryLayout<Header>.stride + operations.size }
+
+  /// Adds records.
+  package mutating func append(contentsOf records: ContiguousArray<CommandRecord>) {
+    // By pointer and part by part, since a record that is read as a whole is copied.
+    records.withUnsafeBufferPointer { records in
+      // Nobody has looked at the values that were read: they are fetched all at once, and not one after the other.
+      for place in records.indices {
+        guard case .ok(.value(let value?)) = records[place].outcome else { continue }
+        value.withUnsafeBytes { memory_prefetch($0.baseAddress, 128) }
+      }
+      for place in records.indices {
+        headers.append(
+          Header(
+            client: records[place].client, sequence: records[place].sequence, started: records[place].started,
+            ended: records[place].ended, attempts: records[place].attempts, server: records[place].server,
+            site: records[place].site, consistency: records[place].consistency, role: records[place].role,
+            outcome: OperationRecord.Outcome(records[place].outcome)))
+        operations.append(records[place].operation)
+        if case .ok(let result) = records[place].outcome { operations.append(result) }
+      }
+    }
+  }
+}
+
+extension PackedCommands: Sequence {
+  /// Unpacks the records in their order.
+  package struct Iterator: IteratorProtocol {
+    private var headers: ContiguousArray<Header>.Iterator
+    private var reader: PackedOperations.Reader
+
+    fileprivate init(_ commands: PackedCommands) {
+      headers = commands.headers.makeIterator()
+      reader = PackedOperations.Reader(commands.operations)
+    }
+
+    /// The next record.
+    package mutating func next() -> CommandRecord? {
+      guard let header = headers.next() else { return nil }
+      do {
+        let operation = try reader.operation()
+        let outcome: CommandRecord.Outcome =
+          switch header.outcome {
+          case .ok: .ok(try reader.result())
+          case .failed: .failed
+          case .unknown: .unknown
+          }
+        return CommandRecord(
+          client: header.client, sequence: header.sequence, site: header.site, operation: operation,
+          consistency: header.consistency, started: header.started, ended: header.ended, server: header.server,
+          role: header.role, attempts: header.attempts, outcome: outcome)
+      } catch {
+        preconditionFailure("a command cannot be read as it was written: \(error)")
+      }
+    }
+  }
+
+  /// An iterator at the first record.
+  package func makeIterator() -> Iterator { Iterator(self) }
+}

@@ -1,0 +1,71 @@
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+
+/// Which replicas share the reads of a site.
+///
+/// The site's observers do, unless linearizable reads are to go to the leader only.
+/// With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site without
+/// any replica spreads its reads over the members at the nearest site.
+extension SiteClients {
+  /// How long a replica is avoided after it rejected a read. Short, since trying it again costs one local round trip.
+  static let rejectionAvoidance = TimeSpan.milliseconds(100)
+
+  /// Replaces a group's servers to ask, nearest first; an empty list is ignored. Attempts in flight still wait.
+  package mutating func setServers(_ nodes: [NodeID], of group: GroupID = .first) {
+    guard !nodes.isEmpty else { return }
+    routes.setServers(nodes, of: group)
+    updateReplicas(of: group)
+  }
+
+  /// Replaces the site's observers, which serve the first group.
+  package mutating func setReaders(_ nodes: [NodeID]) {
+    guard nodes != observers else { return }
+    observers = nodes
+    updateReplicas(of: .first)
+  }
+
+  /// Tells the clients where a node is. Members whose site is unknown do not share reads.
+  package mutating func setSite(of node: NodeID, to site: SiteID) {
+    guard settings.linearizableReads == .nearest, sites.updateValue(site, forKey: node) != site else { return }
+    for place in replicas.indices where routes[GroupID(UInt16(place))].contains(node) {
+      updateReplicas(of: GroupID(UInt16(place)))
+    }
+  }
+
+  /// The replicas that get no reads at present because they timed out.
+  package func avoidedReplicas(at now: Instant) -> [NodeID] { replicas.flatMap { $0.timedOut(at: now) } }
+
+  private mutating func updateReplicas(of group: GroupID) {
+    let place = Int(group.rawValue)
+    while replicas.count <= place { replicas.append(ServerTable([])) }
+    let members = routes[group].nodes
+    var nodes = members.filter { sites[$0] == site } + (group == .first ? observers : [])
+    if nodes.isEmpty, let nearest = sites[members[0]] { nodes = members.filter { sites[$0] == nearest } }
+    replicas[place].replace(with: nodes)
+  }
+
+  /// The replica for the next attempt of a read; nil when none is usable.
+  @inline(__always)
+  mutating func replica(for slot: Int, at now: Instant) -> NodeID? {
+    let place = Int(slots[slot].group.rawValue)
+    guard !replicas[place].isEmpty, slots[slot].skipped == 0 else { return nil }
+    if settings.linearizableReads == .leaderOnly, slots[slot].consistency == .linearizable { return nil }
+    // Sessions that act together ask different ones.
+    let spread = slots[slot].sequence.rawValue &+ UInt64(slot)
+    return slots[slot].attempts == 0
+      ? replicas[place].share(at: now, spread: spread, trial: settings.attemptTimeout)
+      : replicas[place].shareRetry(spread: spread)
+  }
+
+  /// Records that a server rejected a read. Returns another replica to ask if the server is one of those that share reads.
+  mutating func replica(after server: NodeID, rejected slot: Int, at now: Instant) -> NodeID? {
+    let place = Int(slots[slot].group.rawValue)
+    guard slots[slot].isRead,
+      replicas[place].recordRejection(by: server, avoidedUntil: now + SiteClients.rejectionAvoidance)
+    else { return nil }
+    return replica(for: slot, at: now)
+  }
+}

@@ -1,0 +1,205 @@
+import Raft
+import RaftKeyValue
+import RaftReplica
+
+/// How the commands of an operation are sent, repeated and ended.
+extension SiteClients {
+  /// Begins the first step of an operation in an idle session.
+  mutating func begin(_ slot: Int, phase: Int, intended: Instant, at now: Instant) {
+    let sequence = nextSequence(slot)
+    let draft = source.draw(phase: phase, client: client(slot), sequence: sequence)
+    let (kind, continuation) = (draft.kind, draft.continuation)
+    slots[slot].take((consume draft).operation, continuation, sequence: sequence, at: now)
+    slots[slot].begin(kind, consistency: phases[phase].consistency, intended: intended)
+    busyCount += 1
+    attempt(slot, at: now)
+    if source.isExhausted { stop(at: now) }
+  }
+
+  private func nextSequence(_ slot: Int) -> SequenceNumber { SequenceNumber(slots[slot].sequence.rawValue + 1) }
+
+  /// Sends the command to `target`, or to whoever seems best.
+  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, at now: Instant) {
+    let deadline = slots[slot].intended + settings.operationDeadline
+    if !routes.isSingle, slots[slot].kind == .scan { splitScan(slot, at: now) }
+    routeAnew(slot)
+    let target = target ?? bestServer(for: slot, at: now)
+    slots[slot].ask(target, at: now)
+    enterLane(slot, server: target, at: now)
+    deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
+    sends.append(
+      ClientSend(
+        to: target,
+        request: ClientRequest(
+          client: client(slot), sequence: slots[slot].sequence, operation: slots[slot].operation,
+          consistency: slots[slot].consistency)))
+  }
+
+  /// Narrows a scan's command to the keys of one group, and leaves the others for later steps.
+  private mutating func splitScan(_ slot: Int, at now: Instant) {
+    guard case .getMany(let keys) = slots[slot].operation else { return }
+    let router = routes.router
+    let group = router.group(of: keys.first)
+    var others = keys.elements.filter { router.group(of: $0) != group }
+    guard !others.isEmpty, let own = NonEmpty(keys.elements.filter { router.group(of: $0) == group }) else { return }
+    if case .scan(let later) = slots[slot].continuation { others += later }
+    // A late reply to a command that was already sent must not be taken for the reply to the narrower one.
+    let sequence = slots[slot].attempts > 0 ? nextSequence(slot) : slots[slot].sequence
+    slots[slot].repetitions += slots[slot].attempts
+    slots[slot].take(.getMany(own), .scan(others), sequence: sequence, at: now)
+  }
+
+  /// Finds the group that has the key by now; what was found out about servers of another one says nothing any more.
+  @inline(__always)
+  private mutating func routeAnew(_ slot: Int) {
+    let group = routes.isSingle ? .first : routes.group(of: slots[slot].operation)
+    if group == slots[slot].group { return }
+    slots[slot].group = group
+    slots[slot].skipped = 0
+  }
+
+  @inline(__always)
+  private func asksLeader(_ slot: Int) -> Bool {
+    guard slots[slot].isRead else { return true }
+    return slots[slot].consistency == .linearizable && settings.linearizableReads != .nearest
+  }
+
+  private mutating func bestServer(for slot: Int, at now: Instant) -> NodeID {
+    let group = slots[slot].group
+    if slots[slot].isRead, let replica = replica(for: slot, at: now) { return replica }
+    if asksLeader(slot), let leader = routes[group].leader { return leader }
+    return routes[group].pick(skipping: slots[slot].skipped, at: now)
+  }
+
+  mutating func noteRedirect(from server: NodeID, to hint: NodeID?, _ slot: Int, at now: Instant) {
+    let group = slots[slot].group
+    guard routes.mayBelong(server, to: group) else { return }
+    if let hint, hint != server, routes[group].isUsable(hint, at: now) {
+      routes[group].leader = hint
+    } else if routes[group].leader == server {
+      routes[group].leader = nil
+    }
+  }
+
+  /// Asks the group that has the key by a routing that was just learnt; pauses when that is the one just asked.
+  mutating func followRouting(_ slot: Int, at now: Instant) {
+    guard routes.group(of: slots[slot].operation) != slots[slot].group || slots[slot].kind == .scan,
+      slots[slot].redirects < SiteClients.redirectsWithoutPause
+    else { return pause(slot, at: now) }
+    guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+    slots[slot].redirects += 1
+    attempt(slot, at: now)
+  }
+
+  /// Goes where a server points to, at once unless that has led nowhere before. While a leader is dead its followers
+  /// still point to it; whoever was silent lately is not asked again on their word.
+  mutating func follow(_ hint: NodeID?, from server: NodeID, _ slot: Int, at now: Instant) {
+    if let replica = replica(after: server, rejected: slot, at: now) {
+      guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+      return attempt(slot, to: replica, at: now)
+    }
+    guard let hint, hint != server, routes[slots[slot].group].isUsable(hint, at: now),
+      slots[slot].redirects < SiteClients.redirectsWithoutPause
+    else {
+      slots[slot].skipped += 1
+      return pause(slot, at: now)
+    }
+    guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+    slots[slot].redirects += 1
+    attempt(slot, to: hint, at: now)
+  }
+
+  /// Waits a while before the next attempt: twice as long each time, and less by a random part so that clients that
+  /// were refused together do not come back together.
+  mutating func pause(_ slot: Int, atLeast hint: TimeSpan = .zero, at now: Instant) {
+    guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+    let doublings = Int64(min(slots[slot].pauses, 40))
+    let (doubled, overflow) = settings.firstBackoff.nanoseconds.multipliedReportingOverflow(by: 1 << doublings)
+    let longest = overflow ? settings.longestBackoff : min(TimeSpan(nanoseconds: doubled), settings.longestBackoff)
+    slots[slot].pauses += 1
+    slots[slot].redirects = 0
+    slots[slot].state = .pausing
+    let end = now + pauseRandom.next(in: max(longest / 2, hint)...max(longest, hint * 2))
+    deadlines.set(slot, min(end, slots[slot].intended + settings.operationDeadline))
+  }
+
+  private func mayTryAgain(_ slot: Int, at now: Instant) -> Bool {
+    slots[slot].attempts < settings.maximumAttempts && hasTime(slot, at: now)
+  }
+
+  private func hasTime(_ slot: Int, at now: Instant) -> Bool {
+    now < slots[slot].intended + settings.operationDeadline
+  }
+
+  /// Does what a session waited for.
+  mutating func reachDeadline(of slot: Int, at now: Instant) {
+    switch slots[slot].state {
+    case .idle:
+      deadlines.remove(slot)
+    case .thinking:
+      guard let phase else { return rest(slot) }
+      begin(slot, phase: phase, intended: slots[slot].intended, at: now)
+    case .waiting:
+      if extendTimeoutIfQueued(slot, at: now) { return }
+      // An attempt that the operation's deadline cut short says nothing about the server.
+      if now >= slots[slot].asked + settings.attemptTimeout {
+        lanes.recordTimeout(of: slots[slot].target, holdingUntil: now + settings.serverAvoidance)
+        routes[slots[slot].group].noteSilence(
+          of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
+        replicas[Int(slots[slot].group.rawValue)].noteSilence(
+          of: slots[slot].target, asked: slots[slot].asked, at: now, avoidance: settings.serverAvoidance)
+      }
+      guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+      attempt(slot, at: now)
+    case .pausing:
+      guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+      attempt(slot, at: now)
+    }
+  }
+
+  /// Ends a command without an answer; `watermark` is what the session's next number must be above.
+  mutating func giveUp(_ slot: Int, at now: Instant, goingOnAbove watermark: SequenceNumber? = nil) {
+    let isCertain = slots[slot].unanswered == 0 && !slots[slot].isUncertain && settings.trustsRefusals
+    finish(slot, slots[slot].isRead || isCertain ? .failed : .unknown, above: watermark, at: now)
+  }
+
+  /// Records the end of a command, and goes on with the operation's next step or ends the operation.
+  mutating func finish(
+    _ slot: Int, _ outcome: CommandRecord.Outcome, above watermark: SequenceNumber? = nil, at now: Instant
+  ) {
+    commands.append(
+      CommandRecord(
+        client: client(slot), sequence: slots[slot].sequence, site: site, operation: slots[slot].operation,
+        consistency: slots[slot].consistency, started: slots[slot].started, ended: now, server: slots[slot].server,
+        role: slots[slot].role, attempts: slots[slot].attempts, outcome: outcome))
+    if let watermark { slots[slot].sequence = max(slots[slot].sequence, watermark) }
+    if case .none = slots[slot].continuation {
+      // Nothing follows, as after most commands.
+    } else if case .ok(let result) = outcome {
+      let sequence = nextSequence(slot)
+      if let step = source.next(
+        after: slots[slot].continuation, key: slots[slot].operation.key, result: result, client: client(slot),
+        sequence: sequence)
+      {
+        guard hasTime(slot, at: now) else { return conclude(slot, .failed, at: now) }
+        slots[slot].repetitions += slots[slot].attempts - 1
+        slots[slot].take(step.operation, step.continuation, sequence: sequence, at: now)
+        return attempt(slot, at: now)
+      }
+    }
+    conclude(slot, OperationRecord.Outcome(outcome), at: now)
+  }
+
+  /// Records the end of an operation; its session is free for the next one.
+  private mutating func conclude(_ slot: Int, _ outcome: OperationRecord.Outcome, at now: Instant) {
+    records.append(
+      OperationRecord(
+        client: client(slot), sequence: slots[slot].first, site: site, kind: slots[slot].kind, key: slots[slot].key,
+        consistency: slots[slot].consistency, intended: slots[slot].intended, started: slots[slot].began, ended: now,
+        server: slots[slot].server, role: slots[slot].role,
+        attempts: slots[slot].repetitions + slots[slot].attempts, outcome: outcome))
+    busyCount -= 1
+    leaveLane(slot)
+    release(slot, at: now)
+  }
+}

@@ -1,0 +1,109 @@
+import CoreMetrics
+import Foundation
+import Logging
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNodeConfig
+import RaftReplica
+import RaftRuntime
+import RaftWire
+import Testing
+
+@testable import RaftService
+
+/// Does next to nothing, so that what is measured is the library: tests are compiled without optimising.
+private struct Count: StateMachine {
+  var count = 0
+
+  mutating func apply(_ command: [UInt8]) -> [UInt8] {
+    count += 1
+    return []
+  }
+  func answer(_ query: [UInt8]) -> [UInt8] { [] }
+  func snapshot() -> [[UInt8]] { [] }
+  mutating func restore(_ part: [UInt8]) {}
+}
+
+/// What a write costs: a measurement, and so only made when it is asked for.
+@Suite(
+  "The cost of a program's own state machine", .serialized,
+  .enabled(if: ProcessInfo.processInfo.environment["MEASURE"] == "1"), .timeLimit(.minutes(5)))
+struct CostTests {
+  private static let clients = 64
+  private static let writesPerClient = 100
+  private static let rounds = 60
+
+  private static let key = Key([UInt8](repeating: 7, count: 8))
+  private static let value = [UInt8](repeating: 7, count: 128)
+  private static let command = [UInt8](repeating: 7, count: 136)
+
+  /// Has all clients write, and returns what one write took of the processors, in microseconds.
+  private func measure(_ write: @escaping @Sendable (_ client: Int, _ number: Int) async throws -> Void) async throws
+    -> Double
+  {
+    let before = MonotonicClock.ofProcess
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for client in 1...CostTests.clients {
+        group.addTask { for number in 1...CostTests.writesPerClient { try await write(client, number) } }
+      }
+      try await group.waitForAll()
+    }
+    return (MonotonicClock.ofProcess - before).seconds * 1e6 / Double(CostTests.clients * CostTests.writesPerClient)
+  }
+
+  private func startKeys(in directory: String, _ settings: Settings, _ log: Logger) async throws -> RunningNode {
+    let address = NetworkAddress(host: "127.0.0.1", port: try TestReplicas.freePort())
+    var configuration = NodeConfiguration()
+    (configuration.cluster, configuration.node, configuration.listen) = (ClusterID(high: 1, low: 2), 1, address)
+    configuration.data = directory
+    configuration.nodes = [KnownNode(node: 1, address: address)]
+    configuration.group.snapshotEvery = 0
+    // How writes are batched decides more of their cost than anything that is compared here.
+    configuration.group.raft = settings
+    return try await RunningNode.start(configuration, creates: true, log: log)
+  }
+
+  @Test("Processor time of a write through the library, and of one to the key-value store, in turns on a log each")
+  func cost() async throws {
+    let directory = NSTemporaryDirectory() + "eraft-cost-\(UUID().uuidString)"
+    defer { try? FileManager.default.removeItem(atPath: directory) }
+    try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+    let log = Logger(label: "cost") { _ in SwiftLogNoOpLogHandler() }
+    let members: [NodeID: String] = [1: "127.0.0.1:\(try TestReplicas.freePort())"]
+    var configuration = ReplicaConfiguration(
+      group: "cost", node: 1, members: members, directory: "\(directory)/service", isFirstStart: true)
+    configuration.snapshotEvery = 0
+    let replica = Replica(Count(), configuration, log: log)
+    let run = Task { try await replica.run() }
+    _ = try await replica.submit([], within: .seconds(60))
+    let keys = try await startKeys(in: "\(directory)/keys", configuration.settings, log)
+
+    var costs: (service: [Double], keys: [Double]) = ([], [])
+    for round in 0..<CostTests.rounds {
+      costs.service.append(
+        try await measure { _, _ in _ = try await replica.submit(CostTests.command, within: .seconds(60)) })
+      costs.keys.append(
+        try await measure { client, number in
+          let request = ClientRequest(
+            client: ClientID(UInt64(client)), sequence: SequenceNumber(UInt64(round * 1_000 + number)),
+            operation: .put(CostTests.key, CostTests.value), consistency: .linearizable)
+          // Until the node leads it does nothing.
+          while true {
+            if case .answered(.done) = await keys.execute(request, within: .seconds(60)) { return }
+            try await Task.sleep(for: .milliseconds(1))
+          }
+        })
+    }
+    run.cancel()
+    _ = await run.result
+    await keys.stop()
+    func middle(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
+    let ratios = zip(costs.service, costs.keys).map(/)
+    print(
+      String(
+        format: "a write takes %.1f us through the library and %.1f us to the keys, ratio %.2f (medians of %d rounds)",
+        middle(costs.service), middle(costs.keys), middle(ratios), CostTests.rounds))
+    #expect(costs.service.allSatisfy { $0 > 0 })
+  }
+}

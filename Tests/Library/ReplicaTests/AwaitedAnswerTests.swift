@@ -1,0 +1,41 @@
+import Raft
+import RaftKeyValue
+import Testing
+
+@testable import RaftReplica
+
+@Suite("Whether a server awaits an answer") struct AwaitedAnswerTests {
+  private var group: ServerGroup
+
+  init() throws {
+    group = try ServerGroup()
+    group.elect(0)
+  }
+
+  private mutating func awaiting() -> [Int] { (0..<3).filter { group.servers[$0].awaitsAnswer } }
+
+  @Test mutating func aLeaderDoesUntilItsEntriesAreCommitted() {
+    #expect(awaiting() == [])
+    group.ask(0, .put(Key("k"), [1]), sequence: 1)
+    #expect(awaiting() == [0])
+    // Followers have the entry, and have not heard of its commit.
+    group.deliver { $0.to == NodeID(0) }
+    #expect(awaiting() == [0])
+    group.deliver()
+    #expect(awaiting() == [])
+  }
+
+  @Test mutating func aMemberDoesWhileItsDiskWrites() {
+    group.stuckDisks = [2]
+    group.ask(0, .put(Key("k"), [1]), sequence: 1)
+    group.deliver()
+    #expect(awaiting() == [2])
+  }
+
+  @Test mutating func aLeaderDoesUntilItsReadsAreConfirmed() {
+    group.ask(0, .get(Key("k")), sequence: 1)
+    #expect(awaiting() == [0])
+    group.deliver()
+    #expect(awaiting() == [])
+  }
+}

@@ -1,0 +1,77 @@
+import Raft
+import Testing
+
+@testable import RaftReplica
+
+@Suite("Concurrency limit") struct ConcurrencyLimitTests {
+  /// A first-in, first-out bottleneck behind a path, with constant arrivals. What exceeds the limit is rejected.
+  private struct Bottleneck {
+    var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
+    var service = TimeSpan.milliseconds(2)
+    var path = TimeSpan.milliseconds(70)
+    var now = Instant.zero
+    private var free = Instant.zero
+    private var inFlight: [(sent: Instant, done: Instant)] = []
+
+    /// The completions per second, the rejections and the highest latency of a stretch of load.
+    @discardableResult
+    mutating func offer(_ rate: Int64, seconds: Int64) -> (throughput: Int64, rejected: Int, latency: TimeSpan) {
+      var (completed, rejected, latency) = (Int64(0), 0, TimeSpan.zero)
+      for _ in 0..<rate * seconds {
+        now = now + TimeSpan.seconds(1) / rate
+        while let first = inFlight.first, first.done <= now {
+          limit.recordCompletion(sent: first.sent, inFlight: inFlight.count, at: first.done)
+          inFlight.removeFirst()
+          completed += 1
+          latency = max(latency, first.done - first.sent)
+        }
+        if inFlight.count < limit.limit {
+          free = max(free, now) + service
+          inFlight.append((now, max(free + path, inFlight.last?.done ?? .zero)))
+        } else {
+          rejected += 1
+        }
+      }
+      return (completed / seconds, rejected, latency)
+    }
+  }
+
+  @Test(arguments: [550, 1_000, 5_000] as [Int64])
+  func overloadKeepsTheBottleneckBusyAndItsQueueShort(rate: Int64) {
+    var bottleneck = Bottleneck()
+    bottleneck.offer(100, seconds: 1)
+    bottleneck.offer(rate, seconds: 6)
+    let steady = bottleneck.offer(rate, seconds: 10)
+    #expect(steady.throughput >= 495)
+    // The path, the target, and one probe beyond it.
+    #expect(steady.latency < .milliseconds(200))
+    bottleneck.offer(250, seconds: 1)
+    #expect(bottleneck.offer(250, seconds: 3).rejected == 0)
+    #expect(!bottleneck.limit.isActive)
+  }
+
+  @Test func aLongerPathIsNotOverload() {
+    var bottleneck = Bottleneck()
+    bottleneck.offer(450, seconds: 2)
+    bottleneck.path = .milliseconds(700)
+    #expect(bottleneck.offer(450, seconds: 5).rejected == 0)
+    #expect(!bottleneck.limit.isActive)
+  }
+
+  @Test func aPathThatGrowsDuringOverloadIsFilledAgain() {
+    var bottleneck = Bottleneck()
+    bottleneck.offer(100, seconds: 1)
+    bottleneck.offer(1_000, seconds: 5)
+    bottleneck.path = .milliseconds(250)
+    bottleneck.offer(1_000, seconds: 10)
+    #expect(bottleneck.offer(1_000, seconds: 5).throughput >= 495)
+  }
+
+  @Test func aRejectionLimitsToWhatTheServerAccepted() {
+    var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
+    limit.recordRejection(inFlight: 50)
+    #expect(limit.limit == 49)
+    limit.recordRejection(inFlight: 1)
+    #expect(limit.limit == 4)
+  }
+}

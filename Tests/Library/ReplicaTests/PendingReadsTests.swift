@@ -1,0 +1,41 @@
+import Raft
+import RaftKeyValue
+import Testing
+
+@testable import RaftReplica
+
+@Suite("Reads that wait for an index") struct PendingReadsTests {
+  private var reads = PendingReads(firstID: 1 << 40)
+
+  /// Makes a batch of one read, whose number tells it from others.
+  private mutating func ask(_ number: UInt64) -> ReadID {
+    reads.append(
+      PendingReads.Waiting(
+        address: ClientAddress(0), client: ClientID(1), sequence: SequenceNumber(number), query: .value(Key("k"))))
+    return reads.ask(at: .zero, deadline: .distantFuture)!
+  }
+
+  private mutating func served() -> [UInt64] {
+    var numbers: [UInt64] = []
+    while reads.mayHaveReady, let (count, isServed) = reads.endReadyBatch(applied: LogIndex(9)) {
+      let batch = (0..<count).map { _ in reads.removeFirst().sequence.rawValue }
+      if isServed { numbers += batch }
+    }
+    return numbers
+  }
+
+  @Test mutating func anIndexConfirmsItsOwnBatchAndNoOther() {
+    let ids = (1...4).map { ask($0) }
+    reads.take(ReadOutcome(id: ids[2], index: LogIndex(1)))
+    #expect(served() == [])
+    reads.take(ReadOutcome(id: ids[0], index: LogIndex(1)))
+    #expect(served() == [1])
+    // Of a batch that has left, of one that was never asked for, and of other incarnations.
+    for id in [ids[0].rawValue, ids[3].rawValue + 1, 1, (2 << 40) + 1, .max] {
+      reads.take(ReadOutcome(id: ReadID(id), index: LogIndex(1)))
+    }
+    #expect(served() == [])
+    reads.take(ReadOutcome(id: ids[1], index: LogIndex(1)))
+    #expect(served() == [2, 3])
+  }
+}

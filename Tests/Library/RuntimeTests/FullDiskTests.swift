@@ -1,0 +1,55 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftReplica
+import RaftWire
+import Testing
+
+@testable import RaftRuntime
+
+/// Real nodes that want more room on their disks than there is.
+@Suite(.serialized) struct FullDiskTests {
+  /// More than any disk has.
+  private static let unmetReserve = Int.max / 4
+
+  @Test func aLeaderWithoutRoomHandsOverAndSaysWhy() async throws {
+    let full = NodeID(1)
+    let group = try await TestGroup.voters(3) {
+      if $0.node == full { $0.diskReserve = FullDiskTests.unmetReserve }
+    }
+    try await eventually("node 1 does not hand over") {
+      // It is told to lead, as it would not by itself.
+      let leader = try await group.leader()
+      if leader != full { _ = try await group.ask(.transferLeadership(to: full), of: leader) }
+      return try await group.status(of: full).diskTrouble?.contains("; handed the lead to node ") == true
+    }
+    let trouble = try #require(try await group.status(of: full).diskTrouble)
+    #expect(
+      trouble.hasPrefix("disk nearly full: ") && trouble.contains(" MB free, ") && trouble.contains(" MB needed; "))
+    // Its clients can write: it passes that on to the node that leads.
+    let client = try RESPClient(group.clients(of: full))
+    try await eventually("nobody takes writes") { try client.ask("SET", "a", "1") == .status("OK") }
+    #expect(try await group.leader() != full)
+    let page = group.nodes[full]!.status!
+    let metrics = try HTTPAnswer.of(page, "GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+    #expect(metrics.body.contains("\neraft_disk_nearly_full 1\n") && metrics.body.contains("\neraft_disk_stalled 0\n"))
+    let status = try HTTPAnswer.of(page, "GET /status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+    let json = try JSONSerialization.jsonObject(with: Data(status.body.utf8)) as? [String: Any]
+    #expect((json?["disk_trouble"] as? String)?.hasPrefix("disk nearly full: ") == true)
+    await group.stopAll()
+  }
+
+  @Test func aGroupWithoutAnyRoomCanBeRead() async throws {
+    let group = try await TestGroup.voters(3) { $0.diskReserve = FullDiskTests.unmetReserve }
+    let leader = try await group.leader()
+    let client = try RESPClient(group.clients(of: leader))
+    try await eventually("nobody serves reads") { try client.ask("GET", "a") == .bulk(nil) }
+    guard case .error(let refusal) = try client.ask("SET", "a", "1") else {
+      Issue.record("a write was taken")
+      return
+    }
+    #expect(refusal.hasPrefix("TRYAGAIN"))
+    #expect(try await group.ownStatus(of: leader).diskTrouble?.hasPrefix("disk nearly full: ") == true)
+    await group.stopAll()
+  }
+}

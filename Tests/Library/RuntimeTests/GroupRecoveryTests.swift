@@ -1,0 +1,176 @@
+import Foundation
+import Logging
+import NIOCore
+import Raft
+import RaftExperiment
+import RaftRecovery
+import RaftReplica
+import RaftStorage
+import RaftWire
+import Testing
+
+@testable import RaftRuntime
+
+/// Groups that lost their majority for good.
+@Suite(.serialized) struct GroupRecoveryTests {
+  private static let all = [1, 2, 3].map { NodeID($0) }
+
+  /// Writes k0, k1 and so on until the connection ends; how many writes were acknowledged so far.
+  private func write(to address: NetworkAddress) -> (acknowledged: Shared<Int>, work: Task<Void, Never>) {
+    let acknowledged = Shared(0)
+    let work = Task {
+      try? await onThread {
+        let client = try RESPClient(address)
+        while (try? client.ask("SET", "k\(acknowledged.value)", "v\(acknowledged.value)")) == .status("OK") {
+          acknowledged.change { $0 += 1 }
+        }
+      }
+      return
+    }
+    return (acknowledged, work)
+  }
+
+  @Test func aSurvivorGoesOnWithAllThatItHasAndWhoComesBackIsRefused() async throws {
+    let group = try await TestGroup.voters(3)
+    let leader = try await group.leader()
+    let survivor = NodeID(leader.rawValue % 3 + 1)
+    let (acknowledged, work) = write(to: group.clients(of: leader))
+    try await eventually("no writes are acknowledged") { acknowledged.value >= 200 }
+    // The survivor has what it answers.
+    let known = try RESPClient(group.clients(of: survivor))
+    try await eventually("the follower does not serve") { try known.ask("GET", "k199") == .bulk("v199") }
+    for node in Self.all { await group.stopAtOnce(node) }
+    await work.value
+    let file = try group.writeFile(of: survivor)
+    let returning = Self.all.first { $0 != survivor }!
+    let old = try group.writeFile(of: returning)
+    try FileManager.default.moveItem(atPath: old, toPath: group.directory + "/old")
+    let data = "\(group.directory)/n\(returning.rawValue)"
+    try FileManager.default.moveItem(atPath: data, toPath: data + ".kept")
+    for node in Self.all where node != survivor && node != returning { try group.removeData(of: node) }
+
+    let recovery = try GroupRecovery(files: [file], answers: [])
+    #expect(recovery.best.node == survivor && recovery.former.voters == Self.all)
+    #expect(recovery.lost == Self.all.filter { $0 != survivor })
+    #expect(recovery.cluster != group.cluster)
+    let before = try String(contentsOfFile: file, encoding: .utf8)
+    try recovery.carryOut()
+    #expect(try String(contentsOfFile: "\(file).before-\(recovery.mark)", encoding: .utf8) == before)
+    try await group.start(from: file)
+    #expect(try await group.leader() == survivor)
+    let client = try RESPClient(group.clients(of: survivor))
+    for number in 0..<200 { #expect(try client.ask("GET", "k\(number)") == .bulk("v\(number)")) }
+    #expect(try client.ask("SET", "new", "1") == .status("OK"))
+    #expect(try await group.status(of: survivor).configuration == Configuration(voters: [survivor]))
+
+    // The old member returns with its directory and its file.
+    try FileManager.default.moveItem(atPath: data + ".kept", toPath: data)
+    let lost = try await group.start(returning, .voter)
+    let greeting = try await lost.host.loop.submit { lost.host.greeting(for: survivor) }.get()
+    let host = group.nodes[survivor]!.host
+    let answer = try await host.loop.submit { host.answer(to: greeting, certificate: nil) }.get()
+    #expect(answer == .refused(.otherCluster(recovery.cluster)))
+    #expect(try await group.status(of: returning).leader == nil)
+    #expect(try client.ask("GET", "new") == .bulk("1"))
+    await group.stop(returning)
+    // With a file that says the new cluster, its storage gives it away.
+    var forged = try NodeFile.load(path: group.directory + "/old")
+    forged.cluster = recovery.cluster
+    await #expect {
+      try await RunningNode.start(forged, log: Logger(label: "forged"))
+    } throws: { error in
+      guard case NodeRefusal.storage(.refused(.identityMismatch)) = error else { return false }
+      return true
+    }
+    await group.stopAll()
+  }
+
+  @Test func theLongestLogIsNotLeftOutAndBecomesThatOfAll() async throws {
+    let group = try await TestGroup.voters(3)
+    let leader = try await group.leader()
+    let (behind, lost) = (NodeID(leader.rawValue % 3 + 1), NodeID((leader.rawValue + 1) % 3 + 1))
+    await group.stop(behind)
+    let client = try RESPClient(group.clients(of: leader))
+    for number in 0..<20 { #expect(try client.ask("SET", "k\(number)", "v") == .status("OK")) }
+    for node in [leader, lost] { await group.stopAtOnce(node) }
+    try group.removeData(of: lost)
+    let files = try [behind, leader].map { try group.writeFile(of: $0) }
+    #expect(
+      throws: GroupRecoveryRefusal.self, "a member with a longer log is left out",
+      performing: { try GroupRecovery(files: [files[0]], answers: []) })
+    let recovery = try GroupRecovery(files: files, answers: [])
+    #expect(recovery.best.node == leader && recovery.lost == [lost])
+    // Whoever holds the plan keeps the nodes from starting.
+    await #expect(throws: NodeRefusal.self) { try await group.start(behind, .voter) }
+    try recovery.carryOut()
+    #expect(try InterruptedRecovery(at: files) == nil)
+    for file in files { try await group.start(from: file) }
+    let next = try await group.leader()
+    #expect(try await group.status(of: next).configuration?.voters == [behind, leader].sorted())
+    for node in [behind, leader] {
+      let reader = try RESPClient(group.clients(of: node))
+      try await eventually("node \(node) does not serve") { try reader.ask("GET", "k0") == .bulk("v") }
+      for number in 0..<20 { #expect(try reader.ask("GET", "k\(number)") == .bulk("v")) }
+    }
+    await group.stopAll()
+  }
+
+  @Test func aGroupThatIsAliveIsNotRecovered() async throws {
+    let group = try await TestGroup.voters(3)
+    let leader = try await group.leader()
+    let client = try RESPClient(group.clients(of: leader))
+    #expect(try client.ask("SET", "a", "1") == .status("OK"))
+    let file = try group.writeFile(of: leader)
+    func refusal(_ answers: [NodeStatus]) -> String {
+      do throws(GroupRecoveryRefusal) {
+        _ = try GroupRecovery(files: [file], answers: answers)
+        return ""
+      } catch {
+        return "\(error)"
+      }
+    }
+    var answers: [NodeStatus] = []
+    for node in Self.all { answers.append(try await group.status(of: node)) }
+    #expect(refusal(answers).contains("a majority of the group answers, nodes 1 2 3 of 1 2 3"))
+    #expect(refusal([]) == "node \(leader.rawValue) runs: stop it first")
+    await group.stop(leader)
+    let others = answers.filter { $0.node.node != leader }
+    #expect(refusal(others).contains("a majority of the group answers"))
+    #expect(
+      refusal([others[0]]).contains("node \(others[0].node.node.rawValue) answers and is not among the survivors"))
+    await group.stopAll()
+  }
+
+  @Test func aRecoveryThatWasInterruptedBetweenTwoNodesIsFinished() async throws {
+    let group = try await TestGroup.voters(3)
+    let leader = try await group.leader()
+    #expect(try RESPClient(group.clients(of: leader)).ask("SET", "a", "1") == .status("OK"))
+    try await eventually("the followers do not have the write") {
+      let end = try await group.status(of: leader).lastIndex
+      for node in Self.all {
+        guard try await group.status(of: node).commitIndex >= end else { return false }
+      }
+      return true
+    }
+    for node in Self.all { await group.stopAtOnce(node) }
+    try group.removeData(of: NodeID(3))
+    let files = try [NodeID(1), NodeID(2)].map { try group.writeFile(of: $0) }
+    let recovery = try GroupRecovery(files: files, answers: [])
+    try recovery.carryOut()
+    // As if the power had failed before the second file was renamed.
+    let (new, old) = ("\(files[1]).new-\(recovery.mark)", "\(files[1]).before-\(recovery.mark)")
+    try FileManager.default.moveItem(atPath: files[1], toPath: new)
+    try FileManager.default.copyItem(atPath: old, toPath: files[1])
+    for named in [files, [files[1]]] {
+      #expect(try InterruptedRecovery(at: named)?.files == [files[1]])
+    }
+    let found = try InterruptedRecovery(at: files)
+    let interrupted = try #require(found)
+    #expect(interrupted.cluster == recovery.cluster)
+    try interrupted.finish()
+    for file in files { try await group.start(from: file) }
+    let client = try RESPClient(group.clients(of: try await group.leader()))
+    #expect(try client.ask("GET", "a") == .bulk("1"))
+    await group.stopAll()
+  }
+}

@@ -1,0 +1,27 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import RaftWire
+
+@Suite("The page on the clients' protocol")
+struct DocumentationTests {
+  /// The first word of each piece of code in the second column of the page's table of commands.
+  private func documented() throws -> [String] {
+    let page = Checkout.root.appendingPathComponent("docs/redis-clients.md")
+    let text = try String(contentsOf: page, encoding: .utf8)
+    let start = try #require(text.range(of: "| family | commands | remarks |"))
+    let rows = text[start.upperBound...].split(separator: "\n", omittingEmptySubsequences: false).dropFirst(2)
+      .prefix { $0.hasPrefix("|") }
+    return rows.flatMap { row in
+      let pieces = row.split(separator: "|")[1].split(separator: "`").filter { $0.first?.isLetter == true }
+      return pieces.map { String($0.prefix { $0 != " " }) }
+    }
+  }
+
+  @Test("It lists the commands that exist, each once, and no others")
+  func commands() throws {
+    let existing = CommandName.allCases.map { "\($0.specification.name)".uppercased() }
+    #expect(try documented().sorted() == existing.sorted())
+  }
+}

@@ -1,1 +1,0 @@
-../../examples/Sources/unix/UnixSockets.swift

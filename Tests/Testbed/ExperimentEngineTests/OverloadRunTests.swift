@@ -1,0 +1,155 @@
+import Raft
+import RaftExperiment
+import RaftTraces
+import RaftWorkload
+import Testing
+
+@testable import RaftExperimentEngine
+
+@Suite struct OverloadRunTests {
+  private struct Run {
+    var operations: [LatencyRow]
+    var elections: [ElectionRow]
+    var traffic: [TrafficRow]
+
+    func operations(from: Double, to: Double) -> [LatencyRow] {
+      operations.filter { (from..<to).contains($0.intended.seconds) }
+    }
+
+    /// The operations per second that succeeded within a second.
+    func goodput(from: Double, to: Double) -> Double {
+      Double(operations(from: from, to: to).count { $0.outcome == .ok && $0.latency <= .seconds(1) }) / (to - from)
+    }
+  }
+
+  private func simulate(_ lines: String, _ overrides: [String] = []) throws -> Run {
+    let scratch = try Scratch()
+    let spec = try SpecLoader.parse(
+      """
+      name: overload
+      sites: [us-east-1, us-west-2, eu-central-1]
+      record: {history: false}
+      \(lines)
+      """, overrides: overrides
+    ).spec
+    let outcome = try ExperimentRun(spec, directory: scratch.path + "/run").run()
+    return Run(
+      operations: try rows(LatencyRow.self, outcome), elections: try rows(ElectionRow.self, outcome),
+      traffic: try rows(TrafficRow.self, outcome))
+  }
+
+  struct Bottleneck: Sendable {
+    var setting: String
+    var mix: String
+    var capacity: Double
+  }
+
+  /// A 4 KiB value is about 4,400 bytes on the wire with its headers, so 20 Mbit/s carry 568 of them in a second.
+  static let bottlenecks = [
+    Bottleneck(setting: "links.bandwidth=20Mbps", mix: "write-only", capacity: 568),
+    Bottleneck(setting: "resources.egress=40Mbps", mix: "write-only", capacity: 568),
+    Bottleneck(setting: "resources.egress=20Mbps", mix: "read-only", capacity: 568),
+    // A write is received once and sent twice, 4.1 KiB each time.
+    Bottleneck(setting: "resources.cpu_per_kib=150us", mix: "write-only", capacity: 540),
+  ]
+
+  @Test(arguments: bottlenecks, [2.0, 10.0])
+  func goodputHoldsBeyondCapacityAndRecovers(bottleneck: Bottleneck, factor: Double) throws {
+    let (setting, mix, capacity) = (bottleneck.setting, bottleneck.mix, bottleneck.capacity)
+    let run = try simulate(
+      """
+      duration: 26s
+      links: {matrix: aws-2020-06}
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1, read_batch: 10ms}
+      workload:
+        - {sites: [us-east-1], mix: \(mix), rate: 10/s, value: 4KiB, keys: {count: 100}}
+        - {from: 5s, rate: \(Int(capacity * factor))/s}
+        - {from: 20s, rate: 250/s}
+      clients: {sessions: 30000}
+      """, [setting])
+    #expect(run.goodput(from: 14, to: 20) >= 0.85 * capacity)
+    #expect(run.elections.count == 1)
+    // What was shed is in the trace.
+    #expect(abs(Double(run.operations(from: 5, to: 20).count) / 15 - capacity * factor) < 0.03 * capacity * factor)
+    #expect(run.operations(from: 22, to: 25).allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(200) })
+  }
+
+  @Test func aDelaySpikeOnFullLinksKeepsTheLeaderAndItsSecretaries() throws {
+    let run = try simulate(
+      """
+      duration: 22s
+      system: geo-raft
+      links: {matrix: aws-2020-06, bandwidth: 10Mbps}
+      group: {voters: {us-east-1: 1, us-west-2: 2, eu-central-1: 2}, leader: us-east-1}
+      fleet: {market: on-demand, secretaries: {us-west-2: 1, eu-central-1: 1}}
+      spot: {start_up: 0s}
+      resources: measured
+      costs: none
+      workload:
+        - {sites: [us-east-1], mix: write-only, clients: 1, value: 4KiB, keys: {count: 20}}
+        - {from: 6s, clients: 256}
+      faults: [{at: 12s, link: {from: [us-east-1], to: [us-west-2, eu-central-1], delay: 500ms}, for: 100ms}]
+      """)
+    #expect(run.elections.count == 1)
+    // One copy of each write fills the link at 284/s; a copy for each follower would halve that.
+    #expect(Double(run.operations(from: 12, to: 20).count { $0.outcome == .ok }) / 8 >= 0.85 * 284)
+  }
+
+  /// The state transfer fills the follower's NIC for 7 s, and the clients' queue grows as long as their deadline.
+  @Test(arguments: 1...4) func aSiteRecoversFromAQueueAsLongAsItsDeadline(seed: Int) throws {
+    let run = try simulate(
+      """
+      duration: 32s
+      seed: \(seed)
+      system: geo-raft
+      links: {matrix: aws-2020-06}
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+      resources: t3.micro
+      fleet: {instance: t3.micro, market: on-demand, observers: {eu-central-1: 1}}
+      spot: {start_up: 10s}
+      clients: {read_from: nearest, deadline: 2s, sessions: 4000}
+      workload: [{sites: [eu-central-1], mix: ycsb-b, rate: 80/s, value: 8KiB, keys: {count: 7000}}]
+      """)
+    #expect(run.goodput(from: 12, to: 16) < 40)
+    let recovered = run.operations(from: 26, to: 31)
+    #expect(recovered.count > 300 && recovered.allSatisfy { $0.outcome == .ok })
+  }
+
+  @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      system: geo-raft
+      group: {voters: {us-east-1: 3}}
+      fleet: {market: on-demand, secretaries: {eu-central-1: 3}, observers: {eu-central-1: 6}}
+      spot: {start_up: 0s}
+      costs: none
+      workload:
+        - {sites: [eu-central-1], mix: ycsb-a, rate: 2/s, value: 4KiB, keys: {count: 10}}
+        - {from: 8s, rate: 100/s}
+      """)
+    let sent = run.traffic.filter { $0.role == .secretary && $0.start.seconds >= 12 }
+    let totals = Dictionary(grouping: sent, by: \.node).values.map { $0.reduce(0) { $0 + $1.counters.bytesOut } }
+    let (least, most) = (try #require(totals.min()), try #require(totals.max()))
+    #expect(totals.count == 3 && Double(least) > 0.9 * Double(most))
+  }
+
+  @Test func aReadAtARemoteObserverIsAsFastAsOneAtTheLeader() throws {
+    func percentile95(_ routing: String, by role: NodeRole) throws -> Double {
+      let reads = try simulate(
+        """
+        duration: 16s
+        system: geo-raft
+        group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+        fleet: {market: on-demand, observers: {eu-central-1: 1}}
+        spot: {start_up: 0s}
+        workload: [{sites: [eu-central-1], mix: ycsb-b, rate: 500/s, keys: {count: 100}}]
+        clients: {read_from: \(routing)}
+        """
+      ).operations(from: 10, to: 15).filter(\.operation.isRead)
+      #expect(reads.count > 2_000 && reads.allSatisfy { $0.role == role })
+      return reads.map(\.latency.seconds).sorted()[reads.count * 95 / 100]
+    }
+    #expect(try percentile95("leader", by: .observer) <= 1.05 * percentile95("leader-only", by: .leader))
+  }
+}

@@ -1,0 +1,110 @@
+import Foundation
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftNetworkModel
+import RaftPolicies
+import RaftTraces
+import RaftVerification
+import Testing
+
+@testable import RaftExperimentEngine
+
+/// Zones, pools and providers in whole runs.
+@Suite struct PoolRunTests {
+  private func run(_ keys: String, _ scratch: borrowing Scratch, _ name: String = "run") throws -> RunOutcome {
+    let text = "name: pools\nsystem: geo-raft\nworkload: [{mix: ycsb-a, rate: 5/s, keys: {count: 10}}]\n\(keys)"
+    let outcome = try ExperimentRun(try SpecLoader.parse(text).spec, directory: "\(scratch.path)/\(name)").run()
+    #expect(outcome.report.verdict == .pass)
+    return outcome
+  }
+
+  @Test("Nodes are spread over zones, and only the bytes between zones are billed")
+  func crossZoneTraffic() throws {
+    let scratch = try Scratch()
+    func bill(zones: Int) throws -> [CostRow] {
+      let keys = "duration: 5s\nsites: [us-east-1]\nzones: \(zones)\ngroup: {voters: {us-east-1: 3}}"
+      return try rows(CostRow.self, run(keys, scratch, "\(zones)"))
+    }
+    let (one, two, three) = (try bill(zones: 1), try bill(zones: 2), try bill(zones: 3))
+    #expect(three.compactMap(\.zone) == ["us-east-1a", "us-east-1b", "us-east-1c"])
+    #expect(one.last?.crossZoneBytes == 0 && one.last?.cost == 0)
+    let (some, all) = (try #require(two.last?.crossZoneBytes), try #require(three.last?.crossZoneBytes))
+    // Replies to clients stay free. 0.02 USD per gigabyte is a billionth of a dollar for 50 bytes.
+    #expect(try some > 0 && some <= all && all < #require(three.last?.bytes))
+    #expect(three.last?.cost == Int64(all + 25) / 50)
+  }
+
+  @Test("A price step within an instance-hour is not billed on AWS")
+  func priceStep() throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      """
+      duration: 60s
+      sites: [us-east-1]
+      group: {voters: {us-east-1: 1}}
+      fleet: {observers: {us-east-1: 1}}
+      spot: {start_up: 0s, price: {model: recorded, steps: [[0s, 0.03], [10s, 0.30]]}}
+      """, scratch)
+    #expect(try rows(CostRow.self, outcome).filter { $0.market == "spot" }.map(\.cost) == [500_000])
+  }
+
+  @Test("Google bills an instance that is revoked after more than a minute, at a price labelled as an estimate")
+  func google() throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      """
+      duration: 70s
+      sites: [us-east1]
+      links: {matrix: gcp-2020-06}
+      group: {voters: {us-east1: 1}}
+      fleet: {observers: {us-east1: 1}}
+      spot: {start_up: 0s, revocation: {model: trace, replays: availability, steps: [[0s, 1], [65s, 0]]}}
+      """, scratch)
+    #expect(try rows(CostRow.self, outcome).filter { $0.endedBy == "provider" }.map(\.billed) == [.seconds(65)])
+    #expect(try rows(PriceRow.self, outcome).map(\.source) == ["estimate", "estimate"])
+    #expect(outcome.remarks.contains("instance prices in us-east1 are estimates: see prices.csv"))
+  }
+
+  @Test("After a rebalance recommendation, static hires a successor in another zone before the notice")
+  func rebalance() throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      """
+      duration: 22s
+      sites: [us-east-1]
+      zones: 2
+      group: {voters: {us-east-1: 1}}
+      fleet: {observers: {us-east-1: 1}}
+      policy: {name: static, epoch: 2s}
+      spot:
+        start_up: 1s
+        notice: 2s
+        rebalance: 9s
+        capacity: 1
+        pools: [{zone: us-east-1a, revocation: {model: trace, replays: availability, steps: [[0s, 1], [20s, 0]]}}]
+      """, scratch)
+    let revoked = try #require(try rows(RevocationRow.self, outcome).first)
+    #expect(revoked.market == "c5.large@us-east-1a")
+    #expect(revoked.rebalance == .zero + .seconds(9) && revoked.noticed == .zero + .seconds(18))
+    let observers = try rows(CostRow.self, outcome).filter { $0.role == .observer }
+    #expect(observers.map(\.zone) == ["us-east-1a", "us-east-1b"])
+    #expect(observers.last?.start == .zero + .seconds(11))
+  }
+
+  @Test("Custom and calibrated resources are the fleet's machine too", arguments: ["measured", "{disk_sync: 7ms}"])
+  func resources(_ machine: String) throws {
+    func plan(_ resources: String) throws -> RunPlan {
+      try RunPlan(
+        SpecLoader.parse(
+          """
+          {name: pools, system: geo-raft, sites: [us-east-1], group: {voters: {us-east-1: 1}}, workload: [{rate: 5/s}],
+           costs: none, resources: \(resources)}
+          """
+        ).spec)
+    }
+    #expect(try plan(machine).machine(of: "c5.large") == plan(machine).spec.resources)
+    #expect(try plan("t3.micro").machine(of: "c5.large") == MachinePresets.c5Large.model)
+  }
+}

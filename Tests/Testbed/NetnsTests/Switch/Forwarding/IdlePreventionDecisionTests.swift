@@ -1,0 +1,40 @@
+import Raft
+import Testing
+
+@testable import RaftNetns
+
+@Suite("When the processors are kept awake")
+struct IdlePreventionDecisionTests {
+  /// Lets a thread wake every millisecond, late so many times of a hundred, by what is decided; returns for how long the
+  /// processors were kept awake.
+  private func watched(for span: TimeSpan, unwatched: Int, watched: Int) -> TimeSpan {
+    var decision = IdlePreventionDecision(at: .zero)
+    var total = TimeSpan.zero
+    for step in 1...(span.nanoseconds / 1_000_000) {
+      let isLate = step % 100 < (decision.isWatching ? watched : unwatched)
+      decision.woke(late: isLate ? .milliseconds(2) : .microseconds(20), at: .zero + .milliseconds(step))
+      if decision.isWatching { total = total + .milliseconds(1) }
+    }
+    return total
+  }
+
+  @Test func notWhereThreadsWakeInTime() {
+    #expect(watched(for: .seconds(60), unwatched: 0, watched: 100) == .zero)
+  }
+
+  @Test func whereItHelps() {
+    // Without it a quarter of a second at the start, and as long for each trial whether it is still needed.
+    let total = watched(for: .seconds(60), unwatched: 22, watched: 1)
+    #expect(total >= .seconds(58) && total < .seconds(60))
+  }
+
+  @Test func notForLongWhereItHarms() {
+    #expect(watched(for: .seconds(60), unwatched: 2, watched: 5) <= .seconds(1))
+  }
+
+  @Test func aFewWakingsDecideNothing() {
+    var decision = IdlePreventionDecision(at: .zero)
+    for second in 1...40 as ClosedRange<Int64> { decision.woke(late: .seconds(1), at: .zero + .seconds(second)) }
+    #expect(!decision.isWatching)
+  }
+}
