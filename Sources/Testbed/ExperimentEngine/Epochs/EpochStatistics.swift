@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftKeyValue
 import RaftNetworkModel

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 /// The TCP connections between the endpoints of a simulation, over the ordered links of a ``Network``.
 ///
