@@ -72,49 +72,53 @@ let modules: [Target] = [
     "Storage", in: .library, uses: ["Raft", "System"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques],
     fixtures: ["Released"]),
   module("RaftFiles", in: .library, uses: ["Storage"]),
-  module("KeyValue", in: .service, uses: ["Raft"], and: ["ProcessIntrinsics", rocksDB]),
-  module("Replica", in: .library, uses: ["Raft", "Storage", "KeyValue"], and: [deques, heaps]),
+  module(
+    "Replica", in: .library, uses: ["Raft", "Storage"], and: [deques, heaps], testsUse: ["KeyValue"],
+    settings: specialisable),
+  module(
+    "Wire", in: .library, uses: ["Raft", "Replica"], testsUse: ["KeyValue", "NetworkModel"], settings: specialisable),
+  module("KeyValue", in: .service, uses: ["Raft", "Storage", "Replica", "Wire"], and: ["ProcessIntrinsics", rocksDB]),
+  module("RESP", in: .service, uses: ["Raft", "KeyValue"], hasTests: false),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
   module("Base", in: .testbed, uses: ["Raft", "System"]),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
-  module("Wire", in: .library, uses: ["Raft", "KeyValue", "Replica", "NetworkModel"]),
-  module("NodeConfig", in: .library, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Wire"]),
+  module("NodeConfig", in: .library, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel"]),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module(
-    "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
+    "Workload", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
   module(
     "Runtime", in: .library,
     uses: [
-      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "Base", "NetworkModel", "Wire",
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "Replica", "Wire", "KeyValue", "Base", "NetworkModel",
       "NodeConfig", "Workload",
     ], and: ["ProcessIntrinsics", "COpenSSL", deques, heaps, logging, signals] + nio,
-    testsUse: ["Experiment", "Recovery"], fixtures: ["Released"]),
+    testsUse: ["Experiment", "Recovery"], settings: specialisable, fixtures: ["Released"]),
   module(
     "RaftService", in: .library,
     uses: [
-      "Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "KeyValue", "Replica", "Wire", "NodeConfig",
+      "Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "KeyValue", "NodeConfig",
       "Runtime",
     ], and: [logging, coreMetrics, lifecycle], testsUse: ["Base", "RaftTesting"], fixtures: ["Released"]),
   module(
-    "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Workload"],
+    "Traces", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Workload"],
     fixtures: ["Format1", "Format2"]),
   module(
-    "Netns", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Wire", "Traces"], and: ["PacketIntrinsics", heaps]),
-  module("Verification", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Workload"]),
+    "Netns", in: .testbed, uses: ["Raft", "Wire", "Base", "NetworkModel", "Traces"], and: ["PacketIntrinsics", heaps]),
+  module("Verification", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Workload"]),
   module(
     "Simulation", in: .testbed,
-    uses: ["Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Workload", "Verification"],
+    uses: ["Raft", "Storage", "Replica", "KeyValue", "Base", "NetworkModel", "Workload", "Verification"],
     and: ["ProcessIntrinsics", deques, heaps]),
   module(
     "RaftTesting", in: .testbed,
     uses: [
-      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "NetworkModel", "Workload", "Simulation",
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "Replica", "KeyValue", "NetworkModel", "Workload", "Simulation",
     ]),
   module(
     "Experiment", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Workload",
+      "Raft", "Replica", "Wire", "KeyValue", "Base", "NetworkModel", "NodeConfig", "Cloud", "Policies", "Workload",
     ], and: [yams], settings: unoptimised, fixtures: ["Released"]),
   module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "Experiment"], settings: unoptimised),
   module(
@@ -123,13 +127,13 @@ let modules: [Target] = [
   module(
     "ExperimentEngine", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Cloud", "Policies", "Workload", "Traces", "Verification",
+      "Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Workload", "Traces", "Verification",
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
   module(
     "ProcessWorlds", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Workload",
+      "Raft", "Replica", "Wire", "KeyValue", "Base", "NetworkModel", "NodeConfig", "Cloud", "Policies", "Workload",
       "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "ExperimentEngine",
     ], and: [heaps]),
 ].flatMap { $0 }
@@ -164,7 +168,7 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Cloud", "Policies", "Workload",
+        "Raft", "Storage", "Replica", "Wire", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Workload",
         "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recovery", "Recomputation",
         "ExperimentEngine", "ProcessWorlds",
       ]) + [argumentParser, logging],
@@ -182,7 +186,7 @@ let package = Package(
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "Storage", "KeyValue", "Base", "Wire", "Workload", "Verification", "Experiment", "ExperimentEngine",
+        "Raft", "Storage", "Wire", "KeyValue", "Base", "Workload", "Verification", "Experiment", "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Testbed/Benchmarks",
       swiftSettings: settings

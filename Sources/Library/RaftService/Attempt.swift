@@ -1,5 +1,4 @@
 import Raft
-import RaftKeyValue
 import RaftReplica
 import RaftRuntime
 
@@ -24,7 +23,7 @@ struct Attempt {
 
   /// Refuses what no frame and no snapshot has room for.
   func check(size: Int) throws(ReplicaError) {
-    let limit = RunningNode.largestCall
+    let limit = LocalClient.largestCall
     guard size <= limit else { throw ReplicaError(.tooLarge(bytes: size, limit: limit)) }
   }
 
@@ -47,17 +46,15 @@ struct Attempt {
   }
 
   /// The result that an answer has; nil when it is to be asked for again.
-  mutating func take(_ answer: LocalAnswer) throws(ReplicaError) -> [UInt8]? {
+  mutating func result(of answer: LocalAnswer) throws(ReplicaError) -> [UInt8]? {
     switch answer {
-    case .answered(.done(.machine(let bytes))): return bytes
-    case .answered(.done(.refused(.tooLarge))): throw ReplicaError(.resultTooLarge, mayHaveHappened: true)
-    case .answered(.done(let other)):
-      throw error(.refused("the group answered \(other): it does not replicate this state machine"))
+    case .answered(.done(.bytes(let bytes))): return bytes
+    case .answered(.done(.tooLarge)): throw ReplicaError(.resultTooLarge, mayHaveHappened: true)
     case .answered(.unknown):
       mayHaveHappened = true
       return nil
     case .answered(.sessionExpired): throw error(.forgotten)
-    case .answered(.redirect), .answered(.busy), .answered(.moved), .answered(.sharded): return nil
+    case .answered(.redirect), .answered(.busy): return nil
     case .answered(.overloaded(let retryAfter)):
       wait = max(wait, .nanoseconds(retryAfter.nanoseconds))
       return nil

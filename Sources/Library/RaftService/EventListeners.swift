@@ -1,4 +1,6 @@
 import Raft
+import RaftReplica
+import RaftRuntime
 import Synchronization
 
 /// Whoever wants to know what happens to a node.
@@ -40,5 +42,11 @@ final class EventListeners: Sendable {
       return Array(listeners.continuations.values)
     }
     for continuation in all { continuation.finish() }
+  }
+}
+
+extension EventListeners: NodeObserver {
+  func observe(_ events: ContiguousArray<Event>, applied: ContiguousArray<AppliedCommand>, at now: Instant) {
+    for event in events { tell(event) }
   }
 }

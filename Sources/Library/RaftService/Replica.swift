@@ -2,7 +2,6 @@ public import CoreMetrics
 public import Logging
 @_exported public import Raft
 @_exported public import RaftCodable
-import RaftKeyValue
 import RaftNodeConfig
 import RaftReplica
 import RaftRuntime
@@ -85,9 +84,10 @@ public final class Replica<Machine: StateMachine>: Service {
     let settings = try configuration.nodeConfiguration()
     let node: RunningNode
     do throws(NodeRefusal) {
-      node = try await RunningNode.start(
-        settings, creates: configuration.isFirstStart, machine: machine, files: configuration.files,
-        transport: configuration.transport, log: log, onEvent: { [listeners] in listeners.tell($0) })
+      let startup = try NodeStartup(
+        MachineService(machine: machine), settings, creates: configuration.isFirstStart, files: configuration.files)
+      (startup.transport, startup.observer) = (configuration.transport, listeners)
+      node = try await RunningNode.start(startup, log: log)
     } catch .noLog(let directory) {
       throw .configuration(
         "directory: found no log in \(directory), expected `isFirstStart` for a node's first start; one that lost its directory is "

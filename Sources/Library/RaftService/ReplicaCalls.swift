@@ -1,5 +1,4 @@
 import Raft
-import RaftKeyValue
 import RaftReplica
 import RaftRuntime
 import RaftWire
@@ -17,6 +16,7 @@ final class ReplicaCalls: Sendable {
   private let groups: Int
   private let metrics: ReplicaMetrics?
   private let stage = Mutex(Stage.starting)
+  private let client = LocalClient()
   private let sessions = SessionPool()
 
   init(groups: Int, _ metrics: ReplicaMetrics?) {
@@ -24,7 +24,7 @@ final class ReplicaCalls: Sendable {
     self.metrics = metrics
   }
 
-  /// Notes how far the node is.
+  /// Records how far the node is.
   func enter(_ new: Stage) { stage.withLock { $0 = new } }
 
   // MARK: The node
@@ -76,16 +76,16 @@ final class ReplicaCalls: Sendable {
     session.sequence += 1
     while true {
       let node = if let node = try node(attempt) { node } else { try await running(&attempt) }
-      let request = ClientRequest(
+      let request = MachineRequest(
         client: ClientID(session.client), sequence: SequenceNumber(session.sequence),
-        operation: .machine(.submit(command)), consistency: .linearizable)
-      let answer = await node.execute(request, in: group, within: try attempt.timeForAnswer())
+        operation: MachineOperation(.submit(command)), consistency: .linearizable)
+      let answer = await client.execute(request, in: group, on: node, within: try attempt.timeForAnswer())
       if case .answered(.sessionExpired(let last)) = answer, !attempt.mayHaveHappened {
         // Nothing was done under the number: the session begins anew above all that expired.
         session.sequence = max(session.sequence, last.rawValue) + 1
         continue
       }
-      if let result = try attempt.take(answer) { return result }
+      if let result = try attempt.result(of: answer) { return result }
       try await attempt.pause()
     }
   }
@@ -114,10 +114,10 @@ final class ReplicaCalls: Sendable {
       }
     while true {
       let node = if let node = try node(attempt) { node } else { try await running(&attempt) }
-      let request = ClientRequest(sessionless: .machine(.ask(query)), consistency: consistency)
-      let answer = await node.execute(request, in: group, within: try attempt.timeForAnswer())
+      let request = MachineRequest(sessionless: MachineOperation(.ask(query)), consistency: consistency)
+      let answer = await client.execute(request, in: group, on: node, within: try attempt.timeForAnswer())
       do throws(ReplicaError) {
-        if let result = try attempt.take(answer) { return result }
+        if let result = try attempt.result(of: answer) { return result }
       } catch {
         throw ReplicaError(error.reason)
       }

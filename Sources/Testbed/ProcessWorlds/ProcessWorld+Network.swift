@@ -79,7 +79,7 @@ extension ProcessWorld {
     let isThere = Int(max(from.endpoint, to.endpoint).rawValue) < network.sites.count
     // A load knows its links by the node at the other end.
     return LinkUpdate(
-      peer: to.node ?? from.node!, delay: model.delay, jitter: model.jitter,
+      peer: to.node ?? from.node!, delay: model.delay, jitter: model.jitter.update,
       lossPerMillion: UInt32((model.loss * 1e6).rounded()), bitsPerSecond: model.bandwidth?.bitsPerSecond,
       isPartitioned: isThere && network.isBlocked(from: from.endpoint, to: to.endpoint))
   }

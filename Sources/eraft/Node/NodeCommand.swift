@@ -58,7 +58,7 @@ struct NodeCommand: AsyncParsableCommand {
       await DrivenNode(configuration, creates: create, reportsApplied: reportApplied, log: log).run()
       return
     }
-    var service = NodeService(configuration, creates: create, log: log) { node in
+    var service = NodeService(configuration, creates: create, log: log, makeShaper: NodeShaper.make) { node in
       CommandOutcome.line(Self.readyLine(configuration, node))
     }
     #if Mutants

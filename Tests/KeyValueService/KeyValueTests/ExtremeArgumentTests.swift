@@ -21,7 +21,7 @@ struct ExtremeArgumentTests {
       #expect(test.ask("PTTL", "a") == ["9223372036854774807"] && test.ask("TTL", "a") == ["9223372036854775"])
     }
     #expect(test.ask("DEL", "a") == ["1"] && test.ask("SET", "a", "v") == ["OK"] && test.ask("TTL", "a") == ["-1"])
-    #expect(test.ask("DEL", "b") == ["1"] && test.store.nextPassing == nil)
+    #expect(test.ask("DEL", "b") == ["1"] && test.store.nextExpiry == nil)
   }
 
   @Test(

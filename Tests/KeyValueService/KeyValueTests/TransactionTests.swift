@@ -34,7 +34,7 @@ struct TransactionTests {
         let sent = command(1 + random.next(below: 5), step, .transaction(transaction))
         let decoded = try Command(decoding: sent.encoded())
         #expect(decoded == sent && sent.encoded().count == sent.encodedSize)
-        #expect(Command.isTransaction(sent.encoded()))
+        #expect(sent.operation.isTimed)
         for place in stores.indices { stores[place].index += 1 }
         let outcomes = stores.indices.map { stores[$0].store.apply(decoded, at: LogIndex(step)) }
         #expect(outcomes.allSatisfy { $0 == outcomes[0] }, "\(transaction)")
@@ -105,7 +105,7 @@ struct TransactionTests {
     for number in 0..<600 { _ = test.ask("HSET", "h\(number)", "a", "1", "b", "2") }
     for number in 0..<600 { _ = test.ask("PEXPIRE", "h\(number)", "100") }
     var entries = 0
-    while test.store.nextPassing != nil, entries < 100 {
+    while test.store.nextExpiry != nil, entries < 100 {
       test.pass(to: 1_200)
       entries += 1
     }
@@ -144,21 +144,21 @@ struct TransactionTests {
     var test = TestStore(in: kind)
     test.pass(to: 1_000)
     for number in 0..<2_500 { _ = test.ask("SET", "k\(number)", "v", "PX", "\(100 + number % 3)") }
-    #expect(test.store.nextPassing == 1_100 && test.store.keyCount == 2_500)
+    #expect(test.store.nextExpiry == 1_100 && test.store.keyCount == 2_500)
     test.pass(to: 1_099)
     #expect(test.store.keyCount == 2_500 && test.ask("PTTL", "k0") == ["1"])
     test.pass(to: 1_200)
-    #expect(test.store.keyCount == 1_500 && test.store.nextPassing! <= 1_200)
+    #expect(test.store.keyCount == 1_500 && test.store.nextExpiry! <= 1_200)
     // One that has expired is gone for a command, also when it did not go with the entry.
     #expect(test.ask("EXISTS", "k2499", at: 1_200) == ["0"])
     test.pass(to: 1_150)
-    #expect(test.store.keyCount == 0 && test.store.nextPassing == nil && test.store.records?.clock == 1_200)
+    #expect(test.store.keyCount == 0 && test.store.nextExpiry == nil && test.store.records?.clock == 1_200)
 
     let members = (0..<12_000).map { "m\($0)" }
     #expect(test.ask(["SADD", "s"] + members) == ["12000"])
     #expect(test.ask("DEL", "s") == ["1"] && test.store.keyCount == 0)
     var entries = 0
-    while test.store.nextPassing != nil, entries < 100 {
+    while test.store.nextExpiry != nil, entries < 100 {
       test.pass(to: 1_200)
       entries += 1
     }

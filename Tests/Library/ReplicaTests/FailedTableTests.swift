@@ -12,7 +12,7 @@
     /// A leader of its own, whose database cannot write the next file.
     func makeLeader() throws -> ServerGroup {
       var settings = ServerSettings()
-      settings.tables = try TableSource(.rocksDB, in: directory)
+      settings.state.tables = try TableSource(.rocksDB, in: directory)
       settings.snapshotEvery = 0
       var group = try ServerGroup(1, settings: settings, in: nil)
       group.elect(0)
@@ -42,7 +42,7 @@
 
     @Test func itDoesNotStartWithoutATable() throws {
       var settings = ServerSettings()
-      settings.tables = try TableSource(.rocksDB, in: directory)
+      settings.state.tables = try TableSource(.rocksDB, in: directory)
       try FileManager.default.removeItem(atPath: directory)
       #expect {
         try ServerGroup(1, settings: settings, in: nil)

@@ -8,7 +8,7 @@ import Testing
 @Suite("States that are encoded while the server goes on") struct FrozenStateTests {
   func settings(in kind: TableKind) -> ServerSettings {
     var settings = ServerSettings()
-    settings.tables = kind.source
+    settings.state.tables = kind.source
     settings.snapshotEvery = 200
     settings.keepEntries = 4
     return settings

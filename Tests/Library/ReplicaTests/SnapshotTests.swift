@@ -9,7 +9,7 @@ import Testing
 @Suite("Snapshots through the server") struct ServerSnapshotTests {
   func settings(in kind: TableKind = .memory) -> ServerSettings {
     var settings = ServerSettings()
-    settings.tables = kind.source
+    settings.state.tables = kind.source
     settings.snapshotEvery = 20
     settings.keepEntries = 4
     return settings

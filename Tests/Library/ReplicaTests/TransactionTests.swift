@@ -68,7 +68,7 @@ import Testing
     var group = try ServerGroup()
     group.elect(0)
     let last = group.servers[0].node.lastPosition.index
-    group.servers[0].transactionObstacle = "ERR node 2 is old"
+    group.servers[0].timedOperationObstacle = "node 2 is old"
     group.ask(0, call(.lpush, "l", "x"), sequence: 1)
     group.ask(0, call(.llen, "l"), sequence: 2)
     group.deliver()
@@ -80,13 +80,13 @@ import Testing
     #expect(group.outcomes(3) == [.done(.exchanged(false, old: nil))])
     let entry = group.servers[0].node.entry(at: group.servers[0].node.lastPosition.index)
     guard case .command(let bytes) = entry.payload else { throw NoReply() }
-    #expect(!Command.isTransaction(bytes) && !group.servers[0].store.hasTransactions)
+    #expect(!(try Command(decoding: bytes).operation.isTimed) && !group.servers[0].store.hasTransactions)
 
-    group.servers[0].transactionObstacle = nil
+    group.servers[0].timedOperationObstacle = nil
     group.ask(0, call(.lpush, "l", "x"), sequence: 4)
     group.deliver()
     // From the first one on the group has them for good.
-    group.servers[0].transactionObstacle = "ERR node 2 is old"
+    group.servers[0].timedOperationObstacle = "node 2 is old"
     group.ask(0, call(.lpush, "l", "x"), sequence: 5)
     group.deliver()
     #expect(group.outcomes(5).count == 1 && group.servers[0].store.keyCount == 1)

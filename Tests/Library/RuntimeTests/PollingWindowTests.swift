@@ -16,12 +16,12 @@ import Testing
     {
       let began = now + wait
       now = began + .microseconds(20)
-      window.noteTurn(from: began, to: now, operations: operations, awaitsAnswer: awaitsAnswer)
+      window.recordTurn(from: began, to: now, operations: operations, awaitsAnswer: awaitsAnswer)
       return window.isOpen(at: now)
     }
 
     mutating func yield(for span: TimeSpan) {
-      window.noteYield(from: now, to: now + span)
+      window.recordYield(from: now, to: now + span)
       now = now + span
     }
 

@@ -1,5 +1,5 @@
 /// The encoding of an operation's result within a snapshot.
-extension OperationResult {
+extension OperationResult: StateOutput {
   package enum Kind: UInt8 {
     case value = 1
     case stored = 2
@@ -17,7 +17,9 @@ extension OperationResult {
     case machine = 14
   }
 
-  func write(to writer: inout ByteWriter) {
+  package func digest(into hash: inout StableHash) { hash.combine(self) }
+
+  package func write(to writer: inout ByteWriter) {
     switch self {
     case .value(let value):
       writer.byte(Kind.value.rawValue)
@@ -66,7 +68,7 @@ extension OperationResult {
     }
   }
 
-  init(from reader: inout ByteReader) throws(CodingError) {
+  package init(from reader: inout ByteReader) throws(CodingError) {
     let tag = try reader.byte()
     guard let kind = Kind(rawValue: tag) else { throw .unknownKind(tag) }
     switch kind {

@@ -1,48 +1,3 @@
-/// The binary encoding of a command: a version byte, a byte for the kind of operation, the client, the sequence
-/// number, the key, and what the kind needs. For several keys the number of them stands before the first.
-///
-/// Numbers are LEB128 varints in their shortest form, byte strings carry their length, so that a command has exactly
-/// one encoding.
-extension Command {
-  /// The version of the encoding that this code writes and reads.
-  package static let encodingVersion: UInt8 = 1
-
-  /// The command as bytes, in one allocation.
-  package func encoded() -> [UInt8] {
-    var writer = ByteWriter(capacity: encodedSize)
-    writer.byte(Command.encodingVersion)
-    writer.byte(operation.kind.rawValue)
-    writer.varint(client.rawValue)
-    writer.varint(sequence.rawValue)
-    operation.write(to: &writer)
-    return writer.result
-  }
-
-  /// The number of bytes that ``encoded()`` gives.
-  package var encodedSize: Int {
-    2 + ByteWriter.size(ofVarint: client.rawValue) + ByteWriter.size(ofVarint: sequence.rawValue)
-      + operation.encodedSize
-  }
-
-  /// Whether the bytes of an entry are a command that versions without transactions do not know, and would leave out.
-  package static func isTransaction(_ bytes: [UInt8]) -> Bool {
-    bytes.count > 1 && bytes[0] == encodingVersion && bytes[1] == Operation.Kind.transaction.rawValue
-  }
-
-  /// Reads a command from exactly the bytes that ``encoded()`` gives; distrusts every byte and throws a
-  /// ``CodingError`` for any others.
-  package init(decoding bytes: [UInt8]) throws(CodingError) {
-    var reader = ByteReader(bytes)
-    let version = try reader.byte()
-    guard version == Command.encodingVersion else { throw .unknownVersion(version) }
-    let kind = try Operation.Kind(from: &reader)
-    client = ClientID(try reader.varint())
-    sequence = SequenceNumber(try reader.varint())
-    operation = try Operation(kind, from: &reader)
-    try reader.expectEnd()
-  }
-}
-
 extension Operation.Kind {
   init(from reader: inout ByteReader) throws(CodingError) {
     let tag = try reader.byte()
@@ -51,9 +6,16 @@ extension Operation.Kind {
   }
 }
 
+/// An operation in the log: the key, or the number of keys and the keys, and what the kind needs.
 extension Operation {
-  /// Writes the key, or the keys, and what the kind needs.
-  func write(to writer: inout ByteWriter) {
+  package var tag: UInt8 { kind.rawValue }
+
+  package init(tag: UInt8, from reader: inout ByteReader) throws(CodingError) {
+    guard let kind = Kind(rawValue: tag) else { throw .unknownKind(tag) }
+    try self.init(kind, from: &reader)
+  }
+
+  package func write(to writer: inout ByteWriter) {
     switch self {
     case .get(let key), .delete(let key), .length(let key):
       writer.key(key)
@@ -145,7 +107,7 @@ extension Operation {
   }
 
   /// The bytes of the key, or the keys, and of what the kind needs.
-  fileprivate var encodedSize: Int {
+  package var encodedSize: Int {
     switch self {
     case .get(let key), .delete(let key), .length(let key): return ByteWriter.size(ofKey: key)
     case .put(let key, let value), .append(let key, let value):

@@ -17,7 +17,7 @@ extension Store {
   package var hasTransactions: Bool { records != nil }
 
   /// The time from which on the log needs an entry that passes it on: keys expire then. Nil while none is needed.
-  package var nextPassing: Int64? {
+  package var nextExpiry: Int64? {
     guard let records else { return nil }
     if records.abandonedCount > 0 { return records.clock }
     return records.earliestDeadline

@@ -10,7 +10,7 @@
     }
 
     var count: Int { rocks?.count ?? memory.count }
-    var failure: TableFailure? { rocks?.failure }
+    var failure: StateFailure? { rocks?.failure }
 
     func value(of name: RecordName) -> [UInt8]? {
       if let rocks { rocks.value(of: Key(name.bytes)) } else { memory.value(of: name) }
@@ -73,6 +73,6 @@
   extension SortedTable {
     init(_ source: TableSource) {}
 
-    var failure: TableFailure? { nil }
+    var failure: StateFailure? { nil }
   }
 #endif

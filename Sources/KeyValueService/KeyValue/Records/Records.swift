@@ -26,7 +26,7 @@ struct Records: Sendable {
   init(in source: TableSource) { table = RecordTable(source) }
 
   var count: Int { table.count }
-  var failure: TableFailure? { table.failure }
+  var failure: StateFailure? { table.failure }
 
   /// Whether a key has expired that is still there.
   var hasDueKeys: Bool { earliestDeadline.map { $0 <= clock } ?? false }

@@ -27,11 +27,4 @@ package enum ShardAnswer: Hashable, Sendable {
 }
 
 /// Where a key is to be looked for.
-package enum KeyPlace: Hashable, Sendable {
-  /// In this group.
-  case here
-  /// In another group, by this routing.
-  case moved(KeyRouter)
-  /// In this group, once it has come from the group that had it.
-  case awaited
-}
+package typealias KeyPlace = ShardPlace<KeyRouter>

@@ -1,6 +1,6 @@
 /// What each operation does.
 extension Store {
-  mutating func execute(_ operation: Operation) -> OperationResult {
+  package mutating func execute(_ operation: Operation) -> OperationResult {
     if records != nil, let result = prepare(operation) { return result }
     switch operation {
     case .get(let key):
@@ -48,7 +48,7 @@ extension Store {
     }
   }
 
-  /// Has the processor fetch what an answer needs, while the question waits for its turn.
+  /// Prefetches what a query needs while it waits for its read index.
   package func prefetch(_ query: Query) {
     if case .value(let key) = query { table.prefetch(key) }
   }

@@ -11,7 +11,7 @@ protocol KeyTable: Sendable {
   /// How many keys have a value.
   var count: Int { get }
   /// Why the table's answers are worth nothing any more; nil while they are good.
-  var failure: TableFailure? { get }
+  var failure: StateFailure? { get }
 
   /// The value of a key.
   func value(of key: Key) -> Value?
@@ -38,12 +38,4 @@ enum TableAppend {
   case tooLong
   /// The value has a new length; the entry's hash is `new` in place of `old`.
   case appended(length: Int, old: UInt64, new: UInt64)
-}
-
-/// Why a table can no longer reach its keys.
-package struct TableFailure: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Where the table is, and what went wrong there.
-  package let description: String
-
-  init(_ description: String) { self.description = description }
 }

@@ -18,7 +18,7 @@ struct MemoryTable: KeyTable {
   /// How many entries a part has on average, at the most.
   private static let entriesPerPart = 64
 
-  var failure: TableFailure? { nil }
+  var failure: StateFailure? { nil }
 
   @inline(__always)
   private func part(of place: UInt64) -> Int {

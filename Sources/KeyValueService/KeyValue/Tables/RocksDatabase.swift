@@ -14,7 +14,7 @@
     private let handle: OpaquePointer?
     private let live = rocksdb_readoptions_create()
     private let writing = rocksdb_writeoptions_create()
-    private let firstFailure = Mutex<TableFailure?>(nil)
+    private let firstFailure = Mutex<StateFailure?>(nil)
 
     /// Bytes of blocks that were read and are kept in memory.
     private static let cacheBytes = 64 << 20
@@ -62,7 +62,7 @@
       return options
     }
 
-    var failure: TableFailure? { firstFailure.withLock { $0 } }
+    var failure: StateFailure? { firstFailure.withLock { $0 } }
 
     /// Takes an error message of RocksDB over; whether there is none.
     @discardableResult
@@ -75,7 +75,7 @@
 
     /// Notes why nothing that is read here counts any more.
     func fail(_ message: String) {
-      firstFailure.withLock { if $0 == nil { $0 = TableFailure("RocksDB in \(path): \(message)") } }
+      firstFailure.withLock { if $0 == nil { $0 = StateFailure("RocksDB in \(path): \(message)") } }
     }
 
     /// Lets a closure look at the bytes under a key, in the live state or in that of a snapshot.

@@ -19,7 +19,7 @@
     /// Counted over all directories: a database that is about to close may be in a directory that is opened anew.
     private static let numbers = Atomic<UInt64>(0)
 
-    init(_ path: String) throws(TableFailure) {
+    init(_ path: String) throws(StateFailure) {
       self.path = path
       guard mkdir(path, 0o755) == 0 || errno == EEXIST else { throw RocksDirectory.failure(path, errno) }
       for name in try RocksDirectory.names(in: path) where name.hasPrefix(RocksDirectory.prefix) {
@@ -33,14 +33,14 @@
     }
 
     /// Removes a directory of files.
-    static func remove(_ path: String) throws(TableFailure) {
+    static func remove(_ path: String) throws(StateFailure) {
       for name in try names(in: path) {
         guard unlink("\(path)/\(name)") == 0 || errno == ENOENT else { throw failure("\(path)/\(name)", errno) }
       }
       guard rmdir(path) == 0 || errno == ENOENT else { throw failure(path, errno) }
     }
 
-    private static func names(in path: String) throws(TableFailure) -> [String] {
+    private static func names(in path: String) throws(StateFailure) -> [String] {
       guard let stream = opendir(path) else {
         if errno == ENOENT { return [] }
         throw failure(path, errno)
@@ -54,8 +54,8 @@
       return names
     }
 
-    private static func failure(_ path: String, _ code: Int32) -> TableFailure {
-      TableFailure("\(path): \(String(cString: strerror(code)).lowercased())")
+    private static func failure(_ path: String, _ code: Int32) -> StateFailure {
+      StateFailure("\(path): \(String(cString: strerror(code)).lowercased())")
     }
 
     /// Whether both are the same object.

@@ -12,7 +12,7 @@
 
     init(in directory: RocksDirectory) { version = RocksVersion(RocksDatabase(in: directory)) }
 
-    var failure: TableFailure? { version.database.failure }
+    var failure: StateFailure? { version.database.failure }
 
     func value(of key: Key) -> Value? { version.withBytes(of: key, RocksTable.value) }
 

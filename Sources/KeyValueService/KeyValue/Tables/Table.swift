@@ -16,7 +16,7 @@
     var count: Int { rocks?.count ?? memory.count }
     /// The bytes of the keys and values that are in memory.
     var byteCount: Int { memory.byteCount }
-    var failure: TableFailure? { rocks?.failure }
+    var failure: StateFailure? { rocks?.failure }
 
     func value(of key: Key) -> Value? {
       if let rocks { rocks.value(of: key) } else { memory.value(of: key) }

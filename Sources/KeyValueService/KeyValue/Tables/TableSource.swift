@@ -31,14 +31,14 @@ package enum TableSource: Hashable, Sendable {
   /// cleared of what earlier processes left in it.
   ///
   /// Throws when the build lacks the kind, or the directory is of no use.
-  package init(_ kind: TableKind, in directory: @autoclosure () -> String) throws(TableFailure) {
+  package init(_ kind: TableKind, in directory: @autoclosure () -> String) throws(StateFailure) {
     switch kind {
     case .memory: self = .memory
     case .rocksDB:
       #if RocksDB
         self = .rocksDB(try RocksDirectory(directory()))
       #else
-        throw TableFailure("this build has no RocksDB: it was built without the package trait RocksDB")
+        throw StateFailure("this build has no RocksDB: it was built without the package trait RocksDB")
       #endif
     }
   }

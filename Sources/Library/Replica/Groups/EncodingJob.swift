@@ -2,7 +2,7 @@ import Raft
 import RaftStorage
 
 /// A snapshot to encode, which is too slow for a turn. The host runs it on any thread and passes the result to
-/// ``MultiGroupServer/complete(_:at:)``.
+/// ``ReplicaGroups/complete(_:at:)``.
 package enum EncodingJob: Sendable {
   /// The state of one group.
   case group(GroupID, FrozenState)

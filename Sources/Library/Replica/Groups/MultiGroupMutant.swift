@@ -1,4 +1,4 @@
-/// A mutant of ``MultiGroupServer``, which the fuzzer has to catch. Only builds with the package trait `Mutants` can run one.
+/// A mutant of ``ReplicaGroups``, which the fuzzer has to catch. Only builds with the package trait `Mutants` can run one.
 package enum MultiGroupMutant: String, Hashable, Sendable, CaseIterable {
   case acknowledgesAtSubmission = "shared-log-acks-before-fsync"
   case completesNextWrite = "shared-log-completes-next-write"

@@ -7,21 +7,19 @@ import RaftWire
 ///
 /// The number of a connection is, from the top, one bit that is clear, 15 bits of generation and 16 bits of slot; with the
 /// bit set, the rest is a node's number. The ticket of a request stands below it.
-struct ClientAddressTable {
+package struct ClientAddressTable {
   /// Who is at the other end of a connection.
-  enum Endpoint {
+  package enum Endpoint {
     /// A client that speaks frames.
     case frames(FrameConnection)
-    /// A client that speaks RESP.
-    case resp(RESPHandler)
+    /// A client of the service's own protocol.
+    case service(any ClientConnection)
     /// This node itself, for an administrator who copies its state.
     case copy(FrameConnection)
-    /// The program that the node runs in.
-    case program
   }
 
   /// Whom an address means.
-  enum Destination {
+  package enum Destination {
     /// A connection, and the ticket of the request.
     case connection(Endpoint, RequestID)
     /// A node that passed on what its client asked.
@@ -31,7 +29,7 @@ struct ClientAddressTable {
   }
 
   /// The most connections of clients at once.
-  static let capacity = 1 << 16
+  package static let capacity = 1 << 16
   private static let nodeMark: UInt32 = 1 << 31
 
   private struct Slot {
@@ -44,13 +42,13 @@ struct ClientAddressTable {
   private var free = Deque<Int>()
 
   /// How many connections there are.
-  var count: Int { slots.count - free.count }
+  package var count: Int { slots.count - free.count }
 
   /// All connections.
-  var endpoints: [Endpoint] { slots.compactMap(\.endpoint) }
+  package var endpoints: [Endpoint] { slots.compactMap(\.endpoint) }
 
   /// Takes a connection in; answers its slot, or nil when there are too many.
-  mutating func add(_ endpoint: Endpoint) -> Int? {
+  package mutating func add(_ endpoint: Endpoint) -> Int? {
     if let slot = free.popFirst() {
       slots[slot].endpoint = endpoint
       return slot
@@ -61,7 +59,7 @@ struct ClientAddressTable {
   }
 
   /// Forgets a connection that ended.
-  mutating func remove(_ slot: Int) {
+  package mutating func remove(_ slot: Int) {
     guard slots[slot].endpoint != nil else { return }
     slots[slot].endpoint = nil
     slots[slot].generation = (slots[slot].generation + 1) & 0x7FFF
@@ -70,20 +68,20 @@ struct ClientAddressTable {
 
   /// The number of a connection.
   @inline(__always)
-  func number(of slot: Int) -> UInt32 { slots[slot].generation << 16 | UInt32(slot) }
+  package func number(of slot: Int) -> UInt32 { slots[slot].generation << 16 | UInt32(slot) }
 
   /// The address of a connection that needs no tickets.
   @inline(__always)
-  func address(of slot: Int) -> ClientAddress { ClientAddress(connection: number(of: slot), ticket: RequestID(0)) }
+  package func address(of slot: Int) -> ClientAddress { ClientAddress(connection: number(of: slot), ticket: RequestID(0)) }
 
   /// The address of what a node passed on.
-  static func address(ofNode node: NodeID) -> ClientAddress {
+  package static func address(ofNode node: NodeID) -> ClientAddress {
     ClientAddress(connection: nodeMark | node.rawValue, ticket: RequestID(0))
   }
 
   /// Whom an address means.
   @inline(__always)
-  func destination(of address: ClientAddress) -> Destination {
+  package func destination(of address: ClientAddress) -> Destination {
     let number = address.connection
     if number & ClientAddressTable.nodeMark != 0 { return .node(NodeID(number & ~ClientAddressTable.nodeMark)) }
     let slot = Int(number & 0xFFFF)

@@ -1,6 +1,6 @@
 import NIOCore
 import Raft
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 
 /// Asks a spot machine's metadata service again and again whether the machine is to be interrupted.

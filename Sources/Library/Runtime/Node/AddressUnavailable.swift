@@ -1,6 +1,6 @@
 import Glibc
 import NIOCore
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 
 /// A listen address that the machine does not have, or whose name does not resolve.

@@ -1,7 +1,7 @@
 import Glibc
 import NIOCore
 import NIOPosix
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 
 extension NodeConfiguration {
@@ -15,7 +15,7 @@ struct Listeners: Sendable {
   var all: [any Channel] = []
   /// Where other nodes connect.
   var nodes: NetworkAddress
-  /// Where clients connect that speak RESP.
+  /// Where clients connect in the service's own protocol.
   var clients: NetworkAddress?
   /// Where the status page is.
   var status: NetworkAddress?
@@ -23,7 +23,7 @@ struct Listeners: Sendable {
   /// Opens the sockets that the host's configuration asks for, all or none.
   static func open(for host: NodeHost, group: any EventLoop) -> EventLoopFuture<Listeners> {
     let configuration = host.configuration
-    guard let transport = host.transport else { return openSockets(for: host, nodes: configuration.listen, group) }
+    guard let transport = host.peers.transport else { return openSockets(for: host, nodes: configuration.listen, group) }
     return transport.listen(at: configuration.listen).flatMap { openSockets(for: host, nodes: nil, group) }
   }
 
@@ -42,7 +42,7 @@ struct Listeners: Sendable {
       var failure: (any Error)?
       for (want, result) in zip(wanted, results) {
         switch result {
-        case .success(let channel): listeners.note(want.kind, want.address, channel)
+        case .success(let channel): listeners.add(want.kind, want.address, channel)
         case .failure(let error):
           let reason = TransportErrorText.words(error)
           failure =
@@ -63,7 +63,7 @@ struct Listeners: Sendable {
     case status
   }
 
-  private mutating func note(_ kind: Kind, _ address: NetworkAddress, _ channel: any Channel) {
+  private mutating func add(_ kind: Kind, _ address: NetworkAddress, _ channel: any Channel) {
     all.append(channel)
     let bound = NetworkAddress(host: address.host, port: UInt16(channel.localAddress?.port ?? Int(address.port)))
     switch kind {
@@ -81,8 +81,8 @@ struct Listeners: Sendable {
     return ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: 1_024)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .childChannelOption(.writeBufferWaterMark, value: NodeHost.choke)
-      // A client of RESP may close its side once it has asked: it is answered.
+      .childChannelOption(.writeBufferWaterMark, value: PeerNetwork.choke)
+      // A client may close its side once it has asked: it is answered.
       .childChannelOption(.allowRemoteHalfClosure, value: kind == .clients)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -90,11 +90,12 @@ struct Listeners: Sendable {
           switch kind {
           case .status: try StatusPage.attach(to: pipeline, host: host)
           case .nodes:
-            if let security = host.security { try pipeline.addHandler(security.serverHandler()) }
+            if let security = host.peers.security { try pipeline.addHandler(security.serverHandler()) }
             try pipeline.addHandler(FrameConnection(host: host, to: nil))
           case .clients:
-            if let security = host.security { try pipeline.addHandler(security.serverHandler()) }
-            try pipeline.addHandler(RESPHandler(host: host))
+            if let security = host.peers.security { try pipeline.addHandler(security.serverHandler()) }
+            guard let handler = host.replica.clientHandler() else { throw ChannelError.operationUnsupported }
+            try pipeline.addHandler(handler)
           }
         }
       }

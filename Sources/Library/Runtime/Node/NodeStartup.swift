@@ -1,9 +1,8 @@
 import Glibc
 import NIOCore
 import Raft
-import RaftBase
+import RaftSystem
 import RaftFiles
-import RaftKeyValue
 import RaftNodeConfig
 import RaftReplica
 import RaftStorage
@@ -11,7 +10,7 @@ import RaftTransport
 import RaftWire
 
 /// What a node starts from: its configuration, and for members what the disk holds.
-final class NodeStartup: @unchecked Sendable {
+package final class NodeStartup: @unchecked Sendable {
   let configuration: NodeConfiguration
   let introduction: NodeIntroduction
   let random: RandomSource
@@ -23,14 +22,12 @@ final class NodeStartup: @unchecked Sendable {
   private(set) var startCounter: StartCounter?
   /// Writes the ``RejectionMarker`` on the program's own files; nil without them.
   private(set) var markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
-  /// Where a driven node reports; nil for others.
-  let reports: ReportWriter?
-  /// Called on the node's loop for whatever happens to it, from the first moment on.
-  var onEvent: (@Sendable (Event) -> Void)?
+  let service: any ReplicatedService
+  package var observer: (any NodeObserver)?
+  /// Makes the shaper of a testbed, if the configuration asks for one.
+  package var makeShaper: ShaperFactory?
   /// The program's own transport between nodes; nil: TCP.
-  var transport: (any NodeTransport)?
-  /// What the group replicates beside keys; nil for nothing.
-  private let machine: InitialMachine?
+  package var transport: (any NodeTransport)?
   private var log: OpenedLog?
   private var recovered: RecoveredStorage?
   /// Where the first group's large snapshots are written; nil where they are kept in memory.
@@ -39,16 +36,16 @@ final class NodeStartup: @unchecked Sendable {
   private var groupLog: OpenedLog?
   private var recoveredGroups: RecoveredStorage?
 
-  /// Reads what there is; for members, opens the log, which lies on `files` or in the directory of the configuration, and may
-  /// play a known-bad variant.
-  init(
-    _ configuration: NodeConfiguration, creates: Bool, reports: ReportWriter? = nil, mutant: StorageMutant? = nil,
-    machine: InitialMachine? = nil, files: (any LogFiles)? = nil
+  /// A member's directory must exist, unless `creates` says that this is its first start: a member that lost its disk must not
+  /// come back as if nothing had happened. Opens a member's log, which lies on `files` or in the directory of the configuration, and may
+  /// run a mutant.
+  package init(
+    _ service: any ReplicatedService, _ configuration: NodeConfiguration, creates: Bool, mutant: StorageMutant? = nil,
+    files: (any LogFiles)? = nil
   ) throws(NodeRefusal) {
     try configuration.checkIsolation()
     self.configuration = configuration
-    self.reports = reports
-    self.machine = machine
+    self.service = service
     if configuration.role.isMember, let files {
       guard configuration.groupCount == 1 else {
         throw .configuration(
@@ -99,9 +96,9 @@ final class NodeStartup: @unchecked Sendable {
   }
 
   /// Starts the groups beside the first one, and the thread that writes their log; nil where there are none.
-  func openGroups(for host: NodeHost) throws(NodeRefusal) -> (table: GroupTable, disk: StorageWriter)? {
+  func openGroups<Service>(_ service: Service, for replica: ReplicaHost<Service>) throws(NodeRefusal) -> GroupTable<Service>? {
     guard let recovered = recoveredGroups.take(), let opened = groupLog.take() else { return nil }
-    var servers: [Server] = []
+    var servers: [ReplicaServer<Service.State>] = []
     var random = random
     let log = try sharedLog(recovered)
     // Thrift would save no message and no write: all these groups share both.
@@ -114,10 +111,9 @@ final class NodeStartup: @unchecked Sendable {
       } catch {
         throw .storage(error)
       }
-      servers.append(try server(state, serverSettings(.memory), RandomSource(seed: random.next()), raft: raft))
+      servers.append(try server(state, settings(service, mayUseDisk: false), RandomSource(seed: random.next()), raft: raft))
     }
-    let disk = OpenedLog.write(opened) { report in host.loop.execute { host.groups?.take(report) } }
-    return (GroupTable(host: host, disk: disk, log: log, servers: servers), disk)
+    return GroupTable(replica, opened, log: log, servers: servers)
   }
 
   private func sharedLog(_ recovered: RecoveredStorage) throws(NodeRefusal) -> SharedLog {
@@ -129,13 +125,13 @@ final class NodeStartup: @unchecked Sendable {
   }
 
   /// Starts what runs.
-  func process() throws(NodeRefusal) -> ServerProcess {
+  func process<Service: ReplicatedService>(_ service: Service) throws(NodeRefusal) -> ReplicaProcess<Service.State> {
     let now = MonotonicClock.now
     switch configuration.role {
     case .voter, .learner:
-      var settings = serverSettings(try tables())
+      var settings = try settings(service, mayUseDisk: true)
       settings.snapshotDirectory = snapshotDirectory
-      if snapshotDirectory != nil { settings.maximumSnapshotBytes = ServerSettings.largestStoredSnapshot }
+      if snapshotDirectory != nil { settings.maximumSnapshotBytes = ReplicaSettings<Service.State>.largestStoredSnapshot }
       return .member(try server(recovered.take()!, settings, random))
     case .secretary:
       var settings = SecretarySettings(locality: introduction.locality)
@@ -145,32 +141,31 @@ final class NodeStartup: @unchecked Sendable {
       settings.longestHold = raft.electionTimeout.lowerBound / 2
       settings.feedExpiry = raft.feedExpiry
       return .secretary(
-        SecretaryServer(
+        ReplicaSecretary(
           id: configuration.node, incarnation: Incarnation(start), settings: settings,
           contacts: configuration.members, now: now))
     case .observer:
       var observer = ObserverSettings()
       observer.feed = configuration.feed
-      if reports != nil {
-        // In an experiment `group.heartbeat` sets these, as it does in the simulator.
+      if self.observer?.isExperiment == true {
         observer.requestInterval = configuration.group.raft.heartbeatInterval
         observer.sourceTimeout = configuration.group.raft.heartbeatInterval * 4
       }
-      var settings = serverSettings(.memory)
-      settings.maximumSnapshotBytes = ServerSettings.largestStoredSnapshot
+      var settings = try settings(service, mayUseDisk: false)
+      settings.maximumSnapshotBytes = ReplicaSettings<Service.State>.largestStoredSnapshot
       return .observer(
-        ObserverServer(
+        ReplicaObserver(
           id: configuration.node, incarnation: Incarnation(start), observer: observer,
           settings: settings, sources: configuration.members, now: now))
     }
   }
 
   /// The server of a member.
-  private func server(
-    _ recovered: RecoveredStorage, _ settings: ServerSettings, _ random: RandomSource, raft: Settings? = nil
-  ) throws(NodeRefusal) -> Server {
+  private func server<State>(
+    _ recovered: RecoveredStorage, _ settings: ReplicaSettings<State>, _ random: RandomSource, raft: Settings? = nil
+  ) throws(NodeRefusal) -> ReplicaServer<State> {
     do throws(ServerRefusal) {
-      return try Server(
+      return try ReplicaServer(
         id: configuration.node, state: recovered.state, snapshot: recovered.snapshot,
         raft: raft ?? configuration.group.settings, settings: settings, random: random, incarnation: start,
         now: MonotonicClock.now)
@@ -179,20 +174,17 @@ final class NodeStartup: @unchecked Sendable {
     }
   }
 
-  /// Where the keys are kept; to be asked for once the log's lock says that no other process uses the directory.
-  private func tables() throws(NodeRefusal) -> TableSource {
-    do throws(TableFailure) {
-      return try TableSource(configuration.store, in: (configuration.data ?? "") + "/store")
-    } catch {
-      throw .server(.storeFailed(error))
-    }
-  }
-
-  private func serverSettings(_ tables: TableSource) -> ServerSettings {
-    var settings = configuration.serverSettings
-    settings.tables = tables
-    settings.machine = machine
-    settings.reportsApplied = reports?.reportsApplied == true
+  private func settings<Service: ReplicatedService>(_ service: Service, mayUseDisk: Bool) throws(NodeRefusal) -> ReplicaSettings<Service.State> {
+    var settings = ReplicaSettings<Service.State>(try service.setup(for: configuration, mayUseDisk: mayUseDisk))
+    let group = configuration.group
+    settings.snapshotEvery = group.snapshotEvery ?? 0
+    settings.keepEntries = group.keepEntries
+    settings.maximumRetainedBytes = group.maximumRetainedBytes
+    settings.boundedAge = group.boundedAge
+    settings.maximumQueueing = group.maximumQueueing
+    settings.readIndexInterval = group.readIndexInterval
+    settings.servesFollowerReads = configuration.followerReads
+    settings.reportsApplied = observer?.reportsApplied == true
     return settings
   }
 
@@ -206,17 +198,4 @@ final class NodeStartup: @unchecked Sendable {
 extension NodeConfiguration {
   /// The members that are known from the start.
   var members: [NodeID] { nodes.filter { $0.role.isMember && $0.node != node }.map(\.node) }
-
-  /// How servers answer clients.
-  var serverSettings: ServerSettings {
-    var settings = ServerSettings()
-    settings.snapshotEvery = group.snapshotEvery ?? 0
-    settings.keepEntries = group.keepEntries
-    settings.maximumRetainedBytes = group.maximumRetainedBytes
-    settings.boundedAge = group.boundedAge
-    settings.maximumQueueing = group.maximumQueueing
-    settings.readIndexInterval = group.readIndexInterval
-    settings.servesFollowerReads = followerReads
-    return settings
-  }
 }

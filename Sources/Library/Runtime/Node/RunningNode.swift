@@ -3,9 +3,8 @@ import Logging
 import NIOCore
 import NIOPosix
 import Raft
-import RaftBase
+import RaftSystem
 import RaftFiles
-import RaftKeyValue
 import RaftNodeConfig
 import RaftReplica
 import RaftStorage
@@ -16,7 +15,7 @@ import Synchronization
 /// A node of a real group: one process, one event loop, and for members one thread that writes the log.
 package final class RunningNode: Sendable {
   private let group: MultiThreadedEventLoopGroup
-  let host: NodeHost
+  package let host: NodeHost
   private let servers: [any Channel]
   /// The threads that write logs: of the first group, and of the others.
   private let disks: [StorageWriter]
@@ -27,7 +26,7 @@ package final class RunningNode: Sendable {
 
   /// The address where the node listens for other nodes; the port that the system chose, when it was to.
   package let address: NetworkAddress
-  /// The address where the node listens for clients that speak RESP.
+  /// The address where the node listens for clients in the service's own protocol.
   package let clients: NetworkAddress?
   /// The address of the status page.
   package let status: NetworkAddress?
@@ -66,34 +65,8 @@ package final class RunningNode: Sendable {
     status = listeners.status
   }
 
-  /// Starts a node.
-  ///
-  /// A member's directory must have been set up before, unless `creates` says that this is its first start: a member that
-  /// lost its disk must not come back as if nothing had happened. A `machine` is replicated beside the keys; all nodes of a group
-  /// have the same. The log lies on `files`, or in the directory of the configuration. Nodes reach each other by `transport`, or by
-  /// TCP. `onEvent` is called on the node's loop for whatever happens to it.
-  ///
-  /// Throws ``NodeRefusal`` when it cannot start.
-  package static func start(
-    _ configuration: NodeConfiguration, creates: Bool = false, machine: InitialMachine? = nil,
-    files: (any LogFiles)? = nil, transport: (any NodeTransport)? = nil, log: Logger,
-    onEvent: (@Sendable (Event) -> Void)? = nil
-  ) async throws(NodeRefusal) -> RunningNode {
-    let startup = try NodeStartup(configuration, creates: creates, machine: machine, files: files)
-    startup.onEvent = onEvent
-    startup.transport = transport
-    return try await start(startup, log: log)
-  }
-
-  /// Starts a node whose disk may play a known-bad variant.
-  static func start(
-    _ configuration: NodeConfiguration, creates: Bool, mutant: StorageMutant?, log: Logger
-  ) async throws(NodeRefusal) -> RunningNode {
-    try await start(NodeStartup(configuration, creates: creates, mutant: mutant), log: log)
-  }
-
   /// Starts a node whose directory is open.
-  static func start(_ startup: NodeStartup, log: Logger) async throws(NodeRefusal) -> RunningNode {
+  package static func start(_ startup: NodeStartup, log: Logger) async throws(NodeRefusal) -> RunningNode {
     let security: TransportSecurity?
     do throws(SecurityRefusal) {
       security = try TransportSecurity.reading(startup.configuration.tls)
@@ -126,18 +99,7 @@ package final class RunningNode: Sendable {
     host.loop.execute { self.host.leave(.signal, at: MonotonicClock.now) }
   }
 
-  /// Reports something to the driver, in order with what happens to the node.
-  func report(_ report: NodeReport) {
-    host.loop.execute {
-      self.host.reports?.note(report)
-      self.host.reports?.flush()
-    }
-  }
-
-  /// Reports what the node did so far.
-  func reportSample() { host.loop.execute { self.host.reportSample() } }
-
-  /// Stops in good order: hands leadership over, lets what is under way end, closes connections and the log. Once it was
+  /// Stops gracefully: transfers leadership, lets what is in flight complete, closes connections and the log. Once it was
   /// called, further calls do nothing.
   package func stop() async {
     guard
@@ -152,10 +114,10 @@ package final class RunningNode: Sendable {
     }.get()
     for server in servers { try? await server.close() }
     try? await host.loop.submit { self.host.closeEverything() }.get()
-    await host.transport?.stop()
-    await host.sideThread.stop()
+    await host.peers.transport?.stop()
+    await host.storage.sideThread.stop()
     for disk in disks { await RunningNode.join(disk) }
-    if let mark = markForeignFilesRejected, let reason = try? await host.loop.submit({ self.host.rejection }).get() {
+    if let mark = markForeignFilesRejected, let reason = try? await host.loop.submit({ self.host.storage.rejection }).get() {
       do { try mark(reason) } catch {
         host.log.critical("cannot mark the files as rejected; do not start this node again: \(error)")
       }
@@ -167,7 +129,7 @@ package final class RunningNode: Sendable {
   /// Has something done on the node's loop; false when the node is stopping. A loop that has ended would forget it, and leave
   /// whoever waits for it alone.
   @discardableResult
-  func onLoop(_ work: @escaping @Sendable () -> Void) -> Bool {
+  package func onLoop(_ work: @escaping @Sendable () -> Void) -> Bool {
     isStopping.withLock { isStopping in
       if !isStopping { host.loop.execute(work) }
       return !isStopping
@@ -191,44 +153,27 @@ package final class RunningNode: Sendable {
     _ log: Logger
   ) -> EventLoopFuture<RunningNode> {
     let configuration = startup.configuration
-    let host: NodeHost
-    do {
-      host = NodeHost(
-        loop: loop, configuration: configuration, introduction: startup.introduction, run: startup.run,
-        process: try startup.process(), security: security, random: startup.random, start: startup.start, log: log)
-      try host.setUpShaping()
-    } catch {
-      return loop.makeFailedFuture(error)
-    }
-    host.use(startup.transport)
-    host.reports = startup.reports
-    host.onEvent = startup.onEvent
+    let host = NodeHost(loop: loop, startup, security: security, log: log)
     let end = loop.makePromise(of: NodeEnd.self)
-    host.startCounter = startup.startCounter
-    host.onFailure = { [unowned host] in end.succeed(host.rejection == nil ? .failed($0) : .rejected($0)) }
-    host.onStopAsked = { end.succeed(.asked) }
-    let disk = startup.openDisk { report in loop.execute { host.take(report) } }
-    host.disk = disk
-    let groups: (table: GroupTable, disk: StorageWriter)?
+    host.onFailure = { [unowned host] in end.succeed(host.storage.rejection == nil ? .failed($0) : .rejected($0)) }
+    host.admin.onStopAsked = { end.succeed(.asked) }
     do {
-      groups = try startup.openGroups(for: host)
+      try host.start(startup)
     } catch {
-      return close(host, [disk].compactMap { $0 }, end, error)
+      return close(host, host.storage.writers, end, error)
     }
-    host.groups = groups?.table
-    let disks = [disk, groups?.disk].compactMap { $0 }
-    host.placesChanged()
+    let disks = host.storage.writers
     let poller = configuration.interruption.map { source in
       MetadataPoller(
         loop, source,
         .init(
-          leave: { host.leave($0, at: MonotonicClock.now) }, isHandingOver: { host.isHandingOver }, note: host.note))
+          leave: { host.leave($0, at: MonotonicClock.now) }, isHandingOver: { host.isHandingOver }, note: host.logNotice))
     }
     return BusyPoller.start(for: host).flatMap { Listeners.open(for: host, group: loop) }.map { listeners in
-      host.listenAddress = listeners.nodes
+      host.peers.listenAddress = listeners.nodes
       poller?.start()
-      host.startCare()
-      host.scheduleTurn()
+      host.startMaintenance()
+      host.turns.schedule()
       return RunningNode(group, host, listeners, disks: disks, poller: poller, end: end, startup)
     }.flatMapError { error in close(host, disks, end, error) }
   }
@@ -241,8 +186,8 @@ package final class RunningNode: Sendable {
     end.succeed(.asked)
     let failure = host.loop.makePromise(of: RunningNode.self)
     Task.detached {
-      await host.transport?.stop()
-      await host.sideThread.stop()
+      await host.peers.transport?.stop()
+      await host.storage.sideThread.stop()
       for disk in disks { await join(disk) }
       failure.fail(error)
     }

@@ -1,5 +1,5 @@
 import Glibc
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 
 /// Tells whether the network that this process sees is a closed one: that of a testbed, in which plain text harms nobody.

@@ -1,6 +1,6 @@
 import COpenSSL
 import Glibc
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 
 /// What all connections of a process share: its certificate and key, and the authority that it believes.

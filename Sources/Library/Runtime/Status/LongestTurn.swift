@@ -11,7 +11,7 @@ struct LongestTurn {
 
   /// Takes a turn that ended now.
   @inline(__always)
-  mutating func note(_ span: TimeSpan, at now: Instant) {
+  mutating func record(_ span: TimeSpan, at now: Instant) {
     if now >= windowEnd { turnOver(at: now) }
     if span > current { current = span }
   }

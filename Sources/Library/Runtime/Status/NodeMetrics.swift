@@ -1,34 +1,50 @@
+import Raft
+
 /// What a host counts since it started.
-struct NodeMetrics {
+package struct NodeMetrics {
   /// Turns of the server.
-  var turns: UInt64 = 0
+  package var turns: UInt64 = 0
   /// How often the loop looked for input instead of sleeping.
-  var polls: UInt64 = 0
+  package var polls: UInt64 = 0
   /// How long the loop was busy with a turn, from its first input to the last thing sent.
   var longestTurn = LongestTurn()
   /// Operations of clients that were executed: commands applied and reads served.
-  var operations: UInt64 = 0
+  package var operations: UInt64 = 0
   /// Writes given to the disk, what their entries take in bytes, and how often it reported some of them as durable.
-  var writes: UInt64 = 0
-  var logBytes: UInt64 = 0
-  var durableReports: UInt64 = 0
+  package var writes: UInt64 = 0
+  package var logBytes: UInt64 = 0
+  package var durableReports: UInt64 = 0
   /// Frames of clients that came and that were sent, and their bytes.
-  var clientFrames: UInt64 = 0
-  var clientBytes: UInt64 = 0
+  package var clientFrames: UInt64 = 0
+  package var clientBytes: UInt64 = 0
   /// Messages from, or for, others than the connection's node and this one.
-  var misaddressed: UInt64 = 0
+  package var misaddressed: UInt64 = 0
   /// Messages for nodes that nothing is known of.
-  var unknownReceivers: UInt64 = 0
+  package var unknownReceivers: UInt64 = 0
   /// Answers for connections that had ended.
-  var lateReplies: UInt64 = 0
+  package var lateReplies: UInt64 = 0
   /// How often the role changed.
-  var roleChanges: UInt64 = 0
+  package var roleChanges: UInt64 = 0
   /// How often another leader was heard of.
-  var leaderChanges: UInt64 = 0
+  package var leaderChanges: UInt64 = 0
   /// Interruption notices.
-  var notices: UInt64 = 0
+  package var notices: UInt64 = 0
   /// Processes that were refused since they run on a copy of a member's data directory.
-  var copiesRefused: UInt64 = 0
+  package var copiesRefused: UInt64 = 0
   /// Requests passed on to the leader.
-  var forwarded: UInt64 = 0
+  package var forwarded: UInt64 = 0
+}
+
+/// What went over a link since the node started.
+package struct LinkMetrics {
+  /// Frames and bytes that were handed to the system, or to the emulated link.
+  package var framesOut: UInt64 = 0
+  package var bytesOut: UInt64 = 0
+  /// Frames and bytes that came.
+  package var framesIn: UInt64 = 0
+  package var bytesIn: UInt64 = 0
+  /// Frames that were lost because there was no connection, or because it was choked.
+  package var dropped: UInt64 = 0
+  /// The last round trip of a ping.
+  package var roundTrip: TimeSpan?
 }

@@ -12,9 +12,12 @@ extension ByteBuffer {
     writeWithUnsafeMutableBytes(minimumWritableBytes: size) { encoder.write(envelope, group: group, to: $0) }
   }
 
+  /// Appends a frame that is neither from nor for a client.
+  package mutating func writeFrame(_ frame: ControlFrame, in group: GroupID = .first) { write(frame, in: group) }
+
   /// Appends a frame of any kind.
   @inline(__always)
-  mutating func writeFrame(_ frame: Frame, in group: GroupID = .first) {
+  package mutating func write(_ frame: WireFrame<some WireState>, in group: GroupID = .first) {
     writeWithUnsafeMutableBytes(minimumWritableBytes: FrameEncoder.size(of: frame)) {
       FrameEncoder.write(frame, group: group, to: $0)
     }

@@ -2,7 +2,7 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 import RaftTransport
 import Synchronization
@@ -86,7 +86,7 @@ final class ForeignTransport: Sendable {
         carriers.add { await self.carry(CarriedStream(stream, "a caller"), to: nil, nil) }
       } catch {
         guard !Task.isCancelled else { return }
-        note("the transport cannot accept a stream: \(error)")
+        logTrouble("the transport cannot accept a stream: \(error)")
         try? await Task.sleep(for: ForeignTransport.pause)
       }
     }
@@ -96,7 +96,7 @@ final class ForeignTransport: Sendable {
   func stop() async {
     let reminder = Task {
       try await Task.sleep(for: .seconds(10))
-      note("the node waits for calls of the transport that go on though it has closed their streams")
+      logTrouble("the node waits for calls of the transport that go on though it has closed their streams")
     }
     defer { reminder.cancel() }
     openers.cancelAll()
@@ -125,23 +125,23 @@ final class ForeignTransport: Sendable {
       opened?.succeed(nodeEnd)
       otherEnd = try await carryingEnd(pair.second, on: thread)
     } catch {
-      if let error = error as? SystemError { note("\(error)") }
+      if let error = error as? SystemError { logTrouble("\(error)") }
       opened?.fail(error)
       return await stream.close()
     }
-    await stream.carry(between: otherEnd, nodeEnd) { self.note($0) }
+    await stream.carry(between: otherEnd, nodeEnd) { self.logTrouble($0) }
   }
 
   /// Makes a socket the node's end of a connection, that of whoever called when there is none yet.
   private func join(_ socket: CInt, to connection: FrameConnection?) -> EventLoopFuture<any Channel> {
     ClientBootstrap(group: host.loop)
-      .channelOption(.writeBufferWaterMark, value: NodeHost.choke)
+      .channelOption(.writeBufferWaterMark, value: PeerNetwork.choke)
       .channelInitializer { [host] channel in
         channel.eventLoop.makeCompletedFuture {
           // Whoever closes all connections closes those that are there.
           guard !host.hasEnded else { throw ChannelError.alreadyClosed }
           let pipeline = channel.pipeline.syncOperations
-          if let security = host.security {
+          if let security = host.peers.security {
             try pipeline.addHandler(connection == nil ? security.serverHandler() : security.clientHandler())
           }
           try pipeline.addHandler(connection ?? FrameConnection(host: host, to: nil))
@@ -150,17 +150,5 @@ final class ForeignTransport: Sendable {
       .withConnectedSocket(socket)
   }
 
-  private func note(_ text: String) { host.loop.execute { self.host.noteTrouble(text) } }
-}
-
-extension NodeHost {
-  /// Reaches other nodes by a transport of the program's own, if there is one.
-  func use(_ foreign: (any NodeTransport)?) {
-    guard let foreign else { return }
-    transport = ForeignTransport(foreign, for: self)
-    connectionLimit = max(1, connectionLimit / ForeignTransport.descriptorsOfStream)
-  }
-
-  /// An address as the program knows it.
-  func name(of address: NetworkAddress) -> String { transport == nil ? "\(address)" : address.host }
+  private func logTrouble(_ text: String) { host.loop.execute { self.host.logTrouble(text) } }
 }

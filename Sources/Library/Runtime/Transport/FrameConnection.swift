@@ -1,6 +1,6 @@
 import NIOCore
 import Raft
-import RaftBase
+import RaftSystem
 import RaftNodeConfig
 import RaftReplica
 import RaftWire
@@ -10,9 +10,9 @@ import RaftWire
 /// It lives on the host's loop. The first frame of whoever opened it must be a greeting, within a time limit and a small
 /// size limit; a node must show a certificate that names it, where there is TLS. Frames are decoded where they lie;
 /// anything that is no frame ends the connection, since where the next one begins is not to be believed.
-final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
-  typealias InboundIn = ByteBuffer
-  typealias OutboundOut = ByteBuffer
+package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
+  package typealias InboundIn = ByteBuffer
+  package typealias OutboundOut = ByteBuffer
 
   /// Who is at the other end.
   enum Stage {
@@ -38,7 +38,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
   private unowned let host: NodeHost
   private(set) var stage: Stage
   private var splitter = FrameSplitter(limits: .greeting)
-  private var decoder = FrameDecoder(limits: .greeting)
+  private(set) var decoder = FrameDecoder(limits: .greeting)
   private(set) var channel: (any Channel)?
   private var timeout: Scheduled<Void>?
   /// The last time anything came.
@@ -46,7 +46,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
   /// The last time a ping was sent.
   var lastAsked = Instant(nanoseconds: 0)
   /// Answers of this turn.
-  var outgoing: ByteBuffer
+  package var outgoing: ByteBuffer
   /// Whether `outgoing` is to be flushed at the end of the turn.
   var isTouched = false
   /// The state that an administrator is being given; nil for none.
@@ -67,60 +67,60 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
 
   // MARK: The channel
 
-  func channelActive(context: ChannelHandlerContext) {
+  package func channelActive(context: ChannelHandlerContext) {
     // Descriptors that the log needs are not given to callers.
     guard wasOpenedHere || host.hasRoom else { return context.close(promise: nil) }
     channel = context.channel
-    host.noteOpened(self)
+    host.peers.connections[ObjectIdentifier(self)] = self
     timeout = context.eventLoop.scheduleTask(in: FrameConnection.timeout) { self.giveUpWaiting() }
     if case .welcome(let link) = stage {
-      guard host.recordAnnouncement() else { return close() }
-      outgoing.writeFrame(.hello(host.greeting(for: link.node)))
+      guard host.storage.recordAnnouncement() else { return close() }
+      outgoing.writeFrame(.hello(host.peers.greeting(for: link.node)))
       flush()
     }
     context.fireChannelActive()
   }
 
-  func channelInactive(context: ChannelHandlerContext) {
+  package func channelInactive(context: ChannelHandlerContext) {
     end()
     context.fireChannelInactive()
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+  package func errorCaught(context: ChannelHandlerContext, error: any Error) {
     // An administrator goes as soon as it knows enough.
     if case .administrator = stage { return context.close(promise: nil) }
-    host.noteTrouble("connection with \(peerName): \(TransportErrorText.words(error))")
+    host.logTrouble("connection with \(peerName): \(TransportErrorText.words(error))")
     context.close(promise: nil)
   }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+  package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let bytes = unwrapInboundIn(data)
-    lastHeard = host.turnTime()
+    lastHeard = host.turns.time()
     if case .node(let link) = stage { link.counters.bytesIn += UInt64(bytes.readableBytes) }
     bytes.withUnsafeReadableBytes { chunk in
       var cursor = 0
       do throws(WireError) {
         while let frame = try splitter.next(in: chunk, from: &cursor) {
-          try take(frame)
+          try receive(frame)
           if case .closed = stage { return }
         }
       } catch {
-        host.noteTrouble("connection with \(peerName) is closed: \(error)")
+        host.logTrouble("connection with \(peerName) is closed: \(error)")
         close()
       }
     }
   }
 
-  func channelReadComplete(context: ChannelHandlerContext) {
-    host.scheduleTurn()
+  package func channelReadComplete(context: ChannelHandlerContext) {
+    host.turns.schedule()
     context.fireChannelReadComplete()
   }
 
-  func channelWritabilityChanged(context: ChannelHandlerContext) {
+  package func channelWritabilityChanged(context: ChannelHandlerContext) {
     switch stage {
     // A client that does not read its answers is not read from either.
     case .client: context.channel.setOption(.autoRead, value: context.channel.isWritable).whenFailure { _ in }
-    case .node(let link) where context.channel.isWritable: host.flush(link)
+    case .node(let link) where context.channel.isWritable: host.peers.flush(link)
     default: break
     }
     context.fireChannelWritabilityChanged()
@@ -158,7 +158,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
     let before = stage
     stage = .closed
     channel = nil
-    host.noteClosed(self, before)
+    host.peers.connectionClosed(self, before)
   }
 
   /// Sends what was written in this turn.
@@ -169,7 +169,7 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
     let size = outgoing.readableBytes
     channel.writeAndFlush(outgoing, promise: nil)
     // The channel holds the bytes now; writing on into the same buffer would copy them.
-    outgoing = channel.allocator.buffer(capacity: min(size, NodeHost.largestReserve))
+    outgoing = channel.allocator.buffer(capacity: min(size, PeerNetwork.largestReserve))
   }
 
   private var peerName: String {
@@ -184,84 +184,71 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
 
   // MARK: Frames
 
-  private func take(_ frame: RawFrame) throws(WireError) {
+  private func receive(_ frame: RawFrame) throws(WireError) {
     switch stage {
     case .node(let link):
       link.counters.framesIn += 1
-      try takeFromNode(frame, link)
-    case .client(let slot):
+      try receiveFromNode(frame, link)
+    case .client:
       host.metrics.clientFrames += 1
       host.metrics.clientBytes += UInt64(FrameHeader.size + frame.body.count)
-      try takeFromClient(frame, slot)
-    case .administrator: try takeFromAdministrator(frame)
-    case .callersGreeting: try takeGreeting(frame)
-    case .welcome(let link): try takeWelcome(frame, link)
+      try receiveFromClient(frame)
+    case .administrator: try receiveFromAdministrator(frame)
+    case .callersGreeting: try receiveHello(frame)
+    case .welcome(let link): try receiveWelcome(frame, link)
     case .rival: refuse(frame)
     case .closed: break
     }
   }
 
-  private func takeFromNode(_ frame: RawFrame, _ link: PeerLink) throws(WireError) {
+  private func receiveFromNode(_ frame: RawFrame, _ link: PeerLink) throws(WireError) {
     if let envelope = try decoder.envelope(frame) {
       // Nobody speaks for another: a relay passes on appends of the leader, and carries responses as its own message.
       guard envelope.sender == link.node, envelope.receiver == host.introduction.node else {
         host.metrics.misaddressed += 1
         return
       }
-      guard frame.header.group == .first else {
-        host.groups?.take(envelope, for: frame.header.group, at: lastHeard)
-        return
-      }
-      return host.process.take(envelope, at: lastHeard)
+      return host.replica.entryPoints.receiveMessage(envelope, frame.header.group, lastHeard)
     }
-    switch try decoder.frame(frame) {
+    if frame.header.kind.isClientFrame { return try receiveClientFrame(frame) }
+    switch try decoder.controlFrame(frame) {
     case .ping(let ping): answer(ping)
     case .pong(let pong):
       link.counters.roundTrip = lastHeard - pong.pingSentAt
-      host.noteAlive(link, asked: pong.pingSentAt)
-    case .rest(let rest): host.groups?.take(rest, of: frame.header.group, from: link.node)
-    case .clientRequest(let request):
-      // A node passes on what a client asked it for. It is not passed on further.
-      host.take(
-        request, in: frame.header.group, from: ClientAddressTable.address(ofNode: link.node), at: lastHeard)
-    case .clientReply(let reply): host.takeForwarded(reply, from: link.node)
+      host.peers.handlePong(link, asked: pong.pingSentAt)
+    case .rest(let rest): host.replica.receive(rest, of: frame.header.group, from: link.node)
     case .adminRequest(let request):
       // Nodes tell each other where others are. Most order nothing else.
       if case .introduce(let nodes) = request.order {
-        return host.learn(nodes, from: link.node, at: channel?.remoteAddress?.ipAddress)
+        return host.peers.learn(nodes, from: link.node, at: channel?.remoteAddress?.ipAddress)
       }
-      guard host.takesFromNodes(request.order) else { return refuse(frame) }
+      guard host.admin.acceptsFromPeers(request.order) else { return refuse(frame) }
       let answer = AdminReply(
-        id: request.id, answer: host.answer(request.order, in: frame.header.group, at: lastHeard))
-      host.writeDirectly(to: link, evenIfChoked: true) { $0.writeFrame(.adminReply(answer)) }
-    case .adminReply(let reply): host.take(reply)
-    case .hello, .helloReply, .message, .shardRequest: refuse(frame)
+        id: request.id, answer: host.admin.execute(request.order, in: frame.header.group, at: lastHeard))
+      host.peers.writeDirectly(to: link, evenIfChoked: true) { $0.writeFrame(.adminReply(answer)) }
+    case .adminReply(let reply): host.admin.receive(reply)
+    case .hello, .helloReply, .message, .clientRequest, .shardRequest, .clientReply: refuse(frame)
     }
   }
 
-  private func takeFromClient(_ frame: RawFrame, _ slot: Int) throws(WireError) {
-    let address = host.addresses.address(of: slot)
-    switch try decoder.frame(frame) {
-    case .clientRequest(let request):
-      // Answers of one turn are bounded too: a single look at the socket may bring hundreds of requests for large values.
-      guard outgoing.readableBytes < NodeHost.choke.high else {
-        return host.refuse(.busy, request.client, request.sequence, address)
-      }
-      host.execute(request, for: address, at: lastHeard)
-    case .shardRequest(let request): host.take(request, from: address, at: lastHeard)
-    case .ping(let ping): answer(ping)
-    default: refuse(frame)
-    }
+  private func receiveFromClient(_ frame: RawFrame) throws(WireError) {
+    if frame.header.kind.isClientFrame { return try receiveClientFrame(frame) }
+    guard case .ping(let ping) = try decoder.controlFrame(frame) else { return refuse(frame) }
+    answer(ping)
   }
 
-  private func takeFromAdministrator(_ frame: RawFrame) throws(WireError) {
-    switch try decoder.frame(frame) {
+  private func receiveClientFrame(_ frame: RawFrame) throws(WireError) {
+    if try !host.replica.entryPoints.receiveClientFrame(frame, self) { refuse(frame) }
+  }
+
+  private func receiveFromAdministrator(_ frame: RawFrame) throws(WireError) {
+    switch try decoder.controlFrame(frame) {
     case .adminRequest(let request):
       if case .copyState(let offset) = request.order {
-        return host.copyState(from: offset, answering: request.id, to: self)
+        return host.admin.copyState(from: offset, answering: request.id, to: self)
       }
-      outgoing.writeFrame(.adminReply(AdminReply(id: request.id, answer: host.answer(request.order, at: lastHeard))))
-      host.touch(self)
+      outgoing.writeFrame(.adminReply(AdminReply(id: request.id, answer: host.admin.execute(request.order, at: lastHeard))))
+      host.clients.touch(self)
     case .ping(let ping): answer(ping)
     default: refuse(frame)
     }
@@ -269,29 +256,29 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
 
   private func answer(_ ping: Ping) {
     outgoing.writeFrame(.pong(Pong(pingSentAt: ping.sentAt, sentAt: lastHeard)))
-    host.touch(self)
+    host.clients.touch(self)
   }
 
   private func refuse(_ frame: RawFrame) {
-    host.noteTrouble("\(peerName) sent a frame of kind \(frame.header.kind) that is not for it to send")
+    host.logTrouble("\(peerName) sent a frame of kind \(frame.header.kind) that is not for it to send")
     close()
   }
 
   // MARK: Greeting
 
-  private func takeGreeting(_ frame: RawFrame) throws(WireError) {
-    guard case .hello(let hello) = try decoder.frame(frame) else { return refuse(frame) }
+  private func receiveHello(_ frame: RawFrame) throws(WireError) {
+    guard case .hello(let hello) = try decoder.controlFrame(frame) else { return refuse(frame) }
     answer(hello)
   }
 
   /// Answers who called, at once, or when it is known whether another process of the node is alive.
   func answer(_ hello: Hello) {
-    let answer = host.answer(to: hello, certificate: peerCertificate)
+    let answer = host.peers.answer(to: hello, certificate: peerCertificate)
     if case .accepted = answer, case .node(let caller) = hello.sender,
-      let link = host.contestedLink(to: caller.node, by: hello.run)
+      let link = host.peers.contestedLink(to: caller.node, by: hello.run)
     {
       stage = .rival(link)
-      return host.ask(link, about: self, hello)
+      return host.peers.ask(link, about: self, hello)
     }
     outgoing.writeFrame(.helloReply(answer))
     flush()
@@ -299,52 +286,52 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
     if case .closed = stage { return }
     guard case .accepted(let welcome) = answer else { return closeAfterFlush() }
     timeout?.cancel()
-    take(limits: host.limits)
+    raise(limits: FrameLimits())
     switch hello.sender {
     case .node(let introduction):
-      guard let link = host.link(to: introduction) else { return close() }
+      guard let link = host.peers.link(to: introduction) else { return close() }
       link.version = welcome.version
-      note(hello.run, of: link)
+      record(hello.run, of: link)
       stage = .node(link)
-      host.attach(self, to: link)
-    case .client: stage = host.addresses.add(.frames(self)).map { .client(slot: $0) } ?? .closed
+      host.peers.attach(self, to: link)
+    case .client: stage = host.clients.addresses.add(.frames(self)).map { .client(slot: $0) } ?? .closed
     case .administrator: stage = .administrator
     }
     if case .closed = stage { close() }
   }
 
-  private func takeWelcome(_ frame: RawFrame, _ link: PeerLink) throws(WireError) {
-    guard case .helloReply(let reply) = try decoder.frame(frame) else { return refuse(frame) }
+  private func receiveWelcome(_ frame: RawFrame, _ link: PeerLink) throws(WireError) {
+    guard case .helloReply(let reply) = try decoder.controlFrame(frame) else { return refuse(frame) }
     switch reply {
     case .refused(let refusal):
-      let address = link.address.map(host.name) ?? "an unknown address"
-      host.noteTrouble("\(link.node) at \(address) refused this node: \(refusal)")
+      let address = link.address.map(host.peers.name) ?? "an unknown address"
+      host.logTrouble("\(link.node) at \(address) refused this node: \(refusal)")
       close()
-      if host.isRejected(by: refusal) { host.standDown(refusal, says: link.node) }
+      if host.peers.isRejected(by: refusal) { host.peers.standDown(refusal, says: link.node) }
     case .accepted(let welcome):
-      guard welcome.node.node == link.node, host.accepts(peerCertificate, of: link.node),
-        !host.isAnotherStorage(welcome.node)
+      guard welcome.node.node == link.node, host.peers.accepts(peerCertificate, of: link.node),
+        !host.peers.isAnotherStorage(welcome.node)
       else {
-        let address = link.address.map(host.name) ?? "a caller"
-        host.noteTrouble(
-          host.isAnotherStorage(welcome.node)
+        let address = link.address.map(host.peers.name) ?? "a caller"
+        host.logTrouble(
+          host.peers.isAnotherStorage(welcome.node)
             ? "\(link.node) at \(address) has lost the directory that it is known by: it needs a new number"
             : "\(address) says it is \(welcome.node.node), expected \(link.node)")
         return close()
       }
       // Of two processes that say they are the node one is told so when it calls itself.
-      guard host.newerRun(than: welcome.run, of: link.node) == nil,
-        host.contestedLink(to: link.node, by: welcome.run) == nil
+      guard host.peers.newerRun(than: welcome.run, of: link.node) == nil,
+        host.peers.contestedLink(to: link.node, by: welcome.run) == nil
       else { return close() }
       timeout?.cancel()
-      take(limits: host.limits)
+      raise(limits: FrameLimits())
       stage = .node(link)
       link.version = welcome.version
-      note(welcome.run, of: link)
-      _ = host.link(to: welcome.node)
+      record(welcome.run, of: link)
+      _ = host.peers.link(to: welcome.node)
       let hasMoved = link.wasReached()
-      host.attach(self, to: link)
-      if hasMoved { host.spreadAddresses() }
+      host.peers.attach(self, to: link)
+      if hasMoved { host.peers.spreadAddresses() }
     }
   }
 
@@ -356,12 +343,12 @@ final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
     closeAfterFlush()
   }
 
-  private func note(_ run: MemberRun?, of link: PeerLink) {
+  private func record(_ run: MemberRun?, of link: PeerLink) {
     self.run = run
     if let run { link.run = run }
   }
 
-  private func take(limits: FrameLimits) {
+  private func raise(limits: FrameLimits) {
     splitter.limits = limits
     decoder = FrameDecoder(limits: limits)
   }

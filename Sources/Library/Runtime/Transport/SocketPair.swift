@@ -1,5 +1,5 @@
 import Glibc
-import RaftBase
+import RaftSystem
 
 /// Two sockets that are connected with each other, which no program inherits that is started.
 struct SocketPair {

@@ -1,6 +1,6 @@
 import NIOCore
 import NIOPosix
-import RaftBase
+import RaftSystem
 import RaftWire
 
 /// What went wrong with a socket or with TLS, in words for people: errors of the network's libraries are written for

@@ -1,5 +1,4 @@
 import Raft
-import RaftNetworkModel
 
 /// Peer, delay, jitter (a kind and two numbers), loss, whether there is a bound of capacity, capacity, partition.
 extension LinkUpdate {
@@ -34,7 +33,7 @@ extension LinkUpdate {
 }
 
 /// A kind, a time span, and a number without a unit as IEEE 754 has it.
-extension Jitter {
+extension LinkUpdate.Jitter {
   fileprivate func write(to writer: inout WireWriter) {
     let (code, span, number): (UInt8, TimeSpan, Double) =
       switch self {

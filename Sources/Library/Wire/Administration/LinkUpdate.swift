@@ -1,8 +1,16 @@
 import Raft
-import RaftNetworkModel
 
 /// How the link to a peer is to behave in one direction from now on; all of it replaces what was set before.
 package struct LinkUpdate: Hashable, Sendable {
+  /// The distribution of the random part of the delay.
+  package enum Jitter: Hashable, Sendable {
+    case none
+    case normal(deviation: TimeSpan)
+    case lognormal(median: TimeSpan, sigma: Double)
+    case gamma(shape: Double, scale: TimeSpan)
+    case pareto(shape: Double, scale: TimeSpan)
+  }
+
   /// The peer that the link leads to.
   package var peer: NodeID
   /// The propagation delay in one direction.

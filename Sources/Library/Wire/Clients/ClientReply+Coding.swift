@@ -1,10 +1,7 @@
 import Raft
-import RaftKeyValue
 import RaftReplica
 
-/// Client, sequence number, who answers, kind of outcome, then what the kind needs.
-extension ClientReply {
-  private enum Kind: UInt8 {
+private enum Kind: UInt8 {
     case done = 1
     case redirect = 2
     case moved = 3
@@ -12,18 +9,20 @@ extension ClientReply {
     case sessionExpired = 5
     case sharded = 6
     case unknown = 7
-  }
+}
 
+/// Client, sequence number, who answers, kind of outcome, then what the kind needs.
+extension ReplicaReply where State: WireState {
   @inline(__always)
-  var encodedSize: Int {
+  var wireSize: Int {
     switch outcome {
-    case .done(let result): 18 + result.encodedSize
+    case .done(let result): 18 + result.wireSize
     case .redirect, .unknown: 18 + 4
-    case .moved(let router): 18 + router.encodedSize
+    case .moved(let router): 18 + router.wireSize
     case .busy: 18
     case .overloaded: 18 + 4
     case .sessionExpired: 18 + 8
-    case .sharded(let answer): 18 + answer.encodedSize
+    case .sharded(let answer): 18 + answer.wireSize
     }
   }
 
@@ -72,18 +71,18 @@ extension ClientReply {
     }
     let outcome: Outcome
     switch kind {
-    case .done: outcome = .done(try OperationResult(from: &reader))
+    case .done: outcome = .done(try State.Output(from: &reader))
     case .redirect:
       try reader.need(4, .outcome)
       outcome = .redirect(to: reader.optionalNode())
-    case .moved: outcome = .moved(try KeyRouter(from: &reader))
+    case .moved: outcome = .moved(try State.Router(from: &reader))
     case .busy:
       outcome =
         reader.remaining >= 4 ? .overloaded(retryAfter: .microseconds(Int64(reader.number(UInt32.self)))) : .busy
     case .sessionExpired:
       try reader.need(8, .outcome)
       outcome = .sessionExpired(above: SequenceNumber(reader.number(UInt64.self)))
-    case .sharded: outcome = .sharded(try ShardAnswer(from: &reader))
+    case .sharded: outcome = .sharded(try State.ShardReply(from: &reader))
     case .unknown:
       try reader.need(4, .outcome)
       outcome = .unknown(leader: reader.optionalNode())

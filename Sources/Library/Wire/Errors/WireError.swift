@@ -1,4 +1,4 @@
-import RaftKeyValue
+import RaftReplica
 
 /// Why bytes are no frame, where in the frame that shows, what was found and what was expected.
 ///

@@ -42,27 +42,30 @@ package struct RawFrame {
 }
 
 /// A decoded frame, whichever kind it is.
-package enum Frame: Hashable, Sendable {
+package enum WireFrame<State: WireState>: Hashable, Sendable {
   /// The opener's first frame.
   case hello(Hello)
   /// The other end's first frame.
   case helloReply(HelloReply)
-  /// A request for a sign of life.
+  /// A keepalive.
   case ping(Ping)
-  /// A sign of life.
+  /// The reply to a keepalive.
   case pong(Pong)
-  /// The news that a group is at rest.
+  /// The announcement that a group has quiesced.
   case rest(Rest)
   /// A message of the protocol.
   case message(Envelope)
   /// A client's request.
-  case clientRequest(ClientRequest)
+  case clientRequest(ReplicaRequest<State>)
   /// A request of whoever moves keys.
-  case shardRequest(ShardRequest)
+  case shardRequest(State.ShardInput)
   /// An answer to a client or to whoever moves keys.
-  case clientReply(ClientReply)
+  case clientReply(ReplicaReply<State>)
   /// An administrator's request.
   case adminRequest(AdminRequest)
   /// An answer to an administrator.
   case adminReply(AdminReply)
 }
+
+/// A frame that is neither from nor for a client, and so is the same for every state.
+package typealias ControlFrame = WireFrame<MachineState>

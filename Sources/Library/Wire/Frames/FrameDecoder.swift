@@ -30,8 +30,11 @@ package struct FrameDecoder: Sendable {
     return head.envelope(message)
   }
 
+  /// Decodes a frame that is neither from nor for a client.
+  package func controlFrame(_ frame: RawFrame) throws(WireError) -> ControlFrame { try self.frame(frame, of: MachineState.self) }
+
   /// Decodes a frame of any kind.
-  package func frame(_ frame: RawFrame) throws(WireError) -> Frame {
+  package func frame<State: WireState>(_ frame: RawFrame, of state: State.Type) throws(WireError) -> WireFrame<State> {
     var reader = WireReader(frame.body, limits: limits)
     switch frame.header.kind {
     case .hello: return .hello(try Hello(from: &reader))
@@ -39,9 +42,9 @@ package struct FrameDecoder: Sendable {
     case .ping: return .ping(try Ping(from: &reader))
     case .pong: return .pong(try Pong(from: &reader))
     case .rest: return .rest(try Rest(from: &reader))
-    case .clientRequest: return .clientRequest(try ClientRequest(from: &reader))
-    case .shardRequest: return .shardRequest(try ShardRequest(from: &reader))
-    case .clientReply: return .clientReply(try ClientReply(from: &reader))
+    case .clientRequest: return .clientRequest(try ReplicaRequest(from: &reader))
+    case .shardRequest: return .shardRequest(try State.ShardInput(from: &reader))
+    case .clientReply: return .clientReply(try ReplicaReply(from: &reader))
     case .adminRequest: return .adminRequest(try AdminRequest(from: &reader))
     case .adminReply: return .adminReply(try AdminReply(from: &reader))
     default:

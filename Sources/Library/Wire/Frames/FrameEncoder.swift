@@ -48,11 +48,11 @@ package enum FrameEncoder {
   }
 
   /// The bytes of a frame of any kind, header included.
-  package static func size(of frame: Frame) -> Int { FrameHeader.size + bodySize(of: frame) }
+  package static func size(of frame: WireFrame<some WireState>) -> Int { FrameHeader.size + bodySize(of: frame) }
 
   /// Writes a frame of any kind, and returns its size.
   @discardableResult
-  package static func write(_ frame: Frame, group: GroupID, to buffer: UnsafeMutableRawBufferPointer) -> Int {
+  package static func write(_ frame: WireFrame<some WireState>, group: GroupID, to buffer: UnsafeMutableRawBufferPointer) -> Int {
     if case .message(let envelope) = frame { return write(envelope, group: group, to: buffer) }
     // The header follows when the body shows how long it is: some bodies are encoded to be measured.
     var writer = WireWriter(UnsafeMutableRawBufferPointer(rebasing: buffer[FrameHeader.size...]))
@@ -74,15 +74,7 @@ package enum FrameEncoder {
     return FrameHeader.size + writer.offset
   }
 
-  /// A frame of any kind as an array of its own; for tools and tests.
-  package static func bytes(of frame: Frame, group: GroupID) -> [UInt8] {
-    let size = size(of: frame)
-    return Array(unsafeUninitializedCapacity: size) { buffer, count in
-      count = write(frame, group: group, to: UnsafeMutableRawBufferPointer(buffer))
-    }
-  }
-
-  private static func bodySize(of frame: Frame) -> Int {
+  private static func bodySize(of frame: WireFrame<some WireState>) -> Int {
     switch frame {
     case .hello(let body): body.encodedSize
     case .helloReply(let body): body.encodedSize
@@ -90,16 +82,16 @@ package enum FrameEncoder {
     case .pong: Pong.encodedSize
     case .rest: Rest.encodedSize
     case .message(let envelope): bodySize(of: envelope)
-    case .clientRequest(let body): body.encodedSize
-    case .shardRequest(let body): body.encodedSize
-    case .clientReply(let body): body.encodedSize
+    case .clientRequest(let body): body.wireSize
+    case .shardRequest(let body): body.wireSize
+    case .clientReply(let body): body.wireSize
     case .adminRequest(let body): body.encodedSize
     case .adminReply(let body): body.encodedSize
     }
   }
 }
 
-extension Frame {
+extension WireFrame {
   /// The kind of frame.
   package var kind: FrameKind {
     switch self {

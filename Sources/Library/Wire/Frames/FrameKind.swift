@@ -50,6 +50,9 @@ package enum FrameKind: UInt8, Hashable, Sendable, CaseIterable {
   case quorumReadRequest = 0x37
   case quorumReadResponse = 0x38
 
+  /// Whether the body depends on the replicated state.
+  package var isClientFrame: Bool { self == .clientRequest || self == .shardRequest || self == .clientReply }
+
   /// Whether the body is an `Envelope` with a message of the protocol.
   package var isMessage: Bool { rawValue >= FrameKind.preVoteRequest.rawValue }
 }

@@ -1,5 +1,3 @@
-import RaftKeyValue
-
 /// What a decoder takes at most; whoever sends more is refused before memory is set aside for it.
 ///
 /// Within these bounds, memory for a decoded frame is bounded by the bytes that are really there, see ``memoryPerByte``, and
@@ -33,7 +31,7 @@ package struct FrameLimits: Hashable, Sendable {
   package init(
     bodyBytes: Int = 32 << 20, entries: Int = 65_536, keyBytes: Int = 4_096, valueBytes: Int = 16 << 20,
     snapshotChunkBytes: Int = 8 << 20, textBytes: Int = 1_024, listLength: Int = 65_536,
-    groups: Int = KeyRouter.mostGroups
+    groups: Int = 1_024
   ) {
     self.bodyBytes = min(max(1, bodyBytes), 1 << 30)
     self.entries = max(1, entries)

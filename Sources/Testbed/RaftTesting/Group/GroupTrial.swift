@@ -38,7 +38,7 @@ struct GroupTrial<Machine: StateMachine>: Sendable {
     plan.setup.prepared = []
     // The protocol's own invariants are what the fuzzer looks for, and cost a quarter of a run.
     plan.setup.checksEveryStep = false
-    plan.setup.server.machine = InitialMachine(make())
+    plan.setup.server.state.machine = InitialMachine(make())
     var random = RandomSource(seed: seed, stream: 0x0BE2_A7E0)
     // Often, so that members start from snapshots and are brought up to date with them.
     plan.setup.server.snapshotEvery = 2 + Int(random.next(below: 12))

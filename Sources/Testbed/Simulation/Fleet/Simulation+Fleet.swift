@@ -179,7 +179,7 @@ extension Simulation {
       guard case .secretary = machines[id.slot].fleetRole else { return false }
       return machines[id.slot].site == machines[ranked[0].slot].site
     }
-    return ObserverServer.spread(ranked, overFirst: secretaries.count, for: observer)
+    return SourceOrder.spread(ranked, overFirst: secretaries.count, for: observer)
   }
 
   func delay(from: SiteID, to: SiteID) -> TimeSpan {

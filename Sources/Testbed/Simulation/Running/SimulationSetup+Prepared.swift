@@ -20,7 +20,7 @@ extension Simulation {
   /// The settings of a group's servers. A group that is added later begins without keys: they are moved to it.
   func serverSettings(of group: GroupID) -> ServerSettings {
     var settings = setup.server
-    settings.prepared = setup.prepared.indices.contains(group.slot) ? setup.prepared[group.slot] : nil
+    settings.state.prepared = setup.prepared.indices.contains(group.slot) ? setup.prepared[group.slot] : nil
     settings.snapshotModel = groups[group.slot].snapshots
     return settings
   }
@@ -29,9 +29,9 @@ extension Simulation {
   /// the beginning and no other node can get the keys by replaying one.
   func initialSnapshot(of group: GroupID, _ configuration: Configuration) -> SnapshotSave? {
     let settings = serverSettings(of: group)
-    guard let model = settings.snapshotModel, let keys = settings.prepared else { return nil }
+    guard let model = settings.snapshotModel, let keys = settings.state.prepared else { return nil }
     let last = LogPosition(index: LogIndex(1), term: .zero)
-    let store = Store(limits: settings.limits, prepared: keys, machine: settings.machine)
+    let store = Store(limits: settings.state.limits, prepared: keys, machine: settings.state.machine)
     return SnapshotSave(
       description: SnapshotDescription(last: last, configuration: configuration),
       content: model.snapshot(of: store, at: last.index), replacesLog: false)

@@ -25,7 +25,7 @@ struct ServerGroup {
     _ count: Int = 3, settings: ServerSettings = ServerSettings(), in kind: TableKind? = .memory
   ) throws {
     var settings = settings
-    if let kind { settings.tables = kind.source }
+    if let kind { settings.state.tables = kind.source }
     let configuration = Configuration(voters: (0..<count).map { NodeID(UInt32($0)) })
     var raft = Settings()
     raft.readBatchInterval = .zero

@@ -163,7 +163,7 @@ struct PlanDrawing {
     settings.readTimeoutMilliseconds = max(1, timeout.upperBound.nanoseconds * 4 / 1_000_000)
     settings.servesFollowerReads = chance(0.5)
     settings.reportsApplied = true
-    if chance(0.15) { settings.limits = StoreLimits(sessions: number(1...4)) }
+    if chance(0.15) { settings.state.limits = StoreLimits(sessions: number(1...4)) }
     return settings
   }
 

@@ -1,0 +1,24 @@
+import Raft
+import RaftStorage
+
+extension FrozenState {
+  /// The state that the log of a stopped member amounts to, with all of it applied, committed or not; nil when the log is
+  /// empty.
+  ///
+  /// Throws ``ServerRefusal`` when the member could not start either.
+  package static func replaying(
+    _ recovered: RecoveredStorage, of member: NodeID
+  ) throws(ServerRefusal) -> FrozenState? {
+    var state = recovered.state
+    state.hardState.commit = state.snapshot.last.index + state.entries.count
+    var settings = ServerSettings()
+    settings.snapshotEvery = 0
+    var server = try Server(
+      id: member, state: state, snapshot: recovered.snapshot, raft: Settings(), settings: settings,
+      random: RandomSource(seed: 0), incarnation: 0, now: .zero)
+    server.endTurn(at: .zero)
+    if let failure = server.storeFailure { throw .storeFailed(failure) }
+    precondition(server.node.appliedIndex == state.hardState.commit, "a log was not applied to its end")
+    return server.frozen
+  }
+}

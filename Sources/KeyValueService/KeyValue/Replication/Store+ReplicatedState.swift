@@ -1,0 +1,92 @@
+import Raft
+// The store's API is made of the replica's types.
+@_exported import RaftReplica
+
+/// The library's replica, with a ``Store`` as its state.
+package typealias Server = ReplicaServer<Store>
+package typealias ObserverServer = ReplicaObserver<Store>
+package typealias SecretaryServer = ReplicaSecretary<Store>
+package typealias MultiGroupServer = ReplicaGroups<Store>
+package typealias MultiGroupEffects = ReplicaGroupEffects<Store>
+package typealias ServerProcess = ReplicaProcess<Store>
+package typealias ServerEffects = ReplicaEffects<Store>
+package typealias ServerSettings = ReplicaSettings<Store>
+package typealias ClientRequest = ReplicaRequest<Store>
+package typealias ClientReply = ReplicaReply<Store>
+package typealias AddressedReply = RoutedReply<Store>
+package typealias Command = ReplicaCommand<Operation>
+package typealias ApplyOutcome = SessionOutcome<Store>
+package typealias SnapshotRestorer = StateRestorer<Store>
+
+extension Store: ReplicatedState {
+  package typealias Input = Operation
+  package typealias Output = OperationResult
+  package typealias Restorer = StoreRestorer
+  package typealias Router = KeyRouter
+  package typealias ShardReply = ShardAnswer
+
+  package init(_ setup: StoreSetup) {
+    self.init(limits: setup.limits, in: setup.tables, prepared: setup.prepared, machine: setup.machine)
+  }
+
+  @inlinable
+  package var isTimed: Bool { hasTransactions }
+
+  /// While there is an obstacle, a transaction is replaced by the plain operation that does the same, if there is one.
+  package static func stamp(_ operation: inout Operation, unixMilliseconds: Int64, obstacle: String?) -> OperationResult? {
+    guard case .transaction(var transaction) = operation else { return nil }
+    if let obstacle {
+      guard let plain = transaction.plainOperation else { 
+        var reply = Reply()
+        reply.error("ERR \(obstacle)")
+        return .reply(reply)
+      }
+      operation = plain
+    } else {
+      transaction.time = unixMilliseconds
+      operation = .transaction(transaction)
+    }
+    return nil
+  }
+
+  package static func tick(to unixMilliseconds: Int64) -> Operation? { .transaction(.passing(to: unixMilliseconds)) }
+}
+
+extension Operation: StateInput {
+  package static var barrier: Operation { .get(Key([])) }
+
+  @inlinable
+  package static func additionalLookups(of query: Query) -> Int {
+    if case .values(let keys) = query { keys.count - 1 } else { 0 }
+  }
+
+  @inlinable
+  package var batchedCommand: [UInt8]? { if case .machine(.submit(let command)) = self { command } else { nil } }
+
+  @inlinable
+  package var isTimed: Bool { if case .transaction = self { true } else { false } }
+}
+
+/// What a store is created from.
+package struct StoreSetup: StateSetup {
+  package var limits = StoreLimits()
+  /// Where the keys are kept.
+  package var tables = TableSource.memory
+  /// The keys that exist before the first entry of the log. For simulations, whose nodes all know them.
+  package var prepared: PreparedKeys?
+  /// The state machine under test, for `RaftTesting`.
+  package var machine: InitialMachine?
+
+  package var mayFail: Bool { tables.mayFail }
+  package var inMemory: StoreSetup { StoreSetup(limits: limits, prepared: prepared, machine: machine) }
+}
+
+extension StoreSetup {
+  /// A store in memory with the default limits.
+  package static var standard: StoreSetup { StoreSetup() }
+}
+
+extension ServerSettings {
+  /// The documented defaults.
+  package init() { self.init(StoreSetup()) }
+}

@@ -1,0 +1,49 @@
+import Raft
+import RaftKeyValue
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+
+/// Who is in the group, and who leads it.
+extension AdministeredGroup {
+  /// Hands leadership to another voter, and waits until it leads; the term that it leads.
+  @discardableResult
+  package func transfer(to node: NodeID) async throws -> Term {
+    let leader = try await electedLeader().status
+    guard leader.node.node != node else { return leader.term }
+    guard let members = leader.configuration?.members, members.contains(node) else {
+      throw GroupProblem.noMember(node, members: leader.configuration?.members ?? [])
+    }
+    guard leader.members.contains(where: { $0.node == node && $0.isActive }) else { throw GroupProblem.unheard(node) }
+    // It would transfer leadership straight back.
+    if leader.diskTrouble == nil, let place = try? await known(node), let status = try? await status(of: place) {
+      if let trouble = status.diskTrouble { throw GroupProblem.unfit(node, trouble) }
+      if status.isRetiring, !leader.isRetiring {
+        throw GroupProblem.unfit(node, "its machine is about to be shut down")
+      }
+    }
+    _ = try await order(.transferLeadership(to: node), called: "transfer")
+    return try await poll(orThrow: .notLeading(node)) { await term(ledBy: node, after: leader.term) }
+  }
+
+  /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.
+  package func remove(_ node: NodeID, isForced: Bool = false) async throws -> ChangeResult {
+    _ = try await configuration(withMember: node)
+    return try await reach(.remove(node), isForced: isForced)
+  }
+
+  /// Makes a learner a voter when it has caught up.
+  package func promote(_ node: NodeID) async throws -> ChangeResult {
+    guard try await configuration(withMember: node).isLearner(node) else { throw GroupProblem.votesAlready(node) }
+    return try await reach(.promote(node))
+  }
+
+  /// The leader's configuration; throws unless the node is in it. To the procedure, a mistyped node ID is removed already.
+  func configuration(withMember node: NodeID) async throws -> Configuration {
+    let leader = try await electedLeader().status
+    guard let configuration = leader.configuration, configuration.members.contains(node) else {
+      throw GroupProblem.noMember(node, members: leader.configuration?.members ?? [])
+    }
+    return configuration
+  }
+}

@@ -1,0 +1,63 @@
+import Raft
+import RaftNodeConfig
+import RaftRuntime
+import RaftSystem
+import RaftWire
+
+/// Runs the ``MembershipProcedure`` over the admin protocol.
+extension AdministeredGroup {
+  /// A membership change that has taken effect.
+  package struct ChangeResult: Sendable {
+    package var configuration: Configuration
+    /// Whether a majority of the new voters knows of it; false only after a forced change.
+    package var isConfirmed: Bool
+  }
+
+  func procedure(_ goal: MembershipGoal, isForced: Bool = false) -> MembershipProcedure {
+    MembershipProcedure(
+      goal, settings: configuration.group.settings, timeout: TimeSpan(seconds: timeout / .seconds(1)),
+      isForced: isForced,
+      at: MonotonicClock.now)
+  }
+
+  func reach(_ goal: MembershipGoal, isForced: Bool = false) async throws -> ChangeResult {
+    var procedure = procedure(goal, isForced: isForced)
+    return try await run(&procedure, isForced: isForced)
+  }
+
+  /// Throws ``GroupProblem/membership(_:)`` when the procedure fails.
+  func run(_ procedure: inout MembershipProcedure, isForced: Bool = false) async throws -> ChangeResult {
+    var lastOrder = ContinuousClock.now
+    var lastAsked: KnownNode?
+    while true {
+      let leader = try? await leader()
+      var view: GroupView?
+      if let status = leader?.status {
+        view = GroupView(leader: status, others: await statuses(of: status.activePeers))
+      }
+      try Task.checkCancellation()
+      // A leader steps down when a forced change has cost it the quorum.
+      if isForced, view == nil, let lastAsked, let applied = try? await status(of: lastAsked).configuration,
+        procedure.goal.isReached(in: applied)
+      {
+        return ChangeResult(configuration: applied, isConfirmed: false)
+      }
+      var order: AdminOrder?
+      switch procedure.nextStep(view, at: MonotonicClock.now) {
+      case .wait: break
+      case .propose(let change): order = .change(change)
+      case .transferLeadership(let node): order = .transferLeadership(to: node)
+      case .done(let isConfirmed): return ChangeResult(configuration: view!.configuration, isConfirmed: isConfirmed)
+      case .failed(let failure): throw GroupProblem.membership(failure)
+      }
+      if let order, let leader {
+        (lastOrder, lastAsked) = (ContinuousClock.now, leader.node)
+        if case .refused(let refusal) = try? await ask(order, of: leader.node), !refusal.isFromRaft {
+          throw GroupProblem.refused("change of the configuration", refusal)
+        }
+      }
+      // Each look asks all nodes, and catching up may take hours.
+      try await Task.sleep(for: min(max((ContinuousClock.now - lastOrder) / 10, .milliseconds(50)), .seconds(1)))
+    }
+  }
+}

@@ -1,0 +1,247 @@
+import Raft
+import RaftKeyValue
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+import Synchronization
+
+/// A real group as its administrator sees it.
+///
+/// Any node that answers knows the group: those of a file are asked who the members are, where they are and who leads, then
+/// those that they tell of, and so on. Nodes of the first version tell no addresses; then only those of the file are found.
+package final class AdministeredGroup: Sendable {
+  /// What the file says.
+  package let configuration: NodeConfiguration
+  /// The file's path.
+  let file: String
+  private let administrator: Administrator
+  private let directory: Mutex<GroupDirectory>
+
+  /// How long a change may take to be in force, and a node may stand still that is to catch up.
+  let timeout: Duration
+  /// How long a group may be without a leader before it is given up.
+  static let election = Duration.seconds(5)
+  private static let pause = Duration.milliseconds(100)
+
+  /// Makes a group that the configuration in a file describes; `tls` names the administrator's own files.
+  ///
+  /// Throws ``SecurityRefusal`` when those cannot be used.
+  package init(
+    _ configuration: NodeConfiguration, file: String, tls: TLSFiles?, timeout: Duration = .seconds(30)
+  ) throws(SecurityRefusal) {
+    self.configuration = configuration
+    self.file = file
+    self.timeout = timeout
+    administrator = try Administrator(of: configuration.cluster, tls: tls)
+    directory = Mutex(GroupDirectory(configuration))
+  }
+
+  /// A node that answered.
+  package struct Standing: Sendable {
+    /// Where it is.
+    package var node: KnownNode
+    /// How it stands.
+    package var status: NodeStatus
+  }
+
+  // MARK: Asking nodes
+
+  /// Asks a node, and nobody else who may be at its address.
+  package func ask(_ order: AdminOrder, of node: KnownNode) async throws(AdministrationError) -> AdminAnswer {
+    try await administrator.ask(order, of: node.address, expecting: node.node)
+  }
+
+  /// Has a node carry an order out; `what` names it when it is refused.
+  package func carryOut(_ order: AdminOrder, by node: KnownNode, called what: String) async throws {
+    let answer = try await ask(order, of: node)
+    guard case .done = answer else { throw refusal(answer, what) }
+  }
+
+  /// Copies the state of a member, see ``Administrator/copyState(of:_:)``.
+  package func copyState(
+    of node: KnownNode, _ take: @escaping @Sendable (StatePart) throws -> Void
+  ) async throws -> LogPosition {
+    try await administrator.copyState(of: node.address, take)
+  }
+
+  /// How a node stands.
+  package func status(of node: KnownNode) async throws -> NodeStatus {
+    let answer = try await ask(.status, of: node)
+    guard case .status(let status) = answer else { throw refusal(answer, "status") }
+    directory.withLock { $0.learn(from: status) }
+    return status
+  }
+
+  func refusal(_ answer: AdminAnswer, _ what: String) -> GroupProblem {
+    if case .refused(let refusal) = answer { return .refused(what, refusal) }
+    return .misunderstood(what)
+  }
+
+  // MARK: Finding nodes
+
+  /// All nodes that the file knows, its own included.
+  package var nodes: [KnownNode] { configuration.cast }
+
+  /// Asks all nodes of the file and all members that others tell of, at once, until one answer is enough.
+  private func survey(until isEnough: (Standing) -> Bool) async -> (standing: [Standing], silence: AdministrationError?)
+  {
+    await withTaskGroup(of: Result<Standing, any Error>.self) { tasks in
+      var (asked, standing, silence) = (0, [Standing](), AdministrationError?.none)
+      while true {
+        let places = directory.withLock { directory in
+          directory.places.indices.map { (node: directory.places[$0], isOwn: directory.isOwn($0)) }
+        }
+        for place in places[asked...] where place.isOwn || place.node.role.isMember {
+          let node = place.node
+          tasks.addTask {
+            do { return .success(Standing(node: node, status: try await self.status(of: node))) } catch {
+              return .failure(error)
+            }
+          }
+        }
+        asked = places.count
+        guard let answer = await tasks.next() else { break }
+        switch answer {
+        case .success(let node):
+          standing.append(node)
+          if isEnough(node) {
+            // The others need not be waited for.
+            tasks.cancelAll()
+            return (standing, silence)
+          }
+        case .failure(let error): silence = silence ?? error as? AdministrationError
+        }
+      }
+      return (standing, silence)
+    }
+  }
+
+  /// How all nodes of the file and all members stand, in order of their numbers; nil for those that do not answer. Members
+  /// are left out of whom nobody says where they are.
+  package func roll() async -> [(node: NodeID, status: NodeStatus?)] {
+    let found = await survey { _ in false }.standing
+    var statuses: [NodeID: NodeStatus] = [:]
+    for node in found { statuses[node.node.node] = node.status }
+    let newest = found.compactMap { $0.status.configuration == nil ? nil : $0.status }
+      .max { ($0.term, $0.appliedIndex) < ($1.term, $1.appliedIndex) }
+    let members = (newest?.configuration?.members ?? []).filter { node in
+      directory.withLock { !$0.places(of: node).isEmpty }
+    }
+    let nodes = Set(configuration.cast.map(\.node) + members)
+    return nodes.sorted().map { (node: $0, status: statuses[$0]) }
+  }
+
+  /// The node that leads, and how it stands.
+  package func leader() async throws -> (node: KnownNode, status: NodeStatus) {
+    let (found, silence) = await survey { $0.status.part == .leader }
+    if let leader = found.last, leader.status.part == .leader { return (leader.node, leader.status) }
+    if found.isEmpty, let silence { throw GroupProblem.nobodyAnswers(silence) }
+    let newest = found.filter { $0.status.leader != nil }.max { $0.status.term < $1.status.term }
+    guard let hint = newest?.status.leader else { throw GroupProblem.nobodyLeads }
+    let isPlaced = directory.withLock { !$0.places(of: hint).isEmpty }
+    throw isPlaced ? GroupProblem.leaderSilent(hint) : .leaderNowhere(hint)
+  }
+
+  /// The later term that a node leads, by its own word or that of others; nil when nobody says so.
+  func term(ledBy node: NodeID, after term: Term) async -> Term? {
+    func isLed(_ status: NodeStatus) -> Bool { status.leader == node && status.term > term }
+    return await survey { isLed($0.status) }.standing.last { isLed($0.status) }?.status.term
+  }
+
+  /// The node that leads, once the group has elected one.
+  func electedLeader() async throws -> (node: KnownNode, status: NodeStatus) {
+    let end = ContinuousClock.now + AdministeredGroup.election
+    while true {
+      do { return try await leader() } catch let problem as GroupProblem {
+        guard problem.isForNow, ContinuousClock.now < end else { throw problem }
+        try await Task.sleep(for: AdministeredGroup.pause)
+      }
+    }
+  }
+
+  /// A node that the file or another node knows, at the place where it answers.
+  package func known(_ node: NodeID) async throws -> KnownNode {
+    var silence: AdministrationError?
+    var tried = 0
+    // Others are asked only when the file does not help.
+    for isLast in [false, true] {
+      let places = directory.withLock { $0.places(of: node) }
+      for place in places[tried...] {
+        do {
+          _ = try await ask(.status, of: place)
+          return place
+        } catch { silence = silence ?? error }
+      }
+      tried = places.count
+      if !isLast { _ = await survey { _ in self.directory.withLock { $0.places(of: node).count > tried } } }
+    }
+    if let silence { throw GroupProblem.silent(node, silence) }
+    let others = directory.withLock { Set($0.places.map(\.node)).sorted() }
+    throw GroupProblem.unknownNode(node, known: others)
+  }
+
+  /// The statuses of those of the nodes that reply within two seconds.
+  func statuses(of nodes: [NodeID]) async -> [NodeStatus] {
+    enum Outcome { case status(NodeStatus?), timeout }
+    let places = directory.withLock { directory in nodes.flatMap { directory.places(of: $0) } }
+    return await withTaskGroup(of: Outcome.self) { tasks in
+      for place in places { tasks.addTask { .status(try? await self.status(of: place)) } }
+      tasks.addTask {
+        try? await Task.sleep(for: .seconds(2))
+        return .timeout
+      }
+      var (found, outstanding) = ([NodeStatus](), places.count)
+      while outstanding > 0, found.count < nodes.count, case .status(let status) = await tasks.next() {
+        outstanding -= 1
+        if let status { found.append(status) }
+      }
+      tasks.cancelAll()
+      return found
+    }
+  }
+
+  /// The storage that other nodes know a member by; nil when none of them says.
+  func storage(of node: NodeID) -> UInt64? { directory.withLock { $0.storage(of: node) } }
+
+  /// Tells every node that answers how to reach a node; they tell the others.
+  package func introduce(_ newcomer: KnownNode) async {
+    let address = PeerAddress(
+      node: configuration.introduction(of: newcomer), host: newcomer.address.host, port: newcomer.address.port)
+    for standing in await survey(until: { _ in false }).standing where standing.node.node != newcomer.node {
+      _ = try? await ask(.introduce([address]), of: standing.node)
+    }
+  }
+
+  // MARK: Waiting
+
+  /// Looks for something until it is there; throws the problem when that takes too long.
+  func poll<Found>(orThrow problem: GroupProblem, _ look: () async -> Found?) async throws -> Found {
+    let end = ContinuousClock.now + timeout
+    while ContinuousClock.now < end {
+      if let found = await look() { return found }
+      try await Task.sleep(for: AdministeredGroup.pause)
+    }
+    throw problem
+  }
+
+  /// Has the leader carry out an order, again as long as it is refused for a passing reason.
+  func order(
+    _ order: AdminOrder, called what: String
+  ) async throws -> (leader: KnownNode, answer: AdminAnswer) {
+    let end = ContinuousClock.now + timeout
+    while true {
+      let leader = try await electedLeader().node
+      let answer = try await ask(order, of: leader)
+      guard case .refused(let refusal) = answer else { return (leader, answer) }
+      guard refusal.isForNow, ContinuousClock.now < end else { throw GroupProblem.refused(what, refusal) }
+      try await Task.sleep(for: AdministeredGroup.pause)
+    }
+  }
+}
+
+extension AdminRefusal {
+  /// Whether a leader may do later, or another one now, what this one refused.
+  fileprivate var isForNow: Bool {
+    if case .transfer(.notLeader) = self { true } else { false }
+  }
+}

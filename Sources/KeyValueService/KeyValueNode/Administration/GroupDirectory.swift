@@ -1,0 +1,62 @@
+import Raft
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+
+/// Where the nodes of a group may be: the places of a file, and those that nodes tell of.
+struct GroupDirectory: Sendable {
+  /// All places, those of the file first. A node that moved has several.
+  private(set) var places: [KnownNode]
+  /// How many of them the file names.
+  private let ownCount: Int
+  private var known: Set<Place>
+  /// The storage of members as other nodes know it.
+  private var storages: [NodeID: UInt64] = [:]
+
+  private struct Place: Hashable {
+    var node: NodeID
+    var address: NetworkAddress
+  }
+
+  /// Begins with what a node's file says.
+  init(_ configuration: NodeConfiguration) {
+    places = configuration.cast
+    ownCount = places.count
+    known = Set(places.map { Place(node: $0.node, address: $0.address) })
+  }
+
+  /// Takes note of what a node says of itself and of others.
+  mutating func learn(from status: NodeStatus) {
+    for peer in status.addresses {
+      // A node does not count as a witness of its own storage.
+      if peer.node.node != status.node.node, peer.node.role.isMember, peer.node.incarnation != 0 {
+        storages[peer.node.node] = peer.node.incarnation
+      }
+      let address = NetworkAddress(host: peer.host, port: peer.port)
+      guard !address.isUnspecified, address.port != 0,
+        known.insert(Place(node: peer.node.node, address: address)).inserted
+      else { continue }
+      places.append(KnownNode(node: peer.node.node, role: peer.node.role, site: peer.node.site, address: address))
+    }
+  }
+
+  /// The places where a node may be.
+  func places(of node: NodeID) -> [KnownNode] { places.filter { $0.node == node } }
+
+  /// Whether the file names a place.
+  func isOwn(_ index: Int) -> Bool { index < ownCount }
+
+  /// The storage that the others know a member by; nil when none of them says.
+  func storage(of node: NodeID) -> UInt64? { storages[node] }
+}
+
+extension NodeConfiguration {
+  /// All nodes that the file knows, its own included, in order of their numbers.
+  package var cast: [KnownNode] {
+    var found = nodes
+    if !found.contains(where: { $0.node == node }) {
+      found.append(KnownNode(node: node, role: role, site: site, address: listen, clients: clients))
+    }
+    return found.sorted { $0.node < $1.node }
+  }
+}

@@ -1,0 +1,105 @@
+import Raft
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+
+/// Why a group does not do what its administrator asks for.
+package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
+  /// None of the nodes that are known answers; the first says why.
+  case nobodyAnswers(AdministrationError)
+  /// Nobody leads at the moment.
+  case nobodyLeads
+  /// This node leads, and those that answer do not say where it is.
+  case leaderNowhere(NodeID)
+  /// This node leads, by what others say, but does not answer.
+  case leaderSilent(NodeID)
+  /// Neither the file nor a node that answers knows the node; these are known.
+  case unknownNode(NodeID, known: [NodeID])
+  /// The node does not answer.
+  case silent(NodeID, AdministrationError)
+  /// A node refused an order; the text names that.
+  case refused(String, AdminRefusal)
+  /// A node answered an order with something that is no answer to it; the text names the order.
+  case misunderstood(String)
+  /// The node is a voter already.
+  case votesAlready(NodeID)
+  /// The node is a learner already.
+  case learnsAlready(NodeID)
+  /// The node is no member; these are.
+  case noMember(NodeID, members: [NodeID])
+  /// The leader does not hear from the node, which therefore cannot lead.
+  case unheard(NodeID)
+  /// The node would not keep the lead; why.
+  case unfit(NodeID, String)
+  /// The node did not take over in time.
+  case notLeading(NodeID)
+  /// The membership procedure failed.
+  case membership(MembershipFailure)
+  /// The administrator gave up after a replacement had been proposed.
+  case interrupted
+  /// The node cannot join, and the group was not changed.
+  case cannotJoin(NodeID, JoinFailure)
+  /// The node did not become a voter, and was taken out again.
+  case takenOut(NodeID, JoinFailure)
+  /// The node did not become a voter, and could not be taken out again; how to do that with the file.
+  case leftBehind(NodeID, JoinFailure, file: String)
+
+  /// Whether the command line or the file is of no use, or no node answers, rather than that something was refused.
+  package var isOfNoUse: Bool {
+    switch self {
+    case .nobodyAnswers, .unknownNode, .silent: true
+    default: false
+    }
+  }
+
+  /// Whether an election may mend it.
+  var isForNow: Bool {
+    switch self {
+    case .nobodyLeads, .leaderSilent: true
+    default: false
+    }
+  }
+
+  /// The value as a sentence: what is wrong, and what to do.
+  package var description: String {
+    switch self {
+    case .nobodyAnswers(let error): "no node answers: \(error); start the nodes, or name the file of one that runs"
+    case .nobodyLeads:
+      "no node that answers leads the group: it elects a leader once a majority of its voters runs and is connected"
+    case .leaderNowhere(let node):
+      "node \(node.rawValue) leads, and no node that answers says where it is: name its own file, or add it to `nodes` "
+        + "in this one"
+    case .leaderSilent(let node):
+      "node \(node.rawValue) leads, by what others say, but does not answer: ask again once it does, or another leads"
+    case .unknownNode(let node, let known):
+      "found node \(node.rawValue), expected one of \(list(known, ", ")): no node that answers knows another one"
+    case .silent(let node, let error): "node \(node.rawValue) at \(error): start it, and ask again"
+    case .refused(let order, let refusal): "the \(order) was refused: \(refusal)"
+    case .misunderstood(let order): "the \(order) was answered with something else: the node is of another version"
+    case .votesAlready(let node): "node \(node.rawValue) votes already: there is nothing to add"
+    case .learnsAlready(let node):
+      "node \(node.rawValue) is a learner already: `eraft admin promote` makes it a voter once it has caught up"
+    case .noMember(let node, let members):
+      "node \(node.rawValue) is no member of the group: name one of its members, \(list(members, " "))"
+    case .unheard(let node):
+      "the leader does not hear from node \(node.rawValue) and stays: start the node, or name another voter"
+    case .unfit(let node, let trouble): "node \(node.rawValue) would not keep the lead: \(trouble)"
+    case .notLeading(let node):
+      "node \(node.rawValue) did not take over in time: `eraft admin status` shows how it stands"
+    case .membership(let failure):
+      if case .wouldLoseQuorum = failure { "\(failure); `--force` overrides this check" } else { "\(failure)" }
+    case .interrupted:
+      "interrupted after the change was proposed: keep both machines running until `eraft admin status` shows the result"
+    case .cannotJoin(let node, let trouble): "node \(node.rawValue) cannot join: \(trouble)"
+    case .takenOut(let node, let trouble):
+      "node \(node.rawValue) did not join, and was taken out again: \(trouble)"
+    case .leftBehind(let node, let trouble, let file):
+      "node \(node.rawValue) did not join: \(trouble); it may still be a learner: once a majority of the voters "
+        + "answers, take it out with `eraft admin remove --config \(file) \(node.rawValue)`"
+    }
+  }
+
+  private func list(_ nodes: [NodeID], _ separator: String) -> String {
+    nodes.map { "\($0.rawValue)" }.joined(separator: separator)
+  }
+}

@@ -1,0 +1,91 @@
+import NIOCore
+import Raft
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+
+extension Administrator {
+  /// How long a member may take for a part of its state: it may be encoding a snapshot of its own first.
+  private static let timeoutForParts = TimeAmount.seconds(60)
+
+  /// Copies the state of a member, which reflects everything that ended before, and hands over its parts in order; the last
+  /// entry that it reflects.
+  ///
+  /// Throws ``AdministrationError`` when there is no answer, ``AdminRefusal`` when the node refuses, and whatever `take`
+  /// throws.
+  package func copyState(
+    of address: NetworkAddress, _ take: @escaping @Sendable (StatePart) throws -> Void
+  ) async throws -> LogPosition {
+    let loop = group.next()
+    return try await loop.flatSubmit { StateReceiver(self, address, loop, take).begin() }.get()
+  }
+
+  /// Takes the parts of a state over one connection; confined to its loop.
+  private final class StateReceiver: @unchecked Sendable {
+    private let administrator: Administrator
+    private let address: NetworkAddress
+    private let loop: any EventLoop
+    private let take: @Sendable (StatePart) throws -> Void
+    private let promise: EventLoopPromise<LogPosition>
+    private var connection: OutgoingConnection?
+    private var timeout: Scheduled<Void>?
+    private var received: UInt64 = 0
+
+    init(
+      _ administrator: Administrator, _ address: NetworkAddress, _ loop: any EventLoop,
+      _ take: @escaping @Sendable (StatePart) throws -> Void
+    ) {
+      self.administrator = administrator
+      self.address = address
+      self.loop = loop
+      self.take = take
+      promise = loop.makePromise(of: LogPosition.self)
+    }
+
+    func begin() -> EventLoopFuture<LogPosition> {
+      let hello = Hello(cluster: administrator.cluster, receiver: nil, sender: .administrator, groupCount: 1)
+      connection = OutgoingConnection.open(
+        to: address, hello, security: administrator.security, on: loop,
+        OutgoingConnection.Callbacks(
+          ready: { self.askForNext() },
+          frame: { frame, _ in
+            if case .adminReply(let reply) = frame { self.take(reply.answer) }
+          },
+          closed: { reason in
+            self.fail(reason ?? "the connection was closed; a node of an earlier version cannot be copied from")
+          }))
+      return promise.futureResult.always { _ in
+        self.timeout?.cancel()
+        self.connection?.close()
+        self.connection = nil
+      }
+    }
+
+    private func askForNext() {
+      var frame = ByteBufferAllocator().buffer(capacity: 64)
+      frame.writeFrame(.adminRequest(AdminRequest(id: received, order: .copyState(offset: received))))
+      connection?.send(frame)
+      timeout?.cancel()
+      timeout = loop.scheduleTask(in: Administrator.timeoutForParts) {
+        self.fail("no answer within \(Administrator.timeoutForParts.nanoseconds / 1_000_000_000) s")
+      }
+    }
+
+    private func take(_ answer: AdminAnswer) {
+      switch answer {
+      case .state(let part) where part.offset == received:
+        guard !part.bytes.isEmpty else { return promise.succeed(part.last) }
+        received += UInt64(part.bytes.count)
+        // The next part is made while this one is written.
+        askForNext()
+        do { try take(part) } catch { promise.fail(error) }
+      case .refused(let refusal): promise.fail(refusal)
+      case .state, .done, .status, .proposed: fail("it was answered with something else")
+      }
+    }
+
+    private func fail(_ reason: String) {
+      promise.fail(AdministrationError(address: address, reason: reason))
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import NIOCore
+import NIOPosix
+import Raft
+import RaftKeyValue
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+
+/// Asks nodes for their status and has them change the membership.
+package struct Administrator: Sendable {
+  /// The cluster that is administered.
+  package var cluster: ClusterID
+  let security: TransportSecurity?
+  let group: any EventLoopGroup
+
+  /// How long a node may take to answer.
+  package static let timeout = TimeSpan.seconds(10)
+
+  /// Makes an administrator of a cluster; `tls` names its certificate, when the nodes want one.
+  ///
+  /// Throws ``SecurityRefusal`` when the files cannot be used.
+  package init(
+    of cluster: ClusterID, tls: TLSFiles?, group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
+  ) throws(SecurityRefusal) {
+    self.cluster = cluster
+    self.group = group
+    security = try TransportSecurity.reading(tls)
+  }
+
+  /// Makes an administrator with a thread of its own, which stands in the network namespace of the thread that calls this,
+  /// for a cluster in plain text; ``end()`` ends it.
+  package static func inThisNamespace(of cluster: ClusterID) throws(SecurityRefusal) -> Administrator {
+    try Administrator(of: cluster, tls: nil, group: MultiThreadedEventLoopGroup(numberOfThreads: 1))
+  }
+
+  /// Ends the thread of an administrator that has its own, and with it the last use of its network namespace.
+  package func end() { try? group.syncShutdownGracefully() }
+
+  /// Asks one node; throws ``AdministrationError`` when there is no answer.
+  package func ask(_ order: AdminOrder, of address: NetworkAddress) async throws(AdministrationError) -> AdminAnswer {
+    try await ask(order, of: address, expecting: nil)
+  }
+
+  /// Asks a node, and nobody else who may be at its address; nil asks whoever is there. A cancelled task is not kept waiting.
+  func ask(
+    _ order: AdminOrder, of address: NetworkAddress, expecting node: NodeID?
+  ) async throws(AdministrationError) -> AdminAnswer {
+    let hello = Hello(cluster: cluster, receiver: node, sender: .administrator, groupCount: 1)
+    return try await exchange(.adminRequest(AdminRequest(id: 1, order: order)), hello, address) { frame in
+      if case .adminReply(let reply) = frame { reply.answer } else { nil }
+    }
+  }
+
+  /// Asks a node for what moves keys between groups; it answers as it does to clients.
+  package func ask(
+    _ request: ShardRequest, of address: NetworkAddress
+  ) async throws(AdministrationError) -> ClientReply {
+    let hello = Hello(cluster: cluster, receiver: nil, sender: .client, groupCount: 1)
+    return try await exchange(.shardRequest(request), hello, address) { frame in
+      if case .clientReply(let reply) = frame { reply } else { nil }
+    }
+  }
+
+  private func exchange<Answer: Sendable>(
+    _ request: Frame, _ hello: Hello, _ address: NetworkAddress, _ read: @escaping @Sendable (Frame) -> Answer?
+  ) async throws(AdministrationError) -> Answer {
+    let loop = group.next()
+    let promise = loop.makePromise(of: Answer.self)
+    loop.execute { self.exchange(request, hello, address, on: loop, promise, read) }
+    do {
+      return try await withTaskCancellationHandler {
+        try await promise.futureResult.get()
+      } onCancel: {
+        promise.fail(AdministrationError(address: address, reason: "nobody waits for an answer any more"))
+      }
+    } catch {
+      throw (error as? AdministrationError)
+        ?? AdministrationError(address: address, reason: TransportErrorText.words(error))
+    }
+  }
+
+  private func exchange<Answer: Sendable>(
+    _ request: Frame, _ hello: Hello, _ address: NetworkAddress, on loop: any EventLoop,
+    _ promise: EventLoopPromise<Answer>, _ read: @escaping @Sendable (Frame) -> Answer?
+  ) {
+    let box = NIOLoopBoundBox<OutgoingConnection?>(nil, eventLoop: loop)
+    let timeout = loop.scheduleTask(in: .nanoseconds(Administrator.timeout.nanoseconds)) {
+      promise.fail(AdministrationError(address: address, reason: "no answer within \(Administrator.timeout)"))
+    }
+    box.value = OutgoingConnection.open(
+      to: address, hello, security: security, on: loop,
+      OutgoingConnection.Callbacks(
+        ready: {
+          var frame = ByteBufferAllocator().buffer(capacity: 128)
+          frame.write(request)
+          box.value?.send(frame)
+        },
+        frame: { frame, _ in
+          if let answer = read(frame) { promise.succeed(answer) }
+        },
+        refused: { refusal in
+          promise.fail(AdministrationError(address: address, reason: "\(refusal)", refusal: refusal))
+        },
+        closed: { reason in
+          promise.fail(AdministrationError(address: address, reason: reason ?? "the connection was closed"))
+        }))
+    promise.futureResult.whenComplete { _ in
+      timeout.cancel()
+      box.value?.close()
+      box.value = nil
+    }
+  }
+}
+
+/// Why a node did not answer.
+package struct AdministrationError: Error, Hashable, Sendable, CustomStringConvertible {
+  /// The node's address.
+  package var address: NetworkAddress
+  /// What went wrong.
+  package var reason: String
+  /// What the node said, if it refused the connection.
+  package var refusal: HelloRefusal?
+
+  /// The value as a sentence.
+  package var description: String { "\(address) does not answer: \(reason)" }
+}

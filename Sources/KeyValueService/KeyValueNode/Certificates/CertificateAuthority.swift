@@ -1,0 +1,85 @@
+import Foundation
+import RaftRuntime
+
+/// Makes certificates that one authority signs, with the system's `openssl`; the authority's key is kept in
+/// memory alone.
+package struct CertificateAuthority {
+  /// The hosts under which a machine reaches itself.
+  package static let loopback = ["localhost", "127.0.0.1", "::1"]
+
+  /// The authority's certificate, PEM.
+  package let authority: String
+  private let key: String
+  private let validity: (from: Date, to: Date)
+
+  /// Makes an authority whose certificates are valid for some days.
+  ///
+  /// Throws ``CertificateRefusal``.
+  package init(days: Int) throws(CertificateRefusal) {
+    // Clocks of machines differ.
+    validity = (Date().addingTimeInterval(-3_600), Date().addingTimeInterval(Double(days) * 86_400))
+    let directory = try SigningDirectory(subject: "eraft authority", extensions: SigningDirectory.authority, hosts: [])
+    key = try directory.makeKey()
+    authority = try directory.sign(from: validity.from, to: validity.to, key: key, authority: nil)
+  }
+
+  /// A certificate with the name `<name>.eraft` and those of hosts, and its key.
+  ///
+  /// Nodes know each other by the names that end in `.eraft`, so that no host may be called so but the owner itself. Throws
+  /// ``CertificateRefusal``.
+  package func make(
+    _ name: String, reachedAt hosts: [String] = []
+  ) throws(CertificateRefusal) -> (certificate: String, key: String) {
+    let identity = CertificateHost.name("\(name).eraft")
+    var names = [identity]
+    for text in hosts {
+      guard let host = CertificateHost(text), host == identity || !host.isIdentity else { throw .host(text, of: name) }
+      if !names.contains(host) { names.append(host) }
+    }
+    let directory = try SigningDirectory(subject: name, extensions: SigningDirectory.member, hosts: names)
+    let own = try directory.makeKey()
+    return (try directory.sign(from: validity.from, to: validity.to, key: key, authority: authority), own)
+  }
+}
+
+/// What a certificate calls a host.
+enum CertificateHost: Hashable {
+  case name(String)
+  case address(String)
+
+  /// Reads a name of the DNS or an address; nil for anything else.
+  init?(_ text: String) {
+    // An interface's name behind an address means something on one machine alone.
+    let address = String(text.prefix { $0 != "%" })
+    var bytes = [UInt8](repeating: 0, count: 16)
+    if inet_pton(AF_INET, address, &bytes) == 1 || inet_pton(AF_INET6, address, &bytes) == 1 {
+      self = .address(address)
+      return
+    }
+    let name = (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
+    let isName = name.utf8.allSatisfy { byte in
+      switch byte {
+      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"),
+        UInt8(ascii: "."), UInt8(ascii: "_"):
+        true
+      default: false
+      }
+    }
+    guard isName, !name.isEmpty, name.utf8.count <= 253 else { return nil }
+    self = .name(name)
+  }
+
+  /// Whether nodes could take the name for that of a node or an administrator.
+  var isIdentity: Bool {
+    guard case .name(let name) = self else { return false }
+    return name.hasSuffix(".eraft")
+  }
+
+  /// The value as a line of openssl's configuration.
+  func line(_ place: Int) -> String {
+    switch self {
+    case .name(let name): "DNS.\(place) = \(name)"
+    case .address(let address): "IP.\(place) = \(address)"
+    }
+  }
+}

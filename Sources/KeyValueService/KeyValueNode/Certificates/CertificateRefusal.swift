@@ -1,0 +1,25 @@
+import RaftRuntime
+
+/// Why a certificate cannot be made.
+package enum CertificateRefusal: Error, Sendable, Hashable, CustomStringConvertible {
+  /// The system has no `openssl`.
+  case noCommand
+  /// The command, or a file for it, failed; with what was said.
+  case failed(String)
+  /// A host that is no name or address, or whose name nodes could take for somebody else's.
+  case host(String, of: String)
+
+  /// The value as a sentence.
+  package var description: String {
+    switch self {
+    case .noCommand:
+      "the command openssl, which makes the certificates, is not there: install the package openssl "
+        + "(on Debian and Ubuntu: apt-get install openssl)"
+    case .failed(let said):
+      "openssl made no certificate: " + said.split(whereSeparator: \.isNewline).joined(separator: "; ")
+    case .host(let host, let owner):
+      "the certificate of \(owner): found the host \(host), expected an address, or a name that does not end in .eraft: "
+        + "by such names nodes know each other"
+    }
+  }
+}

@@ -1,0 +1,110 @@
+import Foundation
+import RaftRuntime
+import RaftSystem
+
+/// A directory for one certificate, which goes when the value does: openssl's configuration, its list of what was signed, and
+/// the request. No key is ever in it.
+final class SigningDirectory {
+  /// What the authority's certificate is for.
+  static let authority = """
+    basicConstraints = critical, CA:TRUE, pathlen:0
+    keyUsage = critical, keyCertSign, cRLSign
+    subjectKeyIdentifier = hash
+    """
+  /// What the certificates of nodes, administrators and clients are for.
+  static let member = """
+    basicConstraints = critical, CA:FALSE
+    keyUsage = critical, digitalSignature
+    extendedKeyUsage = serverAuth, clientAuth
+    subjectKeyIdentifier = hash
+    authorityKeyIdentifier = keyid:always
+    """
+
+  private let directory: String
+
+  init(subject: String, extensions: String, hosts: [CertificateHost]) throws(CertificateRefusal) {
+    var template = Array((NSTemporaryDirectory() + "/eraft-certificate-XXXXXX").utf8CString)
+    // Its owner alone may enter it.
+    guard mkdtemp(&template) != nil else {
+      throw .failed("\(NSTemporaryDirectory()): no directory can be made: \(SystemError.reason())")
+    }
+    directory = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    let names = hosts.enumerated().map { place, host in host.line(place) }
+    try write(
+      """
+      [req]
+      prompt = no
+      distinguished_name = subject
+      [subject]
+      CN = \(subject)
+      [ca]
+      default_ca = signing
+      [signing]
+      database = \(SigningDirectory.quoted(directory + "/signed"))
+      new_certs_dir = \(SigningDirectory.quoted(directory))
+      default_md = sha256
+      rand_serial = yes
+      unique_subject = no
+      policy = policy
+      [policy]
+      commonName = supplied
+      [extensions]
+      \(extensions)
+      \(names.isEmpty ? "" : "subjectAltName = @hosts\n[hosts]\n" + names.joined(separator: "\n"))
+
+      """, "configuration")
+    try write("", "signed")
+  }
+
+  deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+  /// Makes a key and the request to certify it.
+  func makeKey() throws(CertificateRefusal) -> String {
+    try OpenSSLCommand.run([
+      "req", "-new", "-config", "\(directory)/configuration", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+      "-nodes", "-keyout", "/dev/stdout", "-out", "\(directory)/request",
+    ])
+  }
+
+  /// Certifies the key that was made, with the key of an authority, or of the certificate itself where there is none yet.
+  func sign(from: Date, to: Date, key: String, authority: String?) throws(CertificateRefusal) -> String {
+    var signer = ["-selfsign"]
+    if let authority {
+      try write(authority, "authority")
+      signer = ["-cert", "\(directory)/authority"]
+    }
+    _ = try OpenSSLCommand.run(
+      [
+        "ca", "-config", "\(directory)/configuration", "-batch", "-notext", "-keyfile", "/dev/stdin",
+        "-in", "\(directory)/request", "-out", "\(directory)/certificate", "-extensions", "extensions",
+        "-startdate", SigningDirectory.text(of: from), "-enddate", SigningDirectory.text(of: to),
+      ] + signer, input: key)
+    do {
+      return try String(contentsOfFile: "\(directory)/certificate", encoding: .utf8)
+    } catch {
+      throw .failed("\(error)")
+    }
+  }
+
+  private func write(_ text: String, _ name: String) throws(CertificateRefusal) {
+    do {
+      try text.write(toFile: "\(directory)/\(name)", atomically: false, encoding: .utf8)
+    } catch {
+      throw .failed("\(error)")
+    }
+  }
+
+  /// A text that openssl's configuration takes as it is.
+  private static func quoted(_ text: String) -> String {
+    String(text.flatMap { "\\$#'\"`".contains($0) ? ["\\", $0] : [$0] })
+  }
+
+  /// A time as certificates have it.
+  private static func text(of date: Date) -> String {
+    let formatter = DateFormatter()
+    formatter.locale = Locale(identifier: "en_US_POSIX")
+    formatter.timeZone = TimeZone(identifier: "UTC")
+    formatter.dateFormat = "yyyyMMddHHmmss'Z'"
+    return formatter.string(from: date)
+  }
+}

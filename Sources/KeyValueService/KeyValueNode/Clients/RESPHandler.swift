@@ -1,0 +1,226 @@
+import NIOCore
+import Raft
+import RaftKeyValue
+import RaftNodeConfig
+import RaftRESP
+import RaftRuntime
+import RaftWire
+
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#elseif canImport(Darwin)
+  import Darwin
+#endif
+
+/// One client that speaks RESP: carries bytes between the socket and the connection's own state, and requests between that
+/// and the server.
+///
+/// A client that asks faster than it is answered is not read from until it is: the socket's own flow control does the
+/// rest.
+package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unchecked Sendable {
+  package typealias InboundIn = ByteBuffer
+  package typealias OutboundOut = ByteBuffer
+
+  /// The most memory that a connection keeps for its next replies.
+  private static let keptBytes = 1_024
+
+  unowned let host: NodeHost
+  private unowned let replica: ReplicaHost<KeyValueService>
+  /// Whether requests that only the leader can execute are forwarded to it.
+  private let forwards: Bool
+  private var context: ChannelHandlerContext?
+  /// What the channel said last: to ask it takes longer than to make a reply.
+  private var isWritable = true
+  /// The channel's socket while that is open, unless TLS is spoken. Replies go to it directly: the way through the channel visits a
+  /// dozen objects, none of which is in the CPU cache when there are hundreds of connections.
+  private(set) var socket: CInt?
+  /// How many writes the channel has that have not left; nothing goes to the socket before them.
+  private var queuedWrites = 0
+  /// Small replies go through the channel in this, whose memory is free again as soon as the system has taken them.
+  private var replies = ByteBuffer()
+  private var connection = RESPConnection(id: 0)
+  /// The connection's place in the host's book, once it has one.
+  private var slot: Int?
+  /// Bytes that the connection did not take yet.
+  private var unread: ByteBuffer?
+  private var isPaused = false
+  /// Whether requests are being handed over.
+  private var isHandingOver = false
+  /// Whether there is something to flush at the end of the turn.
+  package var isTouched = false
+  /// Whether the client said that it sends nothing more.
+  private var hasInputEnded = false
+  /// Whether the connection is being closed.
+  private var isEnding = false
+
+  init(_ replica: ReplicaHost<KeyValueService>) {
+    (self.replica, host) = (replica, replica.host)
+    forwards = host.configuration.writes == .forward
+  }
+
+  // MARK: The channel
+
+  package func channelActive(context: ChannelHandlerContext) {
+    guard host.acceptsClients, let slot = host.clients.addresses.add(.service(self)) else { return context.close(promise: nil) }
+    self.context = context
+    self.slot = slot
+    connection = RESPConnection(id: host.clients.addresses.number(of: slot))
+    if !host.peers.usesTLS {
+      socket = try? context.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) { $0 }
+    }
+    context.fireChannelActive()
+  }
+
+  package func channelInactive(context: ChannelHandlerContext) {
+    if let slot { host.clients.addresses.remove(slot) }
+    slot = nil
+    self.context = nil
+    // The channel has just closed it, and its number may be the next connection's.
+    socket = nil
+    unread = nil
+    context.fireChannelInactive()
+  }
+
+  package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    var bytes = unwrapInboundIn(data)
+    if unread != nil {
+      unread!.writeBuffer(&bytes)
+      return
+    }
+    let taken = bytes.withUnsafeReadableBytes { connection.receive($0) }
+    if taken < bytes.readableBytes {
+      bytes.moveReaderIndex(forwardBy: taken)
+      unread = bytes
+      pause(true)
+    }
+    handOver()
+    // A request that waits for its answer leaves nothing to do until that comes.
+    if connection.output.count > 0 || unread != nil || connection.isFinished { host.clients.touch(self) }
+  }
+
+  package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    if let event = event as? ChannelEvent, event == .inputClosed {
+      // What it asked for before is answered first.
+      hasInputEnded = true
+      host.clients.touch(self)
+    }
+    context.fireUserInboundEventTriggered(event)
+  }
+
+  package func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+
+  /// Ends the connection.
+  package func close() { context?.close(promise: nil) }
+
+  /// The connection in one line.
+  var line: String { connection.description }
+
+  // MARK: Requests and their ends
+
+  private func handOver() {
+    // A request that ends at once comes back here through `complete` while it is still in the list: what it makes room for
+    // is appended behind, and the loop below takes it. Beginning again would execute requests twice, without end.
+    guard !isHandingOver, !connection.requests.isEmpty else { return }
+    isHandingOver = true
+    defer { isHandingOver = false }
+    let now = host.turns.time()
+    var place = 0
+    while place < connection.requests.count {
+      let request = connection.requests[place]
+      place += 1
+      switch request.action {
+      case .execute(let operation, let consistency):
+        let address = ClientAddress(connection: connection.id, ticket: request.ticket)
+        let request = ClientRequest(sessionless: operation, consistency: consistency)
+        if forwards { replica.route(request, for: address, at: now) } else { replica.execute(request, for: address, at: now) }
+      case .answer(let question): connection.complete(request.ticket, answer(question))
+      }
+    }
+    connection.requests.removeAll(keepingCapacity: true)
+  }
+
+  /// Takes the end of a request.
+  func complete(_ ticket: RequestID, with outcome: ClientReply.Outcome) {
+    connection.complete(ticket, RequestOutcome(outcome, member: { self.clientEndpoint(of: $0) }, group: { _ in nil }))
+    handOver()
+    host.clients.touch(self)
+  }
+
+  /// Writes the replies of this turn, and takes what was left unread when there is room again.
+  package func flush() {
+    isTouched = false
+    guard let context else { return }
+    while true {
+      let hasWritten = writeReplies(to: context)
+      let hasTaken = takeUnread()
+      guard hasWritten || hasTaken else { break }
+    }
+    if hasInputEnded, unread == nil { connection.endInput() }
+    pause(unread != nil || !isWritable)
+    if connection.isFinished { endAfterReplies(context.channel) }
+  }
+
+  package func channelWritabilityChanged(context: ChannelHandlerContext) {
+    isWritable = context.channel.isWritable
+    host.clients.touch(self)
+    context.fireChannelWritabilityChanged()
+  }
+
+  /// Sends the replies that there are; those that the channel has no room for wait, and more are made meanwhile only up
+  /// to the connection's bound.
+  private func writeReplies(to context: ChannelHandlerContext) -> Bool {
+    let count = connection.output.count
+    guard count > 0, isWritable else { return false }
+    let sent = sendDirectly()
+    if sent == count {
+      connection.written(count)
+      return true
+    }
+    replies.clear(minimumCapacity: count - sent)
+    replies.writeBytes(connection.output.bytes[sent...])
+    connection.written(count)
+    if socket == nil {
+      context.writeAndFlush(wrapOutboundOut(replies), promise: nil)
+    } else {
+      queuedWrites += 1
+      context.writeAndFlush(wrapOutboundOut(replies)).whenComplete { _ in self.queuedWrites -= 1 }
+    }
+    if count > RESPHandler.keptBytes { replies = ByteBuffer() }
+    return true
+  }
+
+  /// How many bytes of the replies the socket takes at once. What goes wrong is left to the channel to find out.
+  private func sendDirectly() -> Int {
+    guard let socket, queuedWrites == 0 else { return 0 }
+    return connection.output.bytes.withUnsafeBytes {
+      max(0, send(socket, $0.baseAddress, $0.count, CInt(MSG_NOSIGNAL)))
+    }
+  }
+
+  private func takeUnread() -> Bool {
+    guard var bytes = unread, connection.wantsMoreInput, isWritable else { return false }
+    let taken = bytes.withUnsafeReadableBytes { connection.receive($0) }
+    bytes.moveReaderIndex(forwardBy: taken)
+    unread = bytes.readableBytes > 0 ? bytes : nil
+    handOver()
+    return taken > 0
+  }
+
+  /// Lets what was written reach the client, which may keep its own side open as long as it likes.
+  private func endAfterReplies(_ channel: any Channel) {
+    guard connection.output.count == 0, !isEnding else { return }
+    isEnding = true
+    // What was written leaves before the channel is closed.
+    if hasInputEnded { return channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) } }
+    channel.close(mode: .output, promise: nil)
+    channel.eventLoop.scheduleTask(in: .milliseconds(500)) { channel.close(promise: nil) }
+  }
+
+  private func pause(_ pauses: Bool) {
+    guard pauses != isPaused, let channel = context?.channel else { return }
+    isPaused = pauses
+    channel.setOption(.autoRead, value: !pauses).whenFailure { _ in }
+  }
+}

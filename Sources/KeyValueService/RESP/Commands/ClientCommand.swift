@@ -1,0 +1,79 @@
+import RaftKeyValue
+
+/// A request that was understood: a known command with arguments that fit it.
+package enum ClientCommand: Hashable, Sendable {
+  /// An operation of the replicated store.
+  case operation(Operation, ReplyForm)
+  /// A command of the replicated store that no operation stands for, with the form of the operation that may do the same.
+  case call(Transaction.Call, ReplyForm)
+  /// Something that only the host knows.
+  case ask(HostQuestion)
+  /// `MULTI`.
+  case multi
+  /// `EXEC`.
+  case exec
+  /// `DISCARD`.
+  case discard
+  /// `WATCH`.
+  case watch(NonEmpty<Key>)
+  /// `UNWATCH`.
+  case unwatch
+  /// `PING`, with what is to come back.
+  case ping([UInt8]?)
+  /// `ECHO`.
+  case echo([UInt8])
+  /// `SELECT 0`.
+  case selectDatabase
+  /// `CONSISTENCY`: how fresh reads are to be from now on; nil asks how fresh they are.
+  case consistency(ReadConsistency?)
+  /// `READONLY`: reads may be stale from now on, as from a replica of Redis.
+  case readOnly
+  /// `READWRITE`: reads are linearizable again.
+  case readWrite
+  /// `HELLO`, with the version of the protocol that is wanted and the connection's new name.
+  case hello(RESPVersion?, name: [UInt8]?)
+  /// `CLIENT ID`.
+  case clientID
+  /// `CLIENT GETNAME`.
+  case clientName
+  /// `CLIENT SETNAME`.
+  case setClientName([UInt8])
+  /// `CLIENT INFO`.
+  case clientInfo
+  /// A command that changes nothing here and is answered with `OK`, such as `CLIENT SETINFO`.
+  case noEffect
+  /// `COMMAND`.
+  case commandTable
+  /// `COMMAND COUNT`.
+  case commandCount
+  /// `COMMAND LIST`.
+  case commandList
+  /// `COMMAND INFO` with names; an unknown one is nil.
+  case commandInfo([CommandName?])
+  /// `COMMAND DOCS`; without names, of all commands.
+  case commandDocs([CommandName])
+  /// `CONFIG GET` with patterns.
+  case configuration([[UInt8]])
+  /// `RESET`.
+  case reset
+  /// `QUIT`.
+  case quit
+}
+
+/// The versions of the clients' protocol.
+package enum RESPVersion: Int64, Hashable, Sendable {
+  /// RESP2, which every connection begins with.
+  case two = 2
+  /// RESP3, which tells maps, sets, numbers and absence from each other.
+  case three = 3
+}
+
+/// What a command asks that only the connection's host can answer.
+package enum HostQuestion: Hashable, Sendable {
+  /// `INFO`, with the sections wanted in lower case; none means all.
+  case information(sections: [String])
+  /// `CLIENT LIST`: a line of ``RESPConnection/description`` for each connection.
+  case clientList
+  /// `ROLE` and `HELLO`: whether the node takes writes.
+  case role
+}

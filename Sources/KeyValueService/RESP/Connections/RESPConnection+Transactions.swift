@@ -1,0 +1,177 @@
+import Raft
+import RaftKeyValue
+
+/// The commands between `MULTI` and `EXEC`, which leave the connection as one.
+struct QueuedCommands: Sendable {
+  /// What becomes an element of the answer of `EXEC`.
+  enum Command: Sendable {
+    /// The store executes it.
+    case call(Transaction.Call)
+    /// The connection answers it itself, when it is its turn.
+    case local(ClientCommand)
+    /// It is wrong, which is known already, and is answered as one that was executed.
+    case wrong(ReplyError)
+  }
+
+  var commands: [Command] = []
+  var bytes = 0
+  /// Whether a command could not be queued, so that `EXEC` does nothing.
+  var isBroken = false
+}
+
+/// What `WATCH` was told and learned: each key once, so that a client that only watches takes no more and more room.
+struct WatchedKeys: Sendable {
+  /// The keys with their tokens.
+  private(set) var list: [Transaction.Watched] = []
+  /// What they take up in a transaction, and more.
+  private(set) var bytes = 0
+  private var names: Set<Key> = []
+
+  /// Notes a key unless it is there.
+  mutating func add(_ key: Key, token: Int64) {
+    guard names.insert(key).inserted else { return }
+    list.append(Transaction.Watched(key, token: token))
+    bytes += key.count + 16
+  }
+
+  func contains(_ key: Key) -> Bool { names.contains(key) }
+}
+
+/// `MULTI`, `EXEC` and `WATCH`.
+///
+/// The tokens of watched keys are asked for at once, and nothing behind `WATCH` is read before they have come: so `EXEC` knows
+/// them all. They travel in its one entry of the log, and are compared when it is applied.
+extension RESPConnection {
+  /// Takes a request while commands are queued.
+  mutating func enqueue(in bytes: UnsafeRawBufferPointer) {
+    let reader = ArgumentReader(chunk: bytes, count: parser.argumentCount)
+    do throws(ReplyError) {
+      switch try reader.name(&parser) {
+      case .exec: return execute()
+      case .discard:
+        forgetTransaction()
+        return answer { $0.ok() }
+      case .quit: return answer(.quit)
+      case .reset: return answer(.reset)
+      case .multi: throw .insideMulti(.multi)
+      case .watch: throw .insideMulti(.watch)
+      case .data(let command): enqueue(.call(reader.call(command, &parser)))
+      case let name: try enqueue(name, reader)
+      }
+    } catch {
+      if error == .webRequest { return endSilently() }
+      if case .insideMulti = error {} else { queued?.isBroken = true }
+      answer { $0.error(error) }
+    }
+  }
+
+  /// Queues a command that is none of the store's.
+  private mutating func enqueue(_ name: CommandName, _ reader: ArgumentReader) throws(ReplyError) {
+    let command: ClientCommand
+    do throws(ReplyError) {
+      command = try reader.command(&parser)
+    } catch {
+      switch error {
+      // Redis looks for subcommands before it queues.
+      case .unknownSubcommand, .wrongArgumentCount(_, subcommand: .some): throw error
+      default: return enqueue(.wrong(error))
+      }
+    }
+    switch command {
+    case .ask, .hello: throw .notInTransactions(name)
+    default: enqueue(.local(command))
+    }
+  }
+
+  private mutating func enqueue(_ command: QueuedCommands.Command) {
+    queued!.bytes += parser.requestBytes
+    let limits = settings.limits
+    guard queued!.bytes <= limits.requestBytes, queued!.commands.count < limits.arguments else {
+      queued = QueuedCommands(isBroken: true)
+      return answer { $0.error(.transactionTooLarge) }
+    }
+    queued!.commands.append(command)
+    answer { $0.status("QUEUED") }
+  }
+
+  private mutating func execute() {
+    guard let transaction = queued else { return }
+    let watched = watched
+    forgetTransaction()
+    guard !transaction.isBroken else { return answer { $0.error(.transactionDiscarded) } }
+    var calls: [Transaction.Call] = []
+    calls.reserveCapacity(transaction.commands.count)
+    // An entry that is larger than a message between nodes would stay in the leader's log for ever, and all others behind it.
+    var left = settings.limits.requestBytes - transaction.bytes - watched.bytes
+    for command in transaction.commands where left >= 0 {
+      switch command {
+      case .call(let call): calls.append(call)
+      case .wrong(let error): calls.append(literal(&left) { $0.answer { $0.error(error) } })
+      case .local(let command): calls.append(literal(&left) { $0.answer(command) })
+      }
+    }
+    guard left >= 0 else { return answer { $0.error(.transactionTooLarge) } }
+    let all = Transaction(calls, watched: watched.list, isQueued: true, seed: random.next())
+    append(
+      .execute(.transaction(all), consistency), isRead: all.isRead, .natural, all.firstKey, bytes: transaction.bytes)
+  }
+
+  /// What the connection answers to a command that is one of several, for the store to put it among the others. It takes room
+  /// that the transaction has left.
+  private mutating func literal(_ left: inout Int, _ answer: (inout RESPConnection) -> Void) -> Transaction.Call {
+    aside = ReplyWriter()
+    aside!.version = version
+    answer(&self)
+    defer { aside = nil }
+    left -= aside!.count + 16
+    return Transaction.Call(.literal, [aside!.bytes])
+  }
+
+  /// Forgets what is queued and what is watched.
+  mutating func forgetTransaction() {
+    queued = nil
+    watched = WatchedKeys()
+  }
+
+  // MARK: Watching
+
+  mutating func watch(_ keys: NonEmpty<Key>) {
+    // What is watched stays watched as it was first seen.
+    let new = keys.elements.filter { !watched.contains($0) }
+    guard !new.isEmpty else { return answer { $0.ok() } }
+    guard watched.bytes + parser.requestBytes <= settings.limits.requestBytes else {
+      // One key that counts as changed is enough for EXEC to do nothing.
+      watched = WatchedKeys()
+      watched.add(new[0], token: Transaction.Watched.changed)
+      return answer { $0.error(.transactionTooLarge) }
+    }
+    let call = Transaction.Call(.tokens, new.map(\.bytes))
+    watching = Watching(ticket: queue.next, keys: new)
+    append(
+      .execute(.transaction(Transaction(call, seed: 0)), .linearizable), isRead: true, .natural, new[0],
+      bytes: parser.requestBytes)
+  }
+
+  /// Takes the tokens that were asked for, and answers how `WATCH` ended. What could not be asked counts as changed.
+  mutating func endWatch(_ watching: Watching, _ completion: RequestOutcome) -> RequestOutcome {
+    self.watching = nil
+    var tokens: [Int64] = []
+    if case .done(.reply(let reply)) = completion {
+      var parts = reply.parts
+      while let part = parts.next() {
+        if case .integer(let token) = part { tokens.append(token) }
+      }
+    }
+    let isKnown = tokens.count == watching.keys.count
+    for (place, key) in watching.keys.enumerated() {
+      watched.add(key, token: isKnown ? tokens[place] : Transaction.Watched.changed)
+    }
+    return isKnown ? .done(.stored) : completion
+  }
+}
+
+/// Keys whose tokens were asked for.
+struct Watching: Sendable {
+  var ticket: RequestID
+  var keys: [Key]
+}

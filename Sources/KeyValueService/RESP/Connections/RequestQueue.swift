@@ -1,0 +1,74 @@
+import RaftKeyValue
+
+/// The requests of a connection that are not answered yet, in their order: a ring that grows to what is needed.
+struct RequestQueue: Sendable {
+  /// How far a request is.
+  enum State: Sendable {
+    /// Waits for earlier ones of the other kind.
+    case waiting(OutgoingRequest.Action)
+    /// The host has it.
+    case issued
+    /// It ended.
+    case completed(RequestOutcome)
+    /// It never left the connection, and this is its reply.
+    case answered([UInt8])
+  }
+
+  struct Slot: Sendable {
+    var state: State
+    var form: ReplyForm
+    /// The version of the protocol that the reply is written in.
+    var version: RESPVersion
+    var isRead: Bool
+    /// What the request counts in memory.
+    var bytes: Int
+    /// The first key, which a redirect names the slot of; nil when the request has none.
+    var key: Key?
+  }
+
+  private var ring: ContiguousArray<Slot> = []
+  private var start = 0
+  private(set) var count = 0
+  /// The ticket of the first request.
+  private(set) var first = RequestID(0)
+
+  /// The ticket of the next request.
+  var next: RequestID { RequestID(first.rawValue &+ UInt32(truncatingIfNeeded: count)) }
+
+  /// Where a ticket's request stands; nil when it is not here.
+  func place(of ticket: RequestID) -> Int? {
+    let place = Int(ticket.rawValue &- first.rawValue)
+    return place < count ? place : nil
+  }
+
+  subscript(place: Int) -> Slot {
+    _read { yield ring[(start + place) & (ring.count - 1)] }
+    _modify { yield &ring[(start + place) & (ring.count - 1)] }
+  }
+
+  mutating func append(_ slot: Slot) {
+    if count == ring.count { grow() }
+    ring[(start + count) & (ring.count - 1)] = slot
+    count += 1
+  }
+
+  mutating func removeFirst() {
+    ring[start].state = .issued
+    ring[start].key = nil
+    count -= 1
+    // A client that waits for each answer keeps to one slot, which may still be in the processor's cache.
+    start = count == 0 ? 0 : (start + 1) & (ring.count - 1)
+    first = RequestID(first.rawValue &+ 1)
+  }
+
+  private mutating func grow() {
+    var larger: ContiguousArray<Slot> = []
+    let capacity = max(16, ring.count * 2)
+    larger.reserveCapacity(capacity)
+    for place in 0..<count { larger.append(self[place]) }
+    while larger.count < capacity {
+      larger.append(Slot(state: .issued, form: .natural, version: .two, isRead: false, bytes: 0, key: nil))
+    }
+    (ring, start) = (larger, 0)
+  }
+}

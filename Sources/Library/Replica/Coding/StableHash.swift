@@ -1,0 +1,52 @@
+import Raft
+
+/// A 64-bit hash that is the same in every process and on every machine, unlike `Swift.Hasher`.
+///
+/// Eight bytes, lowest first, are one word. A word enters by exclusive or, an odd multiplication and a rotation, each
+/// of which is a bijection: two inputs of one length that differ in a single word never have the same hash. It is no
+/// cryptographic hash: it finds accidents, not attacks.
+package struct StableHash: Sendable {
+  private var state: UInt64
+
+  /// A hash that has taken in nothing; different seeds give unrelated hashes.
+  package init(seed: UInt64) { state = RandomSource.mix(seed &+ 0x9E37_79B9_7F4A_7C15) }
+
+  /// The hash of what was taken in.
+  package var value: UInt64 { RandomSource.mix(state) }
+
+  package mutating func combine(_ word: UInt64) {
+    let product = (state ^ word) &* 0x9FB2_1C65_1E98_DF25
+    state = (product << 29) | (product >> 35)
+  }
+
+  /// Takes in the length and the bytes.
+  package mutating func combine(_ bytes: [UInt8]) { combine(bytes, in: bytes.indices) }
+
+  /// Takes in the length and the bytes from an offset on.
+  package mutating func combine(_ bytes: [UInt8], from start: Int) { combine(bytes, in: start..<bytes.count) }
+
+  /// Takes in the length and the bytes of a part.
+  package mutating func combine(_ bytes: [UInt8], in range: Range<Int>) {
+    bytes.withUnsafeBytes { combine(UnsafeRawBufferPointer(rebasing: $0[range])) }
+  }
+
+  /// Takes in the length and the bytes of a key.
+  package mutating func combine(_ buffer: UnsafeRawBufferPointer) {
+    combine(UInt64(buffer.count))
+    var offset = 0
+    while offset + 8 <= buffer.count {
+      combine(UInt64(littleEndian: buffer.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
+      offset += 8
+    }
+    if offset < buffer.count {
+      var last: UInt64 = 0
+      for index in (offset..<buffer.count).reversed() { last = last << 8 | UInt64(buffer[index]) }
+      combine(last)
+    }
+  }
+
+  package mutating func combine(_ bytes: [UInt8]?) {
+    combine(bytes == nil ? 0 : 1 as UInt64)
+    if let bytes { combine(bytes) }
+  }
+}

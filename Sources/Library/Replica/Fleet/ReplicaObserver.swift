@@ -1,0 +1,250 @@
+import Raft
+
+/// An observer that answers reads: its side of the protocol and a copy of the committed state (elastic Raft, 4.3).
+///
+/// The host treats it as it treats ``ReplicaServer``. Nothing of it is durable. ReadIndex requests are pipelined, one for each
+/// ``ReplicaSettings/readIndexInterval`` at most: the leader's cost grows with observers, not with reads.
+package struct ReplicaObserver<State: ReplicatedState>: Sendable {
+  /// The observer's side of the protocol.
+  package internal(set) var node: ObserverNode
+  /// The copy of the state.
+  package internal(set) var store: State
+  /// What the host is to do.
+  package var effects = ReplicaEffects<State>()
+  /// How the server answers.
+  package let settings: ReplicaSettings<State>
+  /// The last entry that was applied.
+  package private(set) var applied: LogPosition = .zero
+  /// When ``advance(to:)`` is to be called next.
+  package private(set) var nextDeadline: Instant
+
+  var reads: PendingReads<State.Input.Read>
+  var arriving: RestoringSnapshot<State>?
+  /// What the node wanted, while it is carried out; kept for the sake of its buffers.
+  private var taken = ObserverEffects()
+  #if Mutants
+    /// The mutant that the observer plays; none but under the fuzzer.
+    var mutant: Mutant?
+    var lastIndex: LogIndex?
+  #endif
+
+  /// Starts an observer with nothing; `incarnation` must differ between starts.
+  package init(
+    id: NodeID, incarnation: Incarnation, observer: ObserverSettings, settings: ReplicaSettings<State>, sources: [NodeID],
+    now: Instant
+  ) {
+    self.settings = settings
+    store = State(settings.state.inMemory)
+    reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40)
+    node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
+    nextDeadline = node.nextDeadline
+  }
+
+  #if Mutants
+    /// Runs a mutant from now on.
+    package mutating func play(_ mutant: Mutant) { self.mutant = mutant }
+  #endif
+
+  /// The last entry of the snapshot that is arriving; nil when none is.
+  package var incomingSnapshot: LogIndex? { mutating get { node.incomingSnapshot } }
+
+  // MARK: Inputs
+
+  /// Takes a message.
+  package mutating func receive(_ envelope: Envelope, at now: Instant) { node.receive(envelope, at: now) }
+
+  /// Replaces the nodes to take a feed from, nearest first.
+  package mutating func setSources(_ nodes: [NodeID]) { node.setSources(nodes) }
+
+  /// Reports that the connection to a node is closed, so that reads need not wait for the source timeout.
+  package mutating func connectionLost(to source: NodeID, at now: Instant) { node.connectionLost(to: source, at: now) }
+
+  /// Tells the server that time has passed ``nextDeadline``.
+  package mutating func advance(to now: Instant) {
+    if now >= node.nextDeadline { node.advance(to: now) }
+    // Reads that waited in vain show that the leader or the source is not what it seems.
+    guard reads.expire(at: now) else { return }
+    // The batches behind them asked the same leader, and each would change the source again.
+    reads.expireAll()
+    node.noteLagging(at: now)
+  }
+
+  /// Takes a client's request; the answer goes to `address`. Writes are for the leader.
+  package mutating func receive(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
+    guard let query = request.operation.query, applied.index > .zero else {
+      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    }
+    if store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: query)) {
+      return reply(refusal, to: address, request.client, request.sequence)
+    }
+    if mayServeAtOnce(request, at: now) { return serve(query, to: address, request.client, request.sequence) }
+    // The read would wait for the whole transfer, while other replicas can answer now.
+    guard node.incomingSnapshot == nil else {
+      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    }
+    guard reads.count < settings.maximumPending else {
+      return reply(.busy, to: address, request.client, request.sequence)
+    }
+    reads.append(
+      PendingReads<State.Input.Read>.Waiting(address: address, client: request.client, sequence: request.sequence, query: query))
+  }
+
+  private func mayServeAtOnce(_ request: ReplicaRequest<State>, at now: Instant) -> Bool {
+    #if Mutants
+      if mutant == .observerReusesIndex, let lastIndex, applied.index >= lastIndex { return true }
+    #endif
+    return reads.mayServeAtOnce(request.consistency, settings: settings, at: now)
+  }
+
+  /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
+  package mutating func endTurn(at now: Instant) {
+    // An index that arrived in this turn lets the next request leave.
+    repeat {
+      if nextReadIndexRequest <= now,
+        let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds))
+      {
+        node.requestReadIndex(id, at: now)
+      }
+      while !node.effects.isEmpty { drainNodeEffects(at: now) }
+      answerReads()
+    } while nextReadIndexRequest <= now
+    nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
+  }
+
+  /// When the reads without a batch may ask for their index.
+  private var nextReadIndexRequest: Instant {
+    mutating get {
+      guard reads.unasked > 0 else { return .distantFuture }
+      guard let asked = reads.newestUnanswered else { return Instant(nanoseconds: .min) }
+      return asked + settings.readIndexInterval
+    }
+  }
+
+  // MARK: From the feed to the state
+
+  private mutating func drainNodeEffects(at now: Instant) {
+    swap(&taken, &node.effects)
+    effects.messages.append(contentsOf: taken.messages)
+    for run in taken.entries { apply(run) }
+    for outcome in taken.reads {
+      reads.take(outcome)
+      #if Mutants
+        lastIndex = outcome.index ?? lastIndex
+      #endif
+    }
+    for chunk in taken.snapshotChunks { stage(chunk, at: now) }
+    if !taken.messages.isEmpty { taken.messages.removeAll(keepingCapacity: true) }
+    if !taken.entries.isEmpty { taken.entries.removeAll(keepingCapacity: true) }
+    if !taken.reads.isEmpty { taken.reads.removeAll(keepingCapacity: true) }
+    if !taken.snapshotChunks.isEmpty { taken.snapshotChunks.removeAll() }
+  }
+
+  private mutating func apply(_ run: CommittedRun) {
+    // A snapshot that was restored meanwhile covers what came before it.
+    guard run.previous == applied else { return }
+    for entry in run.entries {
+      applied = LogPosition(index: applied.index.next, term: entry.term)
+      if settings.reportsObserved { effects.observed.append(ObservedEntry(position: applied, entry: entry)) }
+      guard case .command(let bytes) = entry.payload else { continue }
+      if let command = try? ReplicaCommand<State.Input>(decoding: bytes) {
+        _ = store.apply(command, at: applied.index)
+      } else if store.applyShardEntry(bytes, at: applied.index) == nil {
+        continue
+      }
+      effects.operations += 1
+    }
+  }
+
+  private mutating func stage(_ chunk: FeedSnapshot, at now: Instant) {
+    let description = chunk.snapshot.value
+    guard node.isAwaiting(description) else { return }
+    if let model = settings.snapshotModel {
+      guard chunk.isLast else { return }
+      guard let state = model.state(at: description.last.index) else {
+        return node.snapshotRefused(description, at: now)
+      }
+      store = state.store as! State
+      return finishInstalling(description, at: now)
+    }
+    guard chunk.offset <= settings.maximumSnapshotBytes - chunk.bytes.count else {
+      if let arriving = arriving.take() { effects.discarded.append(arriving) }
+      return node.snapshotRefused(description, at: now)
+    }
+    if chunk.offset == 0 {
+      if let arriving { effects.discarded.append(arriving) }
+      arriving = RestoringSnapshot<State>(
+        description: description,
+        restorer: StateRestorer<State>(settings.state.inMemory))
+    }
+    guard var snapshot = arriving, snapshot.description == description, snapshot.received == chunk.offset else {
+      return
+    }
+    arriving = nil
+    do throws(SnapshotError) {
+      try snapshot.restorer.consume(chunk.bytes)
+      snapshot.received += chunk.bytes.count
+      if !chunk.isLast {
+        arriving = snapshot
+        return
+      }
+      let restored = try snapshot.restorer.finish()
+      effects.discarded.append(store)
+      store = restored
+    } catch {
+      return node.snapshotRefused(description, at: now)
+    }
+    finishInstalling(description, at: now)
+  }
+
+  private mutating func finishInstalling(_ description: SnapshotDescription, at now: Instant) {
+    applied = description.last
+    node.snapshotInstalled(description, at: now)
+  }
+
+  // MARK: Answers
+
+  private mutating func serve(_ query: State.Input.Read, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber)
+  {
+    effects.countRead(query)
+    reply(.done(store.answer(query)), to: address, client, sequence)
+  }
+
+  private mutating func answerReads() {
+    var readable = applied.index
+    #if Mutants
+      if mutant == .observerReadsEarly { readable = LogIndex(.max) }
+    #endif
+    while let (count, isServed) = reads.endReadyBatch(applied: readable) {
+      for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
+    }
+  }
+
+  private mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, isServed: Bool) {
+    if isServed, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
+      reply(refusal, to: read.address, read.client, read.sequence)
+    } else if isServed {
+      serve(read.query, to: read.address, read.client, read.sequence)
+    } else {
+      reply(.redirect(to: node.leader), to: read.address, read.client, read.sequence)
+    }
+  }
+
+  private mutating func reply(
+    _ outcome: ReplicaReply<State>.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
+  ) {
+    effects.replies.append(
+      RoutedReply<State>(
+        to: address, reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .observer)))
+  }
+}
+
+/// The order in which an observer tries its sources.
+package enum SourceOrder {
+  /// Rotates the first `count` sources, the nearest secretaries, by the observer's ID. With one order for all, a site's observers
+  /// would saturate one secretary while the others are idle.
+  package static func spread(_ sources: [NodeID], overFirst count: Int, for observer: NodeID) -> [NodeID] {
+    guard count > 1 else { return sources }
+    let first = observer.slot % count
+    return Array(sources[first..<count] + sources[..<first] + sources[count...])
+  }
+}

@@ -1,0 +1,41 @@
+import Raft
+import RaftStorage
+
+/// What a ``ReplicaGroups`` wants its host to do. Buffers keep their capacity between turns.
+package struct ReplicaGroupEffects<State: ReplicatedState>: Sendable {
+  /// Messages to other nodes.
+  package var messages: ContiguousArray<(group: GroupID, envelope: Envelope)> = []
+  /// Announcements that a group has quiesced, to be sent after `messages`.
+  package var rests: ContiguousArray<(group: GroupID, to: NodeID, rest: Rest)> = []
+  /// Replies to clients.
+  package var replies: ContiguousArray<RoutedReply<State>> = []
+  /// Writes of the shared log, to make durable in order.
+  package var writes: ContiguousArray<Write> = []
+  /// Snapshots of the shared log, to make durable after `writes`.
+  package var snapshots: ContiguousArray<SnapshotSave> = []
+  /// Work to run off-thread.
+  package var jobs: ContiguousArray<EncodingJob> = []
+  /// Values that are slow to deallocate.
+  package var discarded: ContiguousArray<any Sendable> = []
+  /// Why the node has to stop; nil while it can go on.
+  package var failure: String?
+  /// The fault of the group whose stop is the failure; nil when the shared log failed.
+  package var fault: NodeFault?
+  /// How many client operations were executed.
+  package var operations = 0
+
+  /// No effects.
+  package init() {}
+
+  /// Forgets everything and keeps the buffers.
+  package mutating func removeAll() {
+    if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
+    if !rests.isEmpty { rests.removeAll(keepingCapacity: true) }
+    if !replies.isEmpty { replies.removeAll(keepingCapacity: true) }
+    if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }
+    if !snapshots.isEmpty { snapshots.removeAll(keepingCapacity: true) }
+    if !jobs.isEmpty { jobs.removeAll(keepingCapacity: true) }
+    if !discarded.isEmpty { discarded.removeAll(keepingCapacity: true) }
+    (failure, fault, operations) = (nil, nil, 0)
+  }
+}

@@ -1,0 +1,50 @@
+import Raft
+
+/// A program's own state machine, in a copy-on-write box: a struct that held a value of unknown size would be slower to move.
+package struct HostedMachine: Sendable {
+  /// Never changed while two values share it, hence the promise to the compiler.
+  private final class Box: @unchecked Sendable {
+    var machine: any StateMachine
+    init(_ machine: any StateMachine) { self.machine = machine }
+  }
+
+  private var box: Box
+
+  package init(_ machine: any StateMachine) { box = Box(machine) }
+
+  package var value: any StateMachine {
+    _read { yield box.machine }
+    _modify {
+      if !isKnownUniquelyReferenced(&box) { box = Box(box.machine) }
+      yield &box.machine
+    }
+  }
+}
+
+extension HostedMachine {
+  /// Executes a call whose result may have `limit` bytes: a session remembers it, and a snapshot frame has to hold it.
+  package mutating func execute(_ call: MachineCall, limit: Int) -> MachineResult {
+    switch call {
+    case .submit(let command): MachineResult(value.apply(command), limit: limit)
+    case .ask(let query): answer(query, limit: limit)
+    }
+  }
+
+  package func answer(_ query: [UInt8], limit: Int) -> MachineResult { MachineResult(value.answer(query), limit: limit) }
+
+  package mutating func execute(batch: [[UInt8]], limit: Int) -> [MachineResult] {
+    let results = value.apply(contentsOf: batch)
+    precondition(
+      results.count == batch.count,
+      "the state machine answered \(batch.count) commands with \(results.count) results, expected one for each")
+    return results.map { MachineResult($0, limit: limit) }
+  }
+
+  /// A digest of the state machine's snapshot. It takes as long as a snapshot does.
+  package var digest: UInt64 {
+    var hash = StableHash(seed: 0x3AC4)
+    var parts = MachineParts(value)
+    while let part = parts.next() { hash.combine(part) }
+    return hash.value
+  }
+}

@@ -1,0 +1,73 @@
+import Raft
+
+/// Commands for the hosted state machine that follow each other in the log, and are applied with one call.
+package struct MachineBatch: Sendable {
+  private var clients: Set<ClientID> = []
+  /// How many sessions the batch opens.
+  fileprivate var newSessions = 0
+  fileprivate var commands: [(client: ClientID, sequence: SequenceNumber, index: LogIndex)] = []
+  fileprivate var bytes: [[UInt8]] = []
+
+  /// What became of a command.
+  package struct Outcome<Output: Sendable>: Sendable {
+    /// The command's place in the log.
+    package var index: LogIndex
+    /// Whose command it was.
+    package var client: ClientID
+    /// Its number.
+    package var sequence: SequenceNumber
+    /// What the state machine answered.
+    package var result: Output
+  }
+
+  /// No commands.
+  package init() {}
+
+  /// How many commands there are.
+  package var count: Int { commands.count }
+
+  /// Adds a command, unless the batch has one of its client.
+  fileprivate mutating func append(
+    _ command: ReplicaCommand<some StateInput>, _ call: [UInt8], at index: LogIndex, opensSession: Bool
+  ) -> Bool {
+    guard command.client == .sessionless || clients.insert(command.client).inserted else { return false }
+    if opensSession { newSessions += 1 }
+    commands.append((command.client, command.sequence, index))
+    bytes.append(call)
+    return true
+  }
+
+  /// Forgets all commands and keeps the memory.
+  package mutating func removeAll() {
+    clients.removeAll(keepingCapacity: true)
+    commands.removeAll(keepingCapacity: true)
+    bytes.removeAll(keepingCapacity: true)
+    newSessions = 0
+  }
+}
+
+extension ReplicatedState {
+  /// Adds a command to a batch; false when it has to be applied by itself, after the batch.
+  ///
+  /// Applied with others it must do the same as alone: where batches end differs between replicas. So a batch has one
+  /// command of a client, nothing that was executed before, and no more than there is room for without a session's expiry.
+  package func add(_ command: ReplicaCommand<Input>, at index: LogIndex, to batch: inout MachineBatch) -> Bool {
+    guard let bytes = command.operation.batchedCommand, index > appliedIndex, !isSharded,
+      case .fresh = sessions.admission(of: command.client, command.sequence)
+    else { return false }
+    let opensSession = command.client != .sessionless && !sessions.contains(command.client)
+    guard !opensSession || sessions.count + batch.newSessions < sessions.capacity else { return false }
+    return batch.append(command, bytes, at: index, opensSession: opensSession)
+  }
+
+  /// Applies a batch: what each command answered, in their order.
+  package mutating func apply(_ batch: MachineBatch) -> [MachineBatch.Outcome<Output>] {
+    guard batch.count > 0, appliesBatches else { return [] }
+    return zip(batch.commands, execute(batch: batch.bytes)).map { command, result in
+      sessions.remember(command.client, command.sequence, result, at: command.index)
+      appliedIndex = command.index
+      return MachineBatch.Outcome(
+        index: command.index, client: command.client, sequence: command.sequence, result: result)
+    }
+  }
+}

@@ -1,0 +1,183 @@
+import DequeModule
+import Raft
+
+/// Commands in the leader's log whose clients wait, in the order of the log.
+struct PendingWrites: Sendable {
+  struct Waiting: Sendable {
+    var position: LogPosition
+    var admitted: Instant
+    var address: ClientAddress
+    var client: ClientID
+    var sequence: SequenceNumber
+  }
+
+  /// So many writes are always admitted: a few large or slow ones are not overload.
+  static let leastLimit = 32
+
+  private var waiting = Deque<Waiting>()
+  private let maximumQueueing: TimeSpan?
+  private var admission: ConcurrencyLimit
+
+  init(maximumQueueing: TimeSpan?) {
+    self.maximumQueueing = maximumQueueing
+    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
+  }
+
+  var count: Int { waiting.count }
+
+  /// When to retry a write that cannot be admitted now, by which time half of the queue is gone; nil if it can.
+  @inline(__always)
+  var retryHint: TimeSpan? { waiting.count < admission.limit ? nil : maximumQueueing.map { $0 / 2 } }
+
+  /// Records the commit of a write that was just removed.
+  @inline(__always)
+  mutating func recordCommit(of write: Waiting, at now: Instant) {
+    guard maximumQueueing != nil else { return }
+    admission.recordCompletion(sent: write.admitted, inFlight: waiting.count + 1, at: now)
+  }
+
+  /// Forgets the measured latencies, which say nothing about a later term.
+  mutating func resetAdmission() {
+    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
+  }
+
+  mutating func append(_ entry: Waiting) { waiting.append(entry) }
+
+  /// Whoever waits at `index` or before it.
+  mutating func popFirst(through index: LogIndex) -> Waiting? {
+    guard let first = waiting.first, first.position.index <= index else { return nil }
+    return waiting.removeFirst()
+  }
+
+  mutating func popFirst() -> Waiting? { waiting.popFirst() }
+}
+
+/// Linearizable reads in batches, each of which waits for one read index and then for that index to be applied.
+struct PendingReads<Query: Sendable>: Sendable {
+  struct Waiting: Sendable {
+    var address: ClientAddress
+    var client: ClientID
+    var sequence: SequenceNumber
+    var query: Query
+  }
+
+  enum State: Sendable {
+    case asked
+    case confirmed(LogIndex)
+    case refused
+  }
+
+  struct Batch: Sendable {
+    var count: Int
+    var asked: Instant
+    var deadline: Instant
+    var state: State
+  }
+
+  private var reads = Deque<Waiting>()
+  private var batches = Deque<Batch>()
+  private var nextID: UInt64
+  /// The state that reads are served from reflects every operation that ended before this.
+  private var freshAsOf: Instant?
+  /// Reads of this turn that belong to no batch yet.
+  private(set) var unasked = 0
+
+  /// Batch names begin at `firstID`, which differs between incarnations so that old answers fit no batch.
+  init(firstID: UInt64) { nextID = firstID }
+
+  var count: Int { reads.count }
+
+  /// When the oldest batch is given up.
+  var deadline: Instant { batches.first?.deadline ?? .distantFuture }
+
+  mutating func append(_ read: Waiting) {
+    reads.append(read)
+    unasked += 1
+  }
+
+  /// Makes a batch of the reads of this turn; nil when there are none.
+  mutating func ask(at now: Instant, deadline: Instant) -> ReadID? {
+    guard unasked > 0 else { return nil }
+    let id = ReadID(nextID)
+    nextID += 1
+    batches.append(Batch(count: unasked, asked: now, deadline: deadline, state: .asked))
+    unasked = 0
+    return id
+  }
+
+  mutating func take(_ outcome: ReadOutcome) {
+    // The batches have the last names that were given, in their order.
+    let age = nextID &- outcome.id.rawValue
+    guard age >= 1, age <= batches.count else { return }
+    let place = batches.count - Int(age)
+    guard case .asked = batches[place].state else { return }
+    batches[place].state = outcome.index.map { .confirmed($0) } ?? .refused
+  }
+
+  /// Gives up the batches that waited too long, be it for an answer or for their index to be applied; whether there were any.
+  mutating func expire(at now: Instant) -> Bool {
+    var hasExpired = false
+    for place in batches.indices {
+      guard batches[place].deadline <= now else { break }
+      batches[place].state = .refused
+      hasExpired = true
+    }
+    return hasExpired
+  }
+
+  /// Gives up every batch.
+  mutating func expireAll() { _ = expire(at: .distantFuture) }
+
+  /// When the newest batch asked for its index, if it is still waiting for it.
+  var newestUnanswered: Instant? {
+    guard let last = batches.last, case .asked = last.state else { return nil }
+    return last.asked
+  }
+
+  /// Whether a read may be served without an index of its own: one that need not be fresh, or one for which the last
+  /// index that was waited for is recent enough.
+  func mayServeAtOnce(_ consistency: ReadConsistency, settings: ReplicaSettings<some ReplicatedState>, at now: Instant) -> Bool {
+    switch consistency {
+    case .linearizable: false
+    case .bounded: freshAsOf.map { now < $0 + settings.boundedAge } ?? false
+    case .local: true
+    }
+  }
+
+  /// Refuses every batch without an index: the leader that was asked is gone.
+  mutating func refuseAll() {
+    for place in batches.indices {
+      if case .asked = batches[place].state { batches[place].state = .refused }
+    }
+  }
+
+  /// Whether ``endReadyBatch(applied:)`` may have a batch; most turns have none, and ask no more than this.
+  @inline(__always)
+  var mayHaveReady: Bool {
+    switch batches.first?.state {
+    case .asked, nil: false
+    case .confirmed, .refused: true
+    }
+  }
+
+  /// Ends the next batch that can be answered: how many reads it has, each of which is to be taken by ``removeFirst()``, and whether
+  /// they may be served.
+  mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
+    guard let first = batches.first else { return nil }
+    let isServed: Bool
+    switch first.state {
+    case .asked: return nil
+    case .refused: isServed = false
+    case .confirmed(let index):
+      guard index <= applied else { return nil }
+      isServed = true
+      freshAsOf = max(freshAsOf ?? first.asked, first.asked)
+    }
+    batches.removeFirst()
+    return (first.count, isServed)
+  }
+
+  /// The read that has waited longest.
+  @inline(__always)
+  mutating func removeFirst() -> Waiting { reads.removeFirst() }
+}

@@ -1,0 +1,107 @@
+import Raft
+import RaftStorage
+
+/// Where a reply goes: opaque to the server, chosen by the host.
+package struct ClientAddress: Hashable, Sendable {
+  /// The address as a plain number.
+  package var rawValue: UInt64
+  /// Makes an address from a plain number.
+  package init(_ rawValue: UInt64) { self.rawValue = rawValue }
+}
+
+/// A reply and where it goes.
+package struct RoutedReply<State: ReplicatedState>: Sendable {
+  /// Where it goes.
+  package var to: ClientAddress
+  /// The reply.
+  package var reply: ReplicaReply<State>
+
+  /// Makes a reply with an address.
+  package init(to address: ClientAddress, reply: ReplicaReply<State>) {
+    to = address
+    self.reply = reply
+  }
+}
+
+/// A command that a server applied.
+package struct AppliedCommand: Hashable, Sendable {
+  /// Whose command it was.
+  package var client: ClientID
+  /// Its number.
+  package var sequence: SequenceNumber
+  /// Its place in the log.
+  package var index: LogIndex
+
+  /// Makes a command.
+  package init(client: ClientID, sequence: SequenceNumber, index: LogIndex) {
+    self.client = client
+    self.sequence = sequence
+    self.index = index
+  }
+}
+
+/// An entry that an observer applied.
+package struct ObservedEntry: Sendable {
+  /// Its place in the log.
+  package var position: LogPosition
+  /// The entry.
+  package var entry: Entry
+}
+
+/// What a server wants its host to do. Buffers keep their capacity between turns.
+package struct ReplicaEffects<State: ReplicatedState>: Sendable {
+  /// Messages to other members, which may leave now.
+  package var messages: ContiguousArray<Envelope> = []
+  /// Writes to make durable, in order with `snapshots`.
+  package var writes: ContiguousArray<Write> = []
+  /// Snapshots to make durable; each follows the writes issued before it.
+  package var snapshots: ContiguousArray<SnapshotSave> = []
+  /// States to encode, each of which is then a snapshot to make durable. That may take its time: the server goes on.
+  package var frozen: ContiguousArray<FrozenState> = []
+  /// What the server needs no more. Letting go of a large store takes long, so that a host may do it where nobody waits.
+  package var discarded: ContiguousArray<any Sendable> = []
+  /// Replies to clients.
+  package var replies: ContiguousArray<RoutedReply<State>> = []
+  /// What happened to the node.
+  package var events: ContiguousArray<Event> = []
+  /// Members that fell further behind this leader, or have caught up; see `Effects`.
+  package var lags: ContiguousArray<MemberProgress> = []
+  /// Commands applied, when ``ReplicaSettings/reportsApplied`` is on.
+  package var applied: ContiguousArray<AppliedCommand> = []
+  /// Committed entries that an observer applied, when ``ReplicaSettings/reportsObserved`` is on.
+  package var observed: ContiguousArray<ObservedEntry> = []
+  /// How many client operations were executed in the turn: commands applied and reads served.
+  package var operations = 0
+  /// How many keys those reads looked up beyond the first of each: a scan takes CPU time for every key.
+  package var additionalKeys = 0
+
+  /// No effects.
+  package init() {}
+
+  @inline(__always)
+  mutating func countRead(_ query: State.Input.Read) {
+    operations += 1
+    additionalKeys += State.Input.additionalLookups(of: query)
+  }
+
+  /// Whether there is nothing to do.
+  package var isEmpty: Bool {
+    messages.isEmpty && writes.isEmpty && snapshots.isEmpty && frozen.isEmpty && replies.isEmpty && events.isEmpty
+      && lags.isEmpty && applied.isEmpty && observed.isEmpty
+  }
+
+  /// Forgets everything and keeps the buffers.
+  package mutating func removeAll() {
+    if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
+    if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }
+    if !snapshots.isEmpty { snapshots.removeAll(keepingCapacity: true) }
+    if !frozen.isEmpty { frozen.removeAll(keepingCapacity: true) }
+    if !discarded.isEmpty { discarded.removeAll(keepingCapacity: true) }
+    if !replies.isEmpty { replies.removeAll(keepingCapacity: true) }
+    if !events.isEmpty { events.removeAll(keepingCapacity: true) }
+    if !lags.isEmpty { lags.removeAll(keepingCapacity: true) }
+    if !applied.isEmpty { applied.removeAll(keepingCapacity: true) }
+    if !observed.isEmpty { observed.removeAll(keepingCapacity: true) }
+    (operations, additionalKeys) = (0, 0)
+  }
+}

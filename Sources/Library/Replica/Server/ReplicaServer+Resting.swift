@@ -1,0 +1,46 @@
+import Raft
+
+/// Rest, see `RaftNode.isAtRest`: for hosts of many servers. What they ask is mutating, since a getter that is called gets a copy of the
+/// whole server.
+extension ReplicaServer {
+  /// Whether the server leads and has nothing to do until somebody asks for something.
+  package var isAtRest: Bool {
+    mutating get {
+      writes.count == 0 && reads.count == 0 && !isSavingSnapshot && !isRestoring && node.isAtRest
+    }
+  }
+
+  /// Whether the server follows a leader that is at rest, and lacks nothing that it has.
+  package mutating func rests(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
+    reads.count == 0 && !isSavingSnapshot && !isRestoring && node.rests(under: leader, in: term, with: last)
+  }
+
+  /// Tells a server that was left alone that it is called again; whether its leader's process is there.
+  package mutating func wake(at now: Instant, hearsLeader: Bool) {
+    node.wake(at: now, hearsLeader: hearsLeader)
+  }
+
+  /// The last round that this leader started.
+  var currentRound: Round { mutating get { node.currentRound } }
+
+  /// Whether every member that `isConnected` has replied to a round after `round`.
+  mutating func isAcknowledged(after round: Round, by isConnected: (NodeID) -> Bool) -> Bool {
+    node.isAcknowledged(after: round, by: isConnected)
+  }
+
+  /// Whether clients wait for the next deadline, which must not be put off then.
+  package var holdsBackRequests: Bool { mutating get { node.holdsBackRequests } }
+  /// Who leads, as far as the server knows.
+  package var leader: NodeID? { mutating get { node.leader } }
+  /// The server's term.
+  package var term: Term { mutating get { node.term } }
+  /// The end of its log.
+  package var lastIndex: LogIndex { mutating get { node.lastPosition.index } }
+  /// The fittest other voter, if this server leads.
+  package mutating func successor(among present: (NodeID) -> Bool) -> NodeID? { node.fittestVoter(among: present) }
+
+  /// All members but this one.
+  package var otherMembers: [NodeID] {
+    mutating get { node.configuration.members.filter { $0 != node.id } }
+  }
+}

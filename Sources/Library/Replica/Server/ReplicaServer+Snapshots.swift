@@ -1,0 +1,238 @@
+import Raft
+import RaftStorage
+
+/// A snapshot from the leader, restored as its chunks arrive.
+struct RestoringSnapshot<State: ReplicatedState>: Sendable {
+  var description: SnapshotDescription
+  /// The bytes for the disk of a member; nil for an observer, which has none.
+  var content: SnapshotBuilder?
+  /// How many came so far.
+  var received = 0
+  var restorer: StateRestorer<State>
+  var restored: State?
+}
+
+/// What a server is being given in place of its state: behind one word, since it is large and rare, and looked for at the end
+/// of every turn.
+indirect enum SnapshotArrival<State: ReplicatedState>: Sendable {
+  case nothing
+  case snapshot(RestoringSnapshot<State>)
+}
+
+/// Snapshots: taking them, giving them to members that lag, and restoring what the leader sends (thesis, 5).
+extension ReplicaServer {
+  /// How many bytes of a snapshot are restored at once at the start.
+  private static var restoredAtOnce: Int { 1 << 20 }
+
+  static func restore(_ content: SnapshotBytes, _ settings: ReplicaSettings<State>) throws(ServerRefusal) -> State {
+    if let state = content.modelledState { return state.store as! State }
+    var restorer = StateRestorer<State>(settings.state)
+    var taken = 0
+    while taken < content.count {
+      let chunk: [UInt8]
+      do throws(StorageError) {
+        chunk = try content.part(from: taken, limit: restoredAtOnce)
+      } catch {
+        throw .snapshotUnreadable(error)
+      }
+      do throws(SnapshotError) {
+        try restorer.consume(chunk)
+      } catch {
+        throw .snapshotCorrupt(error)
+      }
+      taken += chunk.count
+    }
+    do throws(SnapshotError) {
+      return try restorer.finish()
+    } catch {
+      throw .snapshotCorrupt(error)
+    }
+  }
+
+  @inline(__always)
+  mutating func snapshotIfDue() {
+    guard settings.snapshotEvery > 0, node.appliedIndex >= nextSnapshot else { return }
+    if node.appliedIndex - node.snapshot.last.index >= settings.snapshotEvery || isLogLarge { _ = takeSnapshot() }
+  }
+
+  /// Whether the log takes much memory, and more than the last snapshot would.
+  /// Inlined, since a call would copy the whole server in every turn.
+  @inline(__always)
+  private var isLogLarge: Bool {
+    bytesSinceSnapshot >= settings.snapshotAfterBytes && bytesSinceSnapshot >= snapshots.last?.content.count ?? 0
+  }
+
+  /// Whether the leader is sending a snapshot.
+  var isRestoring: Bool { arriving != nil }
+
+  /// The snapshot that the leader is sending.
+  private var arriving: RestoringSnapshot<State>? {
+    get { if case .snapshot(let snapshot) = arrival { snapshot } else { nil } }
+    set { arrival = newValue.map { .snapshot($0) } ?? .nothing }
+  }
+
+  /// Takes a snapshot now, whenever the next one is due; false when there is nothing new, or one is under way.
+  package mutating func takeSnapshot() -> Bool {
+    guard node.fault == nil, !isSavingSnapshot, arriving == nil, node.appliedIndex > node.snapshot.last.index,
+      let description = node.snapshotDescription
+    else { return false }
+    isSavingSnapshot = true
+    bytesSinceSnapshot = 0
+    effects.frozen.append(FrozenState(description: description, store: store))
+    return true
+  }
+
+  /// Takes a modelled snapshot that is durable immediately, and drops the entries before `first`. Nil when nothing was applied
+  /// since the last one, or while the leader's is arriving.
+  package mutating func checkpoint(keepingFrom first: LogIndex) -> SnapshotSave? {
+    guard let model = settings.snapshotModel, node.fault == nil, node.incomingSnapshot == nil,
+      let description = node.snapshotDescription
+    else { return nil }
+    let save = FrozenState(description: description, store: store).modelled(by: model)
+    bytesSinceSnapshot = 0
+    keep(save)
+    node.compact(snapshotAt: description.last.index, keepingFrom: first)
+    return save
+  }
+
+  /// Reports that a snapshot of `effects.snapshots` is durable.
+  package mutating func snapshotSaved(_ save: SnapshotSave, at now: Instant) {
+    guard node.fault == nil else { return }
+    if save.replacesLog {
+      guard let restored = arriving?.restored, arriving?.description == save.description else { return }
+      effects.discarded.append(store)
+      store = restored
+      arriving = nil
+      keep(save)
+      node.snapshotInstalled(save.description, at: now)
+    } else {
+      isSavingSnapshot = false
+      guard save.description.last.index > node.snapshot.last.index else { return }
+      keep(save)
+      compact(behind: save)
+    }
+  }
+
+  /// Shortens the log to what follows on a snapshot, and what somebody still needs behind it: otherwise whoever is given
+  /// a snapshot while clients write would find the log gone that continues it, and be given the next one, for ever.
+  private mutating func compact(behind save: SnapshotSave) {
+    let last = save.description.last.index
+    let kept = UInt64(settings.keepEntries)
+    let usual = node.firstIndex(
+      ofLast: settings.keepBytes, through: last,
+      notBefore: LogIndex(last.rawValue > kept ? last.rawValue - kept + 1 : 1))
+    let needed = node.firstIndexNeeded(
+      behind: last, maximumBytes: settings.maximumRetainedBytes, snapshotBytes: save.content.count)
+    node.compact(snapshotAt: last, keepingFrom: min(usual, needed))
+  }
+
+  /// Reports that a state of `effects.frozen` could not be encoded: another one may be, later. If the disk has no room for it, not before
+  /// a tenth as many entries were applied as between two snapshots.
+  package mutating func snapshotGivenUp(forWantOfRoom isFull: Bool = false) {
+    isSavingSnapshot = false
+    if isFull { nextSnapshot = node.appliedIndex + max(1, settings.snapshotEvery / 10) }
+  }
+
+  /// Keeps the newest snapshot, and older ones while somebody is being given them.
+  private mutating func keep(_ save: SnapshotSave) {
+    snapshots.append(save)
+    for old in snapshots.dropLast() where !node.isSending(snapshotAt: old.description.last.index) {
+      discardSnapshot(at: old.description.last.index)
+    }
+    while snapshots.count > max(1, settings.maximumSnapshots) {
+      effects.discarded.append(snapshots.removeFirst())
+    }
+  }
+
+  private mutating func discardSnapshot(at last: LogIndex) {
+    guard let place = snapshots.firstIndex(where: { $0.description.last.index == last }) else { return }
+    effects.discarded.append(snapshots.remove(at: place))
+  }
+
+  /// How many bytes the snapshot up to an entry takes; nil when it is not kept.
+  package func snapshotSize(at last: LogIndex) -> Int? {
+    snapshots.last { $0.description.last.index == last }?.content.count
+  }
+
+  mutating func supplySnapshotChunks(at now: Instant) {
+    // The node asks for one chunk after the other as long as it may send more; in turns, so that everybody gets some.
+    while !node.effects.snapshotChunkRequests.isEmpty {
+      var requests: ContiguousArray<SnapshotChunkRequest> = []
+      swap(&requests, &node.effects.snapshotChunkRequests)
+      for request in requests {
+        guard let save = snapshots.last(where: { $0.description.last.index == request.last }) else { continue }
+        if let model = settings.snapshotModel, let state = save.content.modelledState {
+          let chunk = model.chunk(of: state, for: request)
+          node.supplySnapshotChunk(request, bytes: chunk.bytes, isLast: chunk.isLast, at: now)
+          continue
+        }
+        let bytes: [UInt8]
+        do throws(StorageError) {
+          bytes = try save.content.part(from: request.offset, limit: request.limit)
+        } catch {
+          snapshotFailure = "\(error)"
+          return
+        }
+        let isLast = bytes.count >= save.content.count - request.offset
+        node.supplySnapshotChunk(request, bytes: bytes, isLast: isLast, at: now)
+      }
+    }
+    effects.messages.append(contentsOf: node.effects.messages)
+    node.effects.messages.removeAll(keepingCapacity: true)
+  }
+
+  mutating func stageSnapshotChunks(at now: Instant) {
+    let chunks = node.effects.snapshotChunks
+    node.effects.snapshotChunks.removeAll()
+    for chunk in chunks { stage(chunk, at: now) }
+  }
+
+  private mutating func stage(_ chunk: InstallSnapshot, at now: Instant) {
+    let description = chunk.snapshot.value
+    if chunk.offset == 0 {
+      if let arriving { effects.discarded.append(arriving) }
+      arriving = RestoringSnapshot<State>(
+        description: description,
+        content: SnapshotBuilder(description, in: settings.snapshotDirectory, waitsForDisk: false),
+        restorer: StateRestorer<State>(settings.state))
+    }
+    guard var snapshot = arriving, snapshot.description == description, snapshot.received == chunk.offset else {
+      return
+    }
+    arriving = nil
+    if let model = settings.snapshotModel, description.last != .zero {
+      snapshot.received += chunk.bytes.count
+      if chunk.isLast {
+        guard let state = model.state(at: description.last.index) else {
+          return node.snapshotRefused(description, at: now)
+        }
+        snapshot.restored = state.store as? State
+        let content = SnapshotBytes(count: snapshot.received, standIn: state)
+        effects.snapshots.append(SnapshotSave(description: description, content: content, replacesLog: true))
+      }
+      arriving = snapshot
+      return
+    }
+    // The configuration that a joining node gets first comes without a state: at position zero there is none.
+    let bytes = description.last == .zero ? SnapshotWriter.empty(settings.state.limits) : chunk.bytes
+    snapshot.received += bytes.count
+    guard snapshot.received <= settings.maximumSnapshotBytes else { return node.snapshotRefused(description, at: now) }
+    do {
+      try snapshot.restorer.consume(bytes)
+      try snapshot.content?.append(bytes)
+      if chunk.isLast {
+        snapshot.restored = try snapshot.restorer.finish()
+        let content = try snapshot.content?.finish() ?? SnapshotBytes()
+        effects.snapshots.append(SnapshotSave(description: description, content: content, replacesLog: true))
+        // The disk has them from now on, or the thread that writes to it.
+        snapshot.content = nil
+      }
+    } catch let error as StorageError {
+      snapshotFailure = "\(error)"
+      return
+    } catch {
+      return node.snapshotRefused(description, at: now)
+    }
+    arriving = snapshot
+  }
+}

@@ -1,0 +1,56 @@
+import Raft
+
+/// Timed operations: those that need the wall clock.
+///
+/// The leader puts its clock into the entries that need it; replicas never look at theirs. While nothing else brings the time,
+/// it appends an entry of its own when something expires.
+///
+/// The first timed operation is followed by a snapshot immediately. Release 0.1.0 would start from the log, skip such
+/// operations and continue with another state; it rejects a directory whose snapshot it cannot read.
+extension ReplicaServer {
+  /// How long an entry that the log did not take waits to be tried again.
+  private static var passingRetry: TimeSpan { .milliseconds(10) }
+
+  /// Milliseconds since 1970 at a moment.
+  private func unixTime(at now: Instant) -> Int64 { (now - Instant.zero + calendar).nanoseconds / 1_000_000 }
+
+  /// Appends a timed operation to the leader's log, if the state accepts it.
+  mutating func proposeTimed(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
+    var command = ReplicaCommand(client: request.client, sequence: request.sequence, operation: request.operation)
+    // Once one was applied, nodes that do not know them are no longer admitted.
+    let obstacle = store.isTimed ? nil : timedOperationObstacle
+    if let rejection = State.stamp(&command.operation, unixMilliseconds: unixTime(at: now), obstacle: obstacle) {
+      return reply(.done(rejection), to: address, request.client, request.sequence)
+    }
+    propose(command.encoded(), for: request.client, request.sequence, from: address)
+  }
+
+  /// Appends an entry that passes the time on when keys have expired, unless one is on its way.
+  mutating func passTimeIfDue(at now: Instant) {
+    guard node.role == .leader, let due = store.nextExpiry, !isPassingTime, now >= passingPause else {
+      return
+    }
+    let time = unixTime(at: now)
+    guard due <= time, let operation = State.tick(to: time) else { return }
+    let command = ReplicaCommand<State.Input>(client: .sessionless, sequence: SequenceNumber(0), operation: operation)
+    do {
+      passing = try node.propose(command.encoded())
+    } catch {
+      // The log is full, or somebody else is to lead. Trying in each turn would keep the host busy with nothing else.
+      passingPause = now + Self.passingRetry
+    }
+  }
+
+  /// Whether the entry that was appended last is still to be applied.
+  private var isPassingTime: Bool {
+    passing.map { $0.term == node.term && $0.index > node.appliedIndex } ?? false
+  }
+
+  /// When the leader is to pass the time on next.
+  var passingDeadline: Instant {
+    guard node.role == .leader, let due = store.nextExpiry, !isPassingTime else { return .distantFuture }
+    // A key may be set to expire in more years than an instant has.
+    guard due < Int64.max / 2_000_000 else { return .distantFuture }
+    return max(passingPause, Instant.zero + (TimeSpan.milliseconds(due) - calendar))
+  }
+}

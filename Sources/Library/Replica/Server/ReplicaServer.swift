@@ -1,0 +1,327 @@
+import Raft
+import RaftStorage
+
+/// A member of a group: the consensus core, a replicated state and its sessions, without I/O.
+///
+/// The same code runs under the simulation and on real sockets. The host calls inputs, then ``endTurn(at:)``, then
+/// drains ``effects``: sends messages and replies, makes writes and snapshots durable in order and reports them.
+/// A command is answered once it is applied, a linearizable read once its read index is (thesis, 6.3 and 6.4).
+package struct ReplicaServer<State: ReplicatedState>: Sendable {
+  /// The member of the group that the server is.
+  package internal(set) var node: RaftNode
+  /// The replicated state.
+  package internal(set) var store: State
+  /// What the host is to do.
+  package var effects = ReplicaEffects<State>()
+  /// How the server behaves.
+  package let settings: ReplicaSettings<State>
+  /// When ``advance(to:)`` is to be called next, as of the end of the last turn. Stored, since hosts look at it all the
+  /// time.
+  package private(set) var nextDeadline: Instant
+  /// The time since 1970 at ``Instant/zero`` by this machine's wall clock; the host updates it periodically.
+  package var calendar = TimeSpan.zero
+  /// Why timed operations may not enter the log: a node that receives the log may not know them. The host sets it; it
+  /// counts until the first one is applied.
+  package var timedOperationObstacle: String?
+
+  private let mayFail: Bool
+  var writes: PendingWrites
+  /// The time of the latest request or turn.
+  var clock: Instant
+  var reads: PendingReads<State.Input.Read>
+  /// Commands that a user's state machine is about to be given; empty between turns.
+  var batch = MachineBatch()
+  /// The snapshot that members who lag are given, after older ones that are still on their way to somebody.
+  var snapshots: [SnapshotSave] = []
+  /// The bytes of the commands that were applied since a snapshot was taken last.
+  var bytesSinceSnapshot = 0
+  /// No snapshot is taken before this entry was applied.
+  var nextSnapshot = LogIndex.zero
+  /// Whether a snapshot of the server's own is on its way to the disk.
+  var isSavingSnapshot = false
+  var arrival = SnapshotArrival<State>.nothing
+  /// Why a snapshot's file could not be read or written, which stops the server permanently; nil while it can. In words,
+  /// since each turn looks, and would copy an error to do so.
+  var snapshotFailure: String?
+  /// The last entry that only passes the time on.
+  var passing: LogPosition?
+  /// Until when none such is tried again, since the log did not take the last one.
+  var passingPause = Instant.zero
+  /// Whether a snapshot says that the state is timed.
+  var isSealed = false
+
+  /// Starts a server from what its disk holds; `incarnation` must differ between starts.
+  ///
+  /// Throws ``ServerRefusal`` when the disk's contents cannot be relied on.
+  package init(
+    id: NodeID, state: DurableState, snapshot: SnapshotBytes?, raft: Settings, settings: ReplicaSettings<State>,
+    random: RandomSource, incarnation: UInt64, now: Instant
+  ) throws(ServerRefusal) {
+    self.settings = settings
+    mayFail = settings.state.mayFail
+    clock = now
+    writes = PendingWrites(maximumQueueing: settings.maximumQueueing)
+    reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
+    if let snapshot {
+      let save = SnapshotSave(description: state.snapshot, content: snapshot, replacesLog: false)
+      store = try Self.restore(save.content, settings)
+      snapshots = [save]
+    } else {
+      guard state.snapshot.last.index == .zero else { throw .snapshotMissing(last: state.snapshot.last.index) }
+      store = State(settings.state)
+    }
+    if let failure = store.failure { throw .storeFailed(failure) }
+    isSealed = store.isTimed
+    do {
+      node = try RaftNode(id: id, state: state, settings: raft, random: random, now: now)
+    } catch {
+      throw .recovery(error)
+    }
+    nextDeadline = node.nextDeadline
+  }
+
+  #if Mutants
+    /// Runs a mutant from now on.
+    package mutating func play(_ mutant: Mutant) { node.play(mutant) }
+  #endif
+
+  /// Tells the server where members stand, by slot.
+  package mutating func setLocalities(_ localities: ContiguousArray<Locality?>) { node.setLocalities(localities) }
+
+  /// Checks the node's own invariants in place.
+  package mutating func check(with invariants: inout Invariants) -> String? { node.check(with: &invariants) }
+
+  /// Lets a closure look at the node in place; a node that is passed from module to module is copied, which costs more
+  /// than most checks.
+  package mutating func withNode<Result>(_ look: (UnsafePointer<RaftNode>) -> Result) -> Result {
+    withUnsafePointer(to: &node) { look($0) }
+  }
+
+  /// Whether entries wait for the disk or, on a leader, for their commit, or reads for their index.
+  var awaitsAnswer: Bool {
+    // Mutating, since the server would be copied otherwise.
+    mutating get {
+      let last = node.lastPosition.index
+      return node.durableIndex < last || (node.role == .leader && node.commitIndex < last) || reads.count > 0
+    }
+  }
+
+  // MARK: Inputs
+
+  /// Takes a message from another member.
+  package mutating func receive(_ envelope: consuming Envelope, at now: Instant) {
+    node.receive(consuming: envelope, at: now)
+  }
+
+  /// Tells the server that time has passed ``nextDeadline``.
+  package mutating func advance(to now: Instant) {
+    if now >= node.nextDeadline { node.advance(to: now) }
+    _ = reads.expire(at: now)
+  }
+
+  /// Reports that all writes up to `sequence` are durable.
+  package mutating func writesCompleted(through sequence: WriteSequence, at now: Instant) {
+    node.writesCompleted(through: sequence, at: now)
+  }
+
+  /// Reports that a write or a snapshot could not be made durable: the server stops permanently and says nothing more.
+  package mutating func writeFailed(at now: Instant) { node.writeFailed(at: now) }
+
+  /// Tells the server that its disk has only a reserve left, or has room again: it takes no writes meanwhile, and leads only
+  /// if nobody else can.
+  package mutating func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
+    node.setStorageNearlyFull(isNearlyFull, at: now)
+    // Without writes none would become due, though the log behind it may be what fills the disk.
+    if isNearlyFull, settings.snapshotEvery > 0 { _ = takeSnapshot() }
+  }
+
+  /// Takes a client's request; the answer goes to `address`.
+  package mutating func receive(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
+    guard node.fault == nil else { return }
+    clock = now
+    if let query = request.operation.query {
+      admitRead(request, query, from: address, at: now)
+    } else {
+      admitWrite(request, from: address, at: now)
+    }
+  }
+
+  /// Ends a turn: batches leave, what is committed is applied, and what can be answered is.
+  package mutating func endTurn(at now: Instant) {
+    guard node.fault == nil else { return fallSilent() }
+    clock = now
+    if let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)) {
+      node.requestReadIndex(id, at: now)
+    }
+    if store.isTimed { passTimeIfDue(at: now) }
+    node.endTurn(at: now)
+    while true {
+      drainNodeEffects(at: now)
+      let (before, applicable) = (node.appliedIndex, node.applicableIndex)
+      if applicable > before { applyCommitted(through: applicable, at: now) }
+      if reads.mayHaveReady { answerReads() }
+      if node.appliedIndex == before && !node.hasOwnEffects { break }
+      node.endTurn(at: now)
+    }
+    snapshotIfDue()
+    if store.isTimed, !isSealed { isSealed = takeSnapshot() }
+    if (mayFail && storeFailure != nil) || snapshotFailure != nil {
+      // Before anything leaves that rests on keys which could not be read or written.
+      node.stateMachineFailed(at: now)
+      return fallSilent()
+    }
+    nextDeadline = min(node.nextDeadline, reads.deadline)
+    if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
+  }
+
+  /// Why the state machine's keys can no longer be read or written, which stops the server permanently; nil while they can.
+  package var storeFailure: StateFailure? {
+    if let failure = store.failure { return failure }
+    guard case .snapshot(let arriving) = arrival else { return nil }
+    return arriving.restored?.failure
+  }
+
+  /// What stopped the server's state machine permanently; nil for nothing.
+  package var failureReason: String? { storeFailure.map { "\($0)" } ?? snapshotFailure }
+
+  /// Takes back whatever a server whose node has stopped was about to do, save the report of why.
+  private mutating func fallSilent() {
+    var events = effects.events
+    events.append(contentsOf: node.effects.events)
+    node.effects.removeAll()
+    effects.removeAll()
+    effects.events = events
+    nextDeadline = .distantFuture
+  }
+
+  // MARK: Requests
+
+  private mutating func admitRead(
+    _ request: ReplicaRequest<State>, _ query: State.Input.Read, from address: ClientAddress, at now: Instant
+  ) {
+    if store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: query)) {
+      return reply(refusal, to: address, request.client, request.sequence)
+    }
+    // A node that joins has no state to read until the leader has sent it one.
+    if node.appliedIndex == .zero, node.isBlank {
+      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    }
+    if reads.mayServeAtOnce(request.consistency, settings: settings, at: now) || node.plays(.readsWithoutIndex) {
+      effects.countRead(query)
+      reply(.done(store.answer(query)), to: address, request.client, request.sequence)
+      return
+    }
+    guard node.role == .leader || (settings.servesFollowerReads && node.leader != nil) else {
+      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    }
+    // The read would wait for the whole transfer, while other replicas can answer now.
+    if case .snapshot = arrival, node.incomingSnapshot != nil {
+      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    }
+    guard reads.count < settings.maximumPending else {
+      return reply(.busy, to: address, request.client, request.sequence)
+    }
+    store.prefetch(query)
+    reads.append(
+      PendingReads<State.Input.Read>.Waiting(address: address, client: request.client, sequence: request.sequence, query: query))
+  }
+
+  private mutating func admitWrite(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
+    guard node.role == .leader else {
+      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    }
+    // What is applied is committed: a retry of it needs no second entry.
+    if !node.plays(.duplicateExecuted), let outcome = store.recall(request.client, request.sequence),
+      let result = outcome.result
+    {
+      return reply(.done(result), to: address, request.client, request.sequence)
+    }
+    if store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: request.operation)) {
+      return reply(refusal, to: address, request.client, request.sequence)
+    }
+    if request.operation.isTimed { return proposeTimed(request, from: address, at: now) }
+    // A state without a state machine may be replicated by release 0.1.0, which would skip such an entry.
+    if !store.appliesBatches, request.operation.batchedCommand != nil {
+      return reply(.done(store.execute(request.operation)), to: address, request.client, request.sequence)
+    }
+    let command = ReplicaCommand<State.Input>(client: request.client, sequence: request.sequence, operation: request.operation)
+    propose(command.encoded(), for: request.client, request.sequence, from: address)
+  }
+
+  /// Appends a command to the leader's log, and answers when it is applied or when it cannot be appended.
+  @inline(__always)
+  package mutating func propose(
+    _ command: @autoclosure () -> [UInt8], for client: ClientID, _ sequence: SequenceNumber,
+    from address: ClientAddress
+  ) {
+    guard writes.count < settings.maximumPending, !node.isStorageNearlyFull else {
+      return reply(.busy, to: address, client, sequence)
+    }
+    if let hint = writes.retryHint { return reply(.overloaded(retryAfter: hint), to: address, client, sequence) }
+    do {
+      let position = try node.propose(command())
+      writes.append(
+        PendingWrites.Waiting(position: position, admitted: clock, address: address, client: client, sequence: sequence)
+      )
+    } catch {
+      switch error {
+      case .notLeader(let hint): reply(.redirect(to: hint), to: address, client, sequence)
+      case .transferring(let target): reply(.redirect(to: target), to: address, client, sequence)
+      case .removed: reply(.redirect(to: nil), to: address, client, sequence)
+      case .logFull: reply(.busy, to: address, client, sequence)
+      }
+    }
+  }
+
+  package mutating func reply(
+    _ outcome: consuming ReplicaReply<State>.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
+  ) {
+    effects.replies.append(
+      RoutedReply<State>(
+        to: address, reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .member(node.role)))
+    )
+  }
+
+  // MARK: Administration
+
+  /// Appends a change of the configuration to the leader's log.
+  package mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
+    try node.propose(change)
+  }
+
+  /// Asks the node to campaign now, unless it knows a leader.
+  package mutating func campaign(at now: Instant) { node.campaign(at: now) }
+
+  /// Tells the server that its machine is about to be shut down: it leads only while no voter that stays can take over.
+  package mutating func prepareToLeave(at now: Instant) { node.prepareToLeave(at: now) }
+
+  /// Transfers leadership to another voter.
+  package mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
+    try node.transferLeadership(to: target, at: now)
+  }
+}
+
+/// Why a server cannot start from what its disk holds.
+package enum ServerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+  /// The log and the hard state do not fit together.
+  case recovery(RecoveryRefusal)
+  /// The log continues a snapshot that is not there.
+  case snapshotMissing(last: LogIndex)
+  /// The snapshot's bytes are not those of a snapshot.
+  case snapshotCorrupt(SnapshotError)
+  /// The snapshot's file can no longer be read.
+  case snapshotUnreadable(StorageError)
+  /// The state machine cannot keep its keys where it is to.
+  case storeFailed(StateFailure)
+
+  /// The value as a sentence.
+  package var description: String {
+    switch self {
+    case .recovery(let refusal): "\(refusal)"
+    case .snapshotMissing(let last): "the snapshot up to \(last), which the log continues, is missing"
+    case .snapshotCorrupt(let error): "the snapshot is not one: \(error)"
+    case .snapshotUnreadable(let error): "the snapshot cannot be read: \(error)"
+    case .storeFailed(let failure): "the keys cannot be kept: \(failure)"
+    }
+  }
+}

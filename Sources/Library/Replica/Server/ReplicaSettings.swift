@@ -1,0 +1,49 @@
+import Raft
+import RaftStorage
+
+/// How a server answers clients and when it takes snapshots.
+package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
+  /// Applied entries between two snapshots; zero takes none.
+  package var snapshotEvery = 10_000
+  /// Bytes of applied commands after which a snapshot is taken though there are fewer of them, unless the last one was larger.
+  package var snapshotAfterBytes = 256 << 20
+  /// Entries kept behind a snapshot for slow followers, whether or not there are any, and the most bytes that they may take.
+  package var keepEntries = 5_000
+  package var keepBytes = 64 << 20
+  /// The most bytes of entries kept beyond that for members and observers that are behind and get on. Whoever lacks more
+  /// is given a snapshot. For a member that is away it is no more than the snapshot takes.
+  package var maximumRetainedBytes = 256 << 20
+  /// The most snapshots kept: the newest, and older ones that somebody is still being given.
+  package var maximumSnapshots = 3
+  /// The most requests that may wait for an answer; further ones are turned away as busy.
+  package var maximumPending = 65_536
+  /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
+  /// of writes, and a host to its own queues.
+  package var maximumQueueing: TimeSpan?
+  /// The least time between two ReadIndex requests of an observer while an earlier one is in flight.
+  package var readIndexInterval: TimeSpan = .milliseconds(5)
+  /// The most bytes of a snapshot that may arrive, and be kept in memory. Those that lie in files may have
+  /// ``largestStoredSnapshot``.
+  package var maximumSnapshotBytes = 1 << 30
+  /// The most bytes of a snapshot of which only a part is in memory at any time.
+  package static var largestStoredSnapshot: Int { 1 << 40 }
+  /// How long a batch of reads waits for its read index before it is turned away.
+  package var readTimeoutMilliseconds: Int64 = 2_000
+  /// How old the state may be that answers a bounded read: it reflects every operation that ended longer ago.
+  package var boundedAge: TimeSpan = .seconds(1)
+  /// Whether a follower serves linearizable reads with a read index of its leader instead of redirecting.
+  package var servesFollowerReads = false
+  /// Whether the sequence of applied commands is reported, for audits.
+  package var reportsApplied = false
+  /// Whether an observer reports the entries that it applied, for audits.
+  package var reportsObserved = false
+  /// Takes the place of encoded snapshots in simulations that measure what transfers cost; nil for real ones.
+  package var snapshotModel: SnapshotModel?
+  /// Where a member writes snapshots; nil to keep them in memory.
+  package var snapshotDirectory: SnapshotDirectory?
+  /// What the state is created from.
+  package var state: State.Setup
+
+  /// The documented defaults.
+  package init(_ state: State.Setup) { self.state = state }
+}

@@ -1,0 +1,75 @@
+import Raft
+import RaftStorage
+
+/// Snapshots of one simulated group that have a size but are never encoded.
+///
+/// The state travels by reference, and the protocol transfers as many filler bytes as the real snapshot would have, with its
+/// usual chunks and flow control. So keys cost time and traffic without taking memory, and a transfer costs the simulator one
+/// event per chunk. All nodes of the group share one model, on the simulation's only thread.
+package final class SnapshotModel: Hashable, @unchecked Sendable {
+  /// The state at one index of the log, which is the same on all replicas.
+  final class State: Sendable {
+    let store: any ReplicatedState
+    let bytes: Int
+
+    init(_ store: any ReplicatedState) {
+      self.store = store
+      bytes = store.estimatedSnapshotBytes
+    }
+  }
+
+  private struct Registered {
+    weak var state: State?
+  }
+
+  /// The bytes of keys that were inserted in skipped time. They are in no store, and count in every snapshot.
+  package var skippedStateBytes = 0
+  /// The last index that was committed before the last skip. A snapshot up to there also stands for skipped entries.
+  package var skipIndex = LogIndex.zero
+  /// The bytes of log that followed on the last real snapshot at `skipIndex`: a new node fetches them, too.
+  package var skippedTailBytes = 0
+  /// For nodes that were away during skips and would catch up from the log: the bytes of log up to `skipIndex`.
+  package var missedLogBytes: [NodeID: Int] = [:]
+
+  /// The states that a server or a disk still has.
+  private var states: [LogIndex: Registered] = [:]
+  /// One buffer for all full chunks.
+  private var filler: [UInt8] = []
+
+  /// A model without snapshots.
+  package init() {}
+
+  /// The content of a snapshot of a store at an index.
+  package func snapshot(of store: any ReplicatedState, at index: LogIndex) -> SnapshotBytes {
+    let state = states[index]?.state ?? State(store)
+    if states[index]?.state == nil {
+      states = states.filter { $0.value.state != nil }
+      states[index] = Registered(state: state)
+    }
+    return SnapshotBytes(count: state.bytes + skippedStateBytes, standIn: state)
+  }
+
+  /// The state at an index; nil when no member has its snapshot any more.
+  func state(at index: LogIndex) -> State? { states[index]?.state }
+
+  /// The chunk of a snapshot that was asked for.
+  func chunk(of state: State, for request: SnapshotChunkRequest) -> (bytes: [UInt8], isLast: Bool) {
+    var size = state.bytes + skippedStateBytes
+    if request.last <= skipIndex { size = missedLogBytes[request.to] ?? size + skippedTailBytes }
+    let left = max(0, size - request.offset)
+    guard left > request.limit else { return ([UInt8](repeating: 0, count: left), true) }
+    if filler.count != request.limit { filler = [UInt8](repeating: 0, count: request.limit) }
+    return (filler, false)
+  }
+
+  /// Models are equal only to themselves.
+  package static func == (left: SnapshotModel, right: SnapshotModel) -> Bool { left === right }
+
+  /// Hashes the identity.
+  package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
+}
+
+extension SnapshotBytes {
+  /// The state of a modelled snapshot; nil for one that was encoded.
+  var modelledState: SnapshotModel.State? { standIn as? SnapshotModel.State }
+}

@@ -1,0 +1,142 @@
+import Raft
+
+/// The state that a replica keeps: ``MachineState`` for a program's own state machine, or the key-value service's store.
+///
+/// A conforming type executes operations, and encodes its sections of a snapshot. The replica adds exactly-once sessions and the
+/// snapshot framing. A state is a value: later commands do not change a copy, and two states that applied the same commands at
+/// the same indexes are equal, session expiry included.
+package protocol ReplicatedState: Sendable {
+  associatedtype Input: StateInput
+  associatedtype Output: StateOutput
+  associatedtype Setup: StateSetup
+  associatedtype Restorer: SectionRestorer where Restorer.State == Self
+  /// Tells clients which group has what, in a sharded state.
+  associatedtype Router: Hashable & Sendable = Never
+  /// The reply to a request that moves shards.
+  associatedtype ShardReply: Hashable & Sendable = Never
+
+  /// The state before the first command.
+  init(_ setup: Setup)
+
+  var limits: StoreLimits { get }
+  /// The index of the last command that was applied.
+  var appliedIndex: LogIndex { get set }
+  var sessions: SessionTable<Output> { get set }
+
+  /// Executes an operation that the sessions have admitted.
+  mutating func execute(_ operation: Input) -> Output
+  func answer(_ query: Input.Read) -> Output
+  /// Starts to load into the CPU cache what a query will read.
+  func prefetch(_ query: Input.Read)
+  /// Why the state can no longer be read or written; nil while it can. The server stops before it replies from a failed state.
+  var failure: StateFailure? { get }
+
+  // MARK: Snapshots
+
+  /// What a snapshot has in addition to the sessions. May be slow: it is called by the thread that encodes.
+  var snapshotLayout: SnapshotLayout { get }
+  /// The size of a snapshot, for simulations that do not encode it.
+  var estimatedSnapshotBytes: Int { get }
+
+  // MARK: Batches
+
+  /// Whether consecutive operations with a ``StateInput/batchedCommand`` go to ``execute(batch:)`` together.
+  var appliesBatches: Bool { get }
+  mutating func execute(batch: [[UInt8]]) -> [Output]
+
+  // MARK: Sharding
+
+  /// Whether this group has only a part of the state. If not, `place(of:)` is never called.
+  var isSharded: Bool { get }
+  func place(of operation: Input) -> ShardPlace<Router>
+  func place(of query: Input.Read) -> ShardPlace<Router>
+  /// Applies an entry that is no client command; nil if it does not move shards either.
+  mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (reply: ShardReply, operations: Int)?
+
+  // MARK: Timed operations
+
+  /// Whether a timed operation was applied; see ``StateInput/isTimed``.
+  var isTimed: Bool { get }
+  /// Prepares a timed operation for the leader's log, or returns the reply that rejects it.
+  ///
+  /// - Parameter obstacle: Why no timed operation may enter the log yet; nil if it may.
+  static func stamp(_ operation: inout Input, unixMilliseconds: Int64, obstacle: String?) -> Output?
+  /// When something in the state expires next, in Unix milliseconds.
+  var nextExpiry: Int64? { get }
+  /// An operation that only advances the state's clock.
+  static func tick(to unixMilliseconds: Int64) -> Input?
+}
+
+extension ReplicatedState {
+  package func prefetch(_ query: Input.Read) {}
+  package var failure: StateFailure? { nil }
+  package var estimatedSnapshotBytes: Int { snapshot().reduce(0) { $0 + $1.count } }
+  package var isSharded: Bool { false }
+  package func place(of operation: Input) -> ShardPlace<Router> { .here }
+  package func place(of query: Input.Read) -> ShardPlace<Router> { .here }
+  package mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (reply: ShardReply, operations: Int)? {
+    nil
+  }
+  package var isTimed: Bool { false }
+  package static func stamp(_ operation: inout Input, unixMilliseconds: Int64, obstacle: String?) -> Output? { nil }
+  package var nextExpiry: Int64? { nil }
+  package static func tick(to unixMilliseconds: Int64) -> Input? { nil }
+}
+
+/// An operation on a ``ReplicatedState``, and its encoding in the log.
+package protocol StateInput: Hashable, Sendable {
+  /// The query of a read-only operation.
+  associatedtype Read: Sendable
+
+  /// A cheap read: once it is served linearizably, the state reflects everything that completed before.
+  static var barrier: Self { get }
+  /// Nil if the operation may change the state.
+  var query: Read? { get }
+  var isRead: Bool { get }
+  /// How many lookups a query takes beyond the first.
+  static func additionalLookups(of query: Read) -> Int
+  /// The command for a ``StateMachine``, if that is what the operation is.
+  var batchedCommand: [UInt8]? { get }
+  /// Whether the operation needs the leader's wall clock. Nodes of release 0.1.0 know no such operations.
+  var isTimed: Bool { get }
+
+  var tag: UInt8 { get }
+  /// The number of bytes that `write(to:)` writes.
+  var encodedSize: Int { get }
+  func write(to writer: inout ByteWriter)
+  init(tag: UInt8, from reader: inout ByteReader) throws(CodingError)
+}
+
+/// The result of an operation, which sessions remember and snapshots store.
+package protocol StateOutput: Hashable, Sendable {
+  func write(to writer: inout ByteWriter)
+  init(from reader: inout ByteReader) throws(CodingError)
+  func digest(into hash: inout StableHash)
+}
+
+/// What a state is created from; the same on all replicas, except for where it is kept.
+package protocol StateSetup: Hashable, Sendable {
+  var limits: StoreLimits { get }
+  /// Whether the state can have a ``ReplicatedState/failure``.
+  var mayFail: Bool { get }
+  /// The setup for an observer, which has no disk.
+  var inMemory: Self { get }
+}
+
+/// Where a sharded state has the data of an operation.
+package enum ShardPlace<Router: Hashable & Sendable>: Hashable, Sendable {
+  /// In this group.
+  case here
+  /// In another group, by this routing.
+  case moved(Router)
+  /// In this group, once it has arrived from the group that had it.
+  case awaited
+}
+
+/// Why a state can no longer be read or written.
+package struct StateFailure: Error, Hashable, Sendable, CustomStringConvertible {
+  /// Where the state is kept, and what went wrong there.
+  package let description: String
+
+  package init(_ description: String) { self.description = description }
+}

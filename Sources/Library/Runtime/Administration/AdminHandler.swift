@@ -1,0 +1,89 @@
+import NIOCore
+import Raft
+import RaftNodeConfig
+import RaftReplica
+import RaftStorage
+import RaftSystem
+import RaftWire
+
+/// Executes the control commands of administrators and peers, and sends those of the program that the node runs in.
+final class AdminHandler: @unchecked Sendable {
+  unowned let host: NodeHost
+  /// Called when an administrator asks the node to stop.
+  var onStopAsked: () -> Void = {}
+  /// The program's commands that other nodes are executing, by number.
+  private var orders: [UInt64: (AdminAnswer?) -> Void] = [:]
+  private var orderNumber: UInt64 = 0
+
+  init(host: NodeHost) { self.host = host }
+
+  /// Executes a command, or starts to.
+  func execute(_ order: AdminOrder, in group: GroupID = .first, at now: Instant) -> AdminAnswer {
+    guard group == .first else { return host.replica.execute(order, in: group, at: now) }
+    defer { host.turns.schedule() }
+    switch order {
+    case .status:
+      var status = host.replica.status
+      status.addresses = host.peers.possibleAddresses
+      return .status(status)
+    case .change, .transferLeadership, .campaign, .takeSnapshot: return host.replica.execute(order, in: group, at: now)
+    case .introduce(let nodes): host.peers.learn(nodes)
+    case .retire:
+      guard !host.introduction.role.isMember else { return .refused(.notInRole(host.introduction.role)) }
+      host.leave(.administrator, at: now)
+    case .interrupt(let notice): host.leave(.order(notice), at: now)
+    case .setLink(let update):
+      guard update.peer <= NodeID.largest else {
+        return .refused(.notAllowed("node \(update.peer.rawValue) is beyond the largest, \(NodeID.largest.rawValue)"))
+      }
+      guard let shaper = host.peers.shaper, shaper.delay(from: host.introduction.locality) != nil else {
+        return .refused(.notAllowed("the node's links have no model: its configuration has no `links`"))
+      }
+      return shaper.apply(update, at: now)
+    case .stop: onStopAsked()
+    case .copyState: return .refused(.notAllowed("a copy of the state belongs to a connection"))
+    }
+    return .done
+  }
+
+  /// Executes a command here, or has another node do it.
+  func execute(_ order: AdminOrder, in group: GroupID, on node: NodeID, _ done: @escaping (AdminAnswer?) -> Void) {
+    guard !host.hasEnded else { return done(nil) }
+    guard node != host.introduction.node else { return done(execute(order, in: group, at: host.turns.time())) }
+    guard let link = host.peers[node] else { return done(nil) }
+    orderNumber += 1
+    let number = orderNumber
+    let isSent = host.peers.writeDirectly(to: link) {
+      $0.writeFrame(.adminRequest(AdminRequest(id: number, order: order)), in: group)
+    }
+    guard isSent else { return done(nil) }
+    orders[number] = done
+    host.loop.scheduleTask(in: .seconds(2)) { self.orders.removeValue(forKey: number)?(nil) }
+  }
+
+  func receive(_ reply: AdminReply) { orders.removeValue(forKey: reply.id)?(reply.answer) }
+
+  func abandonOrders() {
+    let unanswered = orders.values
+    orders = [:]
+    for done in unanswered { done(nil) }
+  }
+
+  /// Whether a peer may send a command.
+  func acceptsFromPeers(_ order: AdminOrder) -> Bool {
+    switch order {
+    case .status, .change, .transferLeadership: host.introduction.role.isMember && host.replica.isAdministeredByPeers
+    default: false
+    }
+  }
+}
+
+extension RunningNode {
+  /// Has this node or another one execute a command; nil when that one does not reply.
+  package func carryOut(_ order: AdminOrder, in group: GroupID = .first, at node: NodeID) async -> AdminAnswer? {
+    await withCheckedContinuation { continuation in
+      let isAccepted = onLoop { self.host.admin.execute(order, in: group, on: node) { continuation.resume(returning: $0) } }
+      if !isAccepted { continuation.resume(returning: nil) }
+    }
+  }
+}

@@ -1,0 +1,31 @@
+import NIOCore
+import Raft
+import RaftWire
+
+/// Delays and drops a node's outgoing frames, so that a testbed can emulate a network card and links. Confined to the node's loop.
+package protocol FrameShaper: AnyObject {
+  /// Accepts a frame for a peer, to be passed to ``PeerNetwork/enqueue(_:for:)`` when it is due.
+  func shape(_ frame: ShapedFrame, to link: PeerLink)
+  /// May hold back the reply, `bytes` long, that was just written for a client.
+  func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant)
+  /// How long a new reply would wait behind others; nil when none waits.
+  var replyDelay: TimeSpan? { get }
+  var nextDue: Instant { get }
+  func sendDueFrames()
+  /// Drops what is queued or in flight to a peer whose connection closed.
+  func dropFrames(to link: PeerLink)
+  /// The delay from a site to this node; nil without a model of the links.
+  func delay(from locality: Locality) -> TimeSpan?
+  func placesChanged(_ places: [NodeIntroduction])
+  func apply(_ update: LinkUpdate, at now: Instant) -> AdminAnswer
+}
+
+/// A frame on its way over an emulated link.
+package struct ShapedFrame {
+  package var bytes: ByteBuffer
+  /// Whether it goes before others that wait for the connection.
+  package var isUrgent = false
+}
+
+/// Makes the shaper that the configuration of a node asks for, if any.
+package typealias ShaperFactory = @Sendable (NodeHost) throws(NodeRefusal) -> (any FrameShaper)?

@@ -1,0 +1,63 @@
+import Raft
+import RaftNodeConfig
+import RaftWire
+
+/// Who may speak with this node.
+extension PeerNetwork {
+  /// The greeting for a node.
+  func greeting(for node: NodeID) -> Hello {
+    Hello(
+      versions: host.replica.peerVersions, cluster: host.configuration.cluster, receiver: node, sender: .node(introduction),
+      groupCount: UInt16(host.configuration.groupCount), run: run)
+  }
+
+  /// What a caller is answered.
+  func answer(to hello: Hello, certificate: PeerCertificate?) -> HelloReply {
+    var versions = ProtocolVersion.supported
+    if case .node = hello.sender { versions = host.replica.peerVersions }
+    let answer = hello.answer(
+      by: introduction, of: host.configuration.cluster, groupCount: UInt16(host.configuration.groupCount), speaking: versions)
+    guard case .accepted(var welcome) = answer else { return answer }
+    welcome.run = run
+    if host.isStopping { return .refused(.stopping) }
+    if !host.hasRoom { return .refused(.tooManyConnections) }
+    switch hello.sender {
+    case .node(let caller):
+      guard accepts(certificate, of: caller.node) else { return .refused(.unknownSender) }
+      if let known = table[caller.node]?.introduction, isOver(caller, known) {
+        return .refused(.staleIncarnation(known: known.incarnation))
+      }
+      if let newest = newerRun(than: hello.run, of: caller.node) {
+        logDuplicate("\(caller.node) called from a data directory that is an old copy", hello.run, newest)
+        return .refused(.oldCopy(start: newest.start))
+      }
+      guard host.storage.recordAnnouncement() else { return .refused(.stopping) }
+    case .client: break
+    case .administrator:
+      guard security == nil || certificate?.carries(TransportSecurity.administrator) == true
+      else { return .refused(.unknownSender) }
+    }
+    return .accepted(welcome)
+  }
+
+  /// Whether a caller is an earlier incarnation of a stateless node that is connected, or a member on other storage.
+  private func isOver(_ caller: NodeIntroduction, _ known: NodeIntroduction) -> Bool {
+    if caller.role.isMember { return isAnotherStorage(caller) }
+    return table[caller.node]?.isUp == true && caller.incarnation < known.incarnation
+  }
+
+  /// Whether a member comes with other storage than before: it has forgotten what it voted for and acknowledged, and must
+  /// not count under its old number. Known for as long as this node runs.
+  func isAnotherStorage(_ caller: NodeIntroduction) -> Bool {
+    guard caller.role.isMember, let known = table[caller.node]?.introduction, known.incarnation != 0 else {
+      return false
+    }
+    return known.incarnation != caller.incarnation
+  }
+
+  /// Whether what the other end showed proves that it is the node; without TLS nothing needs to be shown, since only
+  /// loopback is listened on.
+  func accepts(_ certificate: PeerCertificate?, of node: NodeID) -> Bool {
+    security == nil || certificate?.carries(TransportSecurity.name(of: node)) == true
+  }
+}

@@ -1,0 +1,57 @@
+import Raft
+import RaftReplica
+import RaftWire
+
+extension ReplicaHost {
+  /// Executes a control command that concerns one group, or starts to.
+  package func execute(_ order: AdminOrder, in group: GroupID, at now: Instant) -> AdminAnswer {
+    if group == .first {
+      guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }
+      return Self.execute(order, on: &server.pointee, at: now)
+    }
+    guard let groups, groups.servers.hosts(group) else { return .refused(.notAllowed("the node has no group \(group)")) }
+    if case .status = order { return .status(memberStatus(groups.servers.server(of: group).pointee)) }
+    host.turns.schedule()
+    return groups.servers.administer(group, at: now) { Self.execute(order, on: &$0, at: now) }
+  }
+
+  package func handOver(isStopping: Bool, at now: Instant) {
+    switch process {
+    case .secretary(let server): server.pointee.retire(at: now)
+    case .observer: break
+    case .member(let server):
+      if !isStopping {
+        server.pointee.prepareToLeave(at: now)
+      } else if let best = server.pointee.successor(among: { host.peers[$0]?.isUp == true }) {
+        // Even to a voter that is leaving too: this node is about to stop.
+        do { try server.pointee.transferLeadership(to: best, at: now) } catch {
+          host.logNotice("leadership stays here: \(error)")
+        }
+      }
+      groups?.servers.transferAllLeaderships(at: now)
+    }
+  }
+
+  private static func execute(_ order: AdminOrder, on server: inout ReplicaServer<State>, at now: Instant) -> AdminAnswer {
+    switch order {
+    case .change(let change):
+      do throws(ConfigurationRefusal) {
+        return .proposed(try server.propose(change))
+      } catch {
+        return .refused(.configuration(error))
+      }
+    case .transferLeadership(let target):
+      do throws(TransferRefusal) {
+        try server.transferLeadership(to: target, at: now)
+        return .done
+      } catch {
+        return .refused(.transfer(error))
+      }
+    case .campaign:
+      server.campaign(at: now)
+      return .done
+    case .takeSnapshot: return server.takeSnapshot() ? .done : .refused(.busy)
+    default: return .refused(.notAllowed("the order concerns the node, not one of its groups"))
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import Raft
+import RaftSystem
+import RaftNodeConfig
+import RaftReplica
+import RaftWire
+
+/// The node's status, for administrators and for the status page.
+extension ReplicaHost {
+  /// The node's status now.
+  package var status: NodeStatus {
+    switch process {
+    case .member(let server): memberStatus(server.pointee)
+    case .secretary(let server): secretaryStatus(server.pointee)
+    case .observer(let server): observerStatus(server.pointee)
+    }
+  }
+
+  /// The status of a group's server.
+  func memberStatus(_ server: borrowing ReplicaServer<State>) -> NodeStatus {
+    var status = NodeStatus(node: host.introduction, part: .member(server.node.role))
+    status.term = server.node.term
+    status.leader = server.node.leader
+    status.firstIndex = server.node.firstIndex
+    status.lastIndex = server.node.lastPosition.index
+    status.commitIndex = server.node.commitIndex
+    status.appliedIndex = server.node.appliedIndex
+    status.snapshotIndex = server.node.snapshot.last.index
+    status.configuration = server.node.configuration
+    status.isRetiring = host.isLeaving
+    status.fault = server.node.fault.map { "\($0)" }
+    status.diskTrouble = host.storage.diskTrouble
+    if server.node.role == .leader {
+      status.members = server.node.configuration.members.map { member in
+        guard let progress = server.node.memberProgress(of: member) else {
+          let match = server.node.durableIndex
+          return NodeStatus.Member(node: member, match: match, next: match.next, isActive: true)
+        }
+        let sending: NodeStatus.Sending =
+          switch progress.replication {
+          case .probing: .probing
+          case .replicating: .replicating
+          case .snapshot(let last, let received):
+            .snapshot(received: UInt64(received), of: UInt64(server.snapshotSize(at: last) ?? 0))
+          }
+        return NodeStatus.Member(
+          node: member, match: progress.match, next: progress.next, isActive: wasHeard(member), sending: sending)
+      }
+      status.fleet = server.node.fleetAtWork.map { worker in
+        NodeStatus.FleetNode(
+          node: worker.node, role: .secretary, serves: UInt16(clamping: worker.targets), isRetiring: worker.isRetiring)
+      }
+    }
+    return status
+  }
+
+  /// Whether anything came from a node within an election timeout, or within the time after which it is pinged.
+  private func wasHeard(_ node: NodeID) -> Bool {
+    guard let connection = host.peers[node]?.connection else { return false }
+    let bound = max(host.configuration.group.raft.electionTimeout.lowerBound, PeerNetwork.quiet + PeerNetwork.careInterval)
+    return MonotonicClock.now - connection.lastHeard <= bound
+  }
+
+  private func secretaryStatus(_ server: borrowing ReplicaSecretary<State>) -> NodeStatus {
+    var status = NodeStatus(node: host.introduction, part: .secretary)
+    status.term = server.node.seenTerm
+    status.leader = server.node.leader
+    status.lastIndex = server.node.held.end
+    status.commitIndex = server.node.held.committed
+    status.isRetiring = server.node.isRetiring
+    return status
+  }
+
+  private func observerStatus(_ server: borrowing ReplicaObserver<State>) -> NodeStatus {
+    var status = NodeStatus(node: host.introduction, part: .observer)
+    status.term = server.node.term
+    status.leader = server.node.leader
+    status.lastIndex = server.node.last.index
+    status.commitIndex = server.node.last.index
+    status.appliedIndex = server.applied.index
+    status.isRetiring = host.isLeaving
+    return status
+  }
+}

@@ -1,0 +1,138 @@
+import NIOCore
+import Raft
+import RaftNodeConfig
+import RaftReplica
+import RaftStorage
+import RaftSystem
+import RaftWire
+
+/// The node's sans-I/O server: feeds it input, and passes its effects to the other components of the node.
+package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unchecked Sendable {
+  package typealias State = Service.State
+
+  package unowned let host: NodeHost
+  package let process: ReplicaProcess<State>
+  package let entryPoints = ReplicaEntryPoints()
+  /// The groups after the first one; nil for none.
+  private(set) var groups: GroupTable<Service>?
+  var forwarding: Forwarding<State>
+  /// The effects of the turn, taken out before they are executed: executing them may give the server new input.
+  private var effects = ReplicaEffects<State>()
+
+  init(_ service: Service, on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) {
+    self.host = host
+    forwarding = Forwarding(start: startup.start)
+    process = try startup.process(service)
+    groups = try startup.openGroups(service, for: self)
+    entryPoints.receiveMessage = { [unowned self] envelope, group, now in
+      if group == .first { process.receive(envelope, at: now) } else { groups?.receive(envelope, for: group, at: now) }
+    }
+    entryPoints.receiveClientFrame = { [unowned self] (frame, connection) throws(WireError) in
+      try receive(frame, from: connection)
+    }
+    entryPoints.endTurn = { [unowned self] in endTurn(at: $0) }
+    entryPoints.hasEffects = { [process] in !process.effects.isEmpty }
+  }
+
+  deinit { process.deallocate() }
+
+  private func endTurn(at now: Instant) -> Instant {
+    if now >= process.deadline { process.advance(to: now) }
+    process.endTurn(at: now)
+    executeEffects(at: now)
+    guard let groups else { return process.deadline }
+    groups.endTurn(at: now)
+    return min(process.deadline, groups.servers.nextDeadline)
+  }
+
+  private func executeEffects(at now: Instant) {
+    let host = host
+    swap(&effects, &process.effects)
+    if !effects.isEmpty {
+      for state in effects.frozen { host.storage.encode(state, in: process.server.settings.snapshotDirectory) }
+      host.storage.submit(effects.writes, effects.snapshots)
+      for envelope in effects.messages { host.peers.send(envelope) }
+      host.peers.batches.forget()
+      for addressed in effects.replies { deliver(addressed) }
+      host.observer?.observe(effects.events, applied: effects.applied, at: now)
+      for event in effects.events {
+        if case .stopped(let fault) = event { stop(after: fault) } else { host.record(event) }
+      }
+      for lag in effects.lags { host.record(lag) }
+    }
+    host.metrics.operations += UInt64(effects.operations)
+    if !effects.discarded.isEmpty { host.storage.sideThread.discard(&effects.discarded) }
+    effects.removeAll()
+  }
+
+  private func stop(after fault: NodeFault) {
+    let reason = process.server.failureReason.map { "\(fault): \($0)" } ?? "\(fault)"
+    host.storage.fail("the server stopped permanently: \(reason)", after: fault)
+  }
+
+  package var member: RaftNode? { process.isFleet ? nil : process.server.node }
+  package var frozen: FrozenState? { process.server.frozen }
+  package var awaitsAnswer: Bool { process.awaitsAnswer }
+  package var groupCounts: (groups: Int, resting: Int) { groups?.servers.counts ?? (0, 0) }
+  package var isAdministeredByPeers: Bool { Service.isAdministeredByPeers }
+  package func clientHandler() -> (any ChannelHandler)? { Service.handler(for: self) }
+
+  // MARK: Inputs
+
+  package func receive(_ rest: Rest, of group: GroupID, from leader: NodeID) {
+    groups?.receive(rest, of: group, from: leader)
+  }
+
+  package func receive(_ report: StorageReport, at now: Instant) {
+    guard case .durable(let through, let snapshots, _) = report else { return process.server.writeFailed(at: now) }
+    for save in snapshots { process.server.snapshotSaved(save, at: now) }
+    process.server.writesCompleted(through: through, at: now)
+  }
+
+  package func snapshotAbandoned(isDiskFull: Bool) { process.server.snapshotGivenUp(forWantOfRoom: isDiskFull) }
+
+  package func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
+    process.server.setStorageNearlyFull(isNearlyFull, at: now)
+  }
+
+  package func connectionOpened(to node: NodeID) {
+    guard let groups else { return }
+    groups.servers.connectionOpened(to: node, at: host.turns.time())
+    host.turns.schedule()
+  }
+
+  /// A secretary has to tell the leader that it cannot reach a member, and an observer may need another source.
+  package func connectionLost(to node: NodeID) {
+    abandonForwarded { to, _ in to == node }
+    guard !host.hasEnded else { return }
+    switch process {
+    case .secretary(let server): server.pointee.connectionLost(to: node, at: MonotonicClock.now)
+    case .observer(let server): server.pointee.connectionLost(to: node, at: MonotonicClock.now)
+    case .member:
+      guard let groups else { return }
+      groups.servers.connectionLost(to: node, at: host.turns.time())
+    }
+    host.turns.schedule()
+  }
+
+  package func placesChanged(_ places: [NodeIntroduction], sources: () -> [NodeID]) {
+    switch process {
+    case .member:
+      var localities = ContiguousArray<Locality?>()
+      for place in places where place.role.isMember {
+        while localities.count <= place.node.slot { localities.append(nil) }
+        localities[place.node.slot] = place.locality
+      }
+      process.server.setLocalities(localities)
+    case .secretary(let server): server.pointee.setContacts(places.filter { $0.role.isMember }.map(\.node))
+    case .observer(let server): server.pointee.setSources(sources())
+    }
+  }
+
+  package func maintain(at now: Instant) {
+    if case .member(let server) = process { server.pointee.calendar = MonotonicClock.calendar }
+    // Deadlines rise: while the first has not passed, none has.
+    guard let oldest = forwarding.oldestDeadline, oldest <= now else { return }
+    abandonForwarded { _, deadline in deadline <= now }
+  }
+}

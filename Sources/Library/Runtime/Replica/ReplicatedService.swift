@@ -1,0 +1,77 @@
+import NIOCore
+import Raft
+import RaftNodeConfig
+import RaftReplica
+import RaftStorage
+import RaftWire
+
+/// What a node replicates, and how it serves the clients of that: the key-value service, or a program's own state machine.
+package protocol ReplicatedService: Sendable {
+  associatedtype State: WireState
+  /// The type of every ``ClientConnection`` that the service adds to the node.
+  associatedtype Connection: ClientConnection
+
+  /// Whether members accept membership changes from their peers, and not only from administrators.
+  static var isAdministeredByPeers: Bool { get }
+  /// What the state is created from. With `mayUseDisk`, the node holds the lock of its directory.
+  func setup(for configuration: NodeConfiguration, mayUseDisk: Bool) throws(NodeRefusal) -> State.Setup
+  /// The handler for a new connection to the node's `clients` port; nil if the service has no protocol of its own.
+  static func handler(for replica: ReplicaHost<Self>) -> (any ChannelHandler)?
+  /// Passes the outcome of a request to the connection that it came from.
+  static func complete(_ ticket: RequestID, with outcome: ReplicaReply<State>.Outcome, on connection: Connection)
+  /// Handles a request that moves shards.
+  static func receive(_ request: State.ShardInput, from address: ClientAddress, by replica: ReplicaHost<Self>, at now: Instant)
+  /// A requirement, so that the replica is specialised in the module of the service. Do not implement it.
+  func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) -> any HostedReplica
+}
+
+extension ReplicatedService {
+  package func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) -> any HostedReplica {
+    try ReplicaHost(self, on: host, startup)
+  }
+}
+
+/// A ``ReplicaHost`` as the rest of the node sees it, whatever its state is.
+package protocol HostedReplica: AnyObject {
+  var entryPoints: ReplicaEntryPoints { get }
+  /// A copy of a member's core; nil for the fleet.
+  var member: RaftNode? { get }
+  var status: NodeStatus { get }
+  /// A member's state of this moment; nil when nothing was ever applied.
+  var frozen: FrozenState? { get }
+  /// Whether requests cannot proceed until a disk or another node replies.
+  var awaitsAnswer: Bool { get }
+  /// How many groups the node has after its first one, and how many of them are quiescent.
+  var groupCounts: (groups: Int, resting: Int) { get }
+  var isAdministeredByPeers: Bool { get }
+  /// The versions of the protocol that the node speaks with other nodes.
+  var peerVersions: ClosedRange<ProtocolVersion> { get }
+  func hasTimedOperations(_ message: Message) -> Bool
+  func clientHandler() -> (any ChannelHandler)?
+
+  func execute(_ order: AdminOrder, in group: GroupID, at now: Instant) -> AdminAnswer
+  /// Starts a linearizable read that reads nothing.
+  func readBarrier(_ sequence: SequenceNumber, for address: ClientAddress)
+  func receive(_ rest: Rest, of group: GroupID, from leader: NodeID)
+  func receive(_ report: StorageReport, at now: Instant)
+  func snapshotAbandoned(isDiskFull: Bool)
+  func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant)
+  func connectionOpened(to node: NodeID)
+  func connectionLost(to node: NodeID)
+  /// Passes on where all known nodes are; `sources` ranks them for an observer.
+  func placesChanged(_ places: [NodeIntroduction], sources: () -> [NodeID])
+  /// Hands the node's work to others, because it is stopping or has had an interruption notice.
+  func handOver(isStopping: Bool, at now: Instant)
+  func maintain(at now: Instant)
+}
+
+/// What runs for every message and every turn. Closures, because they keep the specialisation for the service's state that a
+/// protocol witness of a generic class loses.
+package final class ReplicaEntryPoints {
+  var receiveMessage: (Envelope, GroupID, Instant) -> Void = { _, _, _ in }
+  /// Handles a client's frame, or one that a peer forwarded; false for a frame that the sender may not send.
+  var receiveClientFrame: (RawFrame, FrameConnection) throws(WireError) -> Bool = { _, _ in false }
+  /// Ends the turn and executes its effects; returns when the next one is due.
+  var endTurn: (Instant) -> Instant = { $0 }
+  var hasEffects: () -> Bool = { false }
+}

@@ -1,0 +1,126 @@
+import Raft
+import RaftNodeConfig
+import RaftReplica
+import RaftStorage
+import RaftWire
+
+/// The texts of the status page.
+extension NodeHost {
+  /// The metrics in the format of Prometheus.
+  func metricsText() -> String {
+    let status = replica.status
+    var text = MetricsText()
+    text.begin("eraft_node_info", .gauge, "Who the node is; always 1.")
+    text.sample(
+      "eraft_node_info",
+      [
+        ("node", "\(introduction.node.rawValue)"), ("role", "\(introduction.role)"), ("site", introduction.site),
+        ("part", status.part.word),
+      ], 1)
+    text.single("eraft_term", .gauge, "The newest term that the node has seen.", status.term.rawValue)
+    text.single("eraft_is_leader", .gauge, "Whether the node leads.", status.part == .leader ? 1 : 0)
+    text.single("eraft_log_last_index", .gauge, "The last entry of the log.", status.lastIndex.rawValue)
+    text.single("eraft_log_first_index", .gauge, "The first entry that the log still has.", status.firstIndex.rawValue)
+    text.single("eraft_commit_index", .gauge, "The commit index.", status.commitIndex.rawValue)
+    text.single("eraft_applied_index", .gauge, "The last entry in the state.", status.appliedIndex.rawValue)
+    text.single("eraft_snapshot_index", .gauge, "The last entry in the newest snapshot.", status.snapshotIndex.rawValue)
+    text.begin(
+      "eraft_member_behind_entries", .gauge,
+      "How many entries of this leader's log a member lacks, as far as the leader knows.")
+    for member in status.members {
+      let behind = status.lastIndex - member.match
+      text.sample("eraft_member_behind_entries", [("member", "\(member.node.rawValue)")], behind)
+    }
+    text.single("eraft_turns_total", .counter, "Turns of the server.", metrics.turns)
+    text.single(
+      "eraft_busy_polls_total", .counter, "Looks for input that were taken instead of sleeping.", metrics.polls)
+    text.begin(
+      "eraft_loop_longest_turn_seconds", .gauge,
+      "The longest that the node was busy and heard nobody, in the last one to two minutes.")
+    text.sample("eraft_loop_longest_turn_seconds", [], metrics.longestTurn.value.seconds)
+    text.single("eraft_operations_total", .counter, "Operations of clients that were executed.", metrics.operations)
+    text.single("eraft_disk_writes_total", .counter, "Writes given to the disk.", metrics.writes)
+    text.single("eraft_log_bytes_total", .counter, "Bytes of the entries given to the disk.", metrics.logBytes)
+    text.single("eraft_disk_syncs_total", .counter, "Durable writes of the disk.", metrics.durableReports)
+    text.single(
+      "eraft_disk_nearly_full", .gauge,
+      "Whether the disk has only its reserve left: the node leads only if no other can, and takes no writes then.",
+      storage.diskWatch.space.isAmple ? 0 : 1)
+    text.single(
+      "eraft_disk_stalled", .gauge, "Whether no write has ended for some election timeouts: the node does not lead.",
+      storage.diskCondition == .stalled ? 1 : 0)
+    text.single("eraft_role_changes_total", .counter, "How often the role changed.", metrics.roleChanges)
+    text.single("eraft_notices_total", .counter, "Interruption notices.", metrics.notices)
+    text.single(
+      "eraft_copies_refused_total", .counter,
+      "Processes that were refused since they run on a copy of a member's data directory.", metrics.copiesRefused)
+    text.single("eraft_forwarded_total", .counter, "Requests passed on to the leader.", metrics.forwarded)
+    text.single(
+      "eraft_unknown_receivers_total", .counter, "Messages for nodes of unknown address.", metrics.unknownReceivers)
+    text.single(
+      "eraft_misaddressed_total", .counter, "Messages that were not for the sender to say.", metrics.misaddressed)
+    text.single("eraft_late_replies_total", .counter, "Answers for connections that had ended.", metrics.lateReplies)
+    text.single("eraft_clients", .gauge, "Connections of clients.", clients.addresses.count)
+    peerMetrics(&text)
+    return text.text
+  }
+
+  private func peerMetrics(_ text: inout MetricsText) {
+    let links = peers.links.sorted { $0.node < $1.node }
+    func each(_ name: String, _ kind: MetricsText.Kind, _ help: String, _ value: (PeerLink) -> UInt64) {
+      text.begin(name, kind, help)
+      for link in links { text.sample(name, [("peer", "\(link.node.rawValue)")], value(link)) }
+    }
+    each("eraft_peer_up", .gauge, "Whether there is a connection.") { $0.isUp ? 1 : 0 }
+    each("eraft_peer_sent_bytes_total", .counter, "Bytes sent.") { $0.counters.bytesOut }
+    each("eraft_peer_sent_frames_total", .counter, "Frames sent.") { $0.counters.framesOut }
+    each("eraft_peer_received_bytes_total", .counter, "Bytes received.") { $0.counters.bytesIn }
+    each("eraft_peer_received_frames_total", .counter, "Frames received.") { $0.counters.framesIn }
+    each("eraft_peer_dropped_frames_total", .counter, "Frames lost for want of a connection, or in a choked one.") {
+      $0.counters.dropped
+    }
+    text.begin("eraft_peer_round_trip_seconds", .gauge, "The round trip of the last ping.")
+    for link in links {
+      guard let roundTrip = link.counters.roundTrip else { continue }
+      text.sample("eraft_peer_round_trip_seconds", [("peer", "\(link.node.rawValue)")], roundTrip.seconds)
+    }
+  }
+
+  /// The status as JSON.
+  func statusText() -> String {
+    let status = replica.status
+    func ids(_ nodes: [NodeID]) -> String { "[" + nodes.map { "\($0.rawValue)" }.joined(separator: ",") + "]" }
+    var fields = [
+      "\"node\":\(introduction.node.rawValue)", "\"role\":\"\(introduction.role)\"", "\"part\":\"\(status.part.word)\"",
+      "\"site\":\"\(introduction.site)\"", "\"cluster\":\"\(configuration.cluster)\"",
+      "\"term\":\(status.term.rawValue)",
+      "\"leader\":\(status.leader.map { "\($0.rawValue)" } ?? "null")", "\"first_index\":\(status.firstIndex.rawValue)",
+      "\"last_index\":\(status.lastIndex.rawValue)", "\"commit_index\":\(status.commitIndex.rawValue)",
+      "\"applied_index\":\(status.appliedIndex.rawValue)", "\"snapshot_index\":\(status.snapshotIndex.rawValue)",
+      "\"clients\":\(clients.addresses.count)", "\"leaving\":\(isLeaving)",
+      "\"disk_trouble\":\(status.diskTrouble.map { "\"\($0)\"" } ?? "null")",
+    ]
+    if let configuration = status.configuration {
+      fields.append("\"voters\":\(ids(configuration.voters))")
+      fields.append("\"outgoing_voters\":\(ids(configuration.outgoing))")
+      fields.append("\"learners\":\(ids(configuration.learners))")
+    }
+    let connected = peers.links.filter(\.isUp).map(\.node).sorted()
+    fields.append("\"connected\":\(ids(connected))")
+    return "{" + fields.joined(separator: ",") + "}\n"
+  }
+}
+
+extension Responder {
+  /// The part as a word.
+  package var word: String {
+    switch self {
+    case .member(.follower): "follower"
+    case .member(.preCandidate): "pre-candidate"
+    case .member(.candidate): "candidate"
+    case .member(.leader): "leader"
+    case .secretary: "secretary"
+    case .observer: "observer"
+    }
+  }
+}

@@ -1,0 +1,78 @@
+import Raft
+import RaftReplica
+import RaftStorage
+import RaftWire
+
+/// What a member was told of its disk, and has said of it.
+struct DiskWatch {
+  /// How much room there is, as the log's thread reported last.
+  var space = StorageSpace.ample
+  /// What the log of the node says of the disk so far.
+  fileprivate var noted = StorageCondition.sound
+  /// How often the node had begun to hand the lead over when somebody else's was noted last.
+  fileprivate var handovers = 0
+  /// Who leads since the node handed over because of the disk.
+  fileprivate var successor: NodeID?
+}
+
+/// A disk that is nearly full or stalled: what the core makes of it, in words for operators.
+extension NodeStorage {
+  /// Records how much free space the disk has.
+  func record(_ space: StorageSpace, at now: Instant) {
+    let isNews = space.isAmple != diskWatch.space.isAmple
+    diskWatch.space = space
+    guard isNews else { return }
+    host.replica.setStorageNearlyFull(!space.isAmple, at: now)
+    logConditionChange()
+  }
+
+  /// Logs a change of the disk's condition; called periodically, since a stalled disk reports nothing.
+  func logConditionChange() {
+    let condition = diskCondition
+    guard condition != diskWatch.noted else { return }
+    diskWatch.noted = condition
+    if condition == .sound { diskWatch.successor = nil }
+    host.logNotice(diskTrouble ?? "the disk takes writes again")
+  }
+
+  /// Logs whether the new leader is the one that this node transferred leadership to.
+  func leaderChanged(to leader: NodeID) {
+    guard let node = host.replica.member, leader != host.introduction.node else { return }
+    let handovers = node.counters.storageHandovers
+    guard handovers > diskWatch.handovers else { return }
+    diskWatch.handovers = handovers
+    if node.isStorageSlow {
+      host.logNotice("disk very slow: writes take longer than an election timeout; transferred leadership to \(leader)")
+    }
+    guard diskCondition != .sound else { return }
+    diskWatch.successor = leader
+    if let trouble = diskTrouble { host.logNotice(trouble) }
+  }
+
+  /// What the disk is good for; the fleet has none.
+  var diskCondition: StorageCondition {
+    guard let node = host.replica.member else { return .sound }
+    return node.storageCondition
+  }
+
+  /// What is wrong with the disk, and what follows from that; nil when nothing is.
+  var diskTrouble: String? {
+    guard let node = host.replica.member else { return nil }
+    let what: String
+    switch (node.storageCondition, diskWatch.space) {
+    case (.stalled, _):
+      let seconds = node.writeStandstill.nanoseconds / 1_000_000_000
+      what = "disk stands still: no write has ended for \(seconds) s"
+    case (.nearlyFull, .nearlyFull(let available, let needed)):
+      // Rounded so that what is free never looks like enough.
+      what = "disk nearly full: \(available / 1_000_000) MB free, \((needed + 999_999) / 1_000_000) MB needed"
+    default: return nil
+    }
+    return "\(what); \(consequence(node.role))"
+  }
+
+  private func consequence(_ role: Role) -> String {
+    if role == .leader { return "takes no writes until another node can lead" }
+    return diskWatch.successor.map { "handed the lead to node \($0.rawValue)" } ?? "leads only if no other node can"
+  }
+}

@@ -1,0 +1,111 @@
+import Logging
+import NIOCore
+import Raft
+import RaftNodeConfig
+import RaftReplica
+import RaftStorage
+
+/// A member's disk: the thread that writes its log, the thread that encodes snapshots, and what is known of its condition.
+final class NodeStorage: @unchecked Sendable {
+  unowned let host: NodeHost
+  /// The threads that write logs: of the first group, and of the others.
+  var writers: [StorageWriter] = []
+  /// Where snapshots are encoded.
+  let sideThread = BackgroundThread()
+  var diskWatch = DiskWatch()
+  /// Why the member's storage must never be used again; nil while it may.
+  private(set) var rejection: String?
+  /// The writer of the first group's log; nil for the fleet.
+  private var disk: StorageWriter?
+  /// The counts in a member's directory; nil for the fleet, and on the program's own files.
+  private var startCounter: StartCounter?
+
+  init(host: NodeHost, startCounter: StartCounter?) { (self.host, self.startCounter) = (host, startCounter) }
+
+  func start(_ disk: StorageWriter?) {
+    self.disk = disk
+    if let disk { writers.insert(disk, at: 0) }
+  }
+
+  /// Submits the writes of a turn to the first group's log, or to another `writer`.
+  func submit(_ writes: ContiguousArray<Write>, _ snapshots: ContiguousArray<SnapshotSave>, to writer: StorageWriter? = nil) {
+    guard !(writes.isEmpty && snapshots.isEmpty), let disk = writer ?? disk else { return }
+    host.metrics.writes += UInt64(writes.count)
+    for write in writes { host.metrics.logBytes += UInt64(write.entries.cost) }
+    disk.submit(writes, snapshots)
+  }
+
+  /// Encodes a state off-thread. Its snapshot covers only committed entries, so it may reach the disk after later writes.
+  func encode(_ state: FrozenState, in directory: SnapshotDirectory?) {
+    guard let disk else { return }
+    sideThread.encode(state, in: directory) { [host] snapshot in
+      if case .success(let save?) = snapshot { return disk.submit([], [save]) }
+      host.loop.execute {
+        var isFull = false
+        if case .failure(let error) = snapshot {
+          guard error.isFullDisk else { return self.handle(.failed(error)) }
+          // The log continues as long as it has space itself.
+          isFull = true
+          host.logNotice("no snapshot was taken: \(error)")
+        }
+        host.replica.snapshotAbandoned(isDiskFull: isFull)
+        host.turns.schedule()
+      }
+    }
+  }
+
+  /// Handles a report of the first group's writer.
+  func handle(_ report: StorageReport) {
+    // First, so that the turn's time includes all of it.
+    host.turns.schedule()
+    let now = host.turns.time()
+    host.replica.receive(report, at: now)
+    switch report {
+    case .durable(_, _, let space):
+      host.metrics.durableReports += 1
+      if space != diskWatch.space { record(space, at: now) }
+    case .failed(let error): host.fail("the disk failed: \(error)")
+    }
+  }
+
+  // MARK: Fail-stop conditions that a restart must not clear
+  //
+  // Their evidence is in the memory of peers, so the next start might not meet it again. Damaged files need no marker, since every
+  // start reads them, and neither does a failed write, which was never acknowledged and which the next start repeats.
+
+  /// Stops because the core has stopped.
+  func fail(_ reason: String, after fault: NodeFault) {
+    switch fault {
+    case .acknowledgedEntriesLost, .committedEntryContradicted, .twoLeaders:
+      reject("\(reason). Remove this member, and add its machine under a new node ID with an empty directory")
+    case .durableWriteFailed, .stateMachineFailed: host.fail(reason)
+    }
+  }
+
+  /// Marks the member's storage as rejected, and stops.
+  func reject(_ reason: String) {
+    guard rejection == nil else { return }
+    rejection = reason
+    // The program's own files are marked when the log's thread has ended.
+    if startCounter != nil, let data = host.configuration.data {
+      do throws(StorageError) {
+        var files = try DiskFiles(existing: data + "/log")
+        try RejectionMarker.write(reason, in: &files)
+      } catch {
+        host.log.critical("cannot mark the data directory as rejected; do not start this node again: \(error)")
+      }
+    }
+    host.fail(reason)
+  }
+
+  /// Makes the count of starts durable before a handshake tells it to a peer; false, and the node stops, when that fails.
+  func recordAnnouncement() -> Bool {
+    do throws(StorageError) {
+      try startCounter?.recordAnnouncement()
+      return true
+    } catch {
+      host.fail("the disk failed: \(error)")
+      return false
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import Glibc
+import Raft
+import RaftSystem
+import RaftNodeConfig
+import RaftStorage
+
+/// The log of a member, on files that its configuration asks for.
+enum OpenedLog {
+  /// A killed process loses nothing that it wrote.
+  case disk(WriteAheadLog<DiskFiles>)
+  /// It loses what it did not synchronize; for tests.
+  case volatile(WriteAheadLog<VolatileFiles>)
+  /// What a killed process loses is up to the program's own files.
+  case foreign(ForeignLog)
+
+  /// Opens the log of a member in its directory, and reads what it holds; a first start `creates` it.
+  static func open(
+    _ configuration: NodeConfiguration, in data: String, creates: Bool
+  ) throws(NodeRefusal) -> (log: OpenedLog, recovered: RecoveredStorage) {
+    if creates, mkdir(data, 0o755) != 0, errno != EEXIST {
+      throw .configuration("data: cannot make \(data): \(SystemError.reason())")
+    }
+    guard creates || access(data + "/log", F_OK) == 0 || errno != ENOENT else {
+      throw .noLog(data)
+    }
+    do throws(StorageError) {
+      let disk = creates ? try DiskFiles(directory: data + "/log") : try DiskFiles(existing: data + "/log")
+      switch configuration.unsynced {
+      case .kept:
+        let (log, recovered) = try open(disk, configuration, creates: creates)
+        return (.disk(log), recovered)
+      case .lost, .torn:
+        var system = SystemRandomNumberGenerator()
+        let files = try VolatileFiles(
+          disk, draws: configuration.unsynced == .torn ? RandomSource(seed: system.next()) : nil)
+        let (log, recovered) = try open(files, configuration, creates: creates)
+        return (.volatile(log), recovered)
+      }
+    } catch {
+      throw .storage(error)
+    }
+  }
+
+  /// Opens the log of a member on some files, and reads what it holds; a first start `creates` it.
+  static func open<Files: FileSystem>(
+    _ files: Files, _ configuration: NodeConfiguration, creates: Bool
+  ) throws(StorageError) -> (log: WriteAheadLog<Files>, recovered: RecoveredStorage) {
+    var settings = StorageSettings()
+    settings.reserveBytes = configuration.diskReserve
+    settings.zeroedBytes = 256 << 10
+    let found = try WriteAheadLog.identity(in: files)
+    // Set up anew after a loss it would be other storage, which the others tell by its number.
+    var system = SystemRandomNumberGenerator()
+    let identity = StorageIdentity(
+      cluster: configuration.cluster, node: configuration.node,
+      incarnation: found?.incarnation ?? UInt64.random(in: 1 ... .max, using: &system))
+    if creates, found == nil {
+      try WriteAheadLog.setUp(files, identity: identity, bootstrap: configuration.bootstrap, settings: settings)
+    }
+    return try WriteAheadLog.open(files, identity: identity, settings: settings)
+  }
+
+  /// Starts the thread that writes a log.
+  static func write(
+    _ log: sending OpenedLog, report: @escaping @Sendable (StorageReport) -> Void
+  ) -> StorageWriter {
+    switch log {
+    case .disk(let log): StorageWriter(log, report: report)
+    case .volatile(let log): StorageWriter(log, report: report)
+    case .foreign(let log): log.startWriter(report)
+    }
+  }
+
+  /// Where its member writes large snapshots; nil where their bytes would miss what the files do with them.
+  var snapshotDirectory: SnapshotDirectory? {
+    switch self {
+    case .disk(let log): SnapshotDirectory(log.files)
+    case .volatile, .foreign: nil
+    }
+  }
+
+  /// Which storage it is.
+  var incarnation: UInt64 {
+    switch self {
+    case .disk(let log): log.identity.incarnation
+    case .volatile(let log): log.identity.incarnation
+    case .foreign(let log): log.incarnation
+    }
+  }
+
+  /// Plays a known-bad variant, where the trait `Mutants` is on.
+  func play(_ mutant: StorageMutant) {
+    #if Mutants
+      switch self {
+      case .disk(let log): log.play(mutant)
+      case .volatile(let log): log.play(mutant)
+      case .foreign: preconditionFailure("only eraft's own files play a known-bad variant")
+      }
+    #endif
+  }
+}

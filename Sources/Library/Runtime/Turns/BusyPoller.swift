@@ -1,0 +1,71 @@
+import Glibc
+import NIOCore
+import NIOPosix
+import Raft
+import RaftSystem
+import RaftNodeConfig
+import RaftReplica
+
+/// Keeps a node's loop from sleeping while a ``PollingWindow`` is open.
+///
+/// The loop sends itself a byte over a pair of sockets, again and again: so it looks at all its sockets, timers and tasks as it always
+/// does. A task that repeats itself would keep it from the sockets. Confined to the loop.
+final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
+  typealias InboundIn = ByteBuffer
+
+  private unowned let host: NodeHost
+  private var window: PollingWindow
+  /// The channel that the byte comes back by, and the socket that it is sent to; nil unless both are open.
+  private var ends: (channel: any Channel, socket: CInt)?
+  private var isByteInFlight = false
+
+  /// Gives the host a poller, if its configuration asks for one.
+  static func start(for host: NodeHost) -> EventLoopFuture<Void> {
+    guard host.configuration.group.busyPoll > .zero else { return host.loop.makeSucceededVoidFuture() }
+    let poller = BusyPoller(host)
+    return host.loop.makeCompletedFuture { try SocketPair() }.flatMap { pair in
+      ClientBootstrap(group: host.loop)
+        .channelInitializer { $0.pipeline.addHandler(poller) }
+        .withConnectedSocket(pair.first)
+        .always { if case .failure = $0 { Glibc.close(pair.second) } }
+        .map { channel in
+          poller.ends = (channel, pair.second)
+          host.turns.busyPoller = poller
+        }
+    }
+  }
+
+  private init(_ host: NodeHost) {
+    self.host = host
+    window = PollingWindow(length: host.configuration.group.busyPoll)
+  }
+
+  func recordTurn(from began: Instant, to now: Instant, operations: Int) {
+    window.recordTurn(from: began, to: now, operations: operations, awaitsAnswer: host.replica.awaitsAnswer)
+    if !isByteInFlight { poll(at: now) }
+  }
+
+  func stop() {
+    guard let (channel, socket) = ends.take() else { return }
+    channel.close(promise: nil)
+    Glibc.close(socket)
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    // Once the loop has seen what else there is.
+    host.loop.execute {
+      self.isByteInFlight = false
+      self.poll(at: MonotonicClock.now)
+    }
+  }
+
+  private func poll(at now: Instant) {
+    guard let socket = ends?.socket, window.isOpen(at: now), !host.turns.isScheduled else { return }
+    // Whoever is waited for may need this very CPU core.
+    sched_yield()
+    window.recordYield(from: now, to: MonotonicClock.now)
+    host.metrics.polls += 1
+    var byte: UInt8 = 0
+    isByteInFlight = Glibc.send(socket, &byte, 1, Int32(MSG_NOSIGNAL)) == 1
+  }
+}

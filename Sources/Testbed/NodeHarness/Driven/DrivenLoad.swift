@@ -1,0 +1,162 @@
+import Glibc
+import Raft
+import RaftKeyValue
+import RaftNodeConfig
+import RaftRuntime
+import RaftWire
+import RaftWorkload
+import Synchronization
+
+/// The load of one site that a driver started: it waits for the word to begin, reports every command and operation, and
+/// ends with its driver.
+///
+/// Orders are lines on standard input: `go NANOSECONDS` begins a run that counts from that instant, `node NUMBER SITE
+/// ADDRESS` tells where a node is, `servers` and `readers` list those to ask, nearest first, `group NUMBER` those of any group,
+/// `keys` says which group has which (a frame with such an answer), `there` and `back` set the link to a node and from it (a frame
+/// with ``AdminOrder/setLink(_:)``), `sample` asks what was sent and received so far, and `abandon` ends the load at once.
+package struct DrivenLoad: Sendable {
+  private let generator: LoadGenerator
+  private let duration: TimeSpan
+  private let seed: UInt64
+  private let reports: LoadReportWriter
+  /// How often the driver is told up to when it knows everything.
+  private static let beat = Duration.milliseconds(20)
+
+  /// Makes the load of a generator's site; without `reportsValues` its commands are reported without their values.
+  package init(_ generator: LoadGenerator, for duration: TimeSpan, seed: UInt64, reportsValues: Bool) {
+    reports = LoadReportWriter(reportsValues: reportsValues)
+    self.generator = generator
+    self.duration = duration
+    self.seed = seed
+  }
+
+  /// Runs the clients to their end; what goes wrong is reported.
+  package func run(_ clients: SiteClients) async {
+    let pipe = DriverPipe()
+    defer { DriverPipe.drain() }
+    DriverPipe.say(LoadReport.up)
+    var orders = pipe.orders.makeAsyncIterator()
+    guard let origin = await DrivenLoad.word(from: &orders) else { return }
+    var beating: Task<Void, Never>?
+    defer { beating?.cancel() }
+    do throws(NodeRefusal) {
+      try await generator.run(clients, for: duration, from: origin, seed: seed) { handle in
+        Task.detached {
+          for await order in pipe.orders { DrivenLoad.carryOut(order, on: handle) }
+        }
+        beating = Task.detached {
+          while !Task.isCancelled {
+            handle.catchUp { reports.flush(endingWith: .told(through: $0)) }
+            try? await Task.sleep(for: DrivenLoad.beat)
+          }
+        }
+      } hear: { command in
+        reports.append(command)
+      } observe: { record in
+        reports.append(.operation(record))
+      } ended: { links in
+        reports.flush(endingWith: .traffic(links))
+      }
+    } catch {
+      return DriverPipe.say(LoadReport.failed("\(error)"))
+    }
+    DriverPipe.say(LoadReport.done)
+    // The driver reads to the end and then closes our input.
+    try? await Task.sleep(for: .seconds(3_600))
+  }
+
+  /// Runs clients that write the keys which are to exist at the start, and reports how many are there.
+  package func fill(_ clients: SiteClients) async {
+    let pipe = DriverPipe()
+    defer { DriverPipe.drain() }
+    DriverPipe.say(LoadReport.up)
+    var orders = pipe.orders.makeAsyncIterator()
+    guard let origin = await DrivenLoad.word(from: &orders) else { return }
+    let present = Mutex(0)
+    do throws(NodeRefusal) {
+      try await generator.run(
+        clients, for: .zero, from: origin, seed: seed,
+        hear: { command in
+          let more = KeyFilling.progress(of: command).present
+          guard more > 0 else { return }
+          let count = present.withLock { count in
+            count += more
+            return count
+          }
+          DriverPipe.say(LoadReport.filled(count))
+        }
+      ) { record in
+        if record.outcome != .ok { DriverPipe.say(LoadReport.failed("a write of \(record.key) was turned away")) }
+      }
+    } catch {
+      return DriverPipe.say(LoadReport.failed("\(error)"))
+    }
+    DriverPipe.say(LoadReport.done)
+    try? await Task.sleep(for: .seconds(3_600))
+  }
+
+  private static func word(from orders: inout AsyncStream<String>.Iterator) async -> Instant? {
+    while let order = await orders.next() {
+      let words = order.split(separator: " ")
+      if words.count == 2, words[0] == "go", let origin = Int64(words[1]) { return Instant(nanoseconds: origin) }
+    }
+    return nil
+  }
+
+  private static func carryOut(_ order: String, on handle: LoadHandle) {
+    let words = order.split(separator: " ")
+    switch words.first {
+    case "abandon": handle.abandon()
+    case "sample": handle.countTraffic { DriverPipe.say(LoadReport.traffic($0)) }
+    case "servers": handle.setServers(nodes(words.dropFirst()))
+    case "readers": handle.setReaders(nodes(words.dropFirst()))
+    case "group":
+      guard words.count > 1, let number = UInt16(words[1]) else { return }
+      handle.setServers(nodes(words.dropFirst(2)), of: GroupID(number))
+    case "keys":
+      guard words.count == 2, let bytes = ReportLine.bytes(words[1]),
+        case .clientReply(let reply)? = DrivenFrame.decode(bytes), case .moved(let router) = reply.outcome
+      else { return }
+      handle.setRouter(router)
+    case "there", "back":
+      guard words.count == 2, let bytes = ReportLine.bytes(words[1]),
+        case .adminRequest(let request)? = DrivenFrame.decode(bytes), case .setLink(let update) = request.order
+      else { return }
+      handle.setLink(update, isBack: words[0] == "back")
+    case "node":
+      guard words.count == 4, let number = UInt32(words[1]), let address = NetworkAddress(String(words[3])) else {
+        return
+      }
+      var known = KnownNode()
+      (known.node, known.site, known.address) = (NodeID(number), String(words[2]), address)
+      handle.introduce(known)
+    default: break
+    }
+  }
+
+  private static func nodes(_ words: ArraySlice<Substring>) -> [NodeID] {
+    words.compactMap { UInt32($0) }.map { NodeID($0) }
+  }
+}
+
+extension KeyRouter {
+  /// The order that tells a load process which group has which keys: `keys`, and a frame in hexadecimal digits.
+  package var order: String {
+    var line = ReportLine()
+    line.word("keys")
+    let reply = ClientReply(
+      client: .sessionless, sequence: SequenceNumber(0), outcome: .moved(self), role: .follower)
+    line.hexadecimal(FrameEncoder.bytes(of: .clientReply(reply), group: .first))
+    return String(decoding: line.bytes, as: UTF8.self)
+  }
+}
+
+extension LinkUpdate {
+  /// The order that sets a link in a load process: `there` or `back`, and a frame in hexadecimal digits.
+  package func order(isBack: Bool) -> String {
+    var line = ReportLine()
+    line.word(isBack ? "back" : "there")
+    line.hexadecimal(FrameEncoder.bytes(of: .adminRequest(AdminRequest(id: 0, order: .setLink(self))), group: .first))
+    return String(decoding: line.bytes, as: UTF8.self)
+  }
+}

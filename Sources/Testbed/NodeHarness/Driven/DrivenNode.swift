@@ -1,0 +1,65 @@
+import Glibc
+import Logging
+import RaftBase
+import RaftNodeConfig
+import RaftRuntime
+
+/// A node that a driver started: it waits for the word to begin, reports what happens to it, and ends with its driver.
+///
+/// Orders are lines on standard input: `go` begins, `sample` asks for a ``NodeSample``. All else is asked over the node's
+/// port, as any administrator does.
+package struct DrivenNode: Sendable {
+  private let configuration: NodeConfiguration
+  private let creates: Bool
+  private let reportsApplied: Bool
+  private let log: Logger
+
+  /// Makes a node; with `reportsApplied` it reports every command that it applies.
+  package init(_ configuration: NodeConfiguration, creates: Bool, reportsApplied: Bool, log: Logger) {
+    self.configuration = configuration
+    self.creates = creates
+    self.reportsApplied = reportsApplied
+    self.log = log
+  }
+
+  /// Runs the node until it is told to stop or fails; what goes wrong is reported.
+  package func run() async {
+    let pipe = DriverPipe()
+    defer { DriverPipe.drain() }
+    let startup: NodeStartup
+    let reports = ReportWriter(reportsApplied: reportsApplied)
+    do throws(NodeRefusal) {
+      // What takes long comes before the word to begin, so that all nodes begin together.
+      startup = try NodeStartup(configuration, creates: creates)
+      startup.observer = reports
+    } catch {
+      return DriverPipe.say(NodeReport.failed("\(error)"))
+    }
+    DriverPipe.say(NodeReport.up)
+    var node: RunningNode?
+    for await order in pipe.orders {
+      switch order {
+      case "go" where node == nil:
+        do throws(NodeRefusal) {
+          let started = try await RunningNode.start(startup, log: log)
+          node = started
+          let now = MonotonicClock.now
+          reports.send(on: started) { _ in .ready(at: now) }
+          Task.detached { await Self.end(started, reports) }
+        } catch {
+          return DriverPipe.say(NodeReport.failed("\(error)"))
+        }
+      case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
+      default: log.warning("found the order \(order), expected go or sample")
+      }
+    }
+  }
+
+  /// Ends the process with the node.
+  private static func end(_ node: RunningNode, _ reports: ReportWriter) async {
+    if let reason = await node.waitForEnd().failure { reports.send(on: node) { _ in .failed(reason) } }
+    await node.stop()
+    DriverPipe.drain()
+    exit(0)
+  }
+}

@@ -1,0 +1,191 @@
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNetworkModel
+import RaftRuntime
+import RaftWire
+import RaftWorkload
+
+/// What a load process tells the driver that started it, a line of text each.
+///
+/// What was asked and answered stands in it as the frames that carry it between processes, in hexadecimal digits.
+package enum LoadReport: Sendable, Hashable {
+  /// The process runs and waits for the word to begin.
+  case up
+  /// It could not begin.
+  case failed(String)
+  /// So many of the keys that are to exist at the start are there.
+  case filled(Int)
+  /// A command ended.
+  case command(CommandRecord)
+  /// An operation ended.
+  case operation(OperationRecord)
+  /// What went to each node and came from it so far, as the driver asked; once more before the end.
+  case traffic([NodeSample.Link])
+  /// All that ended before a moment of the machine's clock has been told.
+  case told(through: Instant)
+  /// It was blocked for so long because the driver did not read its reports.
+  case stalled(TimeSpan)
+  /// All operations have ended.
+  case done
+
+  /// Appends the report as a line.
+  func write(to line: inout ReportLine) {
+    switch self {
+    case .up: line.word("up")
+    case .done: line.word("done")
+    case .failed(let reason):
+      line.word("failed")
+      line.sentence(reason)
+    case .traffic(let links):
+      line.word("traffic")
+      for link in links { link.write(to: &line) }
+    case .told(let moment):
+      line.word("told")
+      line.number(moment.nanoseconds)
+    case .stalled(let span):
+      line.word("stalled")
+      line.number(span.nanoseconds)
+    case .filled(let count):
+      line.word("filled")
+      line.number(count)
+    case .command(let command):
+      line.word("command")
+      command.write(to: &line)
+    case .operation(let record):
+      line.word("operation")
+      record.write(to: &line)
+    }
+    line.end()
+  }
+
+  /// Reads a line; nil for one that is no report. Its times become those of this machine's clock, which the other's is ahead of.
+  package init?(line: String, clockAhead: TimeSpan = .zero) {
+    var words = ReportWords(line, clockAhead: clockAhead)
+    switch words.next() {
+    case "up": self = .up
+    case "done": self = .done
+    case "failed": self = .failed(words.rest)
+    case "traffic":
+      guard let links = NodeSample.Link.all(&words) else { return nil }
+      self = .traffic(links)
+    case "told":
+      guard let moment = words.instant() else { return nil }
+      self = .told(through: moment)
+    case "stalled":
+      guard let span = words.number() else { return nil }
+      self = .stalled(.nanoseconds(Int64(clamping: span)))
+    case "filled":
+      guard let count = words.number() else { return nil }
+      self = .filled(Int(clamping: count))
+    case "command":
+      guard let command = CommandRecord(&words) else { return nil }
+      self = .command(command)
+    case "operation":
+      guard let record = OperationRecord(&words) else { return nil }
+      self = .operation(record)
+    default: return nil
+    }
+  }
+}
+
+extension CommandRecord {
+  fileprivate func write(to line: inout ReportLine) {
+    line.number(site.rawValue)
+    for instant in [started, ended] { line.number(instant.nanoseconds) }
+    line.number(attempts)
+    line.text(server.map { "\($0.rawValue)" } ?? "-")
+    line.text(role?.reportWord ?? "-")
+    line.hexadecimal(
+      FrameEncoder.bytes(
+        of: .clientRequest(
+          ClientRequest(client: client, sequence: sequence, operation: operation, consistency: consistency)),
+        group: .first))
+    switch outcome {
+    case .failed: line.word("failed")
+    case .unknown: line.word("unknown")
+    case .ok(let result):
+      line.hexadecimal(
+        FrameEncoder.bytes(
+          of: .clientReply(
+            ClientReply(client: client, sequence: sequence, outcome: .done(result), role: role ?? .follower)),
+          group: .first))
+    }
+  }
+
+  fileprivate init?(_ words: inout ReportWords) {
+    guard let site = words.number(), let started = words.instant(), let ended = words.instant(),
+      let attempts = words.number(), let server = words.next(), let role = words.next(),
+      case .clientRequest(let request)? = words.bytes().flatMap(DrivenFrame.decode), let ending = words.next()
+    else { return nil }
+    let outcome: Outcome
+    switch ending {
+    case "failed": outcome = .failed
+    case "unknown": outcome = .unknown
+    default:
+      guard case .clientReply(let reply)? = ReportLine.bytes(ending).flatMap(DrivenFrame.decode),
+        case .done(let result) = reply.outcome
+      else { return nil }
+      outcome = .ok(result)
+    }
+    self.init(
+      client: request.client, sequence: request.sequence, site: SiteID(UInt16(clamping: site)),
+      operation: request.operation, consistency: request.consistency, started: started, ended: ended,
+      server: UInt32(server).map { NodeID($0) }, role: Responder(reportWord: role), attempts: Int(clamping: attempts),
+      outcome: outcome)
+  }
+}
+
+extension OperationRecord {
+  fileprivate func write(to line: inout ReportLine) {
+    line.text(kind.rawValue)
+    line.number(client.rawValue)
+    line.number(sequence.rawValue)
+    line.number(site.rawValue)
+    line.hexadecimal(key.bytes)
+    line.text(consistency.rawValue)
+    for instant in [intended, started, ended] { line.number(instant.nanoseconds) }
+    line.text(server.map { "\($0.rawValue)" } ?? "-")
+    line.text(role?.reportWord ?? "-")
+    line.number(attempts)
+    switch outcome {
+    case .ok: line.word("ok")
+    case .failed: line.word("failed")
+    case .unknown: line.word("unknown")
+    }
+  }
+
+  fileprivate init?(_ words: inout ReportWords) {
+    guard let kind = words.next().flatMap({ OperationKind(rawValue: String($0)) }), let client = words.number(),
+      let sequence = words.number(), let site = words.number(), let key = words.bytes(),
+      let consistency = words.next().flatMap({ ReadConsistency(rawValue: String($0)) }),
+      let intended = words.instant(), let started = words.instant(), let ended = words.instant(),
+      let server = words.next(), let role = words.next(), let attempts = words.number(), let ending = words.next()
+    else { return nil }
+    let outcome: Outcome
+    switch ending {
+    case "ok": outcome = .ok
+    case "failed": outcome = .failed
+    case "unknown": outcome = .unknown
+    default: return nil
+    }
+    self.init(
+      client: ClientID(client), sequence: SequenceNumber(sequence), site: SiteID(UInt16(clamping: site)), kind: kind,
+      key: Key(key), consistency: consistency, intended: intended, started: started, ended: ended,
+      server: UInt32(server).map { NodeID($0) }, role: Responder(reportWord: role), attempts: Int(clamping: attempts),
+      outcome: outcome)
+  }
+}
+
+/// Frames of the protocol outside of connections.
+package enum DrivenFrame {
+  /// The one frame that the bytes are; nil for anything else.
+  package static func decode(_ bytes: [UInt8]) -> Frame? {
+    var splitter = FrameSplitter(limits: FrameLimits())
+    return bytes.withUnsafeBytes { chunk in
+      var cursor = 0
+      guard let raw = try? splitter.next(in: chunk, from: &cursor), cursor == chunk.count else { return nil }
+      return try? FrameDecoder().frame(raw)
+    }
+  }
+}

@@ -1,0 +1,31 @@
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftKeyValueNode
+import RaftRuntime
+import RaftWire
+
+extension NodeHost {
+  /// What the node did so far.
+  var sample: NodeSample {
+    let status = replica.status
+    let digest: UInt64?
+    var role: Role?
+    switch (replica as! ReplicaHost<KeyValueService>).process {
+    case .member(let server):
+      digest = server.pointee.store.digest
+      role = server.pointee.node.role
+    case .observer(let server): digest = server.pointee.store.digest
+    case .secretary: digest = nil
+    }
+    return NodeSample(
+      at: MonotonicClock.now,
+      links: peers.links.sorted { $0.node < $1.node }.map { link in
+        NodeSample.Link(
+          node: link.node, framesOut: Int(link.counters.framesOut), bytesOut: Int(link.counters.bytesOut),
+          framesIn: Int(link.counters.framesIn), bytesIn: Int(link.counters.bytesIn))
+      },
+      processor: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
+      applied: status.appliedIndex, digest: digest)
+  }
+}

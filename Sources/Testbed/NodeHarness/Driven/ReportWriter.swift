@@ -1,0 +1,58 @@
+import NIOCore
+import Raft
+import RaftKeyValue
+import RaftRuntime
+
+/// Gathers what happens to a driven node in a turn, and writes it at the turn's end. Confined to the node's loop.
+final class ReportWriter: NodeObserver, @unchecked Sendable {
+  /// Whether every applied command is reported, for the audit.
+  let reportsApplied: Bool
+  private var line = ReportLine()
+
+  init(reportsApplied: Bool) { self.reportsApplied = reportsApplied }
+
+  var isExperiment: Bool { true }
+
+  func interruptionAnnounced(timeLeft: TimeSpan, at now: Instant) { record(.notice(timeLeft: timeLeft, at: now)) }
+
+  func observe(_ events: ContiguousArray<Event>, applied: ContiguousArray<AppliedCommand>, at now: Instant) {
+    for event in events { record(event, at: now) }
+    if reportsApplied {
+      for command in applied { NodeReport.applied(command).write(to: &line) }
+    }
+  }
+
+  private func record(_ event: Event, at now: Instant) {
+    let report: NodeReport? =
+      switch event {
+      case .roleChanged(let role, let term): .role(role, term: term, at: now)
+      case .campaignStarted(let campaign, let term): .campaign(campaign, term: term, at: now)
+      case .configurationApplied(let configuration, let index): .configuration(configuration, index: index, at: now)
+      case .secretaryHired(let node): .hired(node, at: now)
+      case .secretaryLost(let node): .lost(node, at: now)
+      case .snapshotInstalled(let last): .snapshot(last: last.index, at: now)
+      // The host reports why the node failed.
+      case .stopped, .leaderChanged, .logTruncated, .learnerCaughtUp, .secretaryRetiring, .transferAborted,
+        .snapshotStarted:
+        nil
+      }
+    report?.write(to: &line)
+  }
+
+  func record(_ report: NodeReport) { report.write(to: &line) }
+
+  /// Sends a report from any thread, in order with what happens to the node.
+  func send(on node: RunningNode, _ report: @escaping @Sendable (NodeHost) -> NodeReport) {
+    node.host.loop.execute {
+      self.record(report(node.host))
+      self.turnEnded()
+    }
+  }
+
+  /// Writes what was recorded.
+  func turnEnded() {
+    guard !line.bytes.isEmpty else { return }
+    DriverPipe.write(line.bytes)
+    line.removeAll()
+  }
+}

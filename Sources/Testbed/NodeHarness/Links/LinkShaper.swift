@@ -1,0 +1,218 @@
+import HeapModule
+import Raft
+import RaftBase
+import RaftNetworkModel
+import RaftWire
+
+/// Delays what a node sends as the link to the receiver would: the testbed's wide-area network, applied in the sender.
+///
+/// A frame first waits for the link's bandwidth, which all connections between two sites share through ``LinkReservations``, one
+/// segment each in turn. Then it gets the delay, jitter and loss of the simulator's link model, under this node's clock; there is no
+/// congestion window. Frames on an ordered link never overtake each other in flight. The host asks when the next frame is due.
+struct LinkShaper<Payload> {
+  /// A frame on its way.
+  struct Frame {
+    /// When it leaves.
+    var due: Instant
+    /// The peer's slot.
+    var peer: Int
+    /// What is sent.
+    var payload: Payload
+  }
+
+  /// The way to one peer.
+  private struct Line {
+    /// Two sites, this node at the first; the bandwidth is not its job.
+    var network: Network
+    var bandwidth: Bandwidth?
+    /// The most bytes that wait before frames are dropped; nil on an ordered link.
+    var queueLimit: Int?
+    /// The link whose bandwidth it shares; nil until the peer's site is known.
+    var sites: (from: SiteID, to: SiteID)?
+    var queue = TransmitQueue<Payload>()
+    var isCut = false
+  }
+
+  private static var here: SiteID { SiteID(0) }
+  private static var there: SiteID { SiteID(1) }
+  private static var own: EndpointID { EndpointID(0) }
+  private static var other: EndpointID { EndpointID(1) }
+
+  private let seed: UInt64
+  private let reservations: LinkReservations
+  /// The peers that have frames waiting for bandwidth.
+  private var backlogged: [Int] = []
+  private var lines: ContiguousArray<Line?> = []
+  private var waiting = Heap<Waiting>()
+  private var nextOrder: UInt64 = 0
+
+  /// A frame in the order of its due time, and of its arrival among equals.
+  private struct Waiting: Comparable {
+    var frame: Frame
+    var order: UInt64
+    static func < (left: Waiting, right: Waiting) -> Bool {
+      left.frame.due != right.frame.due ? left.frame.due < right.frame.due : left.order < right.order
+    }
+    static func == (left: Waiting, right: Waiting) -> Bool { left.order == right.order }
+  }
+
+  /// A shaper without lines.
+  init(seed: UInt64, reservations: LinkReservations) {
+    self.seed = seed
+    self.reservations = reservations
+  }
+
+  // MARK: Lines
+
+  private func knows(_ peer: Int) -> Bool { peer < lines.count && lines[peer] != nil }
+
+  /// Says which link of a table leads to a peer. A line that exists already keeps its settings.
+  ///
+  /// Throws ``NetworkError`` when a value of the model is out of range.
+  mutating func addPeer(_ peer: Int, from: SiteID, to: SiteID, in table: LinkTable, now: Instant) throws(NetworkError) {
+    if !knows(peer) { try addLine(peer, over: table[from, to], now: now) }
+    lines[peer]!.sites = (from, to)
+  }
+
+  private mutating func addLine(_ peer: Int, over model: LinkModel, now: Instant) throws(NetworkError) {
+    while lines.count <= peer { lines.append(nil) }
+    var table = LinkTable(LatencyMatrix.pair)
+    table[LinkShaper.here, LinkShaper.there] = model
+    var network = try Network(table, seed: seed ^ UInt64(peer) << 32, start: now)
+    try network.apply(LinkShaper.change(.setBandwidth(nil)), at: now)
+    for site in [LinkShaper.here, LinkShaper.there] { _ = try network.addEndpoint(at: site) }
+    lines[peer] = Line(
+      network: network, bandwidth: model.bandwidth, queueLimit: model.ordering == .ordered ? nil : model.queueLimit)
+  }
+
+  private static func change(_ effect: LinkEffect) -> LinkChange { LinkChange(.from([here], to: [there]), effect) }
+
+  /// Sets the line to a peer anew. Frames that still wait for bandwidth see the new settings.
+  ///
+  /// Throws ``NetworkError`` when a value is out of range; the line then stays as it was.
+  mutating func set(_ update: LinkUpdate, at now: Instant) throws(NetworkError) {
+    let peer = update.peer.slot
+    if !knows(peer) { try addLine(peer, over: LinkModel(delay: .zero), now: now) }
+    var network = lines[peer]!.network
+    // The network checks the bandwidth before it is removed again.
+    for effect in update.effects + [.setBandwidth(nil)] { try network.apply(LinkShaper.change(effect), at: now) }
+    lines[peer]!.network = network
+    lines[peer]!.bandwidth = update.bitsPerSecond.map { Bandwidth(bitsPerSecond: $0) }
+    lines[peer]!.isCut = update.isPartitioned
+  }
+
+  /// Forgets what is on its way to a peer, as a connection that broke does.
+  mutating func reset(_ peer: Int) {
+    guard knows(peer) else { return }
+    waiting = Heap(waiting.unordered.filter { $0.frame.peer != peer })
+    lines[peer]!.queue.removeAll { _ in true }
+    backlogged.removeAll { $0 == peer }
+    lines[peer]!.network.resetConnections(of: LinkShaper.other)
+  }
+
+  // MARK: Frames
+
+  /// Takes a frame of `bytes` bytes for a peer; an urgent one overtakes those that wait for bandwidth.
+  ///
+  /// - Returns: Whether the host is to send it at once, as for peers without a line.
+  mutating func take(_ payload: Payload, bytes: Int, isUrgent: Bool = false, for peer: Int, at now: Instant) -> Bool {
+    guard knows(peer) else { return true }
+    guard !lines[peer]!.isCut else { return false }
+    if !lines[peer]!.queue.isEmpty {
+      if let limit = lines[peer]!.queueLimit, lines[peer]!.queue.waitingBytes + bytes > limit { return false }
+      lines[peer]!.queue.append(payload, bytes: bytes, isUrgent: isUrgent, at: now)
+    } else if lines[peer]!.bandwidth == nil {
+      propagate(payload, bytes: bytes, to: peer, from: now)
+    } else {
+      lines[peer]!.queue.append(payload, bytes: bytes, isUrgent: isUrgent, at: now)
+      transmitQueued(to: peer, at: now)
+      if !lines[peer]!.queue.isEmpty { backlogged.append(peer) }
+    }
+    return false
+  }
+
+  private mutating func transmitQueued(to peer: Int, at now: Instant) {
+    let (bandwidth, sites, reservations) = (lines[peer]!.bandwidth, lines[peer]!.sites, reservations)
+    func reserve(_ bytes: Int, _ start: Instant) -> Instant {
+      guard let span = bandwidth?.time(forPayload: bytes) else { return start }
+      guard let sites else { return start + span }
+      return reservations.reserve(from: sites.from, to: sites.to, for: span, notBefore: start)
+    }
+    // A segment, or a millisecond's bytes on a fast link, where a timer for each segment would take a CPU core.
+    let quantum: Int? = bandwidth.map { max(TCPSegment.payloadBytes, Int(clamping: $0.bitsPerSecond / 8_000)) }
+    while let (frame, departure) = lines[peer]!.queue.popDeparting(at: now, quantum: quantum, reserve: reserve) {
+      propagate(frame.payload, bytes: frame.bytes, to: peer, from: departure)
+    }
+  }
+
+  private mutating func propagate(_ payload: Payload, bytes: Int, to peer: Int, from departure: Instant) {
+    switch lines[peer]!.network.transmit(from: LinkShaper.own, to: LinkShaper.other, bytes: bytes, at: departure) {
+    case .deliver(let due): push(Frame(due: due, peer: peer, payload: payload))
+    case .twice(let first, let second):
+      push(Frame(due: first, peer: peer, payload: payload))
+      push(Frame(due: second, peer: peer, payload: payload))
+    case .lost, .blocked: break
+    }
+  }
+
+  /// When to call ``popDue(at:)`` next; never when no frame is on its way.
+  var nextDue: Instant {
+    backlogged.reduce(waiting.min?.frame.due ?? .distantFuture) { min($0, lines[$1]!.queue.nextDeparture) }
+  }
+
+  /// Takes the next frame that is due and whose line is not cut.
+  mutating func popDue(at now: Instant) -> Frame? {
+    for place in backlogged.indices.reversed() where lines[backlogged[place]]!.queue.nextDeparture <= now {
+      transmitQueued(to: backlogged[place], at: now)
+      if lines[backlogged[place]]!.queue.isEmpty { backlogged.remove(at: place) }
+    }
+    while let due = waiting.min?.frame.due, due <= now {
+      let frame = waiting.removeMin().frame
+      if !lines[frame.peer]!.isCut { return frame }
+    }
+    return nil
+  }
+
+  private mutating func push(_ frame: Frame) {
+    waiting.insert(Waiting(frame: frame, order: nextOrder))
+    nextOrder += 1
+  }
+}
+
+extension LatencyMatrix {
+  /// Two sites at no distance: the models that are laid between them say how far they are.
+  fileprivate static let pair = try! LatencyMatrix(sites: ["here", "there"], roundTrip: .zero, within: .zero)
+}
+
+extension Jitter {
+  /// The jitter as a control command carries it.
+  package var update: LinkUpdate.Jitter {
+    switch self {
+    case .none: .none
+    case .normal(let deviation): .normal(deviation: deviation)
+    case .lognormal(let median, let sigma): .lognormal(median: median, sigma: sigma)
+    case .gamma(let shape, let scale): .gamma(shape: shape, scale: scale)
+    case .pareto(let shape, let scale): .pareto(shape: shape, scale: scale)
+    }
+  }
+}
+
+extension LinkUpdate {
+  private var model: RaftNetworkModel.Jitter {
+    switch jitter {
+    case .none: .none
+    case .normal(let deviation): .normal(deviation: deviation)
+    case .lognormal(let median, let sigma): .lognormal(median: median, sigma: sigma)
+    case .gamma(let shape, let scale): .gamma(shape: shape, scale: scale)
+    case .pareto(let shape, let scale): .pareto(shape: shape, scale: scale)
+    }
+  }
+
+  /// What the update does to a link.
+  var effects: [LinkEffect] {
+    [
+      .setDelay(delay), .setJitter(model), .setLoss(Double(lossPerMillion) / 1e6),
+      .setBandwidth(bitsPerSecond.map { Bandwidth(bitsPerSecond: $0) }),
+    ]
+  }
+}
