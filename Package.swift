@@ -72,24 +72,32 @@ let modules: [Target] = [
     "Storage", in: .library, uses: ["Raft", "System"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques],
     fixtures: ["Released"]),
   module("RaftFiles", in: .library, uses: ["Storage"]),
+  module("UserInput", in: .service),
   module("KeyValue", in: .service, uses: ["Raft"], and: ["ProcessIntrinsics", rocksDB]),
   module("Replica", in: .library, uses: ["Raft", "Storage", "KeyValue"], and: [deques, heaps]),
+  module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
-  module("Base", in: .testbed, uses: ["Raft", "System"]),
+  module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"]),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
   module("Wire", in: .library, uses: ["Raft", "KeyValue", "Replica", "NetworkModel"]),
-  module("NodeConfig", in: .library, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Wire"]),
+  module("NodeConfig", in: .library, uses: ["Raft", "Wire"]),
+  module("KeyValueNode", in: .service, uses: ["KeyValue", "NodeConfig"], hasTests: false),
+  module(
+    "NodeFiles", in: .service, uses: ["Raft", "KeyValue", "YAMLSchema", "Wire", "NodeConfig", "KeyValueNode"],
+    settings: unoptimised),
+  module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "NodeFiles"], settings: unoptimised),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
+  module("LinkPlans", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "NodeConfig"], hasTests: false),
   module(
     "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
   module(
     "Runtime", in: .library,
     uses: [
       "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "Base", "NetworkModel", "Wire",
-      "NodeConfig", "Workload",
+      "NodeConfig", "KeyValueNode", "LinkPlans", "Workload",
     ], and: ["ProcessIntrinsics", "COpenSSL", deques, heaps, logging, signals] + nio,
-    testsUse: ["Experiment", "Recovery"], fixtures: ["Released"]),
+    testsUse: ["Recovery", "Experiment"], fixtures: ["Released"]),
   module(
     "RaftService", in: .library,
     uses: [
@@ -114,9 +122,9 @@ let modules: [Target] = [
   module(
     "Experiment", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Workload",
-    ], and: [yams], settings: unoptimised, fixtures: ["Released"]),
-  module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "Experiment"], settings: unoptimised),
+      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "NodeConfig", "NodeFiles", "Cloud", "Policies",
+      "LinkPlans", "Workload",
+    ], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
     "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Traces", "Verification", "Experiment"],
     testsUse: ["Workload"]),
@@ -164,8 +172,8 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Cloud", "Policies", "Workload",
-        "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recovery", "Recomputation",
+        "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Recovery", "Cloud", "Policies",
+        "Workload", "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recomputation",
         "ExperimentEngine", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised

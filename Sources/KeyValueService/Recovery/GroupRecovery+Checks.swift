@@ -1,15 +1,17 @@
 import Foundation
 import Raft
-import RaftExperiment
+import RaftNodeFiles
 import RaftWire
 
-/// What speaks against a recovery.
+/// The preconditions of a recovery.
 extension GroupRecovery {
   /// What the files say, which must be of one group and of different nodes.
-  static func oneGroup(_ files: [String]) throws(GroupRecoveryRefusal) -> [NodeConfiguration] {
+  static func oneGroup(_ files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal)
+    -> [NodeConfiguration]
+  {
     var configurations: [NodeConfiguration] = []
     for file in files {
-      let configuration = try Survivor.configuration(in: file)
+      let configuration = try Survivor.configuration(in: file, format: format)
       if let first = configurations.first, first.cluster != configuration.cluster {
         throw .unusable(
           "\(file): found cluster \(configuration.cluster), expected \(first.cluster), as \(files[0]) says")
@@ -58,20 +60,20 @@ extension GroupRecovery {
 
   /// The members whose files lie beside those of the survivors and that have disks, too: none may run or know more.
   static func leftOut(
-    beside files: [String], of cluster: ClusterID, _ best: Survivor
+    beside files: [String], of cluster: ClusterID, _ best: Survivor, format: any NodeFileFormat.Type
   ) throws(GroupRecoveryRefusal) -> ExcludedMembers {
     var found = ExcludedMembers()
-    for (file, configuration) in Survivor.filesBeside(files)
+    for (file, configuration) in Survivor.filesBeside(files, format: format)
     where configuration.cluster == cluster && configuration.role.isMember {
       guard let data = configuration.data, FileManager.default.fileExists(atPath: data + "/log/IDENTITY") else {
         continue
       }
       let survivor: Survivor
       do throws(GroupRecoveryRefusal) {
-        survivor = try Survivor(file: file)
+        survivor = try Survivor(file: file, format: format)
       } catch {
         if case .running = error { throw error }
-        // A disk that is spoilt is lost, and no reason to leave the others so.
+        // A corrupt disk counts as lost and does not block the recovery.
         found.unreadable.append("\(error)")
         continue
       }

@@ -1,6 +1,6 @@
 import Foundation
 import Raft
-import RaftExperiment
+import RaftNodeFiles
 import RaftReplica
 import RaftStorage
 import RaftWire
@@ -8,8 +8,8 @@ import RaftWire
 /// A way back for a group that lost its majority for good: its survivors become a new group, with the log of the one that
 /// is most up to date.
 ///
-/// The new group has a cluster name of its own. What speaks for the old one is refused at every greeting, whatever its term
-/// and its log: members that were given up and come back, messages that were on their way, fleets. The old storage of a
+/// The new group has a cluster name of its own. The handshake rejects the old one regardless of term and log, which fences
+/// off returning members, messages in flight and fleets. The old storage of a
 /// survivor stays where it is, and its node's file, which changes in one step, no longer names it.
 package struct GroupRecovery: Sendable {
   /// The members that are left, in order of their numbers.
@@ -22,19 +22,21 @@ package struct GroupRecovery: Sendable {
   package let cluster: ClusterID
   /// Members whose disks are there, too, and that are left out.
   package let leftOut: ExcludedMembers
-  /// Tells what this recovery makes from what others made.
+  /// Distinguishes this recovery's files from those of others.
   package var mark: String { String(cluster.description.prefix(8)) }
   private let state: FrozenState
+  private let format: any NodeFileFormat.Type
 
-  /// Plans a recovery and changes nothing. `files` are those of the survivors' nodes, `answers` what nodes of the group say
-  /// that run.
+  /// Plans a recovery and changes nothing. `files` are those of the survivors' nodes, `answers` the statuses of running nodes.
+  /// `format` must know every key in the files, because they are rewritten.
   ///
   /// Throws ``GroupRecoveryRefusal`` when it would do harm.
-  package init(files: [String], answers: [NodeStatus]) throws(GroupRecoveryRefusal) {
-    let configurations = try GroupRecovery.oneGroup(files)
+  package init(files: [String], answers: [NodeStatus], format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal) {
+    self.format = format
+    let configurations = try GroupRecovery.oneGroup(files, format: format)
     for status in answers { try GroupRecovery.expectNoMajority(status.configuration, answers) }
     var survivors: [Survivor] = []
-    for file in files { survivors.append(try Survivor(file: file)) }
+    for file in files { survivors.append(try Survivor(file: file, format: format)) }
     survivors.sort { $0.node < $1.node }
     let best = survivors.max { $0.last < $1.last }!
     let state: FrozenState?
@@ -47,7 +49,7 @@ package struct GroupRecovery: Sendable {
     let former = state.description.configuration
     try GroupRecovery.expectNoMajority(former, answers)
     try GroupRecovery.expectNoMember(of: former, in: answers)
-    leftOut = try GroupRecovery.leftOut(beside: files, of: configurations[0].cluster, best)
+    leftOut = try GroupRecovery.leftOut(beside: files, of: configurations[0].cluster, best, format: format)
     (self.survivors, self.best, self.state, self.former) = (survivors, best, state, former)
     cluster = ClusterID(high: .random(in: .min ... .max), low: .random(in: .min ... .max))
   }
@@ -96,7 +98,7 @@ package struct GroupRecovery: Sendable {
     return SuccessorLog(
       folder: try DiskFiles(existing: file.deletingLastPathComponent().path),
       log: try MemberCreation.makeDirectories(at: survivor.data + "/" + newDirectory),
-      FileReplacement(file.lastPathComponent, mark: mark), text: NodeFile.yaml(configuration),
+      FileReplacement(file.lastPathComponent, mark: mark), text: format.yaml(configuration),
       identity: MemberCreation.newIdentity(of: survivor.node, in: cluster))
   }
 
@@ -123,7 +125,7 @@ package struct GroupRecovery: Sendable {
   /// Within the old directory, which may be a file system of its own, and belongs to whoever runs the node.
   private var newDirectory: String { "recovered-\(mark)" }
 
-  /// What is new belongs to whom the old belongs to, and may be read by the same.
+  /// Copies the ownership and permissions of the old files to the new ones.
   private func keepOwner(of survivor: Survivor) {
     let files = FileManager.default
     func attributes(_ path: String, _ keys: Set<FileAttributeKey>) -> [FileAttributeKey: Any] {
@@ -140,7 +142,7 @@ package struct GroupRecovery: Sendable {
     }
   }
 
-  /// Removes what was made for a survivor and does not count.
+  /// Removes a survivor's uncommitted files.
   private func clearAway(_ survivor: Survivor) {
     let replacement = FileReplacement(survivor.file, mark: mark)
     for path in [replacement.newName, replacement.keptName, survivor.data + "/" + newDirectory] {

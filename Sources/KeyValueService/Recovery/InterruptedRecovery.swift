@@ -1,6 +1,6 @@
 import Foundation
 import Raft
-import RaftExperiment
+import RaftNodeFiles
 import RaftStorage
 
 /// A recovery that ended after some nodes had got their new files and before all had: what is left is to be done, since the
@@ -15,16 +15,18 @@ package struct InterruptedRecovery: Sendable {
   /// Looks for one at the files of nodes; nil when there is none.
   ///
   /// Throws ``GroupRecoveryRefusal`` when a directory cannot be read.
-  package init?(at files: [String]) throws(GroupRecoveryRefusal) {
-    let settled = (files.compactMap { try? NodeFile.load(path: $0) } + Survivor.filesBeside(files).map(\.configuration))
+  package init?(at files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal) {
+    let settled =
+      (files.compactMap { try? format.load(path: $0) }
+      + Survivor.filesBeside(files, format: format).map(\.configuration))
       .map(\.cluster)
     var found: [(file: String, replacement: FileReplacement, cluster: ClusterID)] = []
     for file in files {
       for replacement in try InterruptedRecovery.waiting(for: file) {
         // One that no node has yet never counted, and never will. A node that is in the new group already, by whatever way,
         // has a storage of its own there.
-        guard let next = try? NodeFile.load(path: InterruptedRecovery.folder(of: file) + "/" + replacement.newName),
-          settled.contains(next.cluster), (try? NodeFile.load(path: file))?.cluster != next.cluster
+        guard let next = try? format.load(path: InterruptedRecovery.folder(of: file) + "/" + replacement.newName),
+          settled.contains(next.cluster), (try? format.load(path: file))?.cluster != next.cluster
         else { continue }
         found.append((file, replacement, next.cluster))
       }

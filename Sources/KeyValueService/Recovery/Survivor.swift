@@ -1,6 +1,6 @@
 import Foundation
 import Raft
-import RaftExperiment
+import RaftNodeFiles
 import RaftStorage
 
 /// A stopped member of a group that lost its majority, and what its disk holds. It cannot start as long as the value is
@@ -15,11 +15,11 @@ package struct Survivor: Sendable {
   let storage: StoppedStorage<DiskFiles>
 
   /// Reads a member's file and its disk; throws why that cannot be.
-  package init(file: String) throws(GroupRecoveryRefusal) {
+  package init(file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal) {
     self.file = file
-    let configuration = try Survivor.configuration(in: file)
+    let configuration = try Survivor.configuration(in: file, format: format)
     do {
-      written = try NodeFile.parse(String(contentsOfFile: file, encoding: .utf8), source: file)
+      written = try format.parse(String(contentsOfFile: file, encoding: .utf8), source: file)
     } catch {
       throw .unusable("\(file): \(error)")
     }
@@ -54,22 +54,26 @@ package struct Survivor: Sendable {
   package var term: Term { storage.recovered.state.hardState.term }
 
   /// The configuration in a node's file.
-  package static func configuration(in file: String) throws(GroupRecoveryRefusal) -> NodeConfiguration {
+  package static func configuration(in file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal)
+    -> NodeConfiguration
+  {
     do throws(SpecRefusal) {
-      return try NodeFile.load(path: file)
+      return try format.load(path: file)
     } catch {
       throw .unusable(error.problems.map(\.description).joined(separator: "\n"))
     }
   }
 
   /// The other files of nodes that lie beside some, each with what it says.
-  static func filesBeside(_ files: [String]) -> [(file: String, configuration: NodeConfiguration)] {
+  static func filesBeside(
+    _ files: [String], format: any NodeFileFormat.Type
+  ) -> [(file: String, configuration: NodeConfiguration)] {
     let named = Set(files.map { URL(fileURLWithPath: $0).standardizedFileURL.path })
     let folders = Set(named.map { URL(fileURLWithPath: $0).deletingLastPathComponent().path }).sorted()
     return folders.flatMap { folder in
       ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted()
         .filter { $0.hasSuffix(".yaml") && !named.contains("\(folder)/\($0)") }
-        .compactMap { name in (try? NodeFile.load(path: "\(folder)/\(name)")).map { ("\(folder)/\(name)", $0) } }
+        .compactMap { name in (try? format.load(path: "\(folder)/\(name)")).map { ("\(folder)/\(name)", $0) } }
     }
   }
 }

@@ -21,13 +21,7 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
       return nil
     }
     let isName = host.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),
-        UInt8(ascii: ":"), UInt8(ascii: "%"):
-        true
-      default: false
-      }
+      byte &- UInt8(ascii: "0") < 10 || (byte | 0x20) &- UInt8(ascii: "a") < 26 || "-._:%".utf8.contains(byte)
     }
     guard !host.isEmpty, host.utf8.count <= 253, isName else { return nil }
     self.init(host: String(host), port: port)

@@ -1,94 +1,86 @@
 import Raft
-import RaftKeyValue
-import RaftNetworkModel
 import RaftWire
 
-/// What one process of a real group needs to know: who it is, whom it belongs to, and where everybody is.
+/// The configuration of one node process: its identity, its group, and the addresses of its peers.
 package struct NodeConfiguration: Hashable, Sendable {
-  /// The group's cluster, the same for all its nodes: 32 hexadecimal digits. Nodes of other clusters are refused.
+  /// The cluster ID, the same for all nodes. Nodes of other clusters are rejected.
   package var cluster = ClusterID(high: 0, low: 0)
-  /// The node's number.
+  /// The node's ID.
   package var node = NodeID(0)
-  /// The part that the node plays.
+  /// The node's role.
   package var role = StartRole.voter
-  /// The site where the node stands, one of ``sites``.
+  /// The node's site, one of ``sites``.
   package var site = "local"
-  /// The names of all sites; a site's place in the list is its number.
+  /// The names of all sites; a site's index in the list is its ID.
   package var sites = ["local"]
-  /// Where the node listens for other nodes.
+  /// The listen address for peers.
   package var listen = NetworkAddress(host: "127.0.0.1", port: 0)
-  /// Where the node listens for clients that speak RESP; nil: nowhere.
+  /// The listen address for RESP clients, if any.
   package var clients: NetworkAddress?
-  /// Where the node serves its metrics and its status, on loopback; nil: nowhere.
+  /// The loopback address for metrics and the status page, if any.
   package var status: NetworkAddress?
-  /// Names under which that page may be asked for, beside those of loopback and the addresses of the node; nil: none.
+  /// Host names accepted for that page in addition to localhost and the node's own addresses.
   package var statusHosts: [String]?
   /// The directory of the node's log and snapshots; members need one.
   package var data: String?
-  /// What becomes of what a member wrote and did not synchronize when its process is killed.
+  /// What happens to a member's unsynced writes when its process is killed.
   package var unsynced = UnsyncedFate.kept
-  /// How much of the disk a member wants to stay free beside its log: with less it leaves the lead to others.
+  /// The disk space to keep free in addition to the log. With less, a member leaves leadership to others.
   package var diskReserve = 128 << 20
-  /// What keeps a member's keys; observers keep them in memory.
-  package var store = TableKind.memory
-  /// The incarnation of a node without a directory; nil counts seconds of the clock.
+  /// The incarnation of a diskless node; nil derives it from the time.
   package var life: UInt64?
-  /// The members that the group began with, and the nodes that are known beside them.
+  /// The group's initial members, and any other nodes that are known at startup.
   package var nodes: [KnownNode] = []
-  /// How members behave.
-  package var group = GroupPlan()
+  /// The group's Raft settings.
+  package var group = GroupSettings()
   /// How many groups the node is a member of, all with the same members at first; never changed.
   package var groupCount = 1
-  /// What a server does with a client's write when it does not lead.
+  /// How a node that is not the leader handles a client's write.
   package var writes = WriteRoute.forward
-  /// Where an observer takes its feed from.
+  /// The source of an observer's feed.
   package var feed = ObserverSettings.FeedPreference.nearest
-  /// Whether followers answer linearizable reads by a read index of the leader.
+  /// Whether followers serve linearizable reads using ReadIndex.
   package var followerReads = true
   /// The files of mutual TLS; nil: plain text, which is refused for addresses that are not loopback.
   package var tls: TLSFiles?
-  /// Whether the network is a closed one, of a testbed: plain text is accepted on all of its addresses then.
+  /// Whether the network is an isolated testbed, where plaintext is accepted on all addresses.
   package var isolated = false
-  /// The links between the sites, for a testbed on one machine: what is sent is delayed as they would; nil: not at all.
-  package var links: LinkPlan?
-  /// The file through which a testbed's processes share the bandwidth of ``links``; nil: this process has it all.
-  package var sharedLinks: String?
-  /// For a testbed: the most that the node sends; nil: unlimited.
-  package var egress: Bandwidth?
   /// The most followers that a secretary serves; nil: the default.
   package var secretaryCapacity: Int?
-  /// Where the node asks whether its machine is to be interrupted; nil: nowhere.
+  /// The metadata service to poll for interruption notices, if any.
   package var interruption: InterruptionSource?
+  /// The settings that modules above the library add.
+  package var extensions = ExtensionSettings()
 
   /// A configuration with the documented defaults, to be filled in.
   package init() {}
 
-  /// What a server does with a client's write when it does not lead.
+  /// How a node that is not the leader handles a client's write.
   package enum WriteRoute: String, Hashable, Sendable, CaseIterable {
-    /// Passes it to the leader and its answer back.
+    /// Forwards it to the leader and relays the reply.
     case forward
     /// Tells the client where the leader is.
     case redirect
   }
 
-  /// What becomes of what a member wrote and did not synchronize when its process is killed.
+  /// What happens to a member's unsynced writes when its process is killed.
   package enum UnsyncedFate: String, Hashable, Sendable, CaseIterable {
-    /// The system has it, and loses it with the machine.
+    /// They stay in the page cache.
     case kept
-    /// It is lost, as if the machine had lost power. For tests.
+    /// They are lost, as in a power loss. For tests.
     case lost
-    /// Some sectors of it are kept, as when power fails while the system writes back. For tests.
+    /// Some sectors are kept, as in a power loss during writeback. For tests.
     case torn
   }
 }
 
 /// A node that others know from the start.
 package struct KnownNode: Hashable, Sendable {
-  /// Its number.
+  /// Its ID.
   package var node: NodeID
-  /// The part that it plays.
+  /// Its role.
   package var role: StartRole
-  /// The site where it stands.
+  /// Its site.
   package var site: String
   /// Where it listens for other nodes.
   package var address: NetworkAddress
@@ -110,7 +102,7 @@ package struct KnownNode: Hashable, Sendable {
 
 /// The files of mutual TLS, in PEM.
 package struct TLSFiles: Hashable, Sendable {
-  /// The certificate of the node, and what it is signed by up to the authority.
+  /// The node's certificate chain.
   package var certificate = ""
   /// The node's private key.
   package var key = ""
@@ -121,13 +113,13 @@ package struct TLSFiles: Hashable, Sendable {
   package init() {}
 }
 
-/// Where a node asks whether its machine is to be interrupted: the metadata service of a spot machine.
+/// The metadata service that a spot instance polls for interruption notices.
 package struct InterruptionSource: Hashable, Sendable {
-  /// Whose service it is.
+  /// The cloud provider.
   package var cloud = Cloud.aws
   /// The service's address, `http://169.254.169.254` in all three clouds.
   package var metadata = NetworkAddress(host: "169.254.169.254", port: 80)
-  /// The time between two questions.
+  /// The polling interval.
   package var interval = TimeSpan.seconds(2)
   /// Whether a notice is acknowledged once the node has handed its work over; Azure then need not wait any longer.
   package var acknowledges = false
@@ -135,7 +127,7 @@ package struct InterruptionSource: Hashable, Sendable {
   /// The documented defaults.
   package init() {}
 
-  /// A cloud whose metadata service tells of interruptions.
+  /// A cloud whose metadata service announces interruptions.
   package enum Cloud: String, Hashable, Sendable, CaseIterable {
     /// Amazon EC2.
     case aws
@@ -158,7 +150,7 @@ extension NodeConfiguration {
   /// The number of a site.
   package func locality(of site: String) -> Locality { Locality(UInt16(clamping: sites.firstIndex(of: site) ?? 0)) }
 
-  /// What is known of a node before it has said anything itself: not on which storage it is, or which start of it this is.
+  /// What is known about a node before its handshake, which excludes its storage ID and incarnation.
   package func introduction(of known: KnownNode) -> NodeIntroduction {
     NodeIntroduction(
       node: known.node, incarnation: 0, role: known.role, locality: locality(of: known.site), site: known.site)

@@ -1,6 +1,6 @@
 public import Raft
-import RaftNodeConfig
 @_exported public import RaftFiles
+import RaftNodeConfig
 @_exported public import RaftTransport
 import RaftWire
 
@@ -182,8 +182,8 @@ extension ReplicaConfiguration {
           + "\(settings.electionTimeout.lowerBound)")
     }
     result.group.busyPoll = TimeSpan(busyPoll)
-    guard (.zero...GroupPlan.longestBusyPoll).contains(result.group.busyPoll) else {
-      throw .configuration("busyPoll: found \(result.group.busyPoll), expected 0 to \(GroupPlan.longestBusyPoll)")
+    guard (.zero...GroupSettings.longestBusyPoll).contains(result.group.busyPoll) else {
+      throw .configuration("busyPoll: found \(result.group.busyPoll), expected 0 to \(GroupSettings.longestBusyPoll)")
     }
     result.group.raft = settings
     result.group.snapshotEvery = snapshotEvery

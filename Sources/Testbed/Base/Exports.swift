@@ -1,2 +1,3 @@
-// The testbed uses the same clocks, threads and descriptors as the library.
+// The testbed shares clocks, threads, descriptors and text decoding with the parts below it.
 @_exported import RaftSystem
+@_exported import RaftUserInput

@@ -78,7 +78,7 @@ extension ProcessWorld {
     (configuration.node, configuration.role, configuration.site) = (node.id, node.role, plan.spec.sites[node.site.slot])
     configuration.sites = plan.spec.sites
     configuration.listen = node.address
-    configuration.group = plan.spec.group
+    configuration.group = plan.spec.group.shared
     testbed.adapt(&configuration, to: plan.spec.laidLinks)
     configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
     configuration.writes = .redirect

@@ -28,12 +28,12 @@ struct RecoverCommand: AsyncParsableCommand {
 
   func run() async throws {
     do {
-      if let interrupted = try InterruptedRecovery(at: files) {
+      if let interrupted = try InterruptedRecovery(at: files, format: NodeFile.self) {
         try agree(to: Render.plan(interrupted))
         try interrupted.finish()
         return try CommandOutcome(output: [Render.nextSteps(cluster: interrupted.cluster)]).deliver()
       }
-      let recovery = try GroupRecovery(files: files, answers: try await answers())
+      let recovery = try GroupRecovery(files: files, answers: try await answers(), format: NodeFile.self)
       try agree(to: Render.plan(recovery))
       try recovery.carryOut()
       try CommandOutcome(output: [Render.nextSteps(cluster: recovery.cluster)]).deliver()
@@ -62,7 +62,7 @@ struct RecoverCommand: AsyncParsableCommand {
     for file in files {
       let group: AdministeredGroup
       do {
-        group = try AdministeredGroup(Survivor.configuration(in: file), file: file)
+        group = try AdministeredGroup(Survivor.configuration(in: file, format: NodeFile.self), file: file)
       } catch let refusal as GroupRecoveryRefusal {
         throw refusal
       } catch {

@@ -1,9 +1,15 @@
 import Foundation
 import Raft
-import RaftExperiment
+import RaftNodeFiles
 import Testing
 
 @testable import RaftRecovery
+
+/// The service's format, without added keys.
+private enum NodeFile: NodeFileFormat {
+  static let extraFields: [Field<NodeConfiguration>] = []
+  static var extraPaths: [WritableKeyPath<NodeConfiguration, String?>] { [] }
+}
 
 @Suite("Node files for a recovery")
 struct NodeFilesTests {
@@ -30,7 +36,7 @@ struct NodeFilesTests {
   @Test("Files of one group are read, in their order")
   func oneGroup() throws {
     try withFiles([(2, 7), (1, 7)]) { files in
-      let read = try GroupRecovery.oneGroup(files)
+      let read = try GroupRecovery.oneGroup(files, format: NodeFile.self)
       #expect(read.map(\.node) == [NodeID(2), NodeID(1)])
     }
   }
@@ -38,11 +44,11 @@ struct NodeFilesTests {
   @Test("Files of two groups, of one node twice, and none at all are refused")
   func refused() throws {
     try withFiles([(1, 7), (2, 8)]) { files in
-      #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup(files) }
+      #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }
     }
     try withFiles([(1, 7), (1, 7)]) { files in
-      #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup(files) }
+      #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }
     }
-    #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup([]) }
+    #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup([], format: NodeFile.self) }
   }
 }

@@ -12,7 +12,7 @@ import Testing
   }
 
   @Test func aNodeThatPollsServesAndIsFreedWhenItHasStopped() async throws {
-    let group = try await TestGroup.voters(3) { $0.group.busyPoll = GroupPlan.longestBusyPoll }
+    let group = try await TestGroup.voters(3) { $0.group.busyPoll = GroupSettings.longestBusyPoll }
     let leader = try await group.leader()
     let client = try RESPClient(group.clients(of: leader))
     try await eventually("nobody takes writes") { try client.ask("SET", "a", "1") == .status("OK") }
@@ -24,7 +24,7 @@ import Testing
   }
 
   @Test func aLoneNodeStopsPollingWhenNothingComes() async throws {
-    let group = try await TestGroup.voters(1) { $0.group.busyPoll = GroupPlan.longestBusyPoll }
+    let group = try await TestGroup.voters(1) { $0.group.busyPoll = GroupSettings.longestBusyPoll }
     let node = group.nodes[try await group.leader()]!
     let client = try RESPClient(group.clients(of: NodeID(1)))
     try await eventually("the node does not poll") {

@@ -49,7 +49,7 @@ import Testing
     try FileManager.default.moveItem(atPath: data, toPath: data + ".kept")
     for node in Self.all where node != survivor && node != returning { try group.removeData(of: node) }
 
-    let recovery = try GroupRecovery(files: [file], answers: [])
+    let recovery = try GroupRecovery(files: [file], answers: [], format: NodeFile.self)
     #expect(recovery.best.node == survivor && recovery.former.voters == Self.all)
     #expect(recovery.lost == Self.all.filter { $0 != survivor })
     #expect(recovery.cluster != group.cluster)
@@ -97,13 +97,13 @@ import Testing
     let files = try [behind, leader].map { try group.writeFile(of: $0) }
     #expect(
       throws: GroupRecoveryRefusal.self, "a member with a longer log is left out",
-      performing: { try GroupRecovery(files: [files[0]], answers: []) })
-    let recovery = try GroupRecovery(files: files, answers: [])
+      performing: { try GroupRecovery(files: [files[0]], answers: [], format: NodeFile.self) })
+    let recovery = try GroupRecovery(files: files, answers: [], format: NodeFile.self)
     #expect(recovery.best.node == leader && recovery.lost == [lost])
     // Whoever holds the plan keeps the nodes from starting.
     await #expect(throws: NodeRefusal.self) { try await group.start(behind, .voter) }
     try recovery.carryOut()
-    #expect(try InterruptedRecovery(at: files) == nil)
+    #expect(try InterruptedRecovery(at: files, format: NodeFile.self) == nil)
     for file in files { try await group.start(from: file) }
     let next = try await group.leader()
     #expect(try await group.status(of: next).configuration?.voters == [behind, leader].sorted())
@@ -123,7 +123,7 @@ import Testing
     let file = try group.writeFile(of: leader)
     func refusal(_ answers: [NodeStatus]) -> String {
       do throws(GroupRecoveryRefusal) {
-        _ = try GroupRecovery(files: [file], answers: answers)
+        _ = try GroupRecovery(files: [file], answers: answers, format: NodeFile.self)
         return ""
       } catch {
         return "\(error)"
@@ -155,16 +155,16 @@ import Testing
     for node in Self.all { await group.stopAtOnce(node) }
     try group.removeData(of: NodeID(3))
     let files = try [NodeID(1), NodeID(2)].map { try group.writeFile(of: $0) }
-    let recovery = try GroupRecovery(files: files, answers: [])
+    let recovery = try GroupRecovery(files: files, answers: [], format: NodeFile.self)
     try recovery.carryOut()
     // As if the power had failed before the second file was renamed.
     let (new, old) = ("\(files[1]).new-\(recovery.mark)", "\(files[1]).before-\(recovery.mark)")
     try FileManager.default.moveItem(atPath: files[1], toPath: new)
     try FileManager.default.copyItem(atPath: old, toPath: files[1])
     for named in [files, [files[1]]] {
-      #expect(try InterruptedRecovery(at: named)?.files == [files[1]])
+      #expect(try InterruptedRecovery(at: named, format: NodeFile.self)?.files == [files[1]])
     }
-    let found = try InterruptedRecovery(at: files)
+    let found = try InterruptedRecovery(at: files, format: NodeFile.self)
     let interrupted = try #require(found)
     #expect(interrupted.cluster == recovery.cluster)
     try interrupted.finish()

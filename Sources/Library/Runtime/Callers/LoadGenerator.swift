@@ -3,6 +3,7 @@ import NIOPosix
 import Raft
 import RaftBase
 import RaftKeyValue
+import RaftLinkPlans
 import RaftNetworkModel
 import RaftNodeConfig
 import RaftReplica

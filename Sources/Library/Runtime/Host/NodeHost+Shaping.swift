@@ -2,6 +2,7 @@ import NIOCore
 import Raft
 import RaftBase
 import RaftKeyValue
+import RaftLinkPlans
 import RaftNetworkModel
 import RaftNodeConfig
 import RaftReplica

@@ -1,6 +1,6 @@
 import Raft
 
-/// Until when a loop that has nothing to do looks for input instead of sleeping; see `GroupPlan.busyPoll`.
+/// Until when a loop that has nothing to do looks for input instead of sleeping; see `GroupSettings.busyPoll`.
 ///
 /// A thread that sleeps takes longer to wake than a turn takes. Looking pays where the next input comes soon, nobody else wants the
 /// processor, and somebody waits for that very input: a single client, or a whole batch that lacks only a disk's or a member's answer.

@@ -4,6 +4,7 @@ import Raft
 import RaftBase
 import RaftFiles
 import RaftKeyValue
+import RaftKeyValueNode
 import RaftNodeConfig
 import RaftReplica
 import RaftStorage

@@ -24,16 +24,13 @@ enum FleetKeys {
       Field("market", .words(), \.purchase, "The market for the fleet's instances. Spot instances can be revoked."),
       Field("capacity", .integer(1...10_000), \.capacity, "The maximum number of followers per secretary."),
       Field(
-        "feed", feed, \.feed,
+        "feed", NodeKeys.feed, \.feed,
         "The source of an observer's feed: the nearest secretary or member, or always the leader."),
       Field(
         "drain", Codec<TimeSpan>.duration.optional(), \.drain, fallback: "the whole notice period",
         "How long before its revocation a secretary or observer with a notice stops taking work."),
     ])
   }
-
-  /// Whom observers take their feed from.
-  static let feed = Codec<ObserverSettings.FeedPreference>.choice([("nearest", .nearest), ("leader", .leader)])
 
   /// An instance type of the catalog of prices; each of them has a machine.
   static let instance = Codec<InstanceTypeName>.choice(InstanceCatalog.all.map { ($0.name.rawValue, $0.name) })

@@ -1,131 +1,33 @@
 import Raft
 import RaftBase
 
-/// The keys of `group`.
+/// The keys of a spec's `group`.
 enum GroupKeys {
-  static var section: Section<GroupPlan> {
-    Section(fields: [
-      Field(
-        "voters", siteCounts, \.voters, isRequired: true,
-        "How many voters each site has. Nodes are named by site and number: `us-east-1.0`, `us-east-1.1`."),
-      Field(
-        "count", .integer(1...64), \.count,
-        "How many groups there are at the start, each with these voters on machines of its own; more than one with "
-          + "`system: multi-raft`."),
-      Field("learners", siteCounts, \.learners, "How many learners (members without a vote) each site has."),
-      Field(
-        "market", .words(), \.market,
-        "How the instances of voters and learners are bought. A member whose spot instance is revoked loses its disk."),
-      Field(
-        "leader", Codec<String>.siteName.optional(), \.leader, fallback: "the winner of the first election",
-        "The site of the first leader."),
-      Field(
-        "heartbeat", .positiveDuration, \.raft.heartbeatInterval,
-        "The time between two heartbeats of a leader; shorter than the election timeout."),
-      Field(
-        "election_timeout", timeout, \.raft.electionTimeout,
-        "How long a follower waits for a leader before it campaigns; drawn from this range each time."),
-      Field("pre_vote", .flag, \.raft.usesPreVote, "Whether a node asks for support before it raises its term."),
-      Field(
-        "check_quorum", .flag, \.raft.checksQuorum,
-        "Whether a leader that hears from no quorum steps down, and voters that hear from a leader ignore candidates."),
-      Field(
-        "max_inflight", .integer(1...1_000_000), \.raft.maximumInflightMessages,
-        "The maximum number of append messages in flight to one follower."),
-      Field(
-        "max_inflight_bytes", .positiveSize, \.raft.maximumInflightBytes,
-        "The maximum payload in flight to one member or observer, and in total to those that are far behind."),
-      Field(
-        "max_batch", .integer(1...1_000_000), \.raft.maximumEntriesPerMessage,
-        "The maximum number of entries in one message."),
-      Field(
-        "max_batch_bytes", .positiveSize, \.raft.maximumBytesPerMessage,
-        "The maximum payload of one message; a larger entry is sent alone."),
-      Field(
-        "max_uncommitted", .positiveSize, \.raft.maximumUncommittedBytes,
-        "The maximum uncommitted payload; beyond it writes are rejected as busy."),
-      Field(
-        "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
-        "Admission control: the queueing delay beyond which a node rejects requests with a retry hint. A leader limits its "
-          + "uncommitted writes while their latency rises further than this above its minimum."),
-      Field(
-        "read_confirmation", readConfirmation, \.raft.readConfirmation,
-        "How a leader makes sure that it still leads before it serves a read: `round` asks a quorum; `lease` trusts "
-          + "clocks that drift apart by at most the bound."),
-      Field(
-        "read_batch", .duration, \.raft.readBatchInterval,
-        "The minimum interval between heartbeat rounds that only confirm reads; reads that arrive in between "
-          + "share the next one."),
-      Field(
-        "read_index_interval", .positiveDuration, \.readIndexInterval,
-        "The least time between two ReadIndex requests of an observer while an earlier one is in flight; reads that arrive in "
-          + "between share the next one."),
-      Field(
-        "write_batch", .duration, \.raft.writeBatchInterval,
-        "Group commit: how long new entries may wait for the previous batch to commit and for its clients to send "
-          + "again, and how long a commit index may wait for entries to carry it."),
-      Field(
-        "thrift", .duration, \.raft.thriftInterval,
-        "How long a busy leader may defer replication to members outside its last quorum: they get one batch per "
-          + "interval, and no read rounds. If the quorum does not ack within a quarter of it, the leader sends to "
-          + "all."
-      ),
-      Field(
-        "busy_poll", busyPoll, \.busyPoll,
-        "How long a real node polls for input instead of sleeping, while input arrives that often; at most "
-          + "\(DurationText.format(GroupPlan.longestBusyPoll)). It lowers latency and uses up to one CPU core. "
-          + "Simulated nodes ignore it."
-      ),
-      Field(
-        "snapshot_every", Codec<Int>.integer(1...1_000_000_000).optional("never"), \.snapshotEvery,
-        "A member takes a snapshot whenever it has applied this many entries since the last one."),
-      Field(
-        "keep_entries", .integer(0...1_000_000_000), \.keepEntries,
-        "How many entries before a snapshot stay in the log for slow followers."),
-      Field(
-        "max_retained", .positiveSize, \.maximumRetainedBytes,
-        "The most payload that stays in the log beyond `keep_entries`, for members and observers that are catching up."),
-      Field(
-        "snapshot_chunk", .positiveSize, \.raft.snapshotChunkBytes,
-        "The size of the chunks in which a snapshot is sent."),
-      Field(
-        "promotion_lag", .integer(0...1_000_000_000), \.raft.promotionLag,
-        "A learner is promoted once it lags the leader by at most this many entries."),
-      Field(
-        "leader_home_after", Codec<TimeSpan>.positiveDuration.optional("never"), \.leaderHomeAfter,
-        "With `system: multi-raft`, each group has a home site, assigned round-robin. How long after an election "
-          + "a leader at another site transfers leadership home, and how often it retries."),
-      Field(
-        "bounded_age", .positiveDuration, \.boundedAge,
-        "The maximum staleness of a read with `read: bounded`."),
-      Field("relay", relay, \.relay, fallback: "see the keys below", "Replication through secretaries."),
-    ])
-  }
+  static let codec = Codec<GroupPlan>.section(
+    { Section(fields: members + GroupSettingsKeys.fields(at: \.shared, leaderHomeAfter: leaderHomeAfter)) },
+    initial: { GroupPlan() })
 
-  static let codec = Codec<GroupPlan>.section({ section }, initial: { GroupPlan() })
+  private static let members: [Field<GroupPlan>] = [
+    Field(
+      "voters", siteCounts, \.voters, isRequired: true,
+      "How many voters each site has. Nodes are named by site and number: `us-east-1.0`, `us-east-1.1`."),
+    Field(
+      "count", .integer(1...64), \.count,
+      "How many groups there are at the start, each with these voters on machines of its own; more than one with "
+        + "`system: multi-raft`."),
+    Field("learners", siteCounts, \.learners, "How many learners (members without a vote) each site has."),
+    Field(
+      "market", .words(), \.market,
+      "How the instances of voters and learners are bought. A member whose spot instance is revoked loses its disk."),
+    Field(
+      "leader", Codec<String>.siteName.optional(), \.leader, fallback: "the winner of the first election",
+      "The site of the first leader."),
+  ]
 
-  private static let busyPoll = Codec<TimeSpan>.duration.filtered(
-    "a duration of at most \(DurationText.format(GroupPlan.longestBusyPoll))"
-  ) {
-    $0 <= GroupPlan.longestBusyPoll
-  }
-
-  private static let relay = Codec<RelayPlan>.section(
-    {
-      Section(fields: [
-        Field(
-          "reach", .choice([("site", .locality), ("group", .group)]), \.reach,
-          "Which followers a secretary serves: those at its `site`, or first those and then the rest of the "
-            + "`group`."),
-        Field(
-          "timeout", .positiveDuration, \.timeout,
-          "How long the leader waits for an ack of relayed entries, or for a silent secretary, before it replicates "
-            + "directly; less than half of the shortest election timeout."),
-        Field(
-          "acknowledgements", .words(), \.acknowledgements,
-          "How followers ack relayed entries: `direct` to the leader, or `carried` by the secretary."),
-      ])
-    }, initial: { RelayPlan() })
+  private static let leaderHomeAfter = Field<GroupPlan>(
+    "leader_home_after", Codec<TimeSpan>.positiveDuration.optional("never"), \.leaderHomeAfter,
+    "With `system: multi-raft`, each group has a home site, assigned round-robin. How long after an election "
+      + "a leader at another site transfers leadership home, and how often it retries.")
 
   /// A mapping from sites to numbers of nodes.
   static let siteCounts = Codec<[SiteCount]>(
@@ -147,70 +49,4 @@ enum GroupKeys {
       return counts.count == entries.count ? counts : nil
     },
     write: { counts in .mapping(counts.map { ($0.site, .text("\($0.count)")) }) })
-
-  /// Two durations, the shorter one first.
-  private static let timeout = Codec<ClosedRange<TimeSpan>>(
-    type: "[duration, duration]",
-    read: { node, key, reading in
-      guard let items = node.items, items.count == 2 else {
-        let found = node.items.map { "a list of \($0.count)" } ?? node.found
-        reading.refuse(key, at: node.place, "found \(found), expected two durations such as [1s, 2s]")
-        return nil
-      }
-      let least = Codec<TimeSpan>.positiveDuration.read(items[0], "\(key)[0]", reading)
-      let most = Codec<TimeSpan>.positiveDuration.read(items[1], "\(key)[1]", reading)
-      guard let least, let most else { return nil }
-      guard least <= most else {
-        reading.refuse(
-          key, at: node.place,
-          "found [\(items[0].found), \(items[1].found)], expected the shorter duration first")
-        return nil
-      }
-      return least...most
-    },
-    write: { range in
-      .list([.text(DurationText.format(range.lowerBound)), .text(DurationText.format(range.upperBound))])
-    })
-
-  /// `round`, or `{lease: 200ppm}`.
-  private static let readConfirmation = Codec<Settings.ReadConfirmation>(
-    type: "`round`, or `{lease: drift}`",
-    children: { leaseSection.keys(defaults: LeaseDraft()) },
-    read: { node, key, reading in
-      if node.text == "round" { return .round }
-      guard node.entries != nil else {
-        reading.refuse(key, at: node.place, "found \(node.found), expected round, or {lease: 200ppm}")
-        return nil
-      }
-      var draft = LeaseDraft()
-      guard leaseSection.read(node, key, into: &draft, reading) else { return nil }
-      return .lease(clockDriftPartsPerMillion: draft.drift)
-    },
-    write: { confirmation in
-      switch confirmation {
-      case .round: .text("round")
-      case .lease(let drift): leaseSection.write(LeaseDraft(drift: drift))
-      }
-    })
-
-  private struct LeaseDraft: Sendable {
-    var drift = 0
-  }
-
-  private static var leaseSection: Section<LeaseDraft> {
-    Section(fields: [
-      Field("lease", drift, \.drift, isRequired: true, "How far the clocks of two members may drift apart.")
-    ])
-  }
-
-  private static let driftExpected = "a drift such as 200ppm, a whole number from 0ppm to 500000ppm"
-
-  private static let drift = Codec<Int>.scalar(
-    "drift in ppm", expected: driftExpected,
-    parse: { text throws(QuantityError) in
-      let number = text.hasSuffix("ppm") ? WholeNumber.parse(String(text.dropLast(3))) : nil
-      guard let number, (0...500_000).contains(number) else { throw .malformed(expected: driftExpected) }
-      return Int(number)
-    },
-    format: { "\($0)ppm" })
 }

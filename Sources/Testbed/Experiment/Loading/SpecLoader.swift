@@ -56,28 +56,7 @@ package enum SpecLoader {
 
   /// The values of a spec with the overrides in place; nil after reporting why there are none.
   static func tree(_ bytes: [UInt8], overrides: [String], seed: UInt64?, _ reading: SpecReading) -> SpecNode? {
-    guard bytes.count <= SpecDocument.byteLimit else {
-      reading.refuse("", "found \(bytes.count) bytes, expected at most \(SpecDocument.byteLimit)")
-      return nil
-    }
-    let source = reading.source
-    let text: String
-    do throws(UserFileError) {
-      text = try UserText(bytes).string
-    } catch {
-      var place: SpecPlace?
-      if case .line(let line, _) = error.place { place = .line(source, line: line, column: 1) }
-      reading.refuse("", at: place, "found \(error.found), expected \(error.expected)")
-      return nil
-    }
-    guard
-      var root = SpecDocument.read(
-        text, reading: reading, place: { SpecPlace.line(source, line: $0, column: $1) })
-    else { return nil }
-    guard root.entries != nil else {
-      reading.refuse("", at: root.place, "found \(root.found), expected a mapping that starts with name:")
-      return nil
-    }
+    guard var root = SpecDocument.root(of: bytes, reading) else { return nil }
     for text in overrides {
       guard SpecOverride(text, reading: reading)?.apply(to: &root, reading: reading) == true else { return nil }
     }

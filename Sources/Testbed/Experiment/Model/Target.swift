@@ -18,7 +18,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
   case observer(at: String?)
 
   /// The words that name roles, which no site may be called.
-  static let roles = ["leader", "follower", "learner", "any", "secretary", "observer", "all"]
+  static let roles = Naming.roles
 
   /// Reads `leader`, `follower`, `follower@us-west-2`, `us-east-1.0` or `us-east-1`; nil when the text is none of these.
   package init?(_ text: String) {
@@ -69,23 +69,5 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     case .follower(let site), .learner(let site), .any(let site), .secretary(let site), .observer(let site): site
     case .leader: nil
     }
-  }
-}
-
-/// Which names are allowed.
-enum Naming {
-  /// Whether a text can name a site: letters, digits, `-` and `_`, at most 64, starting with a letter or digit.
-  static func isSite(_ text: String) -> Bool { isName(text, extra: "-_") }
-
-  /// Whether a text can name an experiment: as a site, and with points.
-  static func isExperiment(_ text: String) -> Bool { isName(text, extra: "-_.") }
-
-  private static func isName(_ text: String, extra: String) -> Bool {
-    guard let first = text.first, isAlphanumeric(first), text.utf8.count <= 64 else { return false }
-    return text.allSatisfy { isAlphanumeric($0) || extra.contains($0) }
-  }
-
-  private static func isAlphanumeric(_ character: Character) -> Bool {
-    character.isASCII && (character.isLetter || character.isNumber)
   }
 }

@@ -3,8 +3,9 @@ import RaftNetworkModel
 /// Bits per second as text: `1Gbps`, `500kbps`.
 package enum BandwidthText {
   private static let units = [
-    Unit(name: "bps", scale: 1), Unit(name: "kbps", scale: 1_000), Unit(name: "Mbps", scale: 1_000_000),
-    Unit(name: "Gbps", scale: 1_000_000_000), Unit(name: "Tbps", scale: 1_000_000_000_000),
+    QuantityUnit(name: "bps", scale: 1), QuantityUnit(name: "kbps", scale: 1_000),
+    QuantityUnit(name: "Mbps", scale: 1_000_000),
+    QuantityUnit(name: "Gbps", scale: 1_000_000_000), QuantityUnit(name: "Tbps", scale: 1_000_000_000_000),
   ]
 
   static let expected = "a bandwidth such as 1Gbps (bps, kbps, Mbps, Gbps, Tbps)"

@@ -1,0 +1,52 @@
+import Raft
+
+/// The settings that all members of a group share.
+package struct GroupSettings: Hashable, Sendable {
+  /// The Raft settings, except for replication through secretaries.
+  package var raft = Settings()
+  /// How members replicate through secretaries.
+  package var relay = RelayPlan()
+  /// A member takes a snapshot whenever it has applied this many entries since the last one; nil means never.
+  package var snapshotEvery: Int? = 10_000
+  /// How many entries before a snapshot stay in the log for slow followers.
+  package var keepEntries = 5_000
+  /// The most payload that stays in the log beyond that, for members and observers that are catching up.
+  package var maximumRetainedBytes = 256 << 20
+  /// How old the state may be that answers a bounded read.
+  package var boundedAge = TimeSpan.seconds(1)
+  /// The queueing delay beyond which nodes reject requests as overloaded; nil admits all. The default is the clients' timeout:
+  /// below it a queue causes no retries, and is fairer than rejections are.
+  package var maximumQueueing: TimeSpan? = .seconds(1)
+  /// The least time between two pipelined ReadIndex requests of an observer.
+  package var readIndexInterval = TimeSpan.milliseconds(5)
+  /// How long a real node polls for input instead of sleeping, while input arrives that often; zero disables polling.
+  package var busyPoll = TimeSpan.zero
+
+  /// Beyond this, the cost of waking a thread is negligible.
+  package static let longestBusyPoll = TimeSpan.milliseconds(10)
+
+  /// The documented defaults.
+  package init() {}
+
+  /// ``raft`` combined with ``relay``.
+  package var settings: Settings {
+    var settings = raft
+    settings.relayReach = relay.reach
+    settings.relayTimeout = relay.timeout
+    settings.acknowledgements = relay.acknowledgements
+    return settings
+  }
+}
+
+/// Replication through secretaries.
+package struct RelayPlan: Hashable, Sendable {
+  /// Which followers a secretary serves.
+  package var reach = Settings().relayReach
+  /// How long a secretary may be silent before the leader replicates directly.
+  package var timeout = Settings().relayTimeout
+  /// How followers ack relayed entries.
+  package var acknowledgements = Settings().acknowledgements
+
+  /// The documented defaults.
+  package init() {}
+}

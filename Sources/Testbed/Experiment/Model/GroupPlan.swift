@@ -1,0 +1,44 @@
+import Raft
+import RaftBase
+
+/// The initial members of an experiment's group, and their settings.
+@dynamicMemberLookup
+package struct GroupPlan: Hashable, Sendable {
+  /// How many groups there are at the start; more than one only in Multi-Raft.
+  package var count = 1
+  /// How many voters each site has, in the order of the spec; of each group, when there are several.
+  package var voters: [SiteCount] = []
+  /// How many learners each site has, in the order of the spec.
+  package var learners: [SiteCount] = []
+  /// How the members' instances are bought.
+  package var market = Purchase.onDemand
+  /// The site of the first leader; nil leaves it to the election.
+  package var leader: String?
+  /// In Multi-Raft, how long a leader at another site waits before it transfers leadership home; nil means never.
+  package var leaderHomeAfter: TimeSpan? = .seconds(5)
+  /// The settings that each member receives.
+  package var shared = GroupSettings()
+
+  package init() {}
+
+  package var settings: Settings { shared.settings }
+
+  package subscript<Value>(dynamicMember path: WritableKeyPath<GroupSettings, Value>) -> Value {
+    get { shared[keyPath: path] }
+    set { shared[keyPath: path] = newValue }
+  }
+}
+
+/// A number of nodes at a site.
+package struct SiteCount: Hashable, Sendable {
+  /// The site's name.
+  package var site: String
+  /// How many.
+  package var count: Int
+
+  /// Makes a number of nodes at a site.
+  package init(site: String, count: Int) {
+    self.site = site
+    self.count = count
+  }
+}

@@ -1,0 +1,58 @@
+import Testing
+
+@testable import RaftUserInput
+
+struct UserTextTests {
+  private func fault(_ bytes: [UInt8]) -> String? {
+    do throws(UserFileError) {
+      _ = try UserText(bytes)
+      return nil
+    } catch { return error.description }
+  }
+
+  @Test("A text is the same in every encoding and with every line end")
+  func encodings() throws {
+    let text = "name: café\n\nsize: 12 µm 🙂\n"
+    let little = Array(text.utf16).flatMap { [UInt8(truncatingIfNeeded: $0), UInt8($0 >> 8)] }
+    let big = Array(text.utf16).flatMap { [UInt8($0 >> 8), UInt8(truncatingIfNeeded: $0)] }
+    let forms: [[UInt8]] = [
+      Array(text.utf8), [0xEF, 0xBB, 0xBF] + text.utf8, [0xFF, 0xFE] + little, [0xFE, 0xFF] + big, little, big,
+      Array(text.replacing("\n", with: "\r\n").utf8), Array(text.replacing("\n", with: "\r").utf8),
+    ]
+    for bytes in forms { #expect(try UserText(bytes).string == text) }
+  }
+
+  @Test("A code fence counts as blank lines, and one that does not end stays")
+  func fences() throws {
+    #expect(try UserText("\n```csv\na,b\n```\n".utf8).string == "\n      \na,b\n   \n")
+    for text in ["```csv\na,b\n", "```", "``````", "a\n```\nb\n```\n"] {
+      #expect(try UserText(text.utf8).string == text)
+    }
+  }
+
+  @Test("What is no text in a known encoding is refused by its name")
+  func foreign() {
+    #expect(
+      fault([0x61, 0x0A, 0x62, 0xE4, 0x0A])
+        == "line 2: found bytes that are not UTF-8, as of Windows-1252 or another code page, expected UTF-8: save the "
+        + "file so")
+    #expect(
+      fault(Array("PK\u{3}\u{4}abc".utf8))
+        == "the file: found a workbook or an archive, expected text: export the sheet with File > Save As > CSV UTF-8, "
+        + "or unpack the archive")
+    #expect(fault([0x1F, 0x8B, 8, 0]) == "the file: found a file packed by gzip, expected text: unpack it")
+    #expect(fault([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0]) == "the file: found UTF-32, expected UTF-8: save the file so")
+    #expect(
+      fault([0xFF, 0xFE, 0x61])
+        == "the file: found UTF-16 that ends within a character, expected the whole file")
+    #expect(
+      fault([0xFF, 0xFE, 0x0A, 0, 0, 0xD8, 0x61, 0])
+        == "line 2: found half a character of UTF-16, expected UTF-8 or UTF-16 text")
+  }
+
+  @Test("Sizes are bounded")
+  func sizes() {
+    let error = #expect(throws: UserFileError.self) { try UserText([1, 2, 3], atMost: 2) }
+    #expect(error?.description == "the file: found 3 bytes, expected at most 2")
+  }
+}
