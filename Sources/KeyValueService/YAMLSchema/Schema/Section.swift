@@ -2,12 +2,8 @@
 package struct Section<Root>: Sendable {
   /// The keys in the order in which they are read, written and documented.
   package var fields: [Field<Root>]
-  /// Keys that are known and not available yet, with what they are for.
-  package var later: [(name: String, what: String)]
 
-  package init(fields: [Field<Root>], later: [(name: String, what: String)] = []) {
-    (self.fields, self.later) = (fields, later)
-  }
+  package init(fields: [Field<Root>]) { self.fields = fields }
 
   /// Reads a mapping into `root`; keys that are left out leave it as it is.
   ///
@@ -38,10 +34,6 @@ package struct Section<Root>: Sendable {
 
   private func refuseUnknown(_ entry: SpecNode.Entry, in key: String, _ reading: SpecReading) {
     let path = Self.join(key, SpecNode.quote(entry.key))
-    if let known = later.first(where: { $0.name == entry.key }) {
-      reading.refuse(path, at: entry.keyPlace, "found a key that is not available yet: \(known.what)")
-      return
-    }
     let names = fields.map(\.name)
     let near = ProblemPhrases.suggestion(for: entry.key, among: names)
     reading.refuse(
