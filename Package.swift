@@ -77,29 +77,39 @@ let modules: [Target] = [
     settings: specialisable),
   module(
     "Wire", in: .library, uses: ["Raft", "Replica"], testsUse: ["KeyValue", "NetworkModel"], settings: specialisable),
-  module("KeyValue", in: .service, uses: ["Raft", "Storage", "Replica", "Wire"], and: ["ProcessIntrinsics", rocksDB]),
-  module("RESP", in: .service, uses: ["Raft", "KeyValue"], hasTests: false),
-  module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
-  module("Base", in: .testbed, uses: ["Raft", "System"]),
-  module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
-  module("NodeConfig", in: .library, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel"]),
-  module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
-  module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
-  module(
-    "Workload", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
+  module("NodeConfig", in: .library, uses: ["Raft", "Wire"]),
   module(
     "Runtime", in: .library,
-    uses: [
-      "Raft", "RaftTransport", "Storage", "RaftFiles", "Replica", "Wire", "KeyValue", "Base", "NetworkModel",
-      "NodeConfig", "Workload",
-    ], and: ["ProcessIntrinsics", "COpenSSL", deques, heaps, logging, signals] + nio,
-    testsUse: ["Experiment", "Recovery"], settings: specialisable, fixtures: ["Released"]),
+    uses: ["Raft", "RaftTransport", "System", "Storage", "RaftFiles", "Replica", "Wire", "NodeConfig"],
+    and: ["COpenSSL", deques, logging] + nio,
+    testsUse: ["KeyValue", "Recovery", "Base", "NetworkModel", "Workload", "Experiment"], settings: specialisable,
+    fixtures: ["Released"]),
   module(
     "RaftService", in: .library,
-    uses: [
-      "Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "KeyValue", "NodeConfig",
-      "Runtime",
-    ], and: [logging, coreMetrics, lifecycle], testsUse: ["Base", "RaftTesting"], fixtures: ["Released"]),
+    uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],
+    and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValue", "Base", "RaftTesting"],
+    fixtures: ["Released"]),
+  module("UserInput", in: .service),
+  module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
+  module(
+    "KeyValue", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "NodeConfig"],
+    and: ["ProcessIntrinsics", rocksDB]),
+  module("RESP", in: .service, uses: ["Raft", "KeyValue"], hasTests: false),
+  module(
+    "NodeFiles", in: .service, uses: ["Raft", "Wire", "NodeConfig", "YAMLSchema", "KeyValue"], settings: unoptimised),
+  module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "NodeFiles"], settings: unoptimised),
+  module(
+    "KeyValueNode", in: .service,
+    uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
+    and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
+  module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
+  module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"]),
+  module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
+  module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
+  module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
+  module("LinkPlans", in: .testbed, uses: ["Raft", "NodeConfig", "Base", "NetworkModel"], hasTests: false),
+  module(
+    "Workload", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
   module(
     "Traces", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Workload"],
     fixtures: ["Format1", "Format2"]),
@@ -118,12 +128,18 @@ let modules: [Target] = [
   module(
     "Experiment", in: .testbed,
     uses: [
-      "Raft", "Replica", "Wire", "KeyValue", "Base", "NetworkModel", "NodeConfig", "Cloud", "Policies", "Workload",
-    ], and: [yams], settings: unoptimised, fixtures: ["Released"]),
-  module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "Experiment"], settings: unoptimised),
+      "Raft", "Replica", "NodeConfig", "KeyValue", "NodeFiles", "Base", "NetworkModel", "Cloud", "Policies",
+      "LinkPlans", "Workload",
+    ], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
     "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Traces", "Verification", "Experiment"],
     testsUse: ["Workload"]),
+  module(
+    "NodeHarness", in: .testbed,
+    uses: [
+      "Raft", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel",
+      "LinkPlans", "Workload",
+    ], and: ["ProcessIntrinsics", deques, heaps, logging] + nio, hasTests: false),
   module(
     "ExperimentEngine", in: .testbed,
     uses: [
@@ -133,8 +149,8 @@ let modules: [Target] = [
   module(
     "ProcessWorlds", in: .testbed,
     uses: [
-      "Raft", "Replica", "Wire", "KeyValue", "Base", "NetworkModel", "NodeConfig", "Cloud", "Policies", "Workload",
-      "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "ExperimentEngine",
+      "Raft", "Replica", "Wire", "NodeConfig", "Runtime", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies",
+      "Workload", "Traces", "Netns", "Verification", "Simulation", "Experiment", "ExperimentEngine",
     ], and: [heaps]),
 ].flatMap { $0 }
 
@@ -168,8 +184,8 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "Replica", "Wire", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Workload",
-        "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recovery", "Recomputation",
+        "Raft", "Storage", "Replica", "Wire", "Runtime", "KeyValue", "Recovery", "Base", "NetworkModel", "Cloud",
+        "Policies", "Workload", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recomputation",
         "ExperimentEngine", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised

@@ -274,7 +274,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   }
 
   package mutating func reply(
-    _ outcome: consuming ReplicaReply<State>.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
+    _ outcome: ReplicaReply<State>.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
   ) {
     effects.replies.append(
       RoutedReply<State>(

@@ -1,7 +1,7 @@
 import NIOCore
 import Raft
-import RaftSystem
 import RaftNodeConfig
+import RaftSystem
 
 /// Asks a spot machine's metadata service again and again whether the machine is to be interrupted.
 ///

@@ -1,7 +1,7 @@
 import Glibc
 import NIOCore
-import RaftSystem
 import RaftNodeConfig
+import RaftSystem
 
 /// A listen address that the machine does not have, or whose name does not resolve.
 ///

@@ -1,8 +1,8 @@
 import Glibc
 import NIOCore
 import NIOPosix
-import RaftSystem
 import RaftNodeConfig
+import RaftSystem
 
 extension NodeConfiguration {
   /// Where others reach the node, which with a transport of the program's own need not be where it listens.

@@ -1,11 +1,11 @@
 import Glibc
 import NIOCore
 import Raft
-import RaftSystem
 import RaftFiles
 import RaftNodeConfig
 import RaftReplica
 import RaftStorage
+import RaftSystem
 import RaftTransport
 import RaftWire
 

@@ -3,11 +3,11 @@ import Logging
 import NIOCore
 import NIOPosix
 import Raft
-import RaftSystem
 import RaftFiles
 import RaftNodeConfig
 import RaftReplica
 import RaftStorage
+import RaftSystem
 import RaftTransport
 import RaftWire
 import Synchronization

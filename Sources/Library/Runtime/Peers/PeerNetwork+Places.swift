@@ -1,7 +1,7 @@
 import Raft
-import RaftSystem
 import RaftNodeConfig
 import RaftReplica
+import RaftSystem
 import RaftWire
 
 /// Who stands where: what members need to know to assign secretaries, secretaries to find the leader, and observers to find

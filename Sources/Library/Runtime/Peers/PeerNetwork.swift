@@ -1,9 +1,9 @@
 import NIOCore
 import NIOPosix
 import Raft
-import RaftSystem
 import RaftNodeConfig
 import RaftReplica
+import RaftSystem
 import RaftWire
 
 /// The links to other nodes: sending, dialling, handshakes and keepalives.

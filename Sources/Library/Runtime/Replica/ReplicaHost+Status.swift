@@ -1,7 +1,7 @@
 import Raft
-import RaftSystem
 import RaftNodeConfig
 import RaftReplica
+import RaftSystem
 import RaftWire
 
 /// The node's status, for administrators and for the status page.

@@ -1,7 +1,7 @@
 import COpenSSL
 import Glibc
-import RaftSystem
 import RaftNodeConfig
+import RaftSystem
 
 /// What all connections of a process share: its certificate and key, and the authority that it believes.
 ///

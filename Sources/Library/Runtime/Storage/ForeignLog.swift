@@ -1,7 +1,7 @@
-import RaftSystem
 import RaftFiles
 import RaftNodeConfig
 import RaftStorage
+import RaftSystem
 
 /// The log of a member on files that the program brought.
 struct ForeignLog {

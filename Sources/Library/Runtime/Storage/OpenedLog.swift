@@ -1,8 +1,8 @@
 import Glibc
 import Raft
-import RaftSystem
 import RaftNodeConfig
 import RaftStorage
+import RaftSystem
 
 /// The log of a member, on files that its configuration asks for.
 enum OpenedLog {

@@ -2,8 +2,8 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
-import RaftSystem
 import RaftNodeConfig
+import RaftSystem
 import RaftTransport
 import Synchronization
 

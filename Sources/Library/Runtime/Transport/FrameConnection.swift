@@ -1,8 +1,8 @@
 import NIOCore
 import Raft
-import RaftSystem
 import RaftNodeConfig
 import RaftReplica
+import RaftSystem
 import RaftWire
 
 /// One connection of the node port: with another node, a client or an administrator.

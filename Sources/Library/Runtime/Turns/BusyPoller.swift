@@ -2,9 +2,9 @@ import Glibc
 import NIOCore
 import NIOPosix
 import Raft
-import RaftSystem
 import RaftNodeConfig
 import RaftReplica
+import RaftSystem
 
 /// Keeps a node's loop from sleeping while a ``PollingWindow`` is open.
 ///

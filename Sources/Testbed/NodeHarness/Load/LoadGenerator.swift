@@ -4,6 +4,7 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftKeyValueNode
+import RaftLinkPlans
 import RaftNetworkModel
 import RaftNodeConfig
 import RaftRuntime
