@@ -14,13 +14,13 @@ package enum ReplicaProcess<State: ReplicatedState>: @unchecked Sendable {
   case observer(UnsafeMutablePointer<ReplicaObserver<State>>)
 
   /// The process of a member.
-  package static func member(_ server: consuming ReplicaServer<State>) -> ReplicaProcess<State> { .member(box(server)) }
+  package static func member(_ server: ReplicaServer<State>) -> ReplicaProcess<State> { .member(box(server)) }
   /// The process of a secretary.
-  package static func secretary(_ server: consuming ReplicaSecretary<State>) -> ReplicaProcess<State> { .secretary(box(server)) }
+  package static func secretary(_ server: ReplicaSecretary<State>) -> ReplicaProcess<State> { .secretary(box(server)) }
   /// The process of an observer.
-  package static func observer(_ server: consuming ReplicaObserver<State>) -> ReplicaProcess<State> { .observer(box(server)) }
+  package static func observer(_ server: ReplicaObserver<State>) -> ReplicaProcess<State> { .observer(box(server)) }
 
-  private static func box<Value>(_ value: consuming Value) -> UnsafeMutablePointer<Value> {
+  private static func box<Value>(_ value: Value) -> UnsafeMutablePointer<Value> {
     let pointer = UnsafeMutablePointer<Value>.allocate(capacity: 1)
     pointer.initialize(to: value)
     return pointer

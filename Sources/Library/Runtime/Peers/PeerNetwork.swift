@@ -157,7 +157,7 @@ package final class PeerNetwork: @unchecked Sendable {
       let address = link.nextAddress(), address.port > 0 || transport != nil
     else { return }
     link.isDialling = true
-    let connection = FrameConnection(host: self, to: link)
+    let connection = FrameConnection(host: host, to: link)
     let bootstrap = ClientBootstrap(group: host.loop)
       .connectTimeout(.seconds(2))
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)

@@ -18,7 +18,7 @@ final class ForeignTransport: Sendable {
   private static let pause = Duration.milliseconds(100)
 
   /// How many descriptors a connection may take: the stream's own, and a pair of sockets.
-  fileprivate static let descriptorsOfStream = 4
+  static let descriptorsOfStream = 4
 
   private let base: any NodeTransport
   private unowned let host: NodeHost
