@@ -1,7 +1,7 @@
 import Foundation
 public import Raft
 
-/// A state machine whose commands, questions and answers are values rather than bytes, and whose snapshot is itself.
+/// A state machine with `Codable` commands, queries and results, which is its own snapshot.
 ///
 /// ```swift
 /// struct Counter: CodableStateMachine {
@@ -15,33 +15,33 @@ public import Raft
 /// }
 /// ```
 ///
-/// Everything travels as JSON with sorted keys. A `Set` within the state is written in an order that differs between
-/// processes, so that equal states do not look equal: keep a sorted array, or a `Dictionary` with strings or integers as keys. A
-/// state of many megabytes is better a `StateMachine` of its own, which gives its snapshot in parts.
+/// Values are encoded as JSON with sorted keys. The order of a `Set` differs between processes, so equal states would
+/// have different encodings: use a sorted array, or a `Dictionary` with string or integer keys. For a state of many
+/// megabytes, implement `StateMachine` directly and return the snapshot in parts.
 public protocol CodableStateMachine: StateMachine, Codable {
-  /// What changes the state.
+  /// A command that changes the state.
   associatedtype Command: Codable & Sendable
-  /// What whoever submitted a command is to know.
+  /// The result of a command.
   associatedtype Reply: Codable & Sendable
-  /// What can be asked without a change.
+  /// A read-only query.
   associatedtype Query: Codable & Sendable
-  /// What a question is answered with.
+  /// The result of a query.
   associatedtype Answer: Codable & Sendable
 
-  /// Applies a command that the group committed; see `StateMachine.apply(_:)`.
+  /// Applies a committed command; see `StateMachine.apply(_:)`.
   mutating func apply(_ command: Command) -> Reply
-  /// Answers a question without changing anything.
+  /// Answers a read-only query.
   func answer(_ query: Query) -> Answer
 }
 
 extension CodableStateMachine {
-  /// Applies an encoded command. Bytes that are none change nothing, and are answered with no bytes.
+  /// Applies an encoded command. An invalid one changes nothing and returns an empty result.
   public mutating func apply(_ command: [UInt8]) -> [UInt8] {
     guard let command = try? JSONCoding.decode(Command.self, from: command) else { return [] }
     return JSONCoding.encode(apply(command))
   }
 
-  /// Answers an encoded question. Bytes that are none are answered with no bytes.
+  /// Answers an encoded query. An invalid one returns an empty result.
   public func answer(_ query: [UInt8]) -> [UInt8] {
     guard let query = try? JSONCoding.decode(Query.self, from: query) else { return [] }
     return JSONCoding.encode(answer(query))
@@ -50,16 +50,16 @@ extension CodableStateMachine {
   /// The state in one part.
   public func snapshot() -> [[UInt8]] { [JSONCoding.encode(self)] }
 
-  /// Takes the state of a snapshot over.
+  /// Replaces the state with that of a snapshot.
   public mutating func restore(_ part: [UInt8]) throws { self = try JSONCoding.decode(Self.self, from: part) }
 
-  /// A command as the group's log has it.
+  /// Encodes a command for the log.
   public static func encode(_ command: Command) -> [UInt8] { JSONCoding.encode(command) }
-  /// What became of a command; nil for bytes that say that it was not understood.
+  /// Decodes a command's result; nil if the command was invalid.
   public static func decodeReply(_ bytes: [UInt8]) -> Reply? { try? JSONCoding.decode(Reply.self, from: bytes) }
-  /// A question in bytes.
+  /// Encodes a query.
   public static func encodeQuery(_ query: Query) -> [UInt8] { JSONCoding.encode(query) }
-  /// The answer to a question; nil for bytes that say that it was not understood.
+  /// Decodes a query's result; nil if the query was invalid.
   public static func decodeAnswer(_ bytes: [UInt8]) -> Answer? { try? JSONCoding.decode(Answer.self, from: bytes) }
 }
 

@@ -1,6 +1,6 @@
 import RaftStorage
 
-/// The files of a directory of a real disk.
+/// The files of a directory on disk.
 public struct DirectoryFiles: LogFiles {
   /// An open file.
   public struct File: Sendable {
@@ -9,46 +9,46 @@ public struct DirectoryFiles: LogFiles {
 
   private let disk: DiskFiles
 
-  /// Opens a directory, which is made when it is not there; the one above it must be.
+  /// Opens a directory, creating it if necessary. Its parent must exist.
   public init(_ path: String) throws { disk = try LogFilesError.saying { try DiskFiles(directory: path) } }
 
-  /// What messages call the directory.
+  /// The directory's name in error messages.
   public var path: String { disk.path }
   /// The names of the files.
   public func list() throws -> [String] { try LogFilesError.saying { try disk.list() } }
-  /// Makes a file and opens it.
+  /// Creates and opens a file.
   public func create(_ name: String) throws -> File { File(file: try LogFilesError.saying { try disk.create(name) }) }
   /// Opens a file for reading and writing.
   public func open(_ name: String) throws -> File {
     File(file: try LogFilesError.saying { try disk.open(name, .write) })
   }
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   public func size(of file: File) throws -> Int { try LogFilesError.saying { try disk.size(of: file.file) } }
-  /// Reads at most as many bytes as fit, from a place on, and returns how many.
+  /// Reads into the buffer from an offset, and returns the number of bytes read.
   public func read(_ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer) throws -> Int {
     try LogFilesError.saying { try disk.read(file.file, at: offset, into: bytes) }
   }
-  /// Writes some of the bytes to a place, and returns how many.
+  /// Writes a prefix of the bytes at an offset, and returns the number of bytes written.
   public func write(_ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int) throws -> Int {
     try LogFilesError.saying { try disk.write(bytes, to: file.file, at: offset) }
   }
-  /// Makes a file at least this many bytes long, and sets room aside for all of them.
+  /// Extends a file to at least this size and preallocates its space.
   public func allocate(_ bytes: Int, for file: File) throws {
     try LogFilesError.saying { try disk.allocate(bytes, for: file.file) }
   }
-  /// Makes durable what was written to a file.
+  /// Makes a file's content durable (fsync).
   public func synchronize(_ file: File) throws { try LogFilesError.saying { try disk.synchronize(file.file) } }
-  /// Gives a file another name, whoever had that.
+  /// Atomically renames a file, replacing any file with the new name.
   public func rename(_ name: String, to newName: String) throws {
     try LogFilesError.saying { try disk.rename(name, to: newName) }
   }
   /// Removes a file.
   public func remove(_ name: String) throws { try LogFilesError.saying { try disk.remove(name) } }
-  /// Makes the names durable.
+  /// Makes the directory entries durable (fsync of the directory).
   public func synchronizeDirectory() throws { try LogFilesError.saying { try disk.synchronizeDirectory() } }
-  /// Opens a file, made when it is not there, and keeps other processes from using the directory as long as it is open.
+  /// Opens or creates a lock file, which excludes other processes from the directory while it is open.
   public func lock(_ name: String) throws -> File { File(file: try LogFilesError.saying { try disk.lock(name) }) }
-  /// How many more bytes the disk can take.
+  /// The free space in bytes.
   public func availableBytes() throws -> Int { try LogFilesError.saying { try disk.availableBytes() } }
 }
 

@@ -1,61 +1,61 @@
-/// The files of one directory, in which a replica keeps its log and its snapshots.
+/// The directory in which a replica keeps its log and snapshots.
 ///
-/// ``DirectoryFiles`` are those of a real disk. A type of your own can encrypt what they hold, or keep it elsewhere; a `FilesTrial` of
-/// `RaftTesting` loses power in each of its operations. What a log rests on:
+/// ``DirectoryFiles`` uses a disk. Your own type can encrypt the data or store it elsewhere; test it with `FilesTrial`
+/// from `RaftTesting`, which injects a power loss into each operation. The log relies on this contract:
 ///
-/// * Nothing is durable before ``synchronize(_:)`` of the file, and no name before ``synchronizeDirectory()``.
-/// * A file can be written at any place, again and again, and is read as it was written last. What was never written reads as zeros.
-/// * A loss of power may leave any part of what was written since the last synchronisation, down to the single sector of 512 bytes,
-///   and no other part of the file changes.
-/// * ``rename(_:to:)`` is all or nothing.
+/// - Content is durable only after ``synchronize(_:)``, and names only after ``synchronizeDirectory()``.
+/// - Any offset can be overwritten, and reads return the last write. Unwritten ranges read as zeros.
+/// - A power loss may keep any subset of the 512-byte sectors written since the last fsync. The rest of the file does
+///   not change.
+/// - ``rename(_:to:)`` is atomic.
 ///
-/// One thread at a time uses the files. An error ends the replica, since what the files hold is unknown then; only ``LogFilesError/full``
-/// in ``create(_:)``, ``write(_:to:at:)`` and ``allocate(_:for:)`` may be passing.
+/// Only one thread at a time uses the files. An error stops the replica, because their content is then unknown. Only
+/// ``LogFilesError/full`` from ``create(_:)``, ``write(_:to:at:)`` or ``allocate(_:for:)`` may be transient.
 public protocol LogFiles: Sendable {
-  /// A file that is open until the last reference to it is gone.
+  /// An open file, closed when its last reference is released.
   associatedtype File: Sendable
 
-  /// What messages call the directory.
+  /// The directory's name in error messages.
   var path: String { get }
   /// The names of the files.
   func list() throws -> [String]
-  /// Makes a file and opens it; throws ``LogFilesError/exists`` when it is there.
+  /// Creates and opens a file; throws ``LogFilesError/exists`` if it exists.
   func create(_ name: String) throws -> File
-  /// Opens a file for reading and writing; throws ``LogFilesError/missing`` when there is none.
+  /// Opens a file for reading and writing; throws ``LogFilesError/missing`` if it does not exist.
   func open(_ name: String) throws -> File
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   func size(of file: File) throws -> Int
-  /// Reads at most as many bytes as fit, from a place on, and returns how many; none at the end of the file.
+  /// Reads into the buffer from an offset, and returns the number of bytes read: zero at the end of the file.
   func read(_ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer) throws -> Int
-  /// Writes some of the bytes, at least one, to a place, and returns how many.
+  /// Writes a non-empty prefix of the bytes at an offset, and returns the number of bytes written.
   func write(_ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int) throws -> Int
-  /// Makes a file at least this many bytes long, and sets room aside for all of them.
+  /// Extends a file to at least this size and preallocates its space.
   func allocate(_ bytes: Int, for file: File) throws
-  /// Makes durable what was written to a file.
+  /// Makes a file's content durable (fsync).
   func synchronize(_ file: File) throws
-  /// Gives a file another name, whoever had that.
+  /// Atomically renames a file, replacing any file with the new name.
   func rename(_ name: String, to newName: String) throws
   /// Removes a file.
   func remove(_ name: String) throws
-  /// Makes the names durable.
+  /// Makes the directory entries durable (fsync of the directory).
   func synchronizeDirectory() throws
-  /// Opens a file, made when it is not there, and keeps others from using the directory as long as it is open; throws
-  /// ``LogFilesError/locked`` when another one does.
+  /// Opens or creates a lock file, which excludes other processes from the directory while it is open. Throws
+  /// ``LogFilesError/locked`` if the lock is already held.
   func lock(_ name: String) throws -> File
-  /// How many more bytes the files can take.
+  /// The free space in bytes.
   func availableBytes() throws -> Int
 }
 
-/// Why an operation of ``LogFiles`` failed. Any other error counts like ``other(_:)``.
+/// Why an operation of ``LogFiles`` failed. Errors of other types are treated like ``other(_:)``.
 public enum LogFilesError: Error, Hashable, Sendable {
   /// There is no such file.
   case missing
-  /// There is such a file already.
+  /// The file already exists.
   case exists
-  /// There is no room.
+  /// There is no free space.
   case full
-  /// Somebody else uses the directory.
+  /// Another process holds the directory's lock.
   case locked
-  /// Anything else, in words.
+  /// Any other error, with its description.
   case other(String)
 }

@@ -1,48 +1,49 @@
-/// How the nodes of a group reach each other where that is not TCP: a service mesh, Unix sockets, QUIC, a tunnel.
+/// A transport between the nodes of a group other than TCP, such as a service mesh, Unix sockets, QUIC or a tunnel.
 ///
-/// It opens and accepts ``NodeStream``s, and a replica does the rest: it greets, connects again when a stream ends, and bounds what
-/// waits. A `TransportTrial` of `RaftTesting` tells whether a transport keeps what is promised here.
+/// It opens and accepts ``NodeStream``s. The replica handles the handshake, reconnection and backpressure. Test a
+/// transport against this contract with `TransportTrial` from `RaftTesting`.
 ///
-/// **Who is at the other end is for the transport to know.** A replica asks whoever gets through for the group's name and the node's
-/// number, and believes the answers, unless it has certificates.
+/// **The transport must authenticate its peers.** Unless a replica has certificates, it trusts the group name and node
+/// ID that a peer sends in the handshake.
 public protocol NodeTransport: Sendable {
-  /// What accepts streams.
+  /// The type that accepts streams.
   associatedtype Listener: NodeListener
 
-  /// Opens a stream to whoever listens at an address, which is any text that the transport understands.
+  /// Opens a stream to an address, whose format the transport defines.
   ///
-  /// It throws when nobody is there, at the latest after ten seconds, and soon when its task is cancelled. A replica tries again after a
-  /// pause, and opens one stream to a node at a time.
+  /// It must throw within ten seconds if the peer is unreachable, and promptly if its task is cancelled. The replica
+  /// retries after a delay, and opens one stream to a node at a time.
   func connect(to address: String) async throws -> Listener.Stream
 
-  /// Listens at an address, where an earlier process of the node may have listened before. An error ends the start of the replica.
+  /// Listens at an address, which an earlier process of the node may have used. If it throws, the replica fails to
+  /// start.
   func listen(at address: String) async throws -> Listener
 }
 
 /// Accepts the streams that other nodes open.
 public protocol NodeListener: Sendable {
-  /// What other nodes open.
+  /// The type of the accepted streams.
   associatedtype Stream: NodeStream
 
-  /// Waits for the next stream. After an error it is asked again, with a pause.
+  /// Waits for the next stream. After an error, the replica retries with a delay.
   func accept() async throws -> Stream
 
-  /// Stops listening. It is called once, and ends a call of ``accept()`` that is under way, with an error.
+  /// Stops listening, and makes a pending ``accept()`` throw. Called once.
   func close() async
 }
 
-/// Carries bytes between two nodes, both ways at the same time: each byte arrives once, and in order, or the stream ends.
+/// A full-duplex byte stream between two nodes: each byte arrives once and in order, or the stream ends.
 ///
-/// One task reads while another one writes. Any error ends the stream.
+/// One task reads while another writes. Any error ends the stream.
 public protocol NodeStream: Sendable {
-  /// Waits for bytes from the other end and returns them, at least one; none once the other end has closed the stream, or is gone.
+  /// Waits for at least one byte. Returns an empty array once the peer has closed the stream or is gone.
   func read() async throws -> [UInt8]
 
-  /// Sends bytes, at most 64 KiB, and returns when there is room for more: whoever writes faster than the other end reads has to wait.
+  /// Sends at most 64 KiB. It must apply backpressure: suspend until there is buffer space for more.
   func write(_ bytes: [UInt8]) async throws
 
-  /// Closes the stream. What was written before still arrives, if the other end takes it.
+  /// Closes the stream and ends pending calls. The peer can still read what was already written.
   ///
-  /// It is called once, be it that the other end has closed the stream, too. It ends calls that are under way.
+  /// Called once, even if the peer has closed the stream first.
   func close() async
 }

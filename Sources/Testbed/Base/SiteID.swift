@@ -2,7 +2,7 @@
 package struct SiteID: Hashable, Comparable, Sendable {
   /// The number, which is an index into tables of sites.
   package var rawValue: UInt16
-  /// Makes a site from its number.
+  /// Creates a site from a raw value.
   package init(_ rawValue: UInt16) { self.rawValue = rawValue }
   /// The number as an array index.
   package var slot: Int { Int(rawValue) }

@@ -27,7 +27,7 @@ package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible
   /// What should stand there, or what to do.
   package let expected: String
 
-  /// Makes an error; `found` is cut to a readable length, and line breaks in it become blanks.
+  /// Creates an error; `found` is cut to a readable length, and line breaks in it become blanks.
   package init(_ place: Place = .file, found: String, expected: String) {
     self.place = place
     self.found = Self.excerpt(found)

@@ -33,7 +33,7 @@ public struct Action: Codable, Hashable, Sendable {
     Action("hire", role: role, group: group, offer, reason)
   }
 
-  /// Ends a secretary or an observer.
+  /// Retires a secretary or an observer, and terminates its instance.
   public static func dismiss(_ node: Int, reason: String) -> Action { Action("dismiss", node: node, nil, reason) }
 
   /// Adds a learner on a new instance, and promotes it once it has caught up.
@@ -41,7 +41,7 @@ public struct Action: Codable, Hashable, Sendable {
     Action("add-voter", group: group, offer, reason)
   }
 
-  /// Removes a voter, and ends its instance.
+  /// Removes a voter, and terminates its instance.
   public static func removeVoter(_ node: Int, reason: String) -> Action {
     Action("remove-voter", node: node, nil, reason)
   }
@@ -56,7 +56,7 @@ public struct Action: Codable, Hashable, Sendable {
     Action("add-learner", group: group, offer, reason)
   }
 
-  /// Removes a learner, and ends its instance.
+  /// Removes a learner, and terminates its instance.
   public static func removeLearner(_ node: Int, reason: String) -> Action {
     Action("remove-learner", node: node, nil, reason)
   }
@@ -85,7 +85,7 @@ public struct Action: Codable, Hashable, Sendable {
   }
 }
 
-/// What became of an earlier action.
+/// The outcome of an earlier action.
 public struct Outcome: Decodable, Sendable {
   /// What was requested.
   public var action: Action

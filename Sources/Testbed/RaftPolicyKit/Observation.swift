@@ -1,4 +1,4 @@
-/// All that a policy is told for one decision. The properties are the keys of the policy protocol, in camel case.
+/// A policy's input for one decision. The properties are the keys of the policy protocol, in camel case.
 ///
 /// Between epochs, loads and busy ratios are those of the last complete epoch.
 public struct Observation: Decodable, Sendable {
@@ -45,7 +45,7 @@ public struct Observation: Decodable, Sendable {
   /// Whether a site's voters and learners share its reads with its observers.
   public var membersServeReads: Bool
 
-  /// The nodes of a role at a site that neither their provider nor the policy is about to end, starting ones included.
+  /// The nodes of a role at a site, including starting ones, that are not about to be revoked or dismissed.
   public func staying(_ role: Role, at site: String) -> [Node] {
     nodes.filter { $0.role == role && $0.site == site && $0.isStaying }
   }
@@ -62,7 +62,7 @@ public struct Trigger: RawRepresentable, Decodable, Hashable, Sendable {
   /// Its name in the protocol.
   public let rawValue: String
 
-  /// Makes a trigger from its name in the protocol.
+  /// Creates a trigger from its name in the protocol.
   public init(rawValue: String) { self.rawValue = rawValue }
 
   /// An epoch ended.
@@ -128,7 +128,7 @@ public struct Site: Decodable, Sendable {
 
 /// One node on one instance.
 public struct Node: Decodable, Sendable {
-  /// What actions name it by. It changes when the instance has booted, and may be reused.
+  /// The node ID used in actions. It changes when the instance has booted, and may be reused.
   public var id: Int
   /// Stable, and never reused.
   public var instanceId: Int
@@ -140,7 +140,7 @@ public struct Node: Decodable, Sendable {
   public var state: String
   /// Whether it has the state and its role.
   public var serving: Bool
-  /// Whether it was dismissed or removed, and only hands its work over.
+  /// Whether it was dismissed or removed, and is draining.
   public var dismissed: Bool
   /// Whether it leads its group.
   public var leader: Bool
@@ -181,7 +181,7 @@ public struct Node: Decodable, Sendable {
   /// For how long it has been silent; 0 while it replies.
   public var lastContactSeconds: Double?
 
-  /// Whether neither its provider nor the policy is about to end it.
+  /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
   /// The higher of its two busy ratios.
   public var utilisation: Double { max(cpuBusyRatio, egressBusyRatio) }
@@ -189,7 +189,7 @@ public struct Node: Decodable, Sendable {
 
 /// One Raft group.
 public struct Group: Decodable, Sendable {
-  /// What actions name it by.
+  /// The group ID used in actions.
   public var id: Int
   /// Including those that lost their instances.
   public var voters: [Int]

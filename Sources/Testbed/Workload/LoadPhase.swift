@@ -20,7 +20,7 @@ package struct LoadPhase: Hashable, Sendable {
   /// How fresh reads must be.
   package var consistency: ReadConsistency
 
-  /// Makes a phase.
+  /// Creates a phase.
   package init(
     start: TimeSpan, mix: OperationMix, arrival: Arrival, keys: KeyDistribution, keyCount: Int, value: ValueSize,
     consistency: ReadConsistency

@@ -1,5 +1,5 @@
 extension RaftNode {
-  /// Checks the node in place: what is wrong with it, in words, or nil.
+  /// Checks the node without copying it. Returns a description of a violated invariant, or nil.
   public mutating func check(with invariants: inout Invariants) -> String? { invariants.check(self) }
 }
 
@@ -23,7 +23,7 @@ public struct Invariants: Sendable {
     var wakes: Int
   }
 
-  /// Starts with a node that was never checked.
+  /// Creates a checker for a node that has not been checked yet.
   public init() {}
 
   /// Returns a description of a violated invariant, or nil.

@@ -20,12 +20,12 @@ public struct ConfigurationChange: Hashable, Sendable {
     case jointUntilTold
   }
 
-  /// The members' changes, in order; no steps at all means: leave the joint configuration.
+  /// The steps, in order. An empty list leaves the joint configuration.
   public var steps: [Step]
   /// How the change passes from the old configuration to the new one.
   public var transition: Transition
 
-  /// Makes a change.
+  /// Creates a change.
   public init(_ steps: [Step], transition: Transition = .automatic) {
     self.steps = steps
     self.transition = transition

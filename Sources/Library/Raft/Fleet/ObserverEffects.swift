@@ -1,4 +1,4 @@
-/// What an observer wants its host to do. Buffers keep their capacity between turns.
+/// The actions that an observer requests from its host. Buffers keep their capacity between turns.
 public struct ObserverEffects: Sendable {
   /// Messages to send, in order.
   public var messages: ContiguousArray<Envelope> = []
@@ -34,10 +34,10 @@ public struct ObserverCounters: Sendable, Hashable {
   /// Snapshots installed.
   public var snapshots = 0
 
-  /// Nothing done yet.
+  /// All counters start at zero.
   public init() {}
 
-  /// Both counts together.
+  /// The sum of two sets of counters.
   public static func + (left: ObserverCounters, right: ObserverCounters) -> ObserverCounters {
     var sum = left
     sum.sourceChanges += right.sourceChanges

@@ -57,8 +57,8 @@ extension ObserverNode {
     if !snapshot.isComplete { request() }
   }
 
-  /// Whether the node waits for its host to restore the snapshot. When the stream began anew meanwhile it does not: then
-  /// the state must stay as it is, since what is taken in from now on continues that.
+  /// Whether the node is waiting for its host to restore the snapshot. False if the stream has restarted meanwhile: the
+  /// host must then keep its state, because the new stream continues from it.
   public func isAwaiting(_ snapshot: SnapshotDescription) -> Bool { arriving?.description == snapshot }
 
   /// The last entry of the snapshot that is arriving; nil when none is.
@@ -67,7 +67,7 @@ extension ObserverNode {
     mutating get { arriving?.description.last.index }
   }
 
-  /// Reports that the host's state is that of the snapshot.
+  /// Reports that the host has restored the snapshot.
   public mutating func snapshotInstalled(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
     guard arriving?.description == snapshot else { return }
@@ -79,7 +79,7 @@ extension ObserverNode {
     request()
   }
 
-  /// Reports that the snapshot could not be restored: it is asked of another source, if there is one.
+  /// Reports that the snapshot could not be restored. The observer requests it from another source, if any.
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
     guard arriving?.description == snapshot else { return }

@@ -1,27 +1,27 @@
-/// An observer's side of the protocol: takes committed entries from whichever node near it has them, and asks the leader
-/// for read indices, without I/O (elastic Raft, 4.3).
+/// An observer: a sans-I/O state machine that receives committed entries from a nearby node and requests read indices
+/// from the leader (elastic Raft, 4.3).
 ///
-/// It holds nothing durable, no vote and no claim on anybody. Only committed entries reach it, so that nothing it holds
-/// is ever cut off and any source continues any other.
+/// It has no durable state and no vote, and no node depends on it. It receives only committed entries, so it never
+/// truncates and can resume from any source.
 public struct ObserverNode: Sendable {
   /// This node; never a member of a configuration.
   public let id: NodeID
-  /// How it behaves.
+  /// The observer's settings.
   public let settings: ObserverSettings
-  /// What the host is to do.
+  /// The pending actions for the host.
   public var effects = ObserverEffects()
-  /// The newest term it has heard of.
+  /// The highest term seen.
   public internal(set) var term: Term = .zero
-  /// Who leads that term, when known.
+  /// The leader of that term, if known.
   public internal(set) var leader: NodeID?
   /// The last entry handed to the host.
   public internal(set) var last: LogPosition = .zero
-  /// What it did so far.
+  /// Statistics since the start.
   public internal(set) var counters = ObserverCounters()
-  /// Whether its sources contradicted each other about what is committed: it takes in nothing more.
+  /// Whether its sources disagreed about committed entries. If so, it accepts no more entries.
   public internal(set) var isContradicted = false
 
-  /// The source at work.
+  /// The current source of the feed.
   public internal(set) var source: NodeID?
   var sources: ContiguousArray<Source> = []
   var stream: FeedStream
@@ -78,7 +78,7 @@ public struct ObserverNode: Sendable {
     var early = EarlyChunks<FeedSnapshot>()
   }
 
-  /// Starts an observer with nothing, in an incarnation of its own, that takes its feed from the first source that answers.
+  /// Starts an empty observer that subscribes to the first source that responds. Use a new incarnation each time.
   public init(id: NodeID, incarnation: Incarnation, settings: ObserverSettings, sources: [NodeID], now: Instant) {
     self.id = id
     self.settings = settings
@@ -93,7 +93,7 @@ public struct ObserverNode: Sendable {
   /// When ``advance(to:)`` is to be called next.
   public var nextDeadline: Instant { requestDeadline }
 
-  /// Replaces the nodes to take a feed from, nearest first; what is known of those that stay is kept.
+  /// Replaces the feed sources, nearest first. Sources that remain keep their state.
   public mutating func setSources(_ nodes: [NodeID]) {
     let known = sources
     sources = ContiguousArray(nodes.map { node in known.first { $0.node == node } ?? Source(node: node) })
@@ -103,7 +103,7 @@ public struct ObserverNode: Sendable {
     }
   }
 
-  /// Takes a message; one that makes no sense or is not for an observer is dropped.
+  /// Processes a message. Malformed messages, and those not meant for an observer, are dropped.
   public mutating func receive(_ envelope: Envelope, at now: Instant) {
     guard envelope.to == id, envelope.from != id, envelope.message.isPlausible, !isContradicted else { return }
     observe(now)
@@ -134,9 +134,9 @@ public struct ObserverNode: Sendable {
     }
   }
 
-  /// Asks the leader for an index that makes reads linearizable; the answer appears in `effects.reads`.
+  /// Requests a read index for linearizable reads. The result appears in `effects.reads`.
   ///
-  /// The question or its answer may get lost: a host asks again, with a new name, when no answer came.
+  /// The request or the response can be lost, so the host should retry with a new ID after a timeout.
   public mutating func requestReadIndex(_ id: ReadID, at now: Instant) {
     observe(now)
     switch settings.readIndex {
@@ -153,7 +153,7 @@ public struct ObserverNode: Sendable {
     send(.readIndexRequest(ReadIndexRequest(term: term, id: id)), to: leader)
   }
 
-  /// Reports that reads waited too long: the leader or the source at work is not what it seems.
+  /// Reports that reads timed out, which suggests a stale leader or feed source.
   public mutating func noteLagging(at now: Instant) {
     observe(now)
     leader = nil

@@ -57,7 +57,7 @@ public struct SecretaryNode: Sendable {
     var bytes: Int
   }
 
-  /// Starts a secretary that knows whom it may ask for the leader.
+  /// Starts a secretary with the members that it may ask for the leader.
   public init(id: NodeID, incarnation: Incarnation, settings: SecretarySettings, contacts: [NodeID], now: Instant) {
     self.id = id
     self.incarnation = incarnation
@@ -74,7 +74,7 @@ public struct SecretaryNode: Sendable {
     paths.setMembers(contacts)
   }
 
-  /// The last entry that it holds for observers, and the last one of them that is committed.
+  /// The last entry, and the last committed entry, that it holds for observers.
   public var held: (end: LogIndex, committed: LogIndex) { (tail.end, tail.lastCommitted) }
 
   /// When ``advance(to:)`` is to be called next.
@@ -201,23 +201,23 @@ public struct SecretaryNode: Sendable {
 
 /// What a secretary did since it started.
 public struct SecretaryCounters: Sendable, Hashable {
-  /// Batches taken from leaders.
+  /// Batches accepted from leaders.
   public var batches = 0
   /// Per-follower slices of batches that were sent.
   public var cuts = 0
-  /// Batches dropped: of an older term, incarnation or assignment, too old, or too many.
+  /// Batches dropped because of a stale term, incarnation or assignment, their age, or a full queue.
   public var dropped = 0
   /// Targets whose next entry was not in the batch.
   public var gaps = 0
-  /// Responses carried to leaders.
+  /// Responses relayed to leaders.
   public var carried = 0
-  /// Members that could not be reached any more.
+  /// Members that became unreachable.
   public var pathsLost = 0
 
-  /// Nothing done yet.
+  /// All counters start at zero.
   public init() {}
 
-  /// Both counts together.
+  /// The sum of two sets of counters.
   public static func + (left: SecretaryCounters, right: SecretaryCounters) -> SecretaryCounters {
     var sum = left
     sum.batches += right.batches

@@ -1,17 +1,17 @@
-/// The name of a cluster: 128 bits that no two clusters share.
+/// A unique 128-bit cluster ID.
 public struct ClusterID: Hashable, Sendable, CustomStringConvertible {
   /// The upper 64 bits.
   public var high: UInt64
   /// The lower 64 bits.
   public var low: UInt64
 
-  /// Makes a name from its halves.
+  /// Creates an ID from its halves.
   public init(high: UInt64, low: UInt64) {
     self.high = high
     self.low = low
   }
 
-  /// Reads 32 hexadecimal digits, as ``description`` gives them; nil for anything else.
+  /// Parses the 32 hexadecimal digits of ``description``; nil for any other text.
   public init?(_ text: String) {
     // A sign would pass for a digit.
     guard text.utf8.count == 32, !text.utf8.contains(where: { $0 == UInt8(ascii: "+") || $0 == UInt8(ascii: "-") }),

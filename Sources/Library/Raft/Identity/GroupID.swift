@@ -1,12 +1,12 @@
 /// A Raft group; Multi-Raft has several, each with a shard of the key space.
 public struct GroupID: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The group's number, from 0.
+  /// The group ID, from 0.
   public var rawValue: UInt16
 
-  /// Makes a group from its number.
+  /// Creates a group from a raw value.
   public init(_ rawValue: UInt16) { self.rawValue = rawValue }
 
-  /// The group that there always is.
+  /// The first group, which always exists.
   public static let first = GroupID(0)
 
   /// Orders by number.

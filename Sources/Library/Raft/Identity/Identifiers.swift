@@ -1,10 +1,10 @@
-/// An election term: a logical clock that numbers reigns of leaders (Raft thesis, 3.3).
+/// An election term: Raft's logical clock (Raft thesis, 3.3).
 @frozen
 public struct Term: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The term as a plain number.
+  /// The raw value.
   public var rawValue: UInt64
 
-  /// Makes a term from a plain number.
+  /// Creates a term from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -27,10 +27,10 @@ public struct Term: Hashable, Comparable, Sendable, CustomStringConvertible {
 /// A position in the replicated log, counted from 1; 0 is the position before the first entry.
 @frozen
 public struct LogIndex: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The index as a plain number.
+  /// The raw value.
   public var rawValue: UInt64
 
-  /// Makes an index from a plain number.
+  /// Creates an index from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -72,7 +72,7 @@ public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertib
   /// The term of the leader that created the entry.
   public var term: Term
 
-  /// Makes a position.
+  /// Creates a position.
   @inlinable
   public init(index: LogIndex, term: Term) {
     self.index = index
@@ -99,13 +99,13 @@ public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertib
 /// that lost its disk and with it its votes.
 @frozen
 public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The largest identifier that may be used, so that tables by slot stay bounded.
+  /// The largest valid ID, which bounds the size of per-peer tables.
   public static let largest = NodeID(65_535)
 
-  /// The identifier as a plain number.
+  /// The raw value.
   public var rawValue: UInt32
 
-  /// Makes an identifier from a plain number.
+  /// Creates an identifier from a raw value.
   @inlinable
   public init(_ rawValue: UInt32) { self.rawValue = rawValue }
 
@@ -127,10 +127,10 @@ public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
 /// leadership for the reads that were waiting when it started.
 @frozen
 public struct Round: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The round as a plain number.
+  /// The raw value.
   public var rawValue: UInt64
 
-  /// Makes a round from a plain number.
+  /// Creates a round from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 

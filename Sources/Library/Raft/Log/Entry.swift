@@ -7,7 +7,7 @@ public struct Entry: Hashable, Sendable {
 
   /// What an entry carries.
   public enum Payload: Hashable, Sendable {
-    /// Nothing: the first entry of every term, which lets a leader commit what it inherited (thesis, 3.6.2).
+    /// The no-op that starts every term, so that the leader can commit entries of earlier terms (thesis, 3.6.2).
     case empty
     /// A command for the state machine; opaque to the core, and shared, never copied, between log and messages.
     case command([UInt8])
@@ -15,7 +15,7 @@ public struct Entry: Hashable, Sendable {
     indirect case configuration(ConfigurationChange)
   }
 
-  /// Makes an entry.
+  /// Creates an entry.
   @inlinable
   public init(term: Term, payload: Payload) {
     self.term = term
@@ -31,7 +31,7 @@ public struct Entry: Hashable, Sendable {
     if case .command = payload { true } else { false }
   }
 
-  /// The bytes that the entry takes of message and log budgets: its payload and a fixed overhead.
+  /// The size charged to message and log limits: the payload plus a fixed overhead.
   public var cost: Int {
     switch payload {
     case .empty: Entry.overhead

@@ -5,23 +5,23 @@ public struct PreVoteRequest: Sendable, Hashable {
   /// The end of the sender's log.
   public var last: LogPosition
 
-  /// Makes a request.
+  /// Creates a request.
   public init(term: Term, last: LogPosition) {
     self.term = term
     self.last = last
   }
 }
 
-/// Answers a pre-vote request.
+/// The response to a pre-vote request.
 public struct PreVoteResponse: Sendable, Hashable {
-  /// The term asked about when granted, the responder's own term when refused.
+  /// The requested term if granted; otherwise the responder's own term.
   public var term: Term
   /// Whether the responder would vote for the sender.
   public var isGranted: Bool
   /// An entry that the responder knows to be committed.
   public var committed: LogPosition
 
-  /// Makes a response.
+  /// Creates a response.
   public init(term: Term, isGranted: Bool, committed: LogPosition = .zero) {
     self.term = term
     self.isGranted = isGranted
@@ -38,7 +38,7 @@ public struct VoteRequest: Sendable, Hashable {
   /// Whether the leader asked for this campaign, which lifts leader stickiness (thesis, 3.10).
   public var isTransfer: Bool
 
-  /// Makes a request.
+  /// Creates a request.
   public init(term: Term, last: LogPosition, isTransfer: Bool) {
     self.term = term
     self.last = last
@@ -46,7 +46,7 @@ public struct VoteRequest: Sendable, Hashable {
   }
 }
 
-/// Answers a vote request.
+/// The response to a vote request.
 public struct VoteResponse: Sendable, Hashable {
   /// The responder's term.
   public var term: Term
@@ -55,7 +55,7 @@ public struct VoteResponse: Sendable, Hashable {
   /// An entry that the responder knows to be committed.
   public var committed: LogPosition
 
-  /// Makes a response.
+  /// Creates a response.
   public init(term: Term, isGranted: Bool, committed: LogPosition = .zero) {
     self.term = term
     self.isGranted = isGranted
@@ -72,7 +72,7 @@ public struct TimeoutNow: Sendable, Hashable {
   /// The end of the sender's log, which the target must have.
   public var last: LogPosition
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, last: LogPosition) {
     self.term = term
     self.last = last

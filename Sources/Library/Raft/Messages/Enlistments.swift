@@ -2,10 +2,10 @@
 /// recognised. It stays below 2^24, so that the read and stream IDs derived from it differ between starts.
 @frozen
 public struct Incarnation: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The incarnation as a plain number.
+  /// The raw value.
   public var rawValue: UInt64
 
-  /// Makes an incarnation from a plain number.
+  /// Creates an incarnation from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -20,10 +20,10 @@ public struct Incarnation: Hashable, Comparable, Sendable, CustomStringConvertib
 /// A node's location for the purpose of assigning secretaries: nodes with the same locality are near each other.
 @frozen
 public struct Locality: Hashable, Sendable, CustomStringConvertible {
-  /// The locality as a plain number.
+  /// The raw value.
   public var rawValue: UInt16
 
-  /// Makes a locality from a plain number.
+  /// Creates a locality from a raw value.
   @inlinable
   public init(_ rawValue: UInt16) { self.rawValue = rawValue }
 
@@ -55,7 +55,7 @@ public struct Enlistment: Sendable, Hashable {
     /// The known paths; empty if the message is only a probe.
     public var paths: [Path]
 
-    /// Makes a survey.
+    /// Creates a survey.
     public init(asked: Instant, paths: [Path]) {
       self.asked = asked
       self.paths = paths
@@ -69,7 +69,7 @@ public struct Enlistment: Sendable, Hashable {
     /// The shortest recent round-trip time; nil if the member no longer responds to the secretary.
     public var roundTrip: TimeSpan?
 
-    /// Makes a path.
+    /// Creates a path.
     public init(member: NodeID, roundTrip: TimeSpan?) {
       self.member = member
       self.roundTrip = roundTrip
@@ -85,7 +85,7 @@ public struct Enlistment: Sendable, Hashable {
     /// The leader's commit index as far as the secretary was told.
     public var commit: LogIndex
 
-    /// Makes a statement of what is held.
+    /// Creates a summary of the entries held.
     public init(term: Term, end: LogIndex, commit: LogIndex) {
       self.term = term
       self.end = end
@@ -93,13 +93,13 @@ public struct Enlistment: Sendable, Hashable {
     }
   }
 
-  /// Makes the message of a secretary that surveys no paths.
+  /// Creates an enlistment without path measurements.
   public init(incarnation: Incarnation, locality: Locality, capacity: UInt16, isRetiring: Bool, feed: Holdings?) {
     self.init(
       incarnation: incarnation, locality: locality, capacity: capacity, isRetiring: isRetiring, feed: feed, survey: nil)
   }
 
-  /// Makes the message.
+  /// Creates the message.
   public init(
     incarnation: Incarnation, locality: Locality, capacity: UInt16, isRetiring: Bool, feed: Holdings?, survey: Survey?
   ) {
@@ -112,7 +112,7 @@ public struct Enlistment: Sendable, Hashable {
   }
 }
 
-/// Tells a secretary whether the sender leads, and who does otherwise.
+/// The response to an enlistment, which names the current leader.
 public struct EnlistmentAnswer: Sendable, Hashable {
   /// The sender's term.
   public var term: Term
@@ -121,10 +121,10 @@ public struct EnlistmentAnswer: Sendable, Hashable {
   /// The echoed send time of the enlistment, on the secretary's clock; nil from members of older versions.
   public var asked: Instant?
 
-  /// Makes the answer to an enlistment without a survey.
+  /// Creates the response to an enlistment without a survey.
   public init(term: Term, leader: NodeID?) { self.init(term: term, leader: leader, asked: nil) }
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, leader: NodeID?, asked: Instant?) {
     self.term = term
     self.leader = leader

@@ -1,10 +1,10 @@
 /// The ID of one stream of a feed. The observer chooses it, and increases it for every new stream.
 @frozen
 public struct FeedStream: Hashable, Comparable, Sendable {
-  /// The stream as a plain number.
+  /// The raw value.
   public var rawValue: UInt64
 
-  /// Makes a stream's name from a plain number.
+  /// Creates a stream ID from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -13,7 +13,7 @@ public struct FeedStream: Hashable, Comparable, Sendable {
   public static func < (left: FeedStream, right: FeedStream) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// An observer asks a node for committed entries, and repeats that while it wants them (elastic Raft, 4.3).
+/// An observer's request for committed entries, repeated to keep the feed active (elastic Raft, 4.3).
 public struct FeedRequest: Sendable, Hashable {
   /// The stream. A request with a new stream ID restarts the feed at the requested position.
   public var stream: FeedStream
@@ -28,7 +28,7 @@ public struct FeedRequest: Sendable, Hashable {
     case snapshot(last: LogIndex, offset: Int)
   }
 
-  /// Makes the message.
+  /// Creates the message.
   public init(stream: FeedStream, want: Want) {
     self.stream = stream
     self.want = want
@@ -48,7 +48,7 @@ public struct FeedEntries: Sendable, Hashable {
   /// The leader of the source's term as far as the source knows.
   public var leader: NodeID?
 
-  /// Makes the message.
+  /// Creates the message.
   public init(stream: FeedStream, term: Term, previous: LogPosition, entries: [Entry], leader: NodeID?) {
     self.stream = stream
     self.term = term
@@ -74,7 +74,7 @@ public struct FeedSnapshot: Sendable, Hashable {
   /// Whether this is the last chunk.
   public var isLast: Bool
 
-  /// Makes the message.
+  /// Creates the message.
   public init(stream: FeedStream, snapshot: SnapshotDescription, offset: Int, bytes: [UInt8], isLast: Bool) {
     self.stream = stream
     self.snapshot = .description(snapshot)
@@ -86,10 +86,10 @@ public struct FeedSnapshot: Sendable, Hashable {
 
 /// Tells an observer that the sender cannot feed it, so it should try another source.
 public struct FeedRefusal: Sendable, Hashable {
-  /// The stream refused.
+  /// The rejected stream.
   public var stream: FeedStream
 
-  /// Makes the message.
+  /// Creates the message.
   public init(stream: FeedStream) { self.stream = stream }
 }
 

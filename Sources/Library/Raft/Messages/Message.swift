@@ -14,7 +14,7 @@ public struct Envelope: Sendable, Hashable {
   @inlinable
   public var via: NodeID? { relay == UInt32.max ? nil : NodeID(relay) }
 
-  /// Makes an envelope.
+  /// Creates an envelope.
   @inlinable
   public init(from: NodeID, to: NodeID, message: Message, via: NodeID? = nil) {
     self.from = from
@@ -57,11 +57,11 @@ public enum Message: Sendable, Hashable {
   case timeoutNow(TimeoutNow)
   case readIndexRequest(ReadIndexRequest)
   case readIndexResponse(ReadIndexResponse)
-  /// Behind one word, as `carriedResponses` are, so that it does not widen the frequent messages.
+  /// Boxed, like `carriedResponses`, so that it does not enlarge the frequent messages.
   indirect case relayAppend(RelayAppend)
   case relayNotice(RelayNotice)
   case carriedResponses(CarriedResponses)
-  /// Behind one word, since it says much and is rare.
+  /// Boxed, because it is large and rare.
   indirect case enlistment(Enlistment)
   case enlistmentAnswer(EnlistmentAnswer)
   case feedRequest(FeedRequest)
@@ -69,7 +69,7 @@ public enum Message: Sendable, Hashable {
   case feedSnapshot(FeedSnapshot)
   case feedRefusal(FeedRefusal)
   case quorumReadRequest(QuorumReadRequest)
-  /// Behind one word, since it carries a configuration and is rare.
+  /// Boxed, because it carries a configuration and is rare.
   indirect case quorumReadResponse(QuorumReadResponse)
 }
 

@@ -1,10 +1,10 @@
 /// The ID of a batch of reads that share one read index. The requester chooses it and never reuses it.
 @frozen
 public struct ReadID: Hashable, Sendable {
-  /// The name as a plain number.
+  /// The raw value.
   public var rawValue: UInt64
 
-  /// Makes a name from a plain number.
+  /// Creates an ID from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
@@ -16,7 +16,7 @@ public struct ReadIndexRequest: Sendable, Hashable {
   /// The batch of reads.
   public var id: ReadID
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, id: ReadID) {
     self.term = term
     self.id = id
@@ -32,7 +32,7 @@ public struct ReadIndexResponse: Sendable, Hashable {
   /// The index to wait for; nil if the leader cannot confirm it and the request must be retried.
   public var index: LogIndex?
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, id: ReadID, index: LogIndex?) {
     self.term = term
     self.id = id
@@ -46,7 +46,7 @@ public struct QuorumReadRequest: Sendable, Hashable {
   /// The batch of reads.
   public var id: ReadID
 
-  /// Makes the message.
+  /// Creates the message.
   public init(id: ReadID) { self.id = id }
 }
 
@@ -54,15 +54,15 @@ public struct QuorumReadRequest: Sendable, Hashable {
 public struct QuorumReadResponse: Sendable, Hashable {
   /// The batch of reads.
   public var id: ReadID
-  /// The voter's term: whatever it acknowledged is of this term or a lower one.
+  /// The voter's term, an upper bound on the term of any entry that it acknowledged.
   public var term: Term
-  /// The end of the voter's log: whatever it acknowledged is there.
+  /// The end of the voter's log, which includes every entry that it acknowledged.
   public var last: LogIndex
   /// The sender's current configuration, provided that the sender is a voter in it, it is not joint, and the log holds
   /// no other. Otherwise nil, and the response does not count.
   public var configuration: Configuration?
 
-  /// Makes the message.
+  /// Creates the message.
   public init(id: ReadID, term: Term, last: LogIndex, configuration: Configuration?) {
     self.id = id
     self.term = term

@@ -3,9 +3,9 @@
 ///
 /// All of its content comes from the leader. The secretary slices it into one ordinary ``AppendEntries`` per target.
 public struct RelayAppend: Sendable, Hashable {
-  /// The batch as the leader would send it to the target that lags most: the secretary derives, it never originates.
+  /// The batch as the leader would send it to the target that lags most. The secretary only slices it.
   public var append: AppendEntries
-  /// The incarnation of the secretary that the batch is for: another one drops it.
+  /// The incarnation of the addressed secretary. Any other incarnation drops the batch.
   public var incarnation: Incarnation
   /// The sequence number of the leader's assignment. A batch with a lower number than one already seen has outdated
   /// targets.
@@ -13,7 +13,7 @@ public struct RelayAppend: Sendable, Hashable {
   /// The followers to relay to, each with its first index.
   public var targets: [RelayTarget]
 
-  /// Makes the message.
+  /// Creates the message.
   public init(append: AppendEntries, incarnation: Incarnation, assignment: UInt32, targets: [RelayTarget]) {
     self.append = append
     self.incarnation = incarnation
@@ -29,7 +29,7 @@ public struct RelayTarget: Sendable, Hashable {
   /// The first entry that it is to be sent.
   public var next: LogIndex
 
-  /// Makes a target.
+  /// Creates a target.
   public init(node: NodeID, next: LogIndex) {
     self.node = node
     self.next = next
@@ -53,7 +53,7 @@ public struct RelayNotice: Sendable, Hashable {
     case overloaded
   }
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, incarnation: Incarnation, reason: Reason) {
     self.term = term
     self.incarnation = incarnation
@@ -66,7 +66,7 @@ public struct CarriedResponses: Sendable, Hashable {
   /// The responses as their senders addressed them.
   public var envelopes: [Envelope]
 
-  /// Makes the message.
+  /// Creates the message.
   public init(envelopes: [Envelope]) { self.envelopes = envelopes }
 }
 

@@ -6,13 +6,13 @@ public struct AppendEntries: Sendable, Hashable {
   public var round: Round
   /// The entry before the first one carried.
   public var previous: LogPosition
-  /// The leader's commit index when it made the message: a follower takes a configuration only with the commit of the
-  /// one before it.
+  /// The leader's commit index at send time. A follower accepts a configuration entry only together with the commit of
+  /// the previous one.
   public var commit: LogIndex
   /// Consecutive entries that follow `previous`; shared between all followers that get the same ones.
   public var entries: [Entry]
 
-  /// Makes the message.
+  /// Creates the message.
   @inlinable
   public init(term: Term, round: Round, previous: LogPosition, commit: LogIndex, entries: [Entry]) {
     self.term = term
@@ -31,13 +31,12 @@ public struct AppendEntries: Sendable, Hashable {
 public struct AppendAccepted: Sendable, Hashable {
   /// The follower's term.
   public var term: Term
-  /// The round of the message answered.
+  /// The round of the request.
   public var round: Round
-  /// The last entry described by the message answered, never the end of the follower's log, which may hold entries of
-  /// an older leader.
+  /// The last entry of the request. Never the end of the follower's log, which may hold entries of an older leader.
   public var match: LogIndex
 
-  /// Makes the message.
+  /// Creates the message.
   @inlinable
   public init(term: Term, round: Round, match: LogIndex) {
     self.term = term
@@ -46,18 +45,18 @@ public struct AppendAccepted: Sendable, Hashable {
   }
 }
 
-/// The sender's log has no entry at `previous`, or another one.
+/// The sender's log has no entry at `previous`, or one with a different term.
 public struct AppendRejected: Sendable, Hashable {
   /// The follower's term.
   public var term: Term
-  /// The round of the message answered.
+  /// The round of the request.
   public var round: Round
   /// The position that did not match.
   public var previous: LogIndex
   /// The latest position of the follower's log that can still match.
   public var hint: LogPosition
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, round: Round, previous: LogIndex, hint: LogPosition) {
     self.term = term
     self.round = round
@@ -75,7 +74,7 @@ public struct Heartbeat: Sendable, Hashable {
   /// The smaller of the leader's commit index and the follower's match index.
   public var commit: LogIndex
 
-  /// Makes the message.
+  /// Creates the message.
   @inlinable
   public init(term: Term, round: Round, commit: LogIndex) {
     self.term = term
@@ -84,13 +83,13 @@ public struct Heartbeat: Sendable, Hashable {
   }
 }
 
-/// Answers a heartbeat; acknowledges leadership for its round and nothing about the log.
+/// The response to a heartbeat. It acknowledges leadership for its round, but no log entries.
 ///
-/// With it a member tells its leader how fit it is to lead: a leader that is less fit transfers leadership.
+/// It also reports the member's health, so that a less healthy leader can transfer leadership.
 public struct HeartbeatResponse: Sendable, Hashable {
   /// The follower's term.
   public var term: Term
-  /// The round of the heartbeat answered.
+  /// The round of the heartbeat.
   public var round: Round
   /// The condition of the follower's storage.
   public var storage: StorageCondition
@@ -99,11 +98,11 @@ public struct HeartbeatResponse: Sendable, Hashable {
   /// Whether the follower's machine is about to be shut down.
   public var isLeaving = false
 
-  /// Makes the message of a follower whose storage is sound.
+  /// Creates the response of a follower with healthy storage.
   @inlinable
   public init(term: Term, round: Round) { self.init(term: term, round: round, storage: .sound) }
 
-  /// Makes the message.
+  /// Creates the message.
   @inlinable
   public init(term: Term, round: Round, storage: StorageCondition) {
     self.term = term

@@ -5,7 +5,7 @@ public struct SnapshotDescription: Sendable, Hashable {
   /// The configuration after that entry.
   public var configuration: Configuration
 
-  /// Makes a description.
+  /// Creates a description.
   public init(last: LogPosition, configuration: Configuration) {
     self.last = last
     self.configuration = configuration
@@ -27,7 +27,7 @@ public struct InstallSnapshot: Sendable, Hashable {
   /// Whether this is the last chunk.
   public var isLast: Bool
 
-  /// Makes the message.
+  /// Creates the message.
   public init(
     term: Term, round: Round, snapshot: SnapshotDescription, offset: Int, bytes: [UInt8], isLast: Bool
   ) {
@@ -56,22 +56,22 @@ public indirect enum SnapshotBox: Sendable, Hashable {
 public struct SnapshotReceived: Sendable, Hashable {
   /// The follower's term.
   public var term: Term
-  /// The round of the message answered.
+  /// The round of the request.
   public var round: Round
   /// The last entry that the snapshot covers.
   public var last: LogIndex
-  /// What became of the chunk.
+  /// The state of the transfer.
   public var progress: Progress
 
-  /// What became of a chunk.
+  /// The state of a snapshot transfer.
   public enum Progress: Sendable, Hashable {
-    /// The next chunk is wanted from this offset in bytes.
+    /// The follower needs the chunk at this offset in bytes.
     case wanted(offset: Int)
     /// The follower's durable state covers the snapshot: everything up to `last` matches.
     case installed
   }
 
-  /// Makes the message.
+  /// Creates the message.
   public init(term: Term, round: Round, last: LogIndex, progress: Progress) {
     self.term = term
     self.round = round

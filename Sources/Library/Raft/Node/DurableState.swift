@@ -1,4 +1,4 @@
-/// What a node finds on its disk when it starts.
+/// The persistent state that a node starts from.
 public struct DurableState: Sendable, Hashable {
   /// Term, vote and commit index.
   public var hardState: HardState
@@ -7,7 +7,7 @@ public struct DurableState: Sendable, Hashable {
   /// The entries after the snapshot.
   public var entries: [Entry]
 
-  /// The state of a member of a new group; or, with no voters at all, of a node that is to join one later.
+  /// The initial state of a member of a new group. Without voters, that of a node that will join a group later.
   public init(bootstrap configuration: Configuration) {
     hardState = HardState()
     snapshot = SnapshotDescription(last: .zero, configuration: configuration)

@@ -12,10 +12,12 @@ public struct Effects: Sendable {
   /// Snapshot chunks that the node wants to send. Supply each with
   /// ``RaftNode/supplySnapshotChunk(_:bytes:isLast:at:)``, which may immediately request the next one.
   public var snapshotChunkRequests: ContiguousArray<SnapshotChunkRequest> = []
-  /// Chunks of a snapshot that arrived, to be staged in order (none but an empty one for a snapshot at position zero,
-  /// which stands for an empty state machine and the first configuration); after the last one the host restores the state
-  /// machine, makes it durable and calls ``RaftNode/snapshotInstalled(_:at:)``. It becomes durable only after every
-  /// write issued before it, replaces the whole stored log, and writes issued meanwhile carry no entries.
+  /// Received snapshot chunks, to be staged in order. After the last one, the host restores the state machine, makes
+  /// the snapshot durable and calls ``RaftNode/snapshotInstalled(_:at:)``.
+  ///
+  /// The snapshot must become durable after all earlier writes. It replaces the whole stored log, and writes issued
+  /// meanwhile carry no entries. A snapshot at position zero (an empty state machine and the initial configuration) has
+  /// one empty chunk.
   public var snapshotChunks: ContiguousArray<InstallSnapshot> = []
   /// Events for traces and callers. They require no action.
   public var events: ContiguousArray<Event> = []
@@ -33,7 +35,7 @@ public struct Effects: Sendable {
       && events.isEmpty && lags.isEmpty
   }
 
-  /// Forgets everything and keeps the buffers.
+  /// Removes all effects, keeping the buffers' capacity.
   @inlinable
   public mutating func removeAll() {
     if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
@@ -62,7 +64,7 @@ public struct HardState: Sendable, Hashable {
   /// An index known to be committed; written with configuration entries and never above the log's end.
   public var commit: LogIndex
 
-  /// Makes a hard state.
+  /// Creates a hard state.
   public init(term: Term = .zero, vote: NodeID? = nil, commit: LogIndex = .zero) {
     self.term = term
     self.vote = vote
@@ -77,7 +79,7 @@ public struct WriteSequence: Hashable, Comparable, Sendable {
   /// The number.
   public var rawValue: UInt64
 
-  /// Makes a sequence number from a plain number.
+  /// Creates a sequence number from a raw value.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -93,13 +95,13 @@ public struct Write: Sendable {
   public var sequence: WriteSequence
   /// The hard state, when it changed.
   public var hardState: HardState?
-  /// The index of the first of `entries`; the stored log is cut before it, even when there are no entries. Without
-  /// entries it may lie beyond the end of the stored log, when a snapshot replaced that meanwhile: then nothing is cut.
+  /// The index of the first of `entries`. The stored log is truncated from this index, even if there are no entries.
+  /// Without entries, it may lie beyond the end of a log that a snapshot has replaced; then nothing is truncated.
   public var firstIndex: LogIndex
   /// The entries that end the log; empty when only the hard state changed.
   public var entries: ArraySlice<Entry>
 
-  /// Makes a write.
+  /// Creates a write.
   public init(sequence: WriteSequence, hardState: HardState?, firstIndex: LogIndex, entries: ArraySlice<Entry>) {
     self.sequence = sequence
     self.hardState = hardState
@@ -115,18 +117,18 @@ public struct ReadOutcome: Sendable, Hashable {
   /// The index to apply before the batch is served; nil if leadership was lost or is unknown, in which case retry.
   public var index: LogIndex?
 
-  /// Makes an outcome.
+  /// Creates an outcome.
   public init(id: ReadID, index: LogIndex?) {
     self.id = id
     self.index = index
   }
 }
 
-/// A chunk that the leader wants to send to a follower that is being given a snapshot.
+/// A request for a snapshot chunk that the leader wants to send to a follower.
 public struct SnapshotChunkRequest: Sendable, Hashable {
   /// The follower.
   public var to: NodeID
-  /// The last entry covered by the snapshot: one that the node was told of, and not always the newest, see
+  /// The last entry covered by the snapshot, which is not always the newest one. See
   /// ``RaftNode/isSending(snapshotAt:)``.
   public var last: LogIndex
   /// The offset in bytes.
@@ -134,7 +136,7 @@ public struct SnapshotChunkRequest: Sendable, Hashable {
   /// The maximum number of bytes to supply.
   public var limit: Int
 
-  /// Makes a request.
+  /// Creates a request.
   public init(to: NodeID, last: LogIndex, offset: Int, limit: Int) {
     self.to = to
     self.last = last
@@ -157,7 +159,7 @@ public enum Event: Sendable, Hashable {
   case configurationApplied(Configuration, at: LogIndex)
   /// A learner has caught up with the leader and may be promoted.
   case learnerCaughtUp(NodeID)
-  /// A secretary works for this leader from now on.
+  /// A secretary has enlisted with this leader.
   case secretaryHired(NodeID)
   /// A secretary is retiring, and its followers were reassigned.
   case secretaryRetiring(NodeID)
@@ -169,7 +171,7 @@ public enum Event: Sendable, Hashable {
   case snapshotStarted(NodeID, last: LogIndex)
   /// The node stopped permanently to protect committed data.
   case stopped(NodeFault)
-  /// A snapshot replaced the log's beginning.
+  /// A snapshot replaced a prefix of the log.
   case snapshotInstalled(last: LogPosition)
 }
 

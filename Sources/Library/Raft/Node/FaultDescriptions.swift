@@ -1,5 +1,5 @@
 extension NodeFault: CustomStringConvertible {
-  /// The value as a sentence.
+  /// A description of the error.
   public var description: String {
     switch self {
     case .acknowledgedEntriesLost(let commit, let last):
@@ -17,7 +17,7 @@ extension NodeFault: CustomStringConvertible {
 }
 
 extension RecoveryRefusal: CustomStringConvertible {
-  /// The value as a sentence.
+  /// A description of the error.
   public var description: String {
     switch self {
     case .identifierTooLarge(let node):

@@ -1,5 +1,5 @@
 extension HardState: CustomStringConvertible {
-  /// The value in words.
+  /// A description of the term, vote and commit index.
   public var description: String {
     "term \(term) with \(vote.map { "a vote for \($0)" } ?? "no vote") and commit index \(commit)"
   }

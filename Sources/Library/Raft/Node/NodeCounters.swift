@@ -1,6 +1,6 @@
-/// How often a node took the rarer paths of the protocol since it started; for statistics and for a fuzzer's coverage.
+/// Counts of rare protocol events since the node started, for statistics and fuzzer coverage.
 public struct NodeCounters: Sendable, Hashable {
-  /// Reads that a lease answered without a round.
+  /// Reads confirmed by a lease, without a round.
   public var leaseReads = 0
   /// Reads that a round confirmed.
   public var roundReads = 0
@@ -18,7 +18,7 @@ public struct NodeCounters: Sendable, Hashable {
   public var roundsRepeated = 0
   /// Requests for votes that leader stickiness ignored.
   public var campaignsIgnored = 0
-  /// Commit indices learnt from voters that refused a vote.
+  /// Commit indices learnt from voters that rejected a vote request.
   public var commitsLearntFromVoters = 0
   /// Snapshots that turned out to be unnecessary when they arrived.
   public var snapshotsUnneeded = 0
@@ -31,10 +31,10 @@ public struct NodeCounters: Sendable, Hashable {
   /// Times that the host woke the node from quiescence.
   public var wakes = 0
 
-  /// Nothing counted yet.
+  /// All counters start at zero.
   public init() {}
 
-  /// Both counts together.
+  /// The sum of two sets of counters.
   public static func + (left: NodeCounters, right: NodeCounters) -> NodeCounters {
     var sum = left
     sum.leaseReads += right.leaseReads

@@ -1,16 +1,16 @@
 /// Hiring and dismissing secretaries: soft state of the leader, learnt from what they say themselves (elastic Raft, 4.2).
 extension RaftNode {
-  /// A secretary that works for this leader.
+  /// A secretary enlisted with this leader.
   public struct Worker: Hashable, Sendable {
     /// The secretary.
     public var node: NodeID
     /// How many followers it serves.
     public var targets: Int
-    /// Whether it is to leave soon.
+    /// Whether it is retiring.
     public var isRetiring: Bool
   }
 
-  /// The secretaries that work for this leader, in order of their numbers; none while it does not lead.
+  /// The secretaries enlisted with this leader, ordered by ID; empty if the node is not the leader.
   public var fleetAtWork: [Worker] {
     guard role == .leader else { return [] }
     return leadership.fleet.secretaries.map {
@@ -18,7 +18,7 @@ extension RaftNode {
     }
   }
 
-  /// Tells the node where members stand, by slot; followers are assigned to secretaries near them.
+  /// Sets the members' localities, indexed by slot. Followers are assigned to nearby secretaries.
   public mutating func setLocalities(_ localities: ContiguousArray<Locality?>) {
     self.localities = localities
     if role == .leader { assignFleet() }

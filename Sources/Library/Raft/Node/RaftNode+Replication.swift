@@ -1,14 +1,14 @@
 extension RaftNode {
   // MARK: Appending
 
-  /// Appends a command to the leader's log and returns its place, where it may still be overwritten.
+  /// Appends a command to the leader's log and returns its position. Until committed, it may be overwritten.
   public mutating func propose(_ command: consuming [UInt8]) throws(ProposalRefusal) -> LogPosition {
     if let refusal = refusal(ofBytes: command.count + Entry.overhead) { throw refusal }
     return appendAsLeader(.command(command))
   }
 
-  /// Appends commands to the leader's log, all of them or none, and returns the place of the last one; any of them may still
-  /// be overwritten.
+  /// Appends all of the commands to the leader's log, or none, and returns the position of the last one. Until
+  /// committed, any of them may be overwritten.
   public mutating func propose(contentsOf commands: [[UInt8]]) throws(ProposalRefusal) -> LogPosition {
     var bytes = Entry.overhead * commands.count
     for place in commands.indices { bytes += commands[place].count }

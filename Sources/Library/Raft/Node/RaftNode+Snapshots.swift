@@ -138,7 +138,7 @@ extension RaftNode {
     }
   }
 
-  /// Reports that a received snapshot could not be restored: the node asks for it from the beginning.
+  /// Reports that a received snapshot could not be restored. The node requests it again from the beginning.
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     guard fault == nil, let arrived = arriving, arrived.description == snapshot else { return }
     observe(now)

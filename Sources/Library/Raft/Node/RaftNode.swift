@@ -1,17 +1,17 @@
 /// One member of a Raft group as a sans-I/O state machine: inputs in, ``effects`` out, time and randomness passed in.
 ///
-/// The host calls one or several inputs, then ``endTurn(at:)``, then drains ``effects``: sends `messages`, makes
-/// `writes` durable in order and reports them, applies entries up to ``applicableIndex`` and reports that, and calls
-/// ``advance(to:)`` when ``nextDeadline`` is reached. Nothing in it reads a clock, draws unseeded randomness, or
-/// allocates on the path of a heartbeat.
+/// The host calls one or more inputs, then ``endTurn(at:)``, then drains ``effects``. It sends `messages`, persists
+/// `writes` in order, applies entries up to ``applicableIndex``, and reports completed writes and applied entries. It
+/// calls ``advance(to:)`` when ``nextDeadline`` is reached. The node never reads a clock or unseeded randomness, and
+/// does not allocate for heartbeats.
 ///
-/// What hosts ask for often is inlined: a getter that is called gets a copy of the whole node.
+/// Frequently used getters are inlined, because calling one would copy the whole node.
 public struct RaftNode: Sendable {
   /// This node.
   public let id: NodeID
   /// The node's settings.
   public let settings: Settings
-  /// What the host is to do.
+  /// The pending actions for the host.
   public var effects = Effects()
 
   // What survives a crash.
@@ -35,11 +35,11 @@ public struct RaftNode: Sendable {
   public internal(set) var commitIndex: LogIndex
   /// The last index that the host reported as applied.
   public internal(set) var appliedIndex: LogIndex
-  /// Whether the host said that the storage has only a reserve left.
+  /// Whether the host reported that only reserved storage space is left.
   public internal(set) var isStorageNearlyFull = false
-  /// Whether the host said that its machine is about to be shut down.
+  /// Whether the host reported that its machine is about to be shut down.
   public internal(set) var isLeaving = false
-  /// How often the rarer paths were taken.
+  /// Counts of rare protocol events.
   public internal(set) var counters = NodeCounters()
   /// Why the node stopped permanently. A stopped node ignores all input.
   public internal(set) var fault: NodeFault?
@@ -146,7 +146,7 @@ public struct RaftNode: Sendable {
     return role == .leader ? leadership.nextDeadline : electionDeadline
   }
 
-  /// Starts a node from what its disk holds.
+  /// Starts a node from its persistent state.
   public init(
     id: NodeID, state: DurableState, settings: Settings, random: RandomSource, now: Instant
   ) throws(RecoveryRefusal) {
@@ -189,13 +189,13 @@ public struct RaftNode: Sendable {
   }
 }
 
-/// Why a node cannot start from what its disk holds: data it relied on is lost.
+/// Why a node cannot start from its persistent state.
 public enum RecoveryRefusal: Error, Sendable, Hashable {
   /// The identifier is beyond ``NodeID/largest``.
   case identifierTooLarge(NodeID)
   /// Entries that were committed are missing.
   case commitBeyondLog(commit: LogIndex, last: LogIndex)
-  /// The log holds an entry of a term that the node does not remember.
+  /// The log holds an entry with a term above the persisted term.
   case entryBeyondTerm(last: LogPosition, term: Term)
 }
 

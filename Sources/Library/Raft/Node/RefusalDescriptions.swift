@@ -1,5 +1,5 @@
 extension ProposalRefusal: CustomStringConvertible {
-  /// The value as a sentence: what is wrong, and what to do.
+  /// A description of the error and its remedy.
   public var description: String {
     switch self {
     case .notLeader(let hint): leadsElsewhere(hint)
@@ -12,7 +12,7 @@ extension ProposalRefusal: CustomStringConvertible {
 }
 
 extension ConfigurationRefusal: CustomStringConvertible {
-  /// The value as a sentence: what is wrong, and what to do.
+  /// A description of the error and its remedy.
   public var description: String {
     switch self {
     case .proposal(let refusal): refusal.description
@@ -41,7 +41,7 @@ extension ConfigurationRefusal: CustomStringConvertible {
 }
 
 extension TransferRefusal: CustomStringConvertible {
-  /// The value as a sentence: what is wrong, and what to do.
+  /// A description of the error and its remedy.
   public var description: String {
     switch self {
     case .notLeader(let hint): leadsElsewhere(hint)

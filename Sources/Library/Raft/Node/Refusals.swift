@@ -12,7 +12,7 @@ public enum ProposalRefusal: Error, Sendable, Hashable {
 
 /// Why a configuration change was rejected.
 public enum ConfigurationRefusal: Error, Sendable, Hashable {
-  /// The proposal itself was refused.
+  /// The proposal itself was rejected.
   case proposal(ProposalRefusal)
   /// An earlier change is not applied yet, or may exist in the log that the leader inherited.
   case changePending(at: LogIndex)
@@ -22,7 +22,7 @@ public enum ConfigurationRefusal: Error, Sendable, Hashable {
   case notJoint
   /// The change would leave no voter.
   case noVotersLeft
-  /// The change names a node that is too large, twice, or is not a member.
+  /// The step's node ID is too large, appears twice, or is not a member's.
   case invalidStep(ConfigurationChange.Step)
   /// The learner lags the leader by this many entries and cannot be promoted yet.
   case learnerBehind(NodeID, lag: Int)

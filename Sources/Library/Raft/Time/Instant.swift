@@ -4,7 +4,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Nanoseconds since the origin.
   public var nanoseconds: Int64
 
-  /// Makes an instant from nanoseconds since the origin.
+  /// Creates an instant from nanoseconds since the origin.
   @inlinable
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
@@ -54,7 +54,7 @@ public struct TimeSpan: Hashable, Comparable, Sendable, CustomStringConvertible 
   /// The length in nanoseconds.
   public var nanoseconds: Int64
 
-  /// Makes a span from nanoseconds.
+  /// Creates a span from nanoseconds.
   @inlinable
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
@@ -94,13 +94,13 @@ public struct TimeSpan: Hashable, Comparable, Sendable, CustomStringConvertible 
   @inlinable
   public static func < (left: TimeSpan, right: TimeSpan) -> Bool { left.nanoseconds < right.nanoseconds }
 
-  /// The two spans one after the other.
+  /// The sum of two spans.
   @inlinable
   public static func + (left: TimeSpan, right: TimeSpan) -> TimeSpan {
     TimeSpan(nanoseconds: left.nanoseconds + right.nanoseconds)
   }
 
-  /// What remains of `left` after `right`; negative when `right` is longer.
+  /// The difference of two spans, which may be negative.
   @inlinable
   public static func - (left: TimeSpan, right: TimeSpan) -> TimeSpan {
     TimeSpan(nanoseconds: left.nanoseconds - right.nanoseconds)
@@ -110,11 +110,11 @@ public struct TimeSpan: Hashable, Comparable, Sendable, CustomStringConvertible 
   @inlinable
   public static func * (span: TimeSpan, count: Int64) -> TimeSpan { TimeSpan(nanoseconds: span.nanoseconds * count) }
 
-  /// The span in `parts` equal parts, rounded towards zero.
+  /// The span divided by `parts`, rounded towards zero.
   @inlinable
   public static func / (span: TimeSpan, parts: Int64) -> TimeSpan { TimeSpan(nanoseconds: span.nanoseconds / parts) }
 
-  /// The span with a unit people read, such as `12.5ms`.
+  /// The span with a human-readable unit, such as `12.5ms`.
   public var description: String {
     switch nanoseconds.magnitude {
     case 0: "0s"

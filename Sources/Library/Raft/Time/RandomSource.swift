@@ -1,8 +1,8 @@
-/// A seeded stream of random numbers: xoshiro256**, seeded through SplitMix64.
+/// A seeded random number generator: xoshiro256**, seeded through SplitMix64.
 ///
-/// Every consumer owns a stream of its own, derived from the run's seed and a stream number, so that one more draw
-/// in one place does not shift all others. The mappings to ranges are written here because those of the standard
-/// library are no contract: a seed must mean the same run with every compiler.
+/// Each consumer owns a stream derived from the run's seed and a stream number, so that an extra draw in one place does
+/// not shift the others. The mappings to ranges are implemented here because those of the standard library may change,
+/// and a seed must give the same run with every compiler.
 @frozen
 public struct RandomSource: Sendable, Hashable {
   @usableFromInline var s0: UInt64
@@ -10,7 +10,7 @@ public struct RandomSource: Sendable, Hashable {
   @usableFromInline var s2: UInt64
   @usableFromInline var s3: UInt64
 
-  /// Makes the stream numbered `stream` of the run seeded with `seed`.
+  /// Creates the stream numbered `stream` of the run seeded with `seed`.
   public init(seed: UInt64, stream: UInt64 = 0) {
     var state = RandomSource.mix(seed) ^ RandomSource.mix(stream &* 0xD1B5_4A32_D192_ED03 &+ 0x9E37_79B9_7F4A_7C15)
     func next() -> UInt64 {
@@ -71,6 +71,6 @@ public struct RandomSource: Sendable, Hashable {
     return TimeSpan(nanoseconds: range.lowerBound.nanoseconds + Int64(next(below: width + 1)))
   }
 
-  /// A stream for a part of this stream's owner; draws once from this stream.
+  /// Derives an independent stream, using one draw from this one.
   public mutating func split() -> RandomSource { RandomSource(seed: next()) }
 }

@@ -7,7 +7,7 @@ package struct BackupDescription: Hashable, Sendable {
   /// The last entry that its state reflects.
   package var last: LogPosition
 
-  /// Makes a description.
+  /// Creates a description.
   package init(cluster: ClusterID, last: LogPosition) {
     self.cluster = cluster
     self.last = last

@@ -29,7 +29,7 @@ package struct FileError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Why it failed.
   package var reason: Reason
 
-  /// Makes an error.
+  /// Creates an error.
   package init(operation: String, file: String, reason: Reason) {
     self.operation = operation
     self.file = file

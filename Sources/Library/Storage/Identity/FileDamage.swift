@@ -9,7 +9,7 @@ package struct FileDamage: Hashable, Sendable, CustomStringConvertible {
   /// What belongs there.
   package var expected: String
 
-  /// Makes a report of damage.
+  /// Creates a report of damage.
   package init(file: String, offset: Int, found: String, expected: String) {
     self.file = file
     self.offset = offset

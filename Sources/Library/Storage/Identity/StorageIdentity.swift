@@ -14,7 +14,7 @@ package struct StorageIdentity: Hashable, Sendable, CustomStringConvertible {
   /// Which storage it is; never the same for two storages of a group.
   package var incarnation: UInt64
 
-  /// Makes an identity.
+  /// Creates an identity.
   package init(cluster: ClusterID, node: NodeID, incarnation: UInt64) {
     self.cluster = cluster
     self.node = node

@@ -9,14 +9,14 @@ package struct SnapshotSave: Sendable {
   /// Whether it came from the leader and replaces the whole log.
   package var replacesLog: Bool
 
-  /// Makes a snapshot to be saved.
+  /// Creates a snapshot to be saved.
   package init(description: SnapshotDescription, content: SnapshotBytes, replacesLog: Bool) {
     self.description = description
     self.content = content
     self.replacesLog = replacesLog
   }
 
-  /// Makes a snapshot to be saved from bytes in one piece.
+  /// Creates a snapshot to be saved from bytes in one piece.
   package init(description: SnapshotDescription, bytes: [UInt8], replacesLog: Bool) {
     self.init(description: description, content: SnapshotBytes(bytes), replacesLog: replacesLog)
   }

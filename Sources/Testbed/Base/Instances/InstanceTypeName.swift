@@ -2,9 +2,9 @@
 package struct InstanceTypeName: Hashable, Comparable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// The name as its provider writes it.
   package var rawValue: String
-  /// Makes a name.
+  /// Creates a name.
   package init(_ rawValue: String) { self.rawValue = rawValue }
-  /// Makes a name from a literal.
+  /// Creates a name from a literal.
   package init(stringLiteral value: String) { rawValue = value }
   /// Orders by Unicode scalar.
   package static func < (left: InstanceTypeName, right: InstanceTypeName) -> Bool {

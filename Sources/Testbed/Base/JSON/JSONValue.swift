@@ -20,7 +20,7 @@ package enum JSONValue: Hashable, Sendable {
     /// The value.
     package var value: JSONValue
 
-    /// Makes a member.
+    /// Creates a member.
     package init(key: String, value: JSONValue) {
       self.key = key
       self.value = value

@@ -13,7 +13,7 @@ package struct JSONWriter {
   private var hasLines = false
   private var depth = 0
 
-  /// Makes a writer.
+  /// Creates a writer.
   package init(isSpaced: Bool = false) { self.isSpaced = isSpaced }
 
   /// Lets the next member or element begin a line.

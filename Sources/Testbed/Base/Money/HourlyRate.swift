@@ -6,7 +6,7 @@ package struct HourlyRate: Hashable, Comparable, Sendable, CustomStringConvertib
   /// Billionths of a US dollar per hour.
   package var nanoUSDPerHour: Int64
 
-  /// Makes a rate from billionths of a US dollar per hour.
+  /// Creates a rate from billionths of a US dollar per hour.
   package init(nanoUSDPerHour: Int64) { self.nanoUSDPerHour = nanoUSDPerHour }
 
   /// A rate in millionths of a US dollar per hour.

@@ -5,10 +5,10 @@ package struct Money: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Billionths of a US dollar.
   package var nanoUSD: Int64
 
-  /// Makes an amount from billionths of a US dollar.
+  /// Creates an amount from billionths of a US dollar.
   package init(nanoUSD: Int64) { self.nanoUSD = nanoUSD }
 
-  /// Makes an amount from millionths of a US dollar, in which policies count.
+  /// Creates an amount from millionths of a US dollar, in which policies count.
   package init(microUSD: Int64) {
     let (product, overflow) = microUSD.multipliedReportingOverflow(by: 1_000)
     nanoUSD = overflow ? (microUSD > 0 ? .max : .min) : product

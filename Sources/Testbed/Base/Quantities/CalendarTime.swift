@@ -3,7 +3,7 @@ package struct CalendarTime: Hashable, Comparable, Sendable {
   /// Nanoseconds since the epoch.
   package var nanoseconds: Int64
 
-  /// Makes a time from nanoseconds since the epoch.
+  /// Creates a time from nanoseconds since the epoch.
   package init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
   /// Orders by time.

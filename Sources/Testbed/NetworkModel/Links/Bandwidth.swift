@@ -4,7 +4,7 @@ import Raft
 package struct Bandwidth: Hashable, Comparable, Sendable {
   /// Bits per second.
   package var bitsPerSecond: UInt64
-  /// Makes a bandwidth.
+  /// Creates a bandwidth.
   package init(bitsPerSecond: UInt64) { self.bitsPerSecond = bitsPerSecond }
   /// Orders by number.
   package static func < (left: Bandwidth, right: Bandwidth) -> Bool { left.bitsPerSecond < right.bitsPerSecond }

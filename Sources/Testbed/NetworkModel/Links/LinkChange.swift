@@ -42,7 +42,7 @@ package struct LinkChange: Hashable, Sendable {
   /// How they change.
   package var effect: LinkEffect
 
-  /// Makes a change.
+  /// Creates a change.
   package init(_ links: LinkSelection, _ effect: LinkEffect) {
     self.links = links
     self.effect = effect

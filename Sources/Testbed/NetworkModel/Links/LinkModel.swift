@@ -30,7 +30,7 @@ package struct LinkModel: Hashable, Sendable {
   /// The routes among which the link changes as time passes; nil means that the delay stays as it is.
   package var routes: RouteClasses?
 
-  /// Makes a link with the given delay and nothing else in its way.
+  /// Creates a link with the given delay and nothing else in its way.
   package init(delay: TimeSpan) {
     self.delay = delay
     jitter = .none

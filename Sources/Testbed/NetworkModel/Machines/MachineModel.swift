@@ -20,7 +20,7 @@ package struct MachineModel: Hashable, Sendable {
   /// The disk's throughput; nil means unlimited.
   package var diskThroughput: Bandwidth?
 
-  /// Makes a model.
+  /// Creates a model.
   package init(
     name: String, cpuPerTurn: TimeSpan = .zero, cpuPerMessage: TimeSpan, cpuPerKibibyte: TimeSpan,
     cpuPerOperation: TimeSpan, egress: Bandwidth?, diskSync: TimeSpan, diskThroughput: Bandwidth?

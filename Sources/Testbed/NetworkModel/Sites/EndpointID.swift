@@ -2,7 +2,7 @@
 package struct EndpointID: Hashable, Comparable, Sendable {
   /// The number, which is an index into tables of endpoints.
   package var rawValue: UInt32
-  /// Makes an endpoint from its number.
+  /// Creates an endpoint from a raw value.
   package init(_ rawValue: UInt32) { self.rawValue = rawValue }
   /// The number as an array index.
   package var slot: Int { Int(rawValue) }

@@ -60,7 +60,7 @@ package struct TCPNetwork: ~Copyable {
   private let queues: UnsafeMutablePointer<LinkQueue>
   private let linkCount: Int
 
-  /// Makes the connections for a network of this many sites.
+  /// Creates the connections for a network of this many sites.
   package init(_ algorithm: CongestionControl, siteCount: Int) {
     self.algorithm = algorithm
     linkCount = siteCount * siteCount

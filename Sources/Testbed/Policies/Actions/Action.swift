@@ -86,7 +86,7 @@ package struct ProposedAction: Hashable, Sendable {
   /// Why, in words for the `reason` column of `actions.csv`.
   package var reason: String
 
-  /// Makes a proposal.
+  /// Creates a proposal.
   package init(_ action: Action, because reason: String) {
     self.action = action
     self.reason = reason

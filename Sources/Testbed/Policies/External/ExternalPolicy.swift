@@ -68,7 +68,7 @@ package final class ExternalPolicy: MembershipPolicy {
   private var failuresInARow = 0
   private var faults: [PolicyFault] = []
 
-  /// Makes the policy; the command starts with the first observation.
+  /// Creates the policy; the command starts with the first observation.
   package init(_ settings: Settings) { self.settings = settings }
 
   deinit {

@@ -15,7 +15,7 @@ import Raft
 ///   instances and nothing else;
 /// * nothing that does not exist is dismissed, removed or made leader.
 package struct ActionRules: Sendable {
-  /// Makes the layer.
+  /// Creates the layer.
   package init() {}
 
   /// The decision about every proposal, in the order of the proposals.

@@ -57,7 +57,7 @@ package struct Decision: Hashable, Sendable {
   /// What may happen.
   package var verdict: ActionVerdict
 
-  /// Makes a decision.
+  /// Creates a decision.
   package init(proposal: ProposedAction, verdict: ActionVerdict) {
     self.proposal = proposal
     self.verdict = verdict

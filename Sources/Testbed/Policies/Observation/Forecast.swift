@@ -26,7 +26,7 @@ package struct SiteLoad: Hashable, Sendable {
   /// Writes offered per second.
   package var writesPerSecond: Double
 
-  /// Makes a load.
+  /// Creates a load.
   package init(site: SiteID, readsPerSecond: Double, writesPerSecond: Double) {
     self.site = site
     self.readsPerSecond = readsPerSecond
@@ -41,7 +41,7 @@ package struct EpochForecast: Hashable, Sendable {
   /// The capacity on offer.
   package var offers: [Offer]
 
-  /// Makes a forecast.
+  /// Creates a forecast.
   package init(loads: [SiteLoad], offers: [Offer]) {
     self.loads = loads
     self.offers = offers

@@ -55,7 +55,7 @@ package struct Budget: Hashable, Sendable {
   /// How many epochs the run still has, with the next one.
   package var epochsLeft: Int
 
-  /// Makes a budget.
+  /// Creates a budget.
   package init(perEpoch: Money? = nil, remaining: Money? = nil, epochsLeft: Int) {
     self.perEpoch = perEpoch
     self.remaining = remaining
@@ -76,7 +76,7 @@ package struct ServiceLevel: Hashable, Sendable {
   /// For writes.
   package var write: TimeSpan
 
-  /// Makes a service level.
+  /// Creates a service level.
   package init(read: TimeSpan, write: TimeSpan) {
     self.read = read
     self.write = write

@@ -75,7 +75,7 @@ package struct NodeObservation: Hashable, Sendable {
   /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
   package var health: MemberHealth?
 
-  /// Makes an observation of a node that has done nothing yet.
+  /// Creates an observation of a node that has done nothing yet.
   package init(
     id: NodeID, group: GroupID, role: Role, state: State, placement: Placement, price: HourlyRate,
     age: TimeSpan = .zero
@@ -150,7 +150,7 @@ package struct GroupObservation: Hashable, Sendable {
   /// The size of the state that a new node fetches.
   package var stateBytes = 0
 
-  /// Makes an observation.
+  /// Creates an observation.
   package init(id: GroupID, voters: [NodeID], leader: NodeID?, isChangePending: Bool = false) {
     self.id = id
     self.voters = voters

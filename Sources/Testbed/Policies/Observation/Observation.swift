@@ -50,7 +50,7 @@ package struct Observation: Hashable, Sendable {
   /// Whether a site's voters and learners share its reads with its observers.
   package var membersServeReads = true
 
-  /// Makes an observation; nodes, groups, sites and offers are put in order.
+  /// Creates an observation; nodes, groups, sites and offers are put in order.
   package init(
     epoch: Int, at: Instant, epochLength: TimeSpan, system: SystemKind, sites: [SiteObservation],
     nodes: [NodeObservation], groups: [GroupObservation], isGroupChangePending: Bool = false, offers: [Offer],

@@ -13,7 +13,7 @@ package struct Placement: Hashable, Comparable, Sendable {
   /// How it is bought.
   package var market: Purchase
 
-  /// Makes a placement.
+  /// Creates a placement.
   package init(site: SiteID, zone: String? = nil, instance: InstanceTypeName, market: Purchase) {
     self.site = site
     self.zone = zone
@@ -49,7 +49,7 @@ package struct Offer: Hashable, Sendable {
   /// The NIC of the instance type; nil when it is unlimited.
   package var egressBytesPerSecond: Double?
 
-  /// Makes an offer.
+  /// Creates an offer.
   package init(
     placement: Placement, price: HourlyRate, interruptionsPerHour: Double = 0, takesVoters: Bool = true
   ) {

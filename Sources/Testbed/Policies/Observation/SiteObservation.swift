@@ -17,7 +17,7 @@ package struct OperationObservation: Hashable, Sendable {
   /// The 95th percentile of the latency of what succeeded; nil when nothing did.
   package var p95: TimeSpan?
 
-  /// Makes an observation.
+  /// Creates an observation.
   package init(
     offeredPerSecond: Double, okPerSecond: Double, failedPerSecond: Double, goodputPerSecond: Double,
     median: TimeSpan?, p95: TimeSpan?
@@ -44,7 +44,7 @@ package struct SiteObservation: Hashable, Sendable {
   /// Its availability zones; empty at a site without zones.
   package var zones: [String] = []
 
-  /// Makes an observation.
+  /// Creates an observation.
   package init(id: SiteID, name: String, reads: OperationObservation, writes: OperationObservation) {
     self.id = id
     self.name = name

@@ -15,7 +15,7 @@ package struct CapacityModel: Hashable, Sendable {
   /// Writes per second times copies of the log that the leader can ship; infinite when it was hardly busy.
   package var copiesPerSecond: Double
 
-  /// Makes a model.
+  /// Creates a model.
   package init(readsPerServer: Double, copiesPerSecond: Double) {
     self.readsPerServer = readsPerServer
     self.copiesPerSecond = copiesPerSecond

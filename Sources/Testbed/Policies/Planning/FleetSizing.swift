@@ -14,7 +14,7 @@ package struct FleetSizing: Hashable, Sendable {
   /// Epochs in a row in which a node must not be worth its price before it is dismissed; by default 3.
   package var patience: Int
 
-  /// Makes a sizing.
+  /// Creates a sizing.
   package init(
     target: Double = 0.7, readsPerServer: Double = 10_000, market: Purchase? = .spot, leastGain: Double = 1,
     patience: Int = 3

@@ -31,7 +31,7 @@ package struct HoltWinters: Hashable, Sendable {
   private var count = 0
   private var last = 0.0
 
-  /// Makes a forecaster that has seen nothing.
+  /// Creates a forecaster that has seen nothing.
   package init(_ settings: Settings) { self.settings = settings }
 
   /// Takes a value in.

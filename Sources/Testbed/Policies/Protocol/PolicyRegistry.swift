@@ -15,7 +15,7 @@ package struct PolicyRegistry: Sendable {
     /// Makes a fresh one.
     package var make: @Sendable () -> any MembershipPolicy
 
-    /// Makes an entry.
+    /// Creates an entry.
     package init(name: String, summary: String, make: @escaping @Sendable () -> any MembershipPolicy) {
       self.name = name
       self.summary = summary
@@ -47,7 +47,7 @@ package struct PolicyRegistry: Sendable {
   /// The names that came to those of eraft.
   package var addedNames: [String] { entries.dropFirst(ShippedPolicy.all.count).map(\.name) }
 
-  /// Makes a registry of the shipped policies with their default settings.
+  /// Creates a registry of the shipped policies with their default settings.
   package init() {
     entries = ShippedPolicy.all.map { policy in
       Entry(name: policy.name, summary: policy.summary) { policy.makePolicy() }

@@ -23,7 +23,7 @@ package struct BudgetPolicy: MembershipPolicy {
   package let settings: Settings
   private var controller: FleetController
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) {
     self.settings = settings
     controller = FleetController(settings.sizing)

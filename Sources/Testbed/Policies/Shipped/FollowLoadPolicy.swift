@@ -31,7 +31,7 @@ package struct FollowLoadPolicy: MembershipPolicy {
   package let settings: Settings
   private var rivals: [GroupID: Rival] = [:]
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
   /// At most one transfer a group.

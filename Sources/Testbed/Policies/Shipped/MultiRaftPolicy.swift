@@ -32,7 +32,7 @@ package struct MultiRaftPolicy: MembershipPolicy {
   package let settings: Settings
   private var idle = Streak()
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
   /// At most one group more or less.

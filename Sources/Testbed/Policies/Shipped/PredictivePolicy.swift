@@ -23,7 +23,7 @@ package struct PredictivePolicy: MembershipPolicy {
   private var controller: FleetController
   private var series: [SiteID: Pair] = [:]
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) {
     self.settings = settings
     controller = FleetController(settings.sizing)

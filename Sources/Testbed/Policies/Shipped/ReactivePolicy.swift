@@ -44,7 +44,7 @@ package struct ReactivePolicy: MembershipPolicy {
   private var idleLeader: [GroupID: Streak] = [:]
   private var idleReads: [SiteID: Streak] = [:]
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
   /// At most one step a group for its leader and one a site for its reads.

@@ -62,7 +62,7 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
   package let settings: Settings
   private var tooMany: [Post: Streak] = [:]
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
   /// Dismissals first, then what is missing, site by site.

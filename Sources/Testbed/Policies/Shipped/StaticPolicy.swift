@@ -17,7 +17,7 @@ package struct StaticPolicy: MembershipPolicy {
     /// How many.
     package var count: Int
 
-    /// Makes a post.
+    /// Creates a post.
     package init(role: FleetRole, group: GroupID = GroupID(0), placement: Placement, count: Int) {
       self.role = role
       self.group = group
@@ -47,7 +47,7 @@ package struct StaticPolicy: MembershipPolicy {
   /// Where voters were when they were last seen: a lost one cannot be asked any more.
   private var lastSeen: [NodeID: Placement] = [:]
 
-  /// Makes the policy.
+  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
   /// Dismisses and hires until every post has its number, and mends groups that have lost a voter.

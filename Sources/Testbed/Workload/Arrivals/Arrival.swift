@@ -20,7 +20,7 @@ package struct RatePoint: Hashable, Sendable {
   package var time: TimeSpan
   /// Operations per second, of all whose arrival it is together.
   package var rate: Double
-  /// Makes a point.
+  /// Creates a point.
   package init(time: TimeSpan, rate: Double) {
     self.time = time
     self.rate = rate

@@ -58,7 +58,7 @@ package struct OperationRecord: Hashable, Sendable {
     }
   }
 
-  /// Makes a record.
+  /// Creates a record.
   package init(
     client: ClientID, sequence: SequenceNumber, site: SiteID, kind: OperationKind, key: Key,
     consistency: ReadConsistency, intended: Instant, started: Instant, ended: Instant, server: NodeID?,

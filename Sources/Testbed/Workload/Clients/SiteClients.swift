@@ -10,7 +10,7 @@ package struct ClientSend: Hashable, Sendable {
   package var to: NodeID
   /// What is asked.
   package var request: ClientRequest
-  /// Makes a send.
+  /// Creates a send.
   package init(to: NodeID, request: ClientRequest) {
     self.to = to
     self.request = request

@@ -45,7 +45,7 @@ package struct SitePlace: Hashable, Sendable {
   package var index: Int
   /// How many sites there are.
   package var count: Int
-  /// Makes a place.
+  /// Creates a place.
   package init(index: Int, of count: Int) {
     self.index = index
     self.count = count

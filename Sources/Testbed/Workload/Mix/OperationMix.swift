@@ -11,7 +11,7 @@ package struct OperationMix: Hashable, Sendable {
   var kinds: [OperationKind]
   var shares: [Double]
 
-  /// Makes a mix.
+  /// Creates a mix.
   package init(name: String, weights: [(kind: OperationKind, weight: Double)]) {
     self.name = name
     kinds = weights.map(\.kind)
