@@ -10,7 +10,7 @@ import Testing
   /// Two servers, the nearer of which was silent so many times in a row, last at `now`.
   static func table(silences: Int, at now: Instant) -> ServerTable {
     var table = ServerTable([NodeID(0), NodeID(1)])
-    for _ in 0..<silences { table.noteSilence(of: NodeID(0), at: now, avoidance: avoidance) }
+    for _ in 0..<silences { table.recordTimeout(of: NodeID(0), at: now, avoidance: avoidance) }
     return table
   }
 
@@ -39,11 +39,11 @@ import Testing
   func answer() {
     let now = milliseconds(1_000)
     var table = Self.table(silences: 5, at: now)
-    table.noteAnswer(of: NodeID(1))
+    table.recordResponse(of: NodeID(1))
     #expect(table.pick(skipping: 0, at: now) == NodeID(1))
-    table.noteAnswer(of: NodeID(0))
+    table.recordResponse(of: NodeID(0))
     #expect(table.pick(skipping: 0, at: now) == NodeID(0) && table.isUsable(NodeID(0), at: now))
-    table.noteSilence(of: NodeID(0), at: now, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), at: now, avoidance: Self.avoidance)
     #expect(table.pick(skipping: 0, at: now) == NodeID(1) && !table.isUsable(NodeID(0), at: now))
     #expect(table.pick(skipping: 0, at: now + Self.avoidance) == NodeID(0))
   }
@@ -56,7 +56,7 @@ import Testing
     table.replace(with: [NodeID(0), NodeID(2)])
     #expect(table.leader == nil)
     #expect(table.pick(skipping: 0, at: now + Self.avoidance * 4 - .nanoseconds(1)) == NodeID(2))
-    table.noteAnswer(of: NodeID(0))
+    table.recordResponse(of: NodeID(0))
     #expect(table.pick(skipping: 0, at: now) == NodeID(0))
   }
 
@@ -64,15 +64,15 @@ import Testing
   func allSilent() {
     let now = milliseconds(1_000)
     var table = Self.table(silences: 1, at: now)
-    table.noteSilence(of: NodeID(1), at: now, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), at: now, avoidance: Self.avoidance)
     #expect((0..<3).map { table.pick(skipping: $0, at: now) } == [NodeID(0), NodeID(1), NodeID(0)])
   }
 
   @Test("When all are to be avoided, the one that timed out last is asked last")
   func deadNearest() {
     var table = ServerTable([NodeID(0), NodeID(1)])
-    table.noteSilence(of: NodeID(1), at: milliseconds(10), avoidance: Self.avoidance)
-    table.noteSilence(of: NodeID(0), at: milliseconds(20), avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), at: milliseconds(10), avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), at: milliseconds(20), avoidance: Self.avoidance)
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(1))
     table.skip(Self.avoidance)
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(0))
@@ -82,9 +82,9 @@ import Testing
   func silentLeader() {
     var table = ServerTable([NodeID(0), NodeID(1)])
     table.leader = NodeID(1)
-    table.noteSilence(of: NodeID(0), at: .zero, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), at: .zero, avoidance: Self.avoidance)
     #expect(table.leader == NodeID(1))
-    table.noteSilence(of: NodeID(1), at: .zero, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), at: .zero, avoidance: Self.avoidance)
     #expect(table.leader == nil)
   }
 
@@ -94,13 +94,13 @@ import Testing
     let trial = TimeSpan.milliseconds(100)
     var table = ServerTable([NodeID(0), NodeID(1)])
     #expect((0..<4).map { table.share(at: start, spread: $0, trial: trial) } == [0, 1, 0, 1].map { NodeID($0) })
-    table.noteSilence(of: NodeID(0), asked: start, at: start, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), asked: start, at: start, avoidance: Self.avoidance)
     #expect((0..<4).allSatisfy { table.share(at: start, spread: $0, trial: trial) == NodeID(1) })
     let end = start + Self.avoidance
     #expect(table.share(at: end, spread: 0, trial: trial) == NodeID(0))
     #expect((0..<4).allSatisfy { table.share(at: end, spread: $0, trial: trial) == NodeID(1) })
     // It answers, and shares the load again.
-    table.noteAnswer(of: NodeID(0))
+    table.recordResponse(of: NodeID(0))
     #expect((0..<4).map { table.share(at: end, spread: $0, trial: trial) } == [0, 1, 0, 1].map { NodeID($0) })
   }
 
@@ -109,7 +109,7 @@ import Testing
     let start = milliseconds(1_000)
     var table = ServerTable([NodeID(0)])
     for late in 0..<100 as Range<Int64> {
-      table.noteSilence(
+      table.recordTimeout(
         of: NodeID(0), asked: start - .milliseconds(100 - late), at: start + .milliseconds(late), avoidance: .seconds(2)
       )
     }

@@ -11,7 +11,7 @@ extension Configuration {
     result.outgoing = voters
     for (place, step) in change.steps.enumerated() {
       guard !change.steps[..<place].contains(where: { $0.node == step.node }) else { throw .invalidStep(step) }
-      try result.take(step)
+      try result.applyStep(step)
     }
     if result.voters.isEmpty { throw .noVotersLeft }
     let changedVoters = Set(voters).symmetricDifference(result.voters).count
@@ -30,7 +30,7 @@ extension Configuration {
     return Configuration(voters: voters, learners: learners + learnersNext)
   }
 
-  private mutating func take(_ step: ConfigurationChange.Step) throws(ConfigurationRefusal) {
+  private mutating func applyStep(_ step: ConfigurationChange.Step) throws(ConfigurationRefusal) {
     let node = step.node
     guard node <= NodeID.largest else { throw .invalidStep(step) }
     switch step {

@@ -25,7 +25,7 @@ struct CommittedTail: Sendable {
   }
 
   /// Takes a batch of the leader whose batches are held.
-  mutating func take(_ batch: AppendEntries) {
+  mutating func addBatch(_ batch: AppendEntries) {
     commit = max(commit, batch.commit)
     if entries.isEmpty || batch.previous.index > end {
       base = batch.previous

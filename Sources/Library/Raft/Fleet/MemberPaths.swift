@@ -64,13 +64,13 @@ struct MemberPaths: Sendable {
 
   /// Notes that a member was sent something that it will answer, to whomever.
   @inline(__always)
-  mutating func noteSent(to member: NodeID) {
+  mutating func recordSent(to member: NodeID) {
     guard member.slot < paths.count else { return }
     paths[member.slot]?.owesAnswer = true
   }
 
   /// Takes a sign of life.
-  mutating func noteHeard(from member: NodeID, at now: Instant) {
+  mutating func recordContact(from member: NodeID, at now: Instant) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     let wasAsked = path.asked != nil
     path.heard = now
@@ -83,7 +83,7 @@ struct MemberPaths: Sendable {
   }
 
   /// Takes the time that an answer took.
-  mutating func noteRoundTrip(_ span: TimeSpan, to member: NodeID) {
+  mutating func recordRoundTrip(_ span: TimeSpan, to member: NodeID) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     path.latest = min(path.latest ?? span, span)
     path.answers += 1
@@ -121,7 +121,7 @@ struct MemberPaths: Sendable {
   }
 
   /// Notes a question.
-  mutating func noteAsked(_ member: NodeID, at now: Instant) {
+  mutating func recordProbe(_ member: NodeID, at now: Instant) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     path.wasAskedAgain = path.asked != nil
     path.asked = now

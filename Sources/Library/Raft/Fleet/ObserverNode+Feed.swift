@@ -2,9 +2,9 @@
 extension ObserverNode {
   /// Takes entries, whoever sent them and in whatever stream: what is committed is committed. Only what the source at
   /// work sends shows whether that source is there and whether its stream has a gap.
-  mutating func take(_ message: FeedEntries, from: NodeID) {
+  mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
     if from == source { checkSource(by: message) }
-    note(message.term, leader: message.leader)
+    observeTerm(message.term, leader: message.leader)
     if case .some = arriving { return }
     guard message.lastIndex > last.index else { return }
     guard message.previous.index <= last.index else {
@@ -26,9 +26,9 @@ extension ObserverNode {
     if last.index - askedFrom >= Int(settings.window) / 2 || unaskedBytes >= ObserverNode.bytesForRequest { request() }
   }
 
-  mutating func take(_ message: FeedSnapshot, from: NodeID) {
+  mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
     guard from == source, message.stream == stream else { return }
-    noteAnswer()
+    recordResponse()
     let description = message.snapshot.value
     guard description.last.index > last.index else { return }
     var snapshot = Arriving(description: description)
@@ -51,7 +51,7 @@ extension ObserverNode {
       effects.snapshotChunks.append(next)
       snapshot.received += next.bytes.count
       snapshot.isComplete = next.isLast
-      chunk = next.isLast ? nil : snapshot.early.take(at: snapshot.received)
+      chunk = next.isLast ? nil : snapshot.early.removeChunk(at: snapshot.received)
     }
     arriving = snapshot
     if !snapshot.isComplete { request() }
@@ -91,16 +91,16 @@ extension ObserverNode {
   private mutating func checkSource(by message: FeedEntries) {
     // Position zero is sent while a snapshot is being prepared.
     guard message.entries.isEmpty, message.previous.index > .zero, message.previous.index <= last.index else {
-      return noteAnswer()
+      return recordResponse()
     }
     if isTryingNearerSource, !hasAnswered, message.leader == nil, leader != nil, message.term <= term {
       changeSource()
     } else if last.index >= knownCommit {
-      noteAnswer()
+      recordResponse()
     }
   }
 
-  private mutating func noteAnswer() {
+  private mutating func recordResponse() {
     heard = now
     hasAnswered = true
     sourceTimeout = settings.sourceTimeout
@@ -108,7 +108,7 @@ extension ObserverNode {
     sources[place].failures = 0
   }
 
-  private mutating func note(_ newTerm: Term, leader newLeader: NodeID?) {
+  private mutating func observeTerm(_ newTerm: Term, leader newLeader: NodeID?) {
     if newTerm > term {
       term = newTerm
       leader = newLeader

@@ -33,7 +33,7 @@ extension ObserverNode {
     for node in asked { send(.quorumReadRequest(QuorumReadRequest(id: id)), to: node) }
   }
 
-  mutating func take(_ message: QuorumReadResponse, from: NodeID) {
+  mutating func handleQuorumRead(_ message: QuorumReadResponse, from: NodeID) {
     guard let index = quorumReads.firstIndex(where: { $0.id == message.id }) else { return }
     var read = quorumReads[index]
     guard case .none = read.bound, read.asked.contains(from), !read.replies.contains(where: { $0.from == from })

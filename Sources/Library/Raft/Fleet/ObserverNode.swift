@@ -108,15 +108,15 @@ public struct ObserverNode: Sendable {
     guard envelope.to == id, envelope.from != id, envelope.message.isPlausible, !isContradicted else { return }
     observe(now)
     switch envelope.message {
-    case .feedEntries(let message): take(message, from: envelope.from)
-    case .feedSnapshot(let message): take(message, from: envelope.from)
+    case .feedEntries(let message): handleFeedEntries(message, from: envelope.from)
+    case .feedSnapshot(let message): handleFeedSnapshot(message, from: envelope.from)
     case .feedRefusal(let message):
       if message.stream == stream, envelope.from == source { changeSource() }
     case .readIndexResponse(let message):
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
       if let index = message.index { knownCommit = max(knownCommit, index) }
       effects.reads.append(ReadOutcome(id: message.id, index: message.index))
-    case .quorumReadResponse(let message): take(message, from: envelope.from)
+    case .quorumReadResponse(let message): handleQuorumRead(message, from: envelope.from)
     default: break
     }
   }

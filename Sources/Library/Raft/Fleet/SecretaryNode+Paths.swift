@@ -27,7 +27,7 @@ extension SecretaryNode {
   }
 
   private mutating func ask(_ member: NodeID) {
-    paths.noteAsked(member, at: now)
+    paths.recordProbe(member, at: now)
     send(.enlistment(enlistment(paths: [])), to: member)
   }
 
@@ -36,12 +36,12 @@ extension SecretaryNode {
     for member in contacts {
       let (isOverdue, wasAskedOnce) = paths.isOverdue(member, at: now)
       guard isOverdue else { continue }
-      if wasAskedOnce { ask(member) } else { noteUnreachable(member) }
+      if wasAskedOnce { ask(member) } else { markUnreachable(member) }
     }
   }
 
   /// Takes note that a member cannot be reached.
-  mutating func noteUnreachable(_ member: NodeID) {
+  mutating func markUnreachable(_ member: NodeID) {
     guard paths.lose(member) else { return }
     counters.pathsLost += 1
     // Nobody else's word is waited for: the leader hears of it now.
@@ -51,6 +51,6 @@ extension SecretaryNode {
   /// Tells the secretary that the connection to a member broke.
   public mutating func connectionLost(to member: NodeID, at now: Instant) {
     observe(now)
-    noteUnreachable(member)
+    markUnreachable(member)
   }
 }

@@ -1,6 +1,6 @@
 /// Passing batches on, and carrying what followers answer (rules R1 to R6 of `docs/elastic.md`).
 extension SecretaryNode {
-  mutating func take(_ batch: RelayAppend, from: NodeID) {
+  mutating func handleBatch(_ batch: RelayAppend, from: NodeID) {
     counters.batches += 1
     let append = batch.append
     #if Mutants
@@ -8,12 +8,12 @@ extension SecretaryNode {
       if passesOnOldTerms, append.term < seenTerm { return enqueue(batch, from: from) }
     #endif
     guard batch.incarnation == incarnation, append.term >= seenTerm else { return drop() }
-    note(append.term, leader: from)
+    observeTerm(append.term, leader: from)
     // Signs of the leader spare a question.
     unansweredSince = nil
     guard batch.assignment >= seenAssignment else { return drop() }
     seenAssignment = batch.assignment
-    tail.take(append)
+    tail.addBatch(append)
     if !batch.targets.isEmpty { enqueue(batch, from: from) }
   }
 
@@ -63,7 +63,7 @@ extension SecretaryNode {
       return notify(.gap(target.node), of: batch.term, to: leader)
     }
     counters.cuts += 1
-    paths.noteSent(to: target.node)
+    paths.recordSent(to: target.node)
     var append = batch
     let skipped = target.next - batch.previous.index - 1
     if skipped > 0 {
@@ -80,8 +80,8 @@ extension SecretaryNode {
   mutating func carry(_ envelope: Envelope, term: Term) {
     counters.carried += 1
     carried.append(envelope)
-    paths.noteHeard(from: envelope.from, at: now)
-    if term > seenTerm { note(term, leader: nil) }
+    paths.recordContact(from: envelope.from, at: now)
+    if term > seenTerm { observeTerm(term, leader: nil) }
   }
 
   /// Sends what was carried in one message for each leader.

@@ -96,11 +96,11 @@ public struct SecretaryNode: Sendable {
     else { return }
     observe(now)
     switch envelope.message {
-    case .relayAppend(let batch): take(batch, from: envelope.from)
+    case .relayAppend(let batch): handleBatch(batch, from: envelope.from)
     case .appendAccepted(let response): carry(envelope, term: response.term)
     case .appendRejected(let response): carry(envelope, term: response.term)
-    case .enlistmentAnswer(let answer): take(answer, from: envelope.from)
-    case .feedRequest(let request): take(request, from: envelope.from)
+    case .enlistmentAnswer(let answer): handleEnlistmentAnswer(answer, from: envelope.from)
+    case .feedRequest(let request): handleFeedRequest(request, from: envelope.from)
     default: break
     }
   }
@@ -165,18 +165,18 @@ public struct SecretaryNode: Sendable {
       survey: Enlistment.Survey(asked: now, paths: paths))
   }
 
-  private mutating func take(_ answer: EnlistmentAnswer, from: NodeID) {
-    paths.noteHeard(from: from, at: now)
-    if let asked = answer.asked, asked >= .zero, asked <= now { paths.noteRoundTrip(now - asked, to: from) }
+  private mutating func handleEnlistmentAnswer(_ answer: EnlistmentAnswer, from: NodeID) {
+    paths.recordContact(from: from, at: now)
+    if let asked = answer.asked, asked >= .zero, asked <= now { paths.recordRoundTrip(now - asked, to: from) }
     if from == offered { unansweredSince = nil }
     guard answer.term >= seenTerm else { return }
-    note(answer.term, leader: answer.leader)
+    observeTerm(answer.term, leader: answer.leader)
     // Another member leads: it is to hear of this secretary now, not an interval later.
     if let leader = answer.leader, leader != offered { enlistmentDeadline = now }
   }
 
   /// Takes note of a term: batches of older ones are dropped, and nothing else changes (rule R2).
-  mutating func note(_ term: Term, leader newLeader: NodeID?) {
+  mutating func observeTerm(_ term: Term, leader newLeader: NodeID?) {
     if term > seenTerm {
       #if Mutants
         mutations.adopted = term

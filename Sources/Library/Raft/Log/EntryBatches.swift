@@ -13,7 +13,7 @@ struct EntryBatches: Sendable {
     var bytes = 0
 
     @inline(__always)
-    mutating func take(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
+    mutating func adopt(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
       swap(&self.entries, &entries)
       (self.first, self.bytes) = (first, bytes)
     }
@@ -98,7 +98,7 @@ struct EntryBatches: Sendable {
   @inline(__always)
   private mutating func push(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
     if count &+ spares == ring.count { makeRoom() }
-    ring[place(count)].take(&entries, from: first, bytes: bytes)
+    ring[place(count)].adopt(&entries, from: first, bytes: bytes)
     count &+= 1
   }
 

@@ -8,7 +8,7 @@ extension RaftNode {
     }
 
     /// A leader's own batch that came back: the variant takes it for a follower's and cuts its log behind it.
-    mutating func takeForFollowersShare(_ envelope: Envelope) {
+    mutating func acceptOwnBatch(_ envelope: Envelope) {
       guard mutant == .relaySendsToLeader, role == .leader, case .appendEntries(let message) = envelope.message,
         message.term == term, message.lastIndex >= commitIndex, message.lastIndex < log.lastIndex
       else { return }

@@ -44,7 +44,7 @@ struct Fleet: Sendable {
     }
 
     /// Takes what the secretary says of its paths to the leader and to others, of which there are so many `slots`.
-    mutating func note(_ known: [Enlistment.Path], of leader: NodeID, slots: Int) {
+    mutating func recordPaths(_ known: [Enlistment.Path], of leader: NodeID, slots: Int) {
       while paths.count < slots { paths.append(.unknown) }
       for path in known where path.member.slot < slots {
         if path.member == leader {

@@ -26,7 +26,7 @@ struct Gathering: Sendable {
   }
 
   /// Takes note of a commit of so many entries, behind which so many wait up to `logEnd`. No wave waits beyond `limit`.
-  mutating func noteCommit(
+  mutating func recordCommit(
     of answered: Int, waiting: Int, logEnd: LogIndex, took: TimeSpan, at now: Instant, limit: Instant
   ) {
     let isCrowded = Gathering.isCrowded(answered: answered, waiting: waiting)

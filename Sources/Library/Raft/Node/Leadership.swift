@@ -103,7 +103,7 @@ struct RoundTimes: Sendable {
   private var newest = -1
 
   /// Notes a round; rounds sent within a millisecond of the last one noted are left out, which only shortens leases.
-  mutating func note(_ round: Round, at now: Instant) {
+  mutating func recordRound(_ round: Round, at now: Instant) {
     if newest >= 0 && now.nanoseconds - times[newest] < 1_000_000 { return }
     newest = (newest + 1) % RoundTimes.capacity
     if newest == rounds.count {

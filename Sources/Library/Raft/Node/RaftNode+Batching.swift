@@ -33,7 +33,7 @@ extension RaftNode {
 
   /// Takes note of a commit of so many entries that came within the interval.
   mutating func expectProposals(answered: Int) {
-    leadership.gathering.noteCommit(
+    leadership.gathering.recordCommit(
       of: answered, waiting: log.lastIndex - commitIndex, logEnd: log.lastIndex,
       took: settings.writeBatchInterval - (leadership.batchEnd - now), at: now, limit: leadership.batchEnd)
   }

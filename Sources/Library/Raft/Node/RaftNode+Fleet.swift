@@ -40,8 +40,8 @@ extension RaftNode {
 
   private mutating func refresh(_ place: Int, _ message: Enlistment) {
     leadership.fleet[place].lastHeard = now
-    takeFeed(place, message.feed)
-    takePaths(place, message.survey)
+    updateFeed(place, message.feed)
+    updatePaths(place, message.survey)
     guard message.isRetiring, !leadership.fleet[place].isRetiring else { return }
     leadership.fleet[place].isRetiring = true
     effects.events.append(.secretaryRetiring(leadership.fleet[place].node))
@@ -53,16 +53,16 @@ extension RaftNode {
     var secretary = Fleet.KnownSecretary(
       node: node, incarnation: message.incarnation, locality: message.locality, capacity: Int(message.capacity),
       isRetiring: false, lastHeard: now, sentThrough: log.lastIndex, lastSent: now)
-    secretary.note(message.survey?.paths ?? [], of: id, slots: progress.count)
+    secretary.recordPaths(message.survey?.paths ?? [], of: id, slots: progress.count)
     leadership.fleet.add(secretary)
     effects.events.append(.secretaryHired(node))
     assignFleet()
-    if let place = leadership.fleet.place(of: node) { takeFeed(place, message.feed) }
+    if let place = leadership.fleet.place(of: node) { updateFeed(place, message.feed) }
     watchFleet()
   }
 
   /// Takes note of whether observers want a feed of a secretary, and of what it holds for them.
-  private mutating func takeFeed(_ place: Int, _ held: Enlistment.Holdings?) {
+  private mutating func updateFeed(_ place: Int, _ held: Enlistment.Holdings?) {
     guard let held else {
       leadership.fleet[place].feedStart = nil
       return
@@ -109,9 +109,9 @@ extension RaftNode {
 
   /// Takes what a secretary found out about its paths to members. Those that it cannot reach are served otherwise at once,
   /// before their silence would tell; for shorter paths, who serves whom is decided anew now and then.
-  private mutating func takePaths(_ place: Int, _ survey: Enlistment.Survey?) {
+  private mutating func updatePaths(_ place: Int, _ survey: Enlistment.Survey?) {
     guard let survey, !survey.paths.isEmpty, !plays(.relayNeverTakenOver) else { return }
-    leadership.fleet[place].note(survey.paths, of: id, slots: progress.count)
+    leadership.fleet[place].recordPaths(survey.paths, of: id, slots: progress.count)
     let orphans = leadership.fleet[place].unreachableServed
     guard !orphans.isEmpty || now >= leadership.fleet.assigned + settings.electionTimeout.lowerBound else { return }
     assignFleet()

@@ -91,14 +91,14 @@ extension RaftNode {
       _ = progress[slot].accept(message.last)
       progress[slot].becomeProbe()
       progress[slot].becomeReplicate()
-      noteMatchAfterSnapshot(of: slot, from: before)
+      handleMatchAfterSnapshot(of: slot, from: before)
       reportCaughtUpLearner(slot)
       sendAppend(to: slot, evenIfEmpty: true)
       sendBacklog(to: slot)
     }
   }
 
-  private mutating func noteMatchAfterSnapshot(of slot: Int, from before: LogIndex) {
+  private mutating func handleMatchAfterSnapshot(of slot: Int, from before: LogIndex) {
     guard progress[slot].match > before else { return }
     recountAhead()
     commitByCounting()

@@ -47,13 +47,13 @@ extension RaftNode {
   /// It is unknown how much of this and later writes reached the disk, and a later write that appears to succeed may
   /// follow a hole. So nothing that waits for a write is ever released, and this turn's effects are discarded.
   public mutating func writeFailed(at now: Instant) {
-    takeBackAndStop(.durableWriteFailed(after: writes.completed), at: now)
+    discardEffectsAndStop(.durableWriteFailed(after: writes.completed), at: now)
   }
 
   /// Reports that the state machine failed. The node stops permanently, and this turn's effects are discarded.
-  public mutating func stateMachineFailed(at now: Instant) { takeBackAndStop(.stateMachineFailed, at: now) }
+  public mutating func stateMachineFailed(at now: Instant) { discardEffectsAndStop(.stateMachineFailed, at: now) }
 
-  private mutating func takeBackAndStop(_ fault: NodeFault, at now: Instant) {
+  private mutating func discardEffectsAndStop(_ fault: NodeFault, at now: Instant) {
     guard self.fault == nil else { return }
     observe(now)
     let events = effects.events

@@ -24,7 +24,7 @@ extension RaftNode {
 
   /// Tells of members that fell further behind: at twice what may be on the way to one that keeps up, and whenever it has
   /// doubled; and once more when the member has caught up.
-  mutating func noteLags() {
+  mutating func reportLags() {
     let usual = max(1, settings.promotionLag)
     for slot in peers {
       let (behind, told) = (distance(to: slot), progress[slot].toldBehind)

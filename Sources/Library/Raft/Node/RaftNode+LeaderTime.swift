@@ -31,7 +31,7 @@ extension RaftNode {
     }
   }
 
-  mutating func noteCommitProgress() {
+  mutating func recordCommitProgress() {
     guard let timeout = settings.commitStallTimeout else { return }
     leadership.stallDeadline = now + timeout
   }
@@ -43,7 +43,7 @@ extension RaftNode {
       counters.stallStepDowns += 1
       becomeFollower(term: term, leader: nil)
     } else {
-      noteCommitProgress()
+      recordCommitProgress()
     }
   }
 }

@@ -25,21 +25,21 @@ extension RaftNode {
     let limit = applicableIndex
     precondition(index <= limit, "applied \(index) beyond the applicable index \(limit)")
     guard index > appliedIndex else { return }
-    if !pendingConfigurations.isEmpty { takeConfigurations(through: index) }
+    if !pendingConfigurations.isEmpty { applyConfigurations(through: index) }
     appliedIndex = index
     if configuration.isJoint { leaveJointIfDue() }
   }
 
   @inline(never)
-  private mutating func takeConfigurations(through index: LogIndex) {
+  private mutating func applyConfigurations(through index: LogIndex) {
     while let first = pendingConfigurations.first, first <= index {
       pendingConfigurations.removeFirst()
       appliedIndex = first
-      if case .configuration(let change) = log[first].payload { take(change, at: first) }
+      if case .configuration(let change) = log[first].payload { applyChange(change, at: first) }
     }
   }
 
-  private mutating func take(_ change: ConfigurationChange, at index: LogIndex) {
+  private mutating func applyChange(_ change: ConfigurationChange, at index: LogIndex) {
     // The leader refused what does not apply before it became an entry, and everyone applies the same entries.
     guard let next = try? next(after: change) else { return }
     let before = configuration

@@ -11,7 +11,7 @@ extension RaftNode {
     guard fault == nil else { return }
     observe(now)
     if role == .leader {
-      takeRead(id, from: self.id)
+      admitRead(id, from: self.id)
     } else if let leader, leader != self.id {
       send(ReadIndexRequest(term: term, id: id), to: leader)
     } else {
@@ -21,7 +21,7 @@ extension RaftNode {
 
   mutating func onReadIndexRequest(_ message: ReadIndexRequest, from: NodeID) {
     if role == .leader, message.term <= term {
-      takeRead(message.id, from: from)
+      admitRead(message.id, from: from)
     } else {
       send(ReadIndexResponse(term: term, id: message.id, index: nil), to: from)
     }
@@ -44,7 +44,7 @@ extension RaftNode {
       to: from)
   }
 
-  private mutating func takeRead(_ id: ReadID, from: NodeID) {
+  private mutating func admitRead(_ id: ReadID, from: NodeID) {
     let read = Leadership.PendingRead(id: id, from: from, index: commitIndex, round: .zero)
     // Whoever asks will wait until it has applied this index.
     if from != self.id { hurryForReader() }
@@ -117,7 +117,7 @@ extension RaftNode {
       let read = leadership.reads.removeFirst()
       answer(read, index: read.index)
     }
-    if settings.thriftInterval > .zero { noteSpares(of: confirmed) }
+    if settings.thriftInterval > .zero { markSpares(of: confirmed) }
   }
 
   /// The first commit of the term: the reads that came before it now have a sound index.

@@ -7,11 +7,11 @@ extension RaftNode {
   public mutating func receive(_ envelope: Envelope, at now: Instant) {
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
-    case .appendEntries(let message): take(message, from: envelope.from, via: envelope.via, at: now)
-    case .appendAccepted(let message): take(message, from: envelope.from, at: now)
-    case .heartbeat(let message): take(message, from: envelope.from, at: now)
-    case .heartbeatResponse(let message): take(message, from: envelope.from, at: now)
-    default: takeRare(envelope, at: now)
+    case .appendEntries(let message): dispatch(message, from: envelope.from, via: envelope.via, at: now)
+    case .appendAccepted(let message): dispatch(message, from: envelope.from, at: now)
+    case .heartbeat(let message): dispatch(message, from: envelope.from, at: now)
+    case .heartbeatResponse(let message): dispatch(message, from: envelope.from, at: now)
+    default: dispatchRare(envelope, at: now)
     }
   }
 
@@ -20,11 +20,11 @@ extension RaftNode {
     // Written out twice: neither of the two can call the other, nor both a third, without a copy of the message.
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
-    case .appendEntries(let message): take(message, from: envelope.from, via: envelope.via, at: now)
-    case .appendAccepted(let message): take(message, from: envelope.from, at: now)
-    case .heartbeat(let message): take(message, from: envelope.from, at: now)
-    case .heartbeatResponse(let message): take(message, from: envelope.from, at: now)
-    default: takeRare(envelope, at: now)
+    case .appendEntries(let message): dispatch(message, from: envelope.from, via: envelope.via, at: now)
+    case .appendAccepted(let message): dispatch(message, from: envelope.from, at: now)
+    case .heartbeat(let message): dispatch(message, from: envelope.from, at: now)
+    case .heartbeatResponse(let message): dispatch(message, from: envelope.from, at: now)
+    default: dispatchRare(envelope, at: now)
     }
   }
 
@@ -38,43 +38,44 @@ extension RaftNode {
   private mutating func drop(_ envelope: Envelope) {
     #if Mutants
       if fault == nil, envelope.to == id, envelope.from == id, envelope.message.isPlausible {
-        takeForFollowersShare(envelope)
+        acceptOwnBatch(envelope)
       }
     #endif
   }
 
   // Not inlined: entries are moved only by a call that is the last use of their message.
   @inline(never)
-  private mutating func take(_ message: consuming AppendEntries, from: NodeID, via secretary: NodeID?, at now: Instant)
-  {
+  private mutating func dispatch(
+    _ message: consuming AppendEntries, from: NodeID, via secretary: NodeID?, at now: Instant
+  ) {
     guard let scan = message.scan else { return }
     observe(now)
     onAppendEntries(message, scan, from: from, via: secretary)
   }
 
   @inline(__always)
-  private mutating func take(_ message: AppendAccepted, from: NodeID, at now: Instant) {
+  private mutating func dispatch(_ message: AppendAccepted, from: NodeID, at now: Instant) {
     guard message.isPlausible else { return }
     observe(now)
     onAppendAccepted(message, from: from)
   }
 
   @inline(__always)
-  private mutating func take(_ message: Heartbeat, from: NodeID, at now: Instant) {
+  private mutating func dispatch(_ message: Heartbeat, from: NodeID, at now: Instant) {
     guard message.isPlausible else { return }
     observe(now)
     onHeartbeat(message, from: from)
   }
 
   @inline(__always)
-  private mutating func take(_ message: HeartbeatResponse, from: NodeID, at now: Instant) {
+  private mutating func dispatch(_ message: HeartbeatResponse, from: NodeID, at now: Instant) {
     guard message.isPlausible else { return }
     observe(now)
     onHeartbeatResponse(message, from: from)
   }
 
   @inline(never)
-  private mutating func takeRare(_ envelope: Envelope, at now: Instant) {
+  private mutating func dispatchRare(_ envelope: Envelope, at now: Instant) {
     guard envelope.message.isPlausible else { return }
     observe(now)
     let from = envelope.from

@@ -16,7 +16,7 @@ extension RaftNode {
 
   /// Hands one secretary batches until each of its followers has everything on its way, or a full window.
   mutating func relay(through place: Int) {
-    takeUpFollowers(of: place)
+    startRelaying(of: place)
     while let next = lowestNext(through: place) {
       guard let batch = batch(from: next) else {
         // What the follower lacks is compacted away: it needs a snapshot, and that goes directly.
@@ -27,7 +27,7 @@ extension RaftNode {
       }
       let targets = targets(of: batch, through: place)
       for target in targets {
-        noteRelayed(target.node.slot, count: batch.lastIndex.next - target.next, via: leadership.fleet[place].node)
+        recordRelayed(target.node.slot, count: batch.lastIndex.next - target.next, via: leadership.fleet[place].node)
       }
       hand(batch, to: place, targets)
     }
@@ -38,7 +38,7 @@ extension RaftNode {
   ///
   /// What it passes on may overtake that. A follower would reject it then, the leader would do without the secretary for
   /// a while, and under load something is on its way whenever that ends.
-  private mutating func takeUpFollowers(of place: Int) {
+  private mutating func startRelaying(of place: Int) {
     let secretary = leadership.fleet[place].node
     for slot in leadership.fleet[place].served where progress[slot].via != secretary && relay(of: slot) == place {
       // What is compacted away could not be sent again.
@@ -113,8 +113,8 @@ extension RaftNode {
     return append(entries, after: LogPosition(index: next.previous, term: term))
   }
 
-  private mutating func noteRelayed(_ slot: Int, count: Int, via secretary: NodeID) {
-    noteSent(to: slot, count: count, via: secretary)
+  private mutating func recordRelayed(_ slot: Int, count: Int, via secretary: NodeID) {
+    recordSent(to: slot, count: count, via: secretary)
     guard count > 0, progress[slot].relayedSince == .distantFuture else { return }
     progress[slot].relayedSince = now
     leadership.fleet.deadline = min(leadership.fleet.deadline, now + settings.relayTimeout)
@@ -149,7 +149,7 @@ extension RaftNode {
 
   /// Takes note of a follower's acknowledgement: the route works.
   @inline(__always)
-  mutating func noteRelayAnswered(_ slot: Int) {
+  mutating func recordRelayAck(_ slot: Int) {
     guard progress[slot].relayedSince != .distantFuture else { return }
     if progress[slot].inflights.count == 0 {
       progress[slot].relayedSince = .distantFuture

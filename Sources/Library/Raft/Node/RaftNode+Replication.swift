@@ -14,7 +14,7 @@ extension RaftNode {
     for place in commands.indices { bytes += commands[place].count }
     if let refusal = refusal(ofBytes: bytes) { throw refusal }
     guard !commands.isEmpty else { return log.last }
-    if commitIndex == log.lastIndex { noteCommitProgress() }
+    if commitIndex == log.lastIndex { recordCommitProgress() }
     leadership.uncommittedBytes += bytes
     let first = log.lastIndex.next
     log.append(commands, in: term, bytes: bytes, startsBatch: leadership.unwritten == nil)
@@ -39,7 +39,7 @@ extension RaftNode {
     let entry = Entry(term: term, payload: payload)
     let index = log.lastIndex.next
     // The stall is measured from when entries began to wait.
-    if commitIndex == log.lastIndex { noteCommitProgress() }
+    if commitIndex == log.lastIndex { recordCommitProgress() }
     if entry.isConfiguration {
       pendingConfigurations.append(index)
       writes.isHardStateDirty = true
@@ -106,7 +106,7 @@ extension RaftNode {
         // Not by `send`, which borrows the message, and so counts a reference to its entries once more.
         let message = Message.appendEntries(append(log.batches.last, after: previous))
         effects.messages.append(Envelope(from: id, to: NodeID(UInt32(slot)), message: consume message))
-        noteSent(to: slot, count: count, bytes: bytes)
+        recordSent(to: slot, count: count, bytes: bytes)
       } else {
         sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
       }
@@ -125,7 +125,7 @@ extension RaftNode {
   /// Numbers a new wave.
   mutating func nextRound() {
     leadership.round = leadership.round.next
-    if case .lease = settings.readConfirmation { leadership.rounds.note(leadership.round, at: now) }
+    if case .lease = settings.readConfirmation { leadership.rounds.recordRound(leadership.round, at: now) }
   }
 
   /// Keeps the entries from `first` on for every follower that needs the same ones.
@@ -149,10 +149,10 @@ extension RaftNode {
     if next <= log.lastIndex, !isWindowFull(slot), !isHeldBack(slot) {
       cutSlice(from: next)
       send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
-      noteSent(to: slot, count: leadership.slice.count)
+      recordSent(to: slot, count: leadership.slice.count)
     } else if evenIfEmpty {
       send(append([], after: previous), to: NodeID(UInt32(slot)))
-      noteSent(to: slot, count: 0)
+      recordSent(to: slot, count: 0)
     }
   }
 
@@ -166,15 +166,15 @@ extension RaftNode {
 
   /// Notes that a follower was sent so many entries of the slice, directly or by a secretary.
   @inline(__always)
-  mutating func noteSent(to slot: Int, count: Int, via secretary: NodeID? = nil) {
+  mutating func recordSent(to slot: Int, count: Int, via secretary: NodeID? = nil) {
     let whole = leadership.slice.count
-    noteSent(
+    recordSent(
       to: slot, count: count,
       bytes: count == whole ? leadership.sliceBytes : leadership.sliceBytes / max(1, whole) * count, via: secretary)
   }
 
   @inline(__always)
-  private mutating func noteSent(to slot: Int, count: Int, bytes: Int, via secretary: NodeID? = nil) {
+  private mutating func recordSent(to slot: Int, count: Int, bytes: Int, via secretary: NodeID? = nil) {
     progress[slot].sent(
       count: count, bytes: bytes, commit: commitIndex, round: leadership.round, at: now,
       inflightLimit: settings.maximumInflightMessages, byteLimit: settings.maximumInflightBytes, via: secretary)
@@ -210,7 +210,7 @@ extension RaftNode {
     leadership.heartbeatDeadline = now + settings.heartbeatInterval
     leadership.messageSize.update(settings)
     sendHeartbeatRound()
-    noteLags()
+    reportLags()
   }
 
   /// A wave of heartbeats; every read that waits without a round is confirmed by it.
@@ -276,7 +276,7 @@ extension RaftNode {
     let previous = progress[slot].next.previous
     guard let previousTerm = log.term(at: previous) else { return startSnapshot(to: slot) }
     send(append([], after: LogPosition(index: previous, term: previousTerm)), to: NodeID(UInt32(slot)))
-    noteSent(to: slot, count: 0)
+    recordSent(to: slot, count: 0)
     progress[slot].isProbeDoubted = true
   }
 
@@ -303,7 +303,7 @@ extension RaftNode {
       if isNews || message.match >= progress[slot].match { progress[slot].becomeReplicate() }
     case .replicate:
       progress[slot].freeWindow(through: message.match, resumes: isNews)
-      if isNews { noteRelayAnswered(slot) }
+      if isNews { recordRelayAck(slot) }
     case .snapshot:
       // Entries that the leader still holds follow on what the member has: it needs no snapshot any more.
       if progress[slot].match.next >= log.firstIndex {
@@ -312,7 +312,7 @@ extension RaftNode {
       }
     }
     if isNews {
-      noteMatch(of: slot, from: before)
+      handleMatchAdvance(of: slot, from: before)
       if !progress[slot].votes { reportCaughtUpLearner(slot) }
     }
     if leadership.transfer != nil { continueTransfer(to: from) }
@@ -341,7 +341,7 @@ extension RaftNode {
     let before = progress[id.slot].match
     guard writes.durableIndex > before else { return }
     progress[id.slot].match = writes.durableIndex
-    noteMatch(of: id.slot, from: before)
+    handleMatchAdvance(of: id.slot, from: before)
   }
 
   /// Commits if the member's new match index makes a quorum.
@@ -349,7 +349,7 @@ extension RaftNode {
   /// In a configuration that is not joint, voters ahead of the commit index are counted as they pass it, so that most
   /// acknowledgements cost the same in a group of 3 and of 301.
   @inline(__always)
-  private mutating func noteMatch(of slot: Int, from before: LogIndex) {
+  private mutating func handleMatchAdvance(of slot: Int, from before: LogIndex) {
     let match = progress[slot].match
     guard match > commitIndex else { return }
     if before <= commitIndex, progress[slot].votes { leadership.ahead += 1 }
@@ -373,9 +373,9 @@ extension RaftNode {
     leadership.messageSize.committedBytes += waiting - leadership.uncommittedBytes
     leadership.commitToAnnounce = true
     recountAhead()
-    if settings.thriftInterval > .zero { noteSparesOfCommit() }
+    if settings.thriftInterval > .zero { markSparesOfCommit() }
     if now < leadership.batchEnd { expectProposals(answered: reached - before) }
-    noteCommitProgress()
+    recordCommitProgress()
     if before < leadership.termStart { releaseReadsHeldForTerm() }
   }
 

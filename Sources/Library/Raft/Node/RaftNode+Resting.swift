@@ -48,7 +48,7 @@ extension RaftNode {
       for slot in peers { progress[slot].lastHeard = self.now }
       if settings.checksQuorum { leadership.quorumDeadline = self.now + settings.electionTimeout.lowerBound }
       leadership.heartbeatDeadline = self.now
-      noteCommitProgress()
+      recordCommitProgress()
     } else {
       if hearsLeader, leader != nil { stickyUntil = max(stickyUntil, self.now + settings.electionTimeout.lowerBound) }
       restartElectionTimer()

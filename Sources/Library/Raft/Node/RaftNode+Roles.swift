@@ -78,7 +78,7 @@ extension RaftNode {
     leadership.pendingConfiguration = leadership.termStart
     appendAsLeader(.empty)
     leadership.quorumDeadline = settings.checksQuorum ? now + settings.electionTimeout.lowerBound : .distantFuture
-    noteCommitProgress()
+    recordCommitProgress()
     sendHeartbeats()
   }
 

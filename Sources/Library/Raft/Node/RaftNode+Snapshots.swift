@@ -72,7 +72,7 @@ extension RaftNode {
 
   private mutating func stage(_ message: InstallSnapshot, from: NodeID) {
     let last = message.snapshot.value.last.index
-    guard var snapshot = takeStaged(for: message, from: from), case .staging(var received) = snapshot.state else {
+    guard var snapshot = removeStaged(for: message, from: from), case .staging(var received) = snapshot.state else {
       return answerSnapshot(last, .wanted(offset: 0), to: from, round: message.round)
     }
     if message.offset > received { snapshot.early.keep(message, limit: settings.maximumInflightBytes) }
@@ -81,7 +81,7 @@ extension RaftNode {
       effects.snapshotChunks.append(next)
       received += next.bytes.count
       snapshot.state = next.isLast ? .installing : .staging(received: received)
-      chunk = next.isLast ? nil : snapshot.early.take(at: received)
+      chunk = next.isLast ? nil : snapshot.early.removeChunk(at: received)
     }
     (snapshot.from, snapshot.round) = (from, message.round)
     arriving = snapshot
@@ -93,7 +93,7 @@ extension RaftNode {
 
   /// Takes out the snapshot that is arriving and that a chunk belongs to, or begins it; nil, and nothing is taken out, for
   /// a late chunk of an older snapshot.
-  private mutating func takeStaged(for chunk: InstallSnapshot, from: NodeID) -> ArrivingSnapshot? {
+  private mutating func removeStaged(for chunk: InstallSnapshot, from: NodeID) -> ArrivingSnapshot? {
     let description = chunk.snapshot.value
     if let arriving {
       if arriving.description == description {

@@ -46,7 +46,7 @@ extension RaftNode {
   }
 
   /// Takes note of who had no part in the commit that was just made.
-  mutating func noteSparesOfCommit() {
+  mutating func markSparesOfCommit() {
     // No learner is: it is promoted by how little it lags.
     for slot in peers { progress[slot].isSpareForWrites = progress[slot].votes && progress[slot].match < commitIndex }
     // While later entries are under way the deadline stays: it is not later than theirs would be.
@@ -76,7 +76,7 @@ extension RaftNode {
   }
 
   /// Takes note of who had no part in confirming a round, whose reads are answered.
-  mutating func noteSpares(of confirmed: Round) {
+  mutating func markSpares(of confirmed: Round) {
     for slot in peers { progress[slot].isSpareForReads = progress[slot].acknowledgedRound < confirmed }
     if leadership.assignedReads == 0 { leadership.thrift.roundDeadline = .distantFuture }
   }

@@ -8,13 +8,13 @@ struct Thrift: Sendable {
   var firstOwed: LogIndex?
 
   /// When what is owed leaves at the latest.
-  var owedDeadline: Instant = .distantFuture { didSet { noteDeadlines() } }
+  var owedDeadline: Instant = .distantFuture { didSet { updateDeadline() } }
   /// When it leaves unless a commit has come by then.
-  var commitDeadline: Instant = .distantFuture { didSet { noteDeadlines() } }
+  var commitDeadline: Instant = .distantFuture { didSet { updateDeadline() } }
   /// When a round goes to the others, too, unless it is confirmed by then.
-  var roundDeadline: Instant = .distantFuture { didSet { noteDeadlines() } }
+  var roundDeadline: Instant = .distantFuture { didSet { updateDeadline() } }
   /// The first of the three, which every turn asks for.
   @usableFromInline private(set) var deadline: Instant = .distantFuture
 
-  private mutating func noteDeadlines() { deadline = min(owedDeadline, commitDeadline, roundDeadline) }
+  private mutating func updateDeadline() { deadline = min(owedDeadline, commitDeadline, roundDeadline) }
 }

@@ -26,7 +26,7 @@ struct EarlyChunks<Chunk: SnapshotChunk>: Sendable {
   }
 
   /// Takes out the chunk that begins at `offset`, and forgets those before it.
-  mutating func take(at offset: Int) -> Chunk? {
+  mutating func removeChunk(at offset: Int) -> Chunk? {
     while let first = chunks.first, first.offset <= offset {
       chunks.removeFirst()
       bytes -= first.bytes.count

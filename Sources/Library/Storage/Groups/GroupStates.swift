@@ -17,25 +17,25 @@ package struct GroupStates: Sendable {
   /// The states that a start finds in the shared log; `count` groups may have some.
   package init(_ recovered: RecoveredStorage, count: Int) throws(StorageError) {
     self.init(count: count)
-    if let snapshot = recovered.snapshot { try take(try snapshot.joined) }
+    if let snapshot = recovered.snapshot { try replaySections(try snapshot.joined) }
     for entry in recovered.state.entries {
-      if case .command(let sections) = entry.payload { try take(sections) }
+      if case .command(let sections) = entry.payload { try replaySections(sections) }
     }
   }
 
   /// Takes what a group's node wrote.
-  package mutating func take(_ writes: ContiguousArray<Write>, of group: GroupID) throws(StorageError) {
+  package mutating func applyWrites(_ writes: ContiguousArray<Write>, of group: GroupID) throws(StorageError) {
     for write in writes {
-      try states[Int(group.rawValue)].replay.take(
+      try states[Int(group.rawValue)].replay.applyRecord(
         .write(write.hardState, first: write.firstIndex, entries: ContiguousArray(write.entries)))
     }
   }
 
   /// Takes a snapshot of a group.
-  package mutating func take(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
+  package mutating func applySnapshot(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
     let place = Int(group.rawValue)
     let before = states[place].replay.image.snapshot.last.index
-    try states[place].replay.take(
+    try states[place].replay.applyRecord(
       .snapshot(
         SnapshotReference(number: 0, last: save.description.last, fileBytes: 0, fingerprint: 0),
         replacesLog: save.replacesLog))
@@ -82,7 +82,7 @@ package struct GroupStates: Sendable {
   /// How errors call the log.
   private static let name = "the log of the groups"
 
-  private mutating func take(_ sections: [UInt8]) throws(StorageError) {
+  private mutating func replaySections(_ sections: [UInt8]) throws(StorageError) {
     var place = 0
     while place < sections.count {
       guard sections.count - place >= GroupSections.head else {
@@ -102,9 +102,9 @@ package struct GroupStates: Sendable {
       }
       let section = Array(sections[place..<place + size])
       switch GroupSections.Kind(rawValue: kind) {
-      case .writes: try takeWrites(section, of: Int(group), at: place)
-      case .snapshot: try takeSnapshot(section, of: group, replacesLog: false)
-      case .replacement: try takeSnapshot(section, of: group, replacesLog: true)
+      case .writes: try replayWrites(section, of: Int(group), at: place)
+      case .snapshot: try replaySnapshot(section, of: group, replacesLog: false)
+      case .replacement: try replaySnapshot(section, of: group, replacesLog: true)
       case nil:
         throw .damaged(
           Self.name, place + 6, found: "a section of kind \(kind)", expected: "kind 0, writes, or 1 or 2, a snapshot")
@@ -113,7 +113,7 @@ package struct GroupStates: Sendable {
     }
   }
 
-  private mutating func takeWrites(_ section: [UInt8], of group: Int, at place: Int) throws(StorageError) {
+  private mutating func replayWrites(_ section: [UInt8], of group: Int, at place: Int) throws(StorageError) {
     var records: [LogRecord] = []
     var problem: BatchDecoder.Problem?
     section.withUnsafeBytes { bytes in
@@ -127,10 +127,10 @@ package struct GroupStates: Sendable {
     if let problem {
       throw .damaged(Self.name, place + problem.place, found: problem.found, expected: problem.expected)
     }
-    for record in records { try states[group].replay.take(record) }
+    for record in records { try states[group].replay.applyRecord(record) }
   }
 
-  private mutating func takeSnapshot(
+  private mutating func replaySnapshot(
     _ section: [UInt8], of group: UInt16, replacesLog: Bool
   ) throws(StorageError) {
     let file = Array(section.dropFirst(GroupSections.head))
@@ -142,7 +142,7 @@ package struct GroupStates: Sendable {
       throw .damaged(Self.name, 0, found: "\(file.count) bytes", expected: "a snapshot's header of \(size)")
     }
     let read = try SnapshotFile.parse(Array(file[..<size]), Self.name)
-    try take(
+    try applySnapshot(
       SnapshotSave(description: read.description, bytes: Array(file[size...]), replacesLog: replacesLog),
       of: GroupID(group))
   }

@@ -47,21 +47,21 @@ package struct SharedLog: ~Copyable {
   /// Takes what a group's node wants written in this turn.
   package mutating func add(_ writes: ContiguousArray<Write>, of group: GroupID) throws(StorageError) {
     guard let through = writes.last?.sequence else { return }
-    try states.take(writes, of: group)
+    try states.applyWrites(writes, of: group)
     sections.add(writes, of: group)
     waiting.append((nextWrite, Request(group: group, through: through)))
   }
 
   /// Takes a snapshot of a group.
   package mutating func add(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
-    try states.take(save, of: group)
+    try states.applySnapshot(save, of: group)
     try sections.add(save, of: group)
     waiting.append((nextWrite, Request(group: group, snapshot: save)))
   }
 
   /// Takes a snapshot of a group whose section was made before, where nobody waited: none of its bytes are moved.
   package mutating func add(_ save: SnapshotSave, as section: [UInt8], of group: GroupID) throws(StorageError) {
-    try states.take(save, of: group)
+    try states.applySnapshot(save, of: group)
     endEntry()
     bytes += section.count
     entries.append(Entry(term: SharedLog.term, payload: .command(section)))

@@ -14,7 +14,7 @@ struct LogImage: Hashable, Sendable {
   ///
   /// The log is cut before that one. What a write says about entries that a snapshot covers by now is moot, and without
   /// entries it may lie beyond the end: then nothing is cut, see `Write`.
-  mutating func take(first: LogIndex, count: Int) throws(StorageError) -> LogIndex? {
+  mutating func applyWrite(first: LogIndex, count: Int) throws(StorageError) -> LogIndex? {
     let covered = snapshot.last.index
     guard count > 0 else {
       guard first > covered, first <= end else { return nil }
@@ -30,7 +30,7 @@ struct LogImage: Hashable, Sendable {
   }
 
   /// Takes a snapshot; whether it counts, which one that is older than the last one does not.
-  mutating func take(_ reference: SnapshotReference, replacesLog: Bool) -> Bool {
+  mutating func applySnapshot(_ reference: SnapshotReference, replacesLog: Bool) -> Bool {
     guard replacesLog || reference.last.index >= snapshot.last.index else { return false }
     snapshot = reference
     if replacesLog || reference.last.index > end { end = reference.last.index }

@@ -20,8 +20,8 @@ struct OpenBatch: ~Copyable {
   mutating func append(_ write: Write) throws(StorageError) {
     try begin()
     if let state = write.hardState { image.hardState = state }
-    if let first = try image.take(first: write.firstIndex, count: write.entries.count) {
-      effect.note(first: first, end: image.end)
+    if let first = try image.applyWrite(first: write.firstIndex, count: write.entries.count) {
+      effect.recordWrite(first: first, end: image.end)
     }
     buffer.put(write)
     guard buffer.sectors < Int(UInt32.max) / Sector.bytes else {

@@ -20,13 +20,13 @@ struct BatchEffect {
   private var highest = LogIndex.zero
 
   /// Notes that the log is cut before `first` and ends with `end` then.
-  mutating func note(first: LogIndex, end: LogIndex) {
+  mutating func recordWrite(first: LogIndex, end: LogIndex) {
     cut = min(cut ?? first, first)
     highest = max(min(highest, first.previous), first <= end ? end : .zero)
   }
 
   /// Notes that a snapshot takes the place of all entries before it.
-  mutating func noteReplacement() {
+  mutating func recordReplacement() {
     replacesAll = true
     highest = .zero
   }

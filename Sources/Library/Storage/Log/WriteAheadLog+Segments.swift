@@ -48,7 +48,7 @@ extension WriteAheadLog {
       let segment = segments[retired]
       let name = SegmentHeader.name(segment.number)
       if spares.count < settings.spareSegments, segment.sectors == settings.segmentBytes / Sector.bytes {
-        let spare = takeSpareName()
+        let spare = nextSpareName()
         try files.rename(name, to: spare)
         spares.append((spare, wasUsed: true))
       } else {
@@ -61,7 +61,7 @@ extension WriteAheadLog {
     segments.removeFirst(retired)
   }
 
-  private func takeSpareName() -> String {
+  private func nextSpareName() -> String {
     defer { nextSpare += 1 }
     return FileName.spare + hex(nextSpare, digits: 16)
   }
@@ -72,7 +72,7 @@ extension WriteAheadLog {
     if spares.isEmpty, settings.spareSegments > 0 {
       let needed = settings.segmentBytes + settings.reserveBytes
       guard available >= needed else { return .nearlyFull(available: available, needed: needed) }
-      let name = takeSpareName()
+      let name = nextSpareName()
       let file = try files.create(name)
       do throws(StorageError) {
         try files.allocate(settings.segmentBytes, for: file)

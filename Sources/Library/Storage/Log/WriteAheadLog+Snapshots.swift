@@ -13,11 +13,11 @@ extension WriteAheadLog {
     let (save, reference) = (staging!.save, try staging!.finish(in: &files))
     staging = nil
     let replaced = batch.image.snapshot.number
-    guard batch.image.take(reference, replacesLog: save.replacesLog) else {
+    guard batch.image.applySnapshot(reference, replacesLog: save.replacesLog) else {
       try files.remove(SnapshotFile.name(reference.number))
       return save
     }
-    if batch.image.end == reference.last.index { batch.effect.noteReplacement() }
+    if batch.image.end == reference.last.index { batch.effect.recordReplacement() }
     batch.buffer.put(reference, replacesLog: save.replacesLog)
     try writeBatch()
     // Only now: until the marker was durable, a start needed the old ones.

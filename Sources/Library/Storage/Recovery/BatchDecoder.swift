@@ -19,7 +19,7 @@ struct BatchDecoder {
   mutating func next() throws(Problem) -> LogRecord? {
     guard place < bytes.count else { return nil }
     let start = place
-    let head = try take(RecordLayout.head, "a record")
+    let head = try readBytes(RecordLayout.head, "a record")
     let (kind, flags): (UInt8, UInt8) = (head.get(at: 0), head.get(at: 1))
     let count = Int(head.get(UInt32.self, at: 4))
     let index = LogIndex(try number(head, at: 8, "an index"))
@@ -34,7 +34,7 @@ struct BatchDecoder {
       for _ in 0..<count { entries.append(try entry()) }
       return .write(state, first: index, entries: entries)
     case RecordLayout.snapshotMarker:
-      let rest = try take(RecordLayout.snapshot, "a snapshot's marker")
+      let rest = try readBytes(RecordLayout.snapshot, "a snapshot's marker")
       let term = Term(try number(rest, at: 0, "a term"))
       let reference = SnapshotReference(
         number: rest.get(at: 8), last: LogPosition(index: index, term: term), fileBytes: rest.get(at: 16),
@@ -47,7 +47,7 @@ struct BatchDecoder {
   }
 
   private mutating func hardState(_ flags: UInt8) throws(Problem) -> HardState {
-    let words = try take(RecordLayout.hardState, "a hard state")
+    let words = try readBytes(RecordLayout.hardState, "a hard state")
     let vote = flags & RecordLayout.hasVote == 0 ? nil : NodeID(words.get(at: 16))
     return HardState(
       term: Term(try number(words, at: 0, "a term")), vote: vote,
@@ -56,10 +56,10 @@ struct BatchDecoder {
 
   private mutating func entry() throws(Problem) -> Entry {
     let start = place
-    let head = try take(RecordLayout.entryHead, "an entry")
+    let head = try readBytes(RecordLayout.entryHead, "an entry")
     let term = Term(try number(head, at: 0, "a term"))
     let count = Int(head.get(UInt32.self, at: 12))
-    let content = UnsafeRawBufferPointer(start: try take(count, "an entry's \(count) bytes"), count: count)
+    let content = UnsafeRawBufferPointer(start: try readBytes(count, "an entry's \(count) bytes"), count: count)
     switch head.get(UInt32.self, at: 8) {
     case UInt32(RecordLayout.emptyPayload) where count == 0: return Entry(term: term, payload: .empty)
     case UInt32(RecordLayout.commandPayload): return Entry(term: term, payload: .command(Array(content)))
@@ -76,7 +76,7 @@ struct BatchDecoder {
     }
   }
 
-  private mutating func take(_ count: Int, _ what: String) throws(Problem) -> UnsafeRawPointer {
+  private mutating func readBytes(_ count: Int, _ what: String) throws(Problem) -> UnsafeRawPointer {
     guard let start = bytes.baseAddress, count <= bytes.count - place else {
       throw Problem(place: place, found: "\(bytes.count - place) bytes", expected: "\(count) of \(what)")
     }

@@ -33,7 +33,7 @@ struct LogReading<Files: FileSystem> {
     var scan = SegmentScan<Files>(file, header: header)
     while next.map({ $0.lastBatch != scan.last }) ?? true, let batch = try scan.next(in: &files) {
       do throws(StorageError) {
-        try replay.take(batch.records, in: &segments)
+        try replay.applyBatch(batch.records, in: &segments)
       } catch {
         throw .damaged(
           header.name, batch.place * Sector.bytes, found: "\(error)", expected: "a write that follows on the log")

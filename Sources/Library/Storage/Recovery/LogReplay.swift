@@ -15,25 +15,25 @@ struct LogReplay {
   }
 
   /// Takes the records of a batch, which is in the last of the segments.
-  mutating func take(_ records: [LogRecord], in segments: inout [Segment]) throws(StorageError) {
-    for record in records { try take(record) }
+  mutating func applyBatch(_ records: [LogRecord], in segments: inout [Segment]) throws(StorageError) {
+    for record in records { try applyRecord(record) }
     effect.apply(to: &segments)
     effect = BatchEffect()
   }
 
   /// Takes one record.
-  mutating func take(_ record: LogRecord) throws(StorageError) {
+  mutating func applyRecord(_ record: LogRecord) throws(StorageError) {
     switch record {
     case .write(let state, let start, let added):
       if let state { image.hardState = state }
-      guard let from = try image.take(first: start, count: added.count) else { return }
-      effect.note(first: from, end: image.end)
+      guard let from = try image.applyWrite(first: start, count: added.count) else { return }
+      effect.recordWrite(first: from, end: image.end)
       cut(before: from)
       if !added.isEmpty { entries.append(contentsOf: added[(from - start)...]) }
     case .snapshot(let reference, let replacesLog):
-      guard image.take(reference, replacesLog: replacesLog) else { return }
+      guard image.applySnapshot(reference, replacesLog: replacesLog) else { return }
       if image.end == reference.last.index {
-        effect.noteReplacement()
+        effect.recordReplacement()
         entries.removeAll()
         first = image.end.next
       } else if reference.last.index >= first {

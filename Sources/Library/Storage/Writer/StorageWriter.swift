@@ -52,7 +52,7 @@ private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
       var requests: ContiguousArray<WriteQueue.Request> = []
       // Whoever starts on a full disk is to know before it campaigns.
       if try look(log) { try flush(log) }
-      while queue.take(&requests, waiting: waitLimit(log)) || log.isStaging {
+      while queue.dequeueAll(&requests, waiting: waitLimit(log)) || log.isStaging {
         for request in requests {
           switch request {
           case .write(let write): try log.append(write)

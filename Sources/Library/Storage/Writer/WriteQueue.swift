@@ -44,7 +44,7 @@ final class WriteQueue: @unchecked Sendable {
     if wakes { pthread_cond_signal(arrival) }
   }
 
-  /// Lets ``take(_:waiting:)`` end once nothing is left.
+  /// Lets ``dequeueAll(_:waiting:)`` end once nothing is left.
   func stop() {
     pthread_mutex_lock(mutex)
     isStopping = true
@@ -71,7 +71,7 @@ final class WriteQueue: @unchecked Sendable {
   }
 
   /// Exchanges an empty buffer for all that waits; false when nothing does and nothing will.
-  func take(_ requests: inout ContiguousArray<Request>, waiting limit: WaitLimit) -> Bool {
+  func dequeueAll(_ requests: inout ContiguousArray<Request>, waiting limit: WaitLimit) -> Bool {
     pthread_mutex_lock(mutex)
     defer { pthread_mutex_unlock(mutex) }
     var isOver = limit == .none

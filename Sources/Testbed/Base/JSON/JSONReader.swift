@@ -287,22 +287,22 @@ extension JSONReader {
   /// Whether a number is spelled as RFC 8259 has it.
   private static func isNumber(_ text: ArraySlice<UInt8>) -> Bool {
     var rest = text.first == UInt8(ascii: "-") ? text.dropFirst() : text
-    func takeDigits() -> Int {
+    func skipDigits() -> Int {
       let count = rest.prefix { $0 &- UInt8(ascii: "0") < 10 }.count
       rest = rest.dropFirst(count)
       return count
     }
     let startsWithZero = rest.first == UInt8(ascii: "0")
-    let whole = takeDigits()
+    let whole = skipDigits()
     guard whole > 0, !startsWithZero || whole == 1 else { return false }
     if rest.first == UInt8(ascii: ".") {
       rest = rest.dropFirst()
-      guard takeDigits() > 0 else { return false }
+      guard skipDigits() > 0 else { return false }
     }
     guard rest.first.map({ $0 | 0x20 }) == UInt8(ascii: "e") else { return rest.isEmpty }
     rest = rest.dropFirst()
     if rest.first == UInt8(ascii: "-") || rest.first == UInt8(ascii: "+") { rest = rest.dropFirst() }
-    return takeDigits() > 0 && rest.isEmpty
+    return skipDigits() > 0 && rest.isEmpty
   }
 
   /// Reads a whole number of 64 bits without a sign.

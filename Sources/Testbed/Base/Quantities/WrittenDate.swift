@@ -13,7 +13,7 @@ struct WrittenDate {
       (year, parts, order) = (value / 10_000, (value / 100 % 100, value % 100), .monthFirst)
       return
     }
-    guard let mark = text.takeDateMark(), let second = Part(&text), let other = text.takeDateMark(),
+    guard let mark = text.scanDateMark(), let second = Part(&text), let other = text.scanDateMark(),
       let third = Part(&text)
     else { return nil }
     switch (first, second, third) {
@@ -74,7 +74,7 @@ struct WrittenDate {
 
 extension TextScanner {
   /// Goes past what stands between the parts of a date; a comma and blanks count as one blank.
-  fileprivate mutating func takeDateMark() -> UInt8? {
+  fileprivate mutating func scanDateMark() -> UInt8? {
     for mark in ["-", "/", "."] as [Unicode.Scalar] where take(mark) { return UInt8(ascii: mark) }
     let hasComma = take(",")
     return skipBlanks() || hasComma ? UInt8(ascii: " ") : nil

@@ -30,7 +30,7 @@ package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchec
     try throwFailure()
     room.wait()
     queue.async {
-      self.take(item)
+      self.foldItem(item)
       self.room.signal()
     }
   }
@@ -46,7 +46,7 @@ package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchec
     if let failure = failure.withLock({ $0 }) { throw failure }
   }
 
-  private func take(_ item: Item) {
+  private func foldItem(_ item: Item) {
     do {
       try throwFailure()
       try work(&state, item)

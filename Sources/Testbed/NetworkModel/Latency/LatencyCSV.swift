@@ -80,7 +80,7 @@ private struct LatencyPairs {
       rows.append(Row(line: table.line, from: from, to: to, oneWay: delay))
     }
     if let note = TableNote(ignored: table.ignored) { noting(note) }
-    if let note = meaning.note(on: "the column \(table.name(of: column))", advice: "name it") { noting(note) }
+    if let note = meaning.assumptionNote(on: "the column \(table.name(of: column))", advice: "name it") { noting(note) }
   }
 
   /// Reads a matrix.
@@ -94,7 +94,7 @@ private struct LatencyPairs {
       }
       rows.append(Row(line: cell.line, from: from, to: to, oneWay: delay))
     }
-    if let note = meaning.note(on: "a matrix", advice: "label its first cell") { noting(note) }
+    if let note = meaning.assumptionNote(on: "a matrix", advice: "label its first cell") { noting(note) }
     if let zero = rows.first(where: { $0.oneWay == 0 && $0.from != $0.to }) {
       noting(
         TableNote(

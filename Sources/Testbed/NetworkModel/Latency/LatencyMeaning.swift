@@ -55,7 +55,7 @@ struct LatencyMeaning {
   }
 
   /// What was assumed so far, if anything.
-  func note(on source: String, advice: String) -> TableNote? {
+  func assumptionNote(on source: String, advice: String) -> TableNote? {
     guard assumesUnit || isOneWay == nil else { return nil }
     return TableNote(
       found: source, readAs: (isOneWay == true ? "one-way delays" : "round trips") + (assumesUnit ? " in ms" : ""),

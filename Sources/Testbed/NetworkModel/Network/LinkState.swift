@@ -56,7 +56,7 @@ struct LinkState: Sendable {
     queueSpan = model.bandwidth?.time(forBytes: model.queueLimit) ?? .zero
     queueLimit = model.queueLimit
     isOrdered = model.ordering == .ordered
-    takeRoute(of: model)
+    adoptRoute(of: model)
   }
 
   /// Starts the model's routes anew.
@@ -70,10 +70,10 @@ struct LinkState: Sendable {
   mutating func advanceRoute(of model: LinkModel, to now: Instant) {
     guard let routes = model.routes else { return }
     route.advance(routes, to: now)
-    takeRoute(of: model)
+    adoptRoute(of: model)
   }
 
-  private mutating func takeRoute(of model: LinkModel) {
+  private mutating func adoptRoute(of model: LinkModel) {
     travel = model.delay
     guard let class_ = model.routes?.classes[route.index] else { return draws.adopt(model.jitter) }
     travel = TimeSpan(nanoseconds: Int64((Double(model.delay.nanoseconds) * class_.factor).rounded())) + class_.extra

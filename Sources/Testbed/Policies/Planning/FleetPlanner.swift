@@ -82,7 +82,7 @@ struct FleetPlanner {
       spent = spent + best.unit.cost
       room -= 1
       if best.unit.role == .secretary { copies -= sites[best.site].sparedCopies }
-      sites[best.site].take(best.unit.role)
+      sites[best.site].addInstance(best.unit.role)
     }
     return units
   }

@@ -67,7 +67,7 @@ struct SiteState {
   }
 
   /// Takes that instance.
-  mutating func take(_ role: FleetRole) {
+  mutating func addInstance(_ role: FleetRole) {
     room -= 1
     switch role {
     case .observer:

@@ -95,7 +95,7 @@ struct ClientSlot: Sendable {
   }
 
   /// Begins a command, of which nothing was sent so far.
-  mutating func take(
+  mutating func startCommand(
     _ operation: consuming Operation, _ continuation: Continuation, sequence: SequenceNumber, at now: Instant
   ) {
     self.sequence = sequence

@@ -54,7 +54,7 @@ struct GroupRoutes: Sendable {
     isSingle || self[group].contains(server)
   }
 
-  mutating func noteLeader(_ server: NodeID, of group: GroupID) {
+  mutating func recordLeader(_ server: NodeID, of group: GroupID) {
     if mayBelong(server, to: group) { self[group].leader = server }
   }
 }

@@ -117,7 +117,7 @@ struct ServerTable: Sendable {
   /// time that the others have been waited for, would be asked in turns for ever. One that somebody points to is
   /// avoided only as long as at first: it may have come back as the leader. What was `asked` before the last silence was
   /// noted is part of that silence.
-  mutating func noteSilence(of node: NodeID, asked: Instant = .distantFuture, at now: Instant, avoidance: TimeSpan) {
+  mutating func recordTimeout(of node: NodeID, asked: Instant = .distantFuture, at now: Instant, avoidance: TimeSpan) {
     if leader == node { leader = nil }
     guard let position = servers.firstIndex(where: { $0.node == node }) else { return }
     if servers[position].silences > 0, asked <= servers[position].silentAt { return }
@@ -140,7 +140,7 @@ struct ServerTable: Sendable {
   }
 
   /// Notes that a server answered in time.
-  mutating func noteAnswer(of node: NodeID) {
+  mutating func recordResponse(of node: NodeID) {
     // Most of the time all answer, and there is nothing to look up.
     guard silentServers > 0, let position = servers.firstIndex(where: { $0.node == node }),
       servers[position].silences > 0

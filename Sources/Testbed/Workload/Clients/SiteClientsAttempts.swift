@@ -9,7 +9,7 @@ extension SiteClients {
     let sequence = nextSequence(slot)
     let draft = source.draw(phase: phase, client: client(slot), sequence: sequence)
     let (kind, continuation) = (draft.kind, draft.continuation)
-    slots[slot].take((consume draft).operation, continuation, sequence: sequence, at: now)
+    slots[slot].startCommand((consume draft).operation, continuation, sequence: sequence, at: now)
     slots[slot].begin(kind, consistency: phases[phase].consistency, intended: intended)
     busyCount += 1
     attempt(slot, at: now)
@@ -46,7 +46,7 @@ extension SiteClients {
     // A late reply to a command that was already sent must not be taken for the reply to the narrower one.
     let sequence = slots[slot].attempts > 0 ? nextSequence(slot) : slots[slot].sequence
     slots[slot].repetitions += slots[slot].attempts
-    slots[slot].take(.getMany(own), .scan(others), sequence: sequence, at: now)
+    slots[slot].startCommand(.getMany(own), .scan(others), sequence: sequence, at: now)
   }
 
   /// Finds the group that has the key by now; what was found out about servers of another one says nothing any more.
@@ -71,7 +71,7 @@ extension SiteClients {
     return routes[group].pick(skipping: slots[slot].skipped, at: now)
   }
 
-  mutating func noteRedirect(from server: NodeID, to hint: NodeID?, _ slot: Int, at now: Instant) {
+  mutating func handleRedirect(from server: NodeID, to hint: NodeID?, _ slot: Int, at now: Instant) {
     let group = slots[slot].group
     guard routes.mayBelong(server, to: group) else { return }
     if let hint, hint != server, routes[group].isUsable(hint, at: now) {
@@ -144,9 +144,9 @@ extension SiteClients {
       // An attempt that the operation's deadline cut short says nothing about the server.
       if now >= slots[slot].asked + settings.attemptTimeout {
         lanes.recordTimeout(of: slots[slot].target, holdingUntil: now + settings.serverAvoidance)
-        routes[slots[slot].group].noteSilence(
+        routes[slots[slot].group].recordTimeout(
           of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
-        replicas[Int(slots[slot].group.rawValue)].noteSilence(
+        replicas[Int(slots[slot].group.rawValue)].recordTimeout(
           of: slots[slot].target, asked: slots[slot].asked, at: now, avoidance: settings.serverAvoidance)
       }
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
@@ -183,7 +183,7 @@ extension SiteClients {
       {
         guard hasTime(slot, at: now) else { return conclude(slot, .failed, at: now) }
         slots[slot].repetitions += slots[slot].attempts - 1
-        slots[slot].take(step.operation, step.continuation, sequence: sequence, at: now)
+        slots[slot].startCommand(step.operation, step.continuation, sequence: sequence, at: now)
         return attempt(slot, at: now)
       }
     }

@@ -72,8 +72,8 @@ extension SiteClients {
       if case .done = reply.outcome { recordLateResult(at: now) }
       return
     }
-    routes[slots[slot].group].noteAnswer(of: server)
-    replicas[Int(slots[slot].group.rawValue)].noteAnswer(of: server)
+    routes[slots[slot].group].recordResponse(of: server)
+    replicas[Int(slots[slot].group.rawValue)].recordResponse(of: server)
     slots[slot].server = server
     slots[slot].role = reply.role
     slots[slot].unanswered = max(0, slots[slot].unanswered - 1)
@@ -81,11 +81,11 @@ extension SiteClients {
     let isAwaited = slots[slot].state == .waiting && slots[slot].target == server
     switch reply.outcome {
     case .done(let result):
-      if reply.role == .leader { routes.noteLeader(server, of: slots[slot].group) }
+      if reply.role == .leader { routes.recordLeader(server, of: slots[slot].group) }
       recordResult(of: slot, from: server, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
-      noteRedirect(from: server, to: hint, slot, at: now)
+      handleRedirect(from: server, to: hint, slot, at: now)
       if isAwaited { follow(hint, from: server, slot, at: now) }
     case .moved(let router):
       routes.learn(router)
@@ -96,7 +96,7 @@ extension SiteClients {
       if isAwaited { backOff(slot, retryAfter: retryAfter, at: now) }
     case .unknown(let hint):
       slots[slot].isUncertain = true
-      noteRedirect(from: server, to: hint, slot, at: now)
+      handleRedirect(from: server, to: hint, slot, at: now)
       if isAwaited { pause(slot, at: now) }
     case .sessionExpired(let watermark):
       giveUp(slot, at: now, goingOnAbove: watermark)

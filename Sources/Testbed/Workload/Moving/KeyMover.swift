@@ -98,7 +98,7 @@ package struct KeyMover: Sendable {
   package mutating func advance(to now: Instant) {
     guard now >= nextDeadline else { return }
     if case .waiting(let server) = state, let group = steps.current?.group {
-      tables[group]?.noteSilence(of: server, at: now, avoidance: settings.serverAvoidance)
+      tables[group]?.recordTimeout(of: server, at: now, avoidance: settings.serverAvoidance)
     }
     ask(at: now)
   }
@@ -108,12 +108,12 @@ package struct KeyMover: Sendable {
     guard reply.client == KeyMover.client, reply.sequence == sequence, case .waiting(server) = state,
       let group = steps.current?.group
     else { return }
-    tables[group]?.noteAnswer(of: server)
+    tables[group]?.recordResponse(of: server)
     switch reply.outcome {
     case .sharded(let answer):
       tables[group]?.leader = server
       skipped = 0
-      take(answer, at: now)
+      handleAnswer(answer, at: now)
     case .redirect(let hint?), .unknown(let hint?):
       let isNew = hint != server && tables[group]?.leader != hint
       tables[group]?.leader = hint == server ? nil : hint
@@ -128,12 +128,12 @@ package struct KeyMover: Sendable {
 
   // MARK: Steps
 
-  private mutating func take(_ answer: ShardAnswer, at now: Instant) {
+  private mutating func handleAnswer(_ answer: ShardAnswer, at now: Instant) {
     if case .install(let part)? = steps.current, answer == .done {
       progress.keys += part.keyCount
       progress.parts += 1
     }
-    guard steps.take(answer) else { return pause(at: now) }
+    guard steps.handleAnswer(answer) else { return pause(at: now) }
     ask(at: now)
   }
 

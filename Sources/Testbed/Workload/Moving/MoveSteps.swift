@@ -57,7 +57,7 @@ struct MoveSteps: Sendable {
   }
 
   /// Takes the answer to the step at hand; false when the same is to be asked again.
-  mutating func take(_ answer: ShardAnswer) -> Bool {
+  mutating func handleAnswer(_ answer: ShardAnswer) -> Bool {
     guard let step = left.last else { return true }
     switch (step, answer) {
     case (.reroute, .done), (.release, .done), (.collect, .nothingLeft):

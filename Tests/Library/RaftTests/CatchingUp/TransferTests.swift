@@ -58,11 +58,11 @@ import Testing
     var early = EarlyChunks<FeedSnapshot>()
     for offset in [30, 10, 20, 10] { early.keep(chunk(offset, 10), limit: 30) }
     early.keep(chunk(40, 1), limit: 30)
-    #expect(early.take(at: 5) == nil)
-    #expect(early.take(at: 10)?.offset == 10)
-    #expect(early.take(at: 30)?.offset == 30, "what lies before is forgotten")
-    #expect(early.take(at: 40) == nil, "there was no room for it")
+    #expect(early.removeChunk(at: 5) == nil)
+    #expect(early.removeChunk(at: 10)?.offset == 10)
+    #expect(early.removeChunk(at: 30)?.offset == 30, "what lies before is forgotten")
+    #expect(early.removeChunk(at: 40) == nil, "there was no room for it")
     for offset in 0..<2_000 { early.keep(chunk(offset, 0), limit: 30) }
-    #expect((0..<2_000).filter { early.take(at: $0) != nil }.count == EarlyChunks<FeedSnapshot>.capacity)
+    #expect((0..<2_000).filter { early.removeChunk(at: $0) != nil }.count == EarlyChunks<FeedSnapshot>.capacity)
   }
 }

@@ -22,21 +22,21 @@ import Testing
   @Test("What a batch adds behind the end is kept, wherever the batch begins", arguments: 1...9)
   func overlap(_ first: UInt64) {
     var tail = CommittedTail(capacity: 4)
-    tail.take(batch(1...7, commit: 7))
+    tail.addBatch(batch(1...7, commit: 7))
     #expect(tail.base.index == LogIndex(3) && contents(tail) == [4, 5, 6, 7])
-    tail.take(batch(first...9, commit: 9))
+    tail.addBatch(batch(first...9, commit: 9))
     // Only a gap makes it begin anew.
     #expect(contents(tail) == Array((first == 9 ? 9 : 4)...9))
     #expect(tail.lastCommitted == LogIndex(9))
-    tail.take(batch(10...10, commit: 9))
+    tail.addBatch(batch(10...10, commit: 9))
     #expect(tail.end == LogIndex(10) && tail.lastCommitted == LogIndex(9))
   }
 
   @Test("A batch with nothing new changes nothing but the commit index", arguments: 1...7)
   func repetition(_ first: UInt64) {
     var tail = CommittedTail(capacity: 4)
-    tail.take(batch(1...7, commit: 5))
-    tail.take(batch(first...7, commit: 7))
+    tail.addBatch(batch(1...7, commit: 5))
+    tail.addBatch(batch(first...7, commit: 7))
     #expect(contents(tail) == [4, 5, 6, 7] && tail.lastCommitted == LogIndex(7))
   }
 }

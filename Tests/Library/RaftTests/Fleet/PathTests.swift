@@ -122,7 +122,7 @@ import Testing
       var hand = Fleet.KnownSecretary(
         node: n(100 + place), incarnation: Incarnation(1), locality: Locality(localities?[place] ?? 0), capacity: 8,
         isRetiring: false, lastHeard: .zero, sentThrough: .zero, lastSent: .zero)
-      hand.note(known(path), of: n(0), slots: 9)
+      hand.recordPaths(known(path), of: n(0), slots: 9)
       fleet.add(hand)
     }
     return fleet
@@ -156,12 +156,12 @@ import Testing
     #expect(shared == [100, 101, 100, 101])
     let assignment = fleet.assignment
     for length in [14, 16, 12, 17, 10, 19] as [Int64] {
-      fleet[1].note(known((10, [length, length, length, length])), of: n(0), slots: 9)
+      fleet[1].recordPaths(known((10, [length, length, length, length])), of: n(0), slots: 9)
       fleet.assign([1, 2, 3, 4], at: here, reach: .locality)
       #expect(routes(fleet, 4) == shared, "\(length) ms")
     }
     #expect(fleet.assignment == assignment, "what is under way stays valid")
-    fleet[1].note(known((10, [40, 40, 40, 40])), of: n(0), slots: 9)
+    fleet[1].recordPaths(known((10, [40, 40, 40, 40])), of: n(0), slots: 9)
     fleet.assign([1, 2, 3, 4], at: here, reach: .locality)
     #expect(routes(fleet, 4) == [100, 100, 100, 100])
     #expect(fleet.assignment == assignment + 1)

@@ -82,7 +82,7 @@ import Testing
     var gathering = Gathering()
     func tries(in commits: Int, answered: Int, waiting: Int) -> Int {
       (0..<commits).count { _ in
-        gathering.noteCommit(of: answered, waiting: waiting)
+        gathering.recordCommit(of: answered, waiting: waiting)
         return gathering.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
@@ -96,7 +96,7 @@ import Testing
     var gathering = Gathering()
     func tries(answered: Int, waiting: Int) -> Int {
       (0..<1_000).count { _ in
-        gathering.noteCommit(of: answered, waiting: waiting)
+        gathering.recordCommit(of: answered, waiting: waiting)
         return gathering.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
@@ -109,7 +109,7 @@ import Testing
   @Test(arguments: [(15, 0, 2), (16, 0, 3), (24, 3, 3), (24, 4, 2), (1, 15, 2), (1, 16, 3)])
   func aCrowdIsAwaitedLongerThanAFew(answered: Int, waiting: Int, milliseconds: Int64) {
     var gathering = Gathering()
-    gathering.noteCommit(of: answered, waiting: waiting)
+    gathering.recordCommit(of: answered, waiting: waiting)
     #expect(gathering.end == .zero + .milliseconds(milliseconds))
   }
 
@@ -175,8 +175,8 @@ import Testing
 
 extension Gathering {
   /// A commit that took a millisecond, at the start of time and with a log that ends at 100.
-  fileprivate mutating func noteCommit(of answered: Int, waiting: Int) {
-    noteCommit(
+  fileprivate mutating func recordCommit(of answered: Int, waiting: Int) {
+    recordCommit(
       of: answered, waiting: waiting, logEnd: LogIndex(100), took: .milliseconds(1), at: .zero, limit: .distantFuture)
   }
 }
