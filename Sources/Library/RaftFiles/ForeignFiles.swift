@@ -50,7 +50,7 @@ package struct ForeignFiles<Base: LogFiles>: FileSystem {
   package func synchronize(_ file: File) throws(StorageError) {
     try saying("synchronize", file.name) { try base.synchronize(file.file) }
   }
-  /// Gives a file another name, whoever had that.
+  /// Renames a file, replacing any file with the new name.
   package func rename(_ name: String, to newName: String) throws(StorageError) {
     try saying("rename", name) { try base.rename(name, to: newName) }
   }

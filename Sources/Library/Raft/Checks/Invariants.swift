@@ -82,7 +82,7 @@ public struct Invariants: Sendable {
     if node.commitIndex < last.commit { return "the commit index fell from \(last.commit) to \(node.commitIndex)" }
     if node.appliedIndex < last.applied { return "the applied index fell" }
     guard node.term == last.term else { return nil }
-    // A round is a sign of life once, however often and on whatever way it comes (rule F2).
+    // A round resets the election timer only once, however often and by whichever route it arrives (rule F2).
     if node.role == .follower, last.role == .follower, node.leader != nil, node.leader == last.leader,
       node.seenRound == last.seenRound, node.electionDeadline > last.electionDeadline, node.now < last.electionDeadline,
       node.counters.wakes == last.wakes

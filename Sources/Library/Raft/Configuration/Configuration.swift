@@ -23,7 +23,7 @@ public struct Configuration: Hashable, Sendable {
     leavesAutomatically = false
   }
 
-  /// A configuration as it was written down; whoever read it checks that it is one.
+  /// Creates a decoded configuration. The caller must validate it.
   package init(
     voters: [NodeID], outgoing: [NodeID], learners: [NodeID], learnersNext: [NodeID], leavesAutomatically: Bool
   ) {

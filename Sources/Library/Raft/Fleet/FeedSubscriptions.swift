@@ -1,6 +1,6 @@
-/// Who takes a committed feed from a node, and how far each of them got: soft state that expires by itself.
+/// The observers that a node feeds, and their progress: soft state that expires.
 ///
-/// Observers that are far behind share one window of `limits.bytes`, and each has a small share of its own beside it.
+/// Observers that are far behind share one window of `limits.bytes`, plus a small allowance each.
 struct FeedSubscriptions: Sendable {
   /// What bounds the windows in which entries are sent.
   let limits: SendingWindow.Limits
@@ -37,7 +37,7 @@ struct FeedSubscriptions: Sendable {
       if case .entries(let next, _) = state { end - next.previous > count } else { true }
     }
 
-    /// Whether entries may follow on those that are under way.
+    /// Whether the window allows more entries in flight.
     fileprivate func hasRoom(isCrowded: @autoclosure () -> Bool) -> Bool {
       window.hasRoom(besides: inflights.bytes, isCrowded: isCrowded())
     }
@@ -132,6 +132,6 @@ struct FeedSubscriptions: Sendable {
 
   mutating func remove(at place: Int) { all.remove(at: place) }
 
-  /// Forgets whoever did not ask for a while.
+  /// Removes expired subscriptions.
   mutating func expire(at now: Instant) { all.removeAll { $0.expires <= now } }
 }

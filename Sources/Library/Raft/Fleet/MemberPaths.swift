@@ -69,7 +69,7 @@ struct MemberPaths: Sendable {
     paths[member.slot]?.owesAnswer = true
   }
 
-  /// Takes a sign of life.
+  /// Records that the member is alive.
   mutating func recordContact(from member: NodeID, at now: Instant) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     let wasAsked = path.asked != nil

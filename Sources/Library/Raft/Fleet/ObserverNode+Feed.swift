@@ -1,7 +1,7 @@
 /// Taking in what the source sends.
 extension ObserverNode {
-  /// Takes entries, whoever sent them and in whatever stream: what is committed is committed. Only what the source at
-  /// work sends shows whether that source is there and whether its stream has a gap.
+  /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
+  /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
     if from == source { checkSource(by: message) }
     observeTerm(message.term, leader: message.leader)
@@ -142,16 +142,14 @@ extension ObserverNode {
     counters.streamsRestarted += 1
   }
 
-  /// Leaves the source at work: for a better one, or because it was silent or refused, for the one that was so least
-  /// often since it last answered.
+  /// Switches to a better source or, after a timeout or rejection, to the one with the fewest consecutive failures.
   ///
-  /// A source that fails is passed over for twice as long each time, and whoever failed less often is asked before it
-  /// is: otherwise a few near ones that are dead or hold too little, each usable again by the time that the others were
-  /// waited for, would be asked in turns for ever.
+  /// The backoff doubles with each failure. Otherwise the observer could cycle for ever through a few dead or lagging
+  /// nearby sources, each of whose backoffs expires while it waits for the others.
   mutating func changeSource() {
     let wasSilent = now >= heard + settings.sourceTimeout
     let makesRoom = !wasSilent && hasBetterSource
-    // A round trip may take longer than the wait for a source: then nobody would ever answer in time.
+    // Back off: if the round trip exceeds the timeout, no source would ever respond in time.
     if wasSilent { sourceTimeout = min(sourceTimeout * 2, settings.sourceTimeout * ObserverNode.longestTimeout) }
     // Who makes room for a better source has done nothing wrong, unless it was silent.
     if let old = sources.firstIndex(where: { $0.node == source }), !makesRoom {

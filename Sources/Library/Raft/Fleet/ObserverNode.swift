@@ -47,7 +47,7 @@ public struct ObserverNode: Sendable {
   var quorumReads: ContiguousArray<QuorumRead> = []
   var knownVoters: [NodeID] = []
   #if Mutants
-    /// A known-bad variant: whatever voters say of their configuration, most of those asked are a quorum.
+    /// A mutant: counts any majority of the voters asked as a quorum, whatever configuration they report.
     package var trustsAnyVoter = false
   #endif
 
@@ -64,7 +64,7 @@ public struct ObserverNode: Sendable {
   /// How many times as long as at first a source may be silent at most.
   static let longestTimeout: Int64 = 8
 
-  /// After so many bytes of entries the source is told what is here: often enough for it to keep a line busy.
+  /// The observer reports its progress after this many bytes of entries, often enough to keep the link busy.
   static let bytesForRequest = 128 << 10
   /// The most bytes of a snapshot that are kept while something before them is missing.
   static let longestEarly = 16 << 20

@@ -1,7 +1,7 @@
 /// A committed feed for observers near the secretary (elastic Raft, 4.3).
 extension SecretaryNode {
   mutating func handleFeedRequest(_ request: FeedRequest, from: NodeID) {
-    // Whoever is turned away now comes back later, and must find a feed that went on meanwhile.
+    // A rejected observer will retry, so keep the feed current until then.
     feedWantedUntil = now + settings.feedExpiry * 2
     guard case .entries(let position, let window) = request.want, mayFeed(after: position),
       let place = feeds.place(

@@ -44,7 +44,7 @@ extension SecretaryNode {
   mutating func markUnreachable(_ member: NodeID) {
     guard paths.lose(member) else { return }
     counters.pathsLost += 1
-    // Nobody else's word is waited for: the leader hears of it now.
+    // Report to the leader immediately.
     if leader != nil, leader != member { enlistmentDeadline = now }
   }
 

@@ -44,12 +44,12 @@ public struct SecretaryNode: Sendable {
   var surveyed = 0
   var now: Instant
   #if Mutants
-    /// The known-bad variant that the secretary plays; none but under the fuzzer.
+    /// The active mutant; nil except under the fuzzer.
     package var mutant: Mutant?
     var mutations = RelayMutations()
   #endif
 
-  /// A batch that waits to be passed on.
+  /// A batch queued for relaying.
   struct Waiting: Sendable {
     var batch: RelayAppend
     var leader: NodeID

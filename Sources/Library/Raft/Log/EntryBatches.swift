@@ -43,14 +43,14 @@ struct EntryBatches: Sendable {
     push(&entries, from: first, bytes: 0)
   }
 
-  /// Begins a batch of this node's own with an entry, which takes so many bytes.
+  /// Starts a local batch with an entry of size `bytes`.
   mutating func start(at first: LogIndex, with entry: consuming Entry, bytes: Int) {
     var entries = spareArray(atMost: 1)
     if entries.isEmpty { entries.append(entry) } else { entries[0] = entry }
     push(&entries, from: first, bytes: bytes)
   }
 
-  /// The same with commands, which take so many bytes as entries.
+  /// Starts a local batch with commands whose entries total `bytes`.
   mutating func start(at first: LogIndex, with commands: [[UInt8]], in term: Term, bytes: Int) {
     var entries = spareArray(atMost: commands.count)
     entries.withUnsafeMutableBufferPointer { entries in
@@ -75,14 +75,14 @@ struct EntryBatches: Sendable {
     return entries
   }
 
-  /// Adds an entry, which takes so many bytes, to the last batch.
+  /// Adds an entry of size `bytes` to the last batch.
   mutating func append(_ entry: consuming Entry, bytes: Int) {
     let last = place(count &- 1)
     ring[last].entries.append(entry)
     ring[last].bytes += bytes
   }
 
-  /// Adds commands, which take so many bytes as entries, to the last batch.
+  /// Adds commands whose entries total `bytes` to the last batch.
   mutating func append(_ commands: [[UInt8]], in term: Term, bytes: Int) {
     let last = place(count &- 1)
     EntryBatches.add(commands, from: 0, in: term, to: &ring[last].entries)
@@ -282,7 +282,7 @@ struct EntryBatches: Sendable {
     return bytes
   }
 
-  /// The first of the entries that end with `last` and take at most so many bytes together, or `floor` if it comes later.
+  /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; at least `floor`.
   func start(ofLast maximumBytes: Int, through last: LogIndex, notBefore floor: LogIndex) -> LogIndex {
     var (first, bytes) = (last.next, 0)
     while first > floor {

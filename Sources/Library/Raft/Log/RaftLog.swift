@@ -66,8 +66,8 @@ struct RaftLog: Sendable {
     return first <= last ? batches.cost(from: first, through: last) : 0
   }
 
-  /// The first of the entries that end with `last` and take at most so many bytes together; none before `floor`, which
-  /// the log holds, is looked at.
+  /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; at least `floor`, which
+  /// must be in the log.
   func start(ofLast maximumBytes: Int, through last: LogIndex, notBefore floor: LogIndex) -> LogIndex {
     precondition(floor > base.index && last <= self.last.index, "no entries at \(floor)...\(last)")
     return batches.start(ofLast: maximumBytes, through: last, notBefore: floor)
@@ -87,7 +87,7 @@ struct RaftLog: Sendable {
     last = position
   }
 
-  /// Appends commands of this node's own, which take so many bytes as entries.
+  /// Appends locally proposed commands whose entries total `bytes`.
   mutating func append(_ commands: [[UInt8]], in term: Term, bytes: Int, startsBatch: Bool) {
     let first = last.index.next
     if startsBatch || batches.isEmpty {

@@ -25,7 +25,7 @@ package struct MembershipProcedure: Sendable {
     case failed(MembershipFailure)
   }
 
-  /// After so many transfers the leader removes itself. A successor that is less fit hands leadership straight back.
+  /// After this many transfers the leader removes itself, since a less healthy successor transfers leadership back.
   private static let mostTransfers = 2
 
   package let goal: MembershipGoal
@@ -34,7 +34,7 @@ package struct MembershipProcedure: Sendable {
 
   private let isForced: Bool
   private let promotionLag: Int
-  /// How long a node may be unreachable before that fails the procedure: a new leader has heard from nobody yet.
+  /// How long a node may be unreachable before the procedure fails. A new leader has not heard from any node yet.
   private let gracePeriod: TimeSpan
   private let timeout: TimeSpan?
 
@@ -50,7 +50,7 @@ package struct MembershipProcedure: Sendable {
   private var transfers: [(target: NodeID, at: Instant)] = []
   private var hasProposedPromotion = false
 
-  /// What moves while the procedure gets on.
+  /// The state that changes while the procedure makes progress.
   private struct Progress: Equatable {
     var configuration: Configuration
     var match: LogIndex?

@@ -7,7 +7,7 @@ public struct Envelope: Sendable, Hashable {
   public var to: NodeID
   /// The message.
   public var message: Message
-  /// The secretary's number, or one that is nobody's: an optional would make every envelope larger.
+  /// The secretary's ID, or a sentinel: an optional would enlarge every envelope.
   @usableFromInline var relay: UInt32
 
   /// The secretary that relays the envelope, if any. It acts as part of the network and adds nothing of its own.

@@ -1,7 +1,6 @@
-/// A known-bad variant of the protocol, for showing that the checkers can fail.
+/// A deliberately wrong variant of the protocol, which shows that the checkers can fail.
 ///
-/// Compiled in with the package trait `Mutants` only, and out of reach of everything but this package: no setting, spec
-/// or command other than `eraft fuzz --mutant` switches one on.
+/// Compiled in only with the package trait `Mutants`. Only `eraft fuzz --mutant` enables one; no setting or spec does.
 @usableFromInline
 package enum Mutant: String, Hashable, Sendable, CaseIterable {
   // Elections.
@@ -72,14 +71,14 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
 
   /// A repeated command is executed again.
   case duplicateExecuted = "duplicate-executed"
-  /// Whoever waits for an index is answered, whichever entry is applied there.
+  /// A client waiting for an index gets a reply, even if a different entry is applied there.
   case answersOverwritten = "answers-overwritten"
 
   // Secretaries.
 
   /// A secretary goes on with the batches it has under a higher term that it heard of.
   case relayAdoptsTerm = "relay-adopts-term"
-  /// A secretary passes on batches of older terms with the highest commit index that it ever heard of.
+  /// A secretary relays batches of older terms with the highest commit index that it has seen.
   case relayRaisesCommit = "relay-raises-commit"
   /// A secretary repeats to every leader what followers acknowledged to earlier ones.
   case relayCachesMatch = "relay-caches-match"
@@ -97,7 +96,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case relayWithholdsCommit = "relay-withholds-commit"
   /// A leader does not look after followers whose secretary is silent.
   case relayNeverTakenOver = "relay-never-taken-over"
-  /// Whatever comes from the leader is a sign of life, however old its round.
+  /// Any message from the leader resets the election timer, however old its round.
   case repeatedRoundCounts = "repeated-round-counts"
 
   // Observers.

@@ -1,7 +1,7 @@
-/// Where the core asks whether it plays a known-bad variant.
+/// The core's hooks for mutants.
 extension RaftNode {
   #if Mutants
-    /// Plays a known-bad variant from now on; for checking the checkers only.
+    /// Enables a mutant; only for testing the checkers.
     package mutating func play(_ mutant: Mutant) {
       self.mutant = mutant
       quorum = quorumInForce

@@ -1,11 +1,11 @@
 #if Mutants
   /// What a known-bad secretary remembers, which a real one must not.
   struct RelayMutations: Sendable {
-    /// The newest batch that it passed on, and whose it was.
+    /// The newest batch relayed, and its leader.
     var last: (batch: RelayAppend, leader: NodeID)?
     /// A term that it took over from followers.
     var adopted = Term.zero
-    /// The highest commit index that anybody ever told it.
+    /// The highest commit index seen.
     var commit = LogIndex.zero
     /// What followers acknowledged, by slot, whatever the term.
     var matches: [NodeID: LogIndex] = [:]
@@ -13,12 +13,12 @@
     var rounds: UInt64 = 0
   }
 
-  /// Where a secretary plays a known-bad variant.
+  /// The secretary's hooks for mutants.
   extension SecretaryNode {
-    /// Plays a known-bad variant from now on; for checking the checkers only.
+    /// Enables a mutant; only for testing the checkers.
     package mutating func play(_ mutant: Mutant) { self.mutant = mutant }
 
-    /// Whether batches of older terms are passed on, too.
+    /// Whether batches of older terms are relayed, too.
     var passesOnOldTerms: Bool { mutant == .relayRaisesCommit || mutant == .relayAdoptsTerm }
 
     /// Takes note of a batch before anything about it is checked.

@@ -43,7 +43,7 @@ struct Fleet: Sendable {
       self.lastSent = lastSent
     }
 
-    /// Takes what the secretary says of its paths to the leader and to others, of which there are so many `slots`.
+    /// Records the secretary's paths to the leader and the other members; `slots` is the size of the member table.
     mutating func recordPaths(_ known: [Enlistment.Path], of leader: NodeID, slots: Int) {
       while paths.count < slots { paths.append(.unknown) }
       for path in known where path.member.slot < slots {
@@ -85,7 +85,7 @@ struct Fleet: Sendable {
   private(set) var assignment: UInt32 = 0
   /// When that was decided last.
   var assigned = Instant.zero
-  /// When somebody may have been silent for too long.
+  /// The earliest time at which a secretary or relayed follower can time out.
   @usableFromInline var deadline: Instant = .distantFuture
 
   var isEmpty: Bool { secretaries.isEmpty }
@@ -134,7 +134,7 @@ struct Fleet: Sendable {
       for slot in members where routes[slot] < 0 { give(slot, heldBy: holders[slot], at: nil, unlessCloser: nil) }
       for place in secretaries.indices { secretaries[place].served.sort() }
     }
-    // Batches that are under way remain right as long as nobody changes hands.
+    // Batches in flight stay valid as long as no follower is reassigned.
     if routes != holders { assignment += 1 }
   }
 
@@ -165,8 +165,8 @@ struct Fleet: Sendable {
       && (locality == nil || secretaries[place].locality == locality) && secretaries[place].reaches(slot)
   }
 
-  /// By how much ways may differ that count as equally long; by twice as much for whoever serves the follower, so that it is
-  /// not passed to and fro while ways change a little.
+  /// The difference within which paths count as equally long. It is doubled for the current secretary, as hysteresis
+  /// against flapping.
   private static func tolerance(of shortest: TimeSpan, isHolder: Bool) -> TimeSpan {
     max(.milliseconds(1), shortest / 4) * (isHolder ? 2 : 1)
   }

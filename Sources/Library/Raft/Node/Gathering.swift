@@ -1,13 +1,13 @@
-/// Whom the next wave waits for after a commit, see ``Settings/writeBatchInterval``.
+/// Group commit: which proposals the next wave waits for, see ``Settings/writeBatchInterval``.
 ///
-/// Clients that ask again as soon as they are answered fall into two parties otherwise, of which one waits while the other is
-/// written: each write takes two synchronisations. So the leader expects as many proposals as it has just answered. That was right if
-/// nearly all of them are in the next commit and hardly any behind it. Where it is wrong, as under a load that does not depend on
-/// answers, it is tried ever more rarely. With a crowd it is always tried: whoever comes saves the processors work by sharing a wave.
+/// Without it, closed-loop clients split into two alternating groups, and each write waits for two fsyncs. So the
+/// leader expects as many proposals as it has just answered. The guess was right if nearly all of them are in the next
+/// commit and few follow it. After wrong guesses, as under open-loop load, the leader backs off. Under heavy load it
+/// always waits, because sharing a wave saves CPU time.
 struct Gathering: Sendable {
   /// The most commits between two tries.
   static let longestPause = 1_024
-  /// So many entries take about as much processor time as the messages and synchronisations of their wave.
+  /// This many entries cost about as much CPU time as the messages and fsyncs of their wave.
   static let crowd = 16
 
   /// The entry with which all that is expected is there, and until when it is waited for.
@@ -19,13 +19,13 @@ struct Gathering: Sendable {
   private var pause = 0
   private var nextPause = 0
 
-  /// Whether a crowd came while a commit was under way, or is in it with hardly anybody behind it. The size of a commit alone says
-  /// nothing: the wait before it makes it large under any steady load.
+  /// Whether load is heavy: many entries arrived during a commit, or are in it with few behind it. Size alone is no
+  /// evidence, because the wait makes commits large under any steady load.
   private static func isCrowded(answered: Int, waiting: Int) -> Bool {
     waiting >= crowd || (answered >= crowd && waiting <= answered / 8)
   }
 
-  /// Takes note of a commit of so many entries, behind which so many wait up to `logEnd`. No wave waits beyond `limit`.
+  /// Records a commit, with further entries waiting up to `logEnd`. No wave waits beyond `limit`.
   mutating func recordCommit(
     of answered: Int, waiting: Int, logEnd: LogIndex, took: TimeSpan, at now: Instant, limit: Instant
   ) {

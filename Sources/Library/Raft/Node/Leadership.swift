@@ -1,4 +1,4 @@
-/// What a leader keeps beside its members' progress; begins anew with every term it leads.
+/// The leader's state other than member progress, reset for each term that it leads.
 @usableFromInline
 struct Leadership: Sendable {
   /// The index of the empty entry that began the term: entries from here on are of the current term.
@@ -27,7 +27,7 @@ struct Leadership: Sendable {
   var nextHandover: Instant = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
-  /// Whether a transfer in this term may still elect somebody: no lease is trusted from then on.
+  /// Whether a transfer in this term may still elect another node, which invalidates leases.
   var isLeaseForfeited = false
 
   @usableFromInline var heartbeatDeadline: Instant = .distantFuture

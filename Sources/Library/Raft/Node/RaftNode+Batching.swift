@@ -15,8 +15,8 @@ extension RaftNode {
     mutating get { !pendingConfigurations.isEmpty || leadership.transfer != nil || leadership.departure != nil }
   }
 
-  /// Until when the wave is worth less than a larger one later: it has only a commit index to tell, or less than a message holds
-  /// behind entries that are still under way or before more that are expected.
+  /// Until when the wave should wait to grow. It waits if it has only a commit index, or less than a full message while
+  /// entries are in flight or more are expected.
   private var endOfWait: Instant? {
     mutating get {
       guard !isChangeUnderWay else { return nil }
@@ -31,7 +31,7 @@ extension RaftNode {
     }
   }
 
-  /// Takes note of a commit of so many entries that came within the interval.
+  /// Records a commit of `answered` entries within the batching interval.
   mutating func expectProposals(answered: Int) {
     leadership.gathering.recordCommit(
       of: answered, waiting: log.lastIndex - commitIndex, logEnd: log.lastIndex,

@@ -1,4 +1,4 @@
-/// What members and observers need that are behind: how much of it is under way, and what must be kept for them.
+/// Catch-up of members and observers: the data in flight to them, and the entries to retain for them.
 extension RaftNode {
   /// Whether as much bulk is on its way to all together as may be to one: what is urgent leaves by the same line. Bulk is
   /// what those are sent that lack more than a message holds; who keeps up is never held back by it.
@@ -61,16 +61,17 @@ extension RaftNode {
     guard let lowest = needs.lazy.map({ $0.first }).min() else { return last.next }
     let bound = log.start(ofLast: maximumBytes, through: last, notBefore: lowest)
     let silentBound = log.start(ofLast: min(snapshotBytes, maximumBytes), through: last, notBefore: lowest)
-    // Part of what somebody lacks is of no use to it.
+    // A node needs all of its missing entries, so retain all or none.
     return needs.lazy.filter { $0.first >= ($0.isSilent ? silentBound : bound) }.map { $0.first }.min() ?? last.next
   }
 
-  /// The first of the entries up to `last` that take at most so many bytes together; not before `floor` or the log's first one.
+  /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; not before `floor` or the
+  /// log's first entry.
   package func firstIndex(ofLast maximumBytes: Int, through last: LogIndex, notBefore floor: LogIndex) -> LogIndex {
     log.start(ofLast: maximumBytes, through: last, notBefore: max(floor, log.firstIndex))
   }
 
-  /// Whether a member has not been heard from for so long that it is taken to be away.
+  /// Whether a member has been silent long enough to count as down.
   func isSilent(_ slot: Int) -> Bool { now >= progress[slot].lastHeard + settings.electionTimeout.upperBound }
 }
 

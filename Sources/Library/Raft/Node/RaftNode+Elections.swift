@@ -149,7 +149,7 @@ extension RaftNode {
       vote = from
       writes.isHardStateDirty = true
     }
-    // Who has heard from the leader goes by its rounds: a request that comes twice is no sign of life.
+    // A node with a leader resets its timer only on new rounds, so that a duplicate request is no heartbeat.
     if leader == nil { restartElectionTimer() }
     send(VoteResponse(term: term, isGranted: true), to: from)
   }

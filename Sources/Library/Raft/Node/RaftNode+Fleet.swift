@@ -119,7 +119,7 @@ extension RaftNode {
     for slot in orphans where progress[slot].relayedSince != .distantFuture { takeOver(slot, avoidsRelay: false) }
   }
 
-  /// Does without a secretary; what it was to pass on is sent directly at once.
+  /// Drops a secretary, and immediately sends directly what it was to relay.
   mutating func dismiss(_ place: Int) {
     let orphans = leadership.fleet[place].served
     effects.events.append(.secretaryLost(leadership.fleet[place].node))
@@ -168,7 +168,7 @@ extension RaftNode {
       && silence < settings.electionTimeout.lowerBound
   }
 
-  /// Sets the time at which somebody will have been silent for too long.
+  /// Sets the deadline for the next timeout in the fleet.
   mutating func watchFleet() {
     var earliest = leadership.fleet.deadline
     for secretary in leadership.fleet.secretaries {

@@ -1,8 +1,8 @@
 extension RaftNode {
-  /// Takes the sender of a leader's message as the leader of its term; false when it is an old leader's message.
+  /// Accepts the sender as the leader of its term; false if the message is from an old leader.
   ///
-  /// Only a round higher than the last one seen counts as a sign of life: a repeated or delayed message cannot keep a
-  /// dead leader alive, nor extend a lease.
+  /// Only a new round counts as a heartbeat, so a duplicate or delayed message can neither keep a dead leader alive nor
+  /// extend a lease.
   @inline(__always)
   mutating func acceptLeader(_ from: NodeID, term messageTerm: Term, round: Round) -> Bool {
     if messageTerm < term { return false }
@@ -204,7 +204,7 @@ extension RaftNode {
     if let first = pendingConfigurations.first, first <= index { writes.isHardStateDirty = true }
   }
 
-  /// Stops for good; the host sees ``fault`` and an event.
+  /// Stops permanently; the host sees ``fault`` and an event.
   mutating func stop(_ fault: NodeFault) {
     self.fault = fault
     effects.events.append(.stopped(fault))

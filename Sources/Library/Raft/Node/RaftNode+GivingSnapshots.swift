@@ -29,8 +29,8 @@ extension RaftNode {
     progress[slot].state = .snapshot(transfer)
   }
 
-  /// Sends everything again that seems lost, or begins anew with the newest snapshot when the host no longer has the one
-  /// under way. While the member gets on, a newer snapshot changes nothing.
+  /// Retransmits what seems lost, or restarts with the newest snapshot if the host no longer has the current one. A
+  /// newer snapshot does not interrupt a transfer that makes progress.
   mutating func retrySnapshot(to slot: Int) {
     guard case .snapshot(var transfer) = progress[slot].state,
       now >= transfer.movedAt + transfer.retryTimeout(atLeast: settings.electionTimeout.lowerBound)
@@ -86,7 +86,7 @@ extension RaftNode {
       continueSnapshot(to: slot)
     case .installed:
       let before = progress[slot].match
-      // An older one than that under way counts, too: a member that took long to install it goes on from there.
+      // An older snapshot counts, too: a member that was slow to install it continues from there.
       guard message.last == transfer.last || (message.last > before && message.last <= commitIndex) else { return }
       _ = progress[slot].accept(message.last)
       progress[slot].becomeProbe()

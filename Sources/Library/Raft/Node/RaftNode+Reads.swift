@@ -33,8 +33,8 @@ extension RaftNode {
     effects.reads.append(ReadOutcome(id: message.id, index: message.index))
   }
 
-  /// Says what this voter knows. It does not count in a configuration that is about to change: the change may be
-  /// committed by others, and so may entries under it that nobody here has heard of.
+  /// Reports this voter's log position. The response does not count during a configuration change, because other voters
+  /// may have committed the change and entries after it.
   mutating func onQuorumReadRequest(_ message: QuorumReadRequest, from: NodeID) {
     if role == .leader { hurryForReader() }
     let isSettled = pendingConfigurations.isEmpty && !configuration.isJoint && configuration.isVoter(id)
@@ -46,7 +46,7 @@ extension RaftNode {
 
   private mutating func admitRead(_ id: ReadID, from: NodeID) {
     let read = Leadership.PendingRead(id: id, from: from, index: commitIndex, round: .zero)
-    // Whoever asks will wait until it has applied this index.
+    // The requester will wait until it has applied this index.
     if from != self.id { hurryForReader() }
     // Until an entry of its term is committed, a leader's commit index may lag what was acknowledged.
     if commitIndex < leadership.termStart, !plays(.readBeforeFirstCommit) {
@@ -105,7 +105,7 @@ extension RaftNode {
     confirmReads()
   }
 
-  /// Answers what the configuration in force has confirmed already; a smaller one may need nobody's answer any more.
+  /// Releases the reads that the current configuration has confirmed; a smaller one may need no further responses.
   mutating func confirmReads() {
     guard leadership.assignedReads > 0 else { return }
     progress[id.slot].acknowledgedRound = leadership.round
@@ -144,8 +144,8 @@ extension RaftNode {
 
   // MARK: Lease
 
-  /// Whether reads need no round: a quorum acknowledged a round sent so recently that none of its members can have
-  /// voted for somebody else since (thesis, 6.4.1).
+  /// Whether reads need no round: a quorum acknowledged one so recently that none of its members can have voted for
+  /// another node since (thesis, 6.4.1).
   var holdsLease: Bool {
     mutating get {
       guard case .lease(let drift) = settings.readConfirmation, settings.checksQuorum else { return false }

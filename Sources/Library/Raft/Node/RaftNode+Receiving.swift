@@ -33,7 +33,7 @@ extension RaftNode {
     fault == nil && to == id && from != id && from <= NodeID.largest
   }
 
-  /// Nothing comes of it, but under a known-bad variant.
+  /// Does nothing, except under a mutant.
   @inline(never)
   private mutating func drop(_ envelope: Envelope) {
     #if Mutants

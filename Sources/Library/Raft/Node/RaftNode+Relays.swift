@@ -34,10 +34,10 @@ extension RaftNode {
     feedThrough(place)
   }
 
-  /// Begins with what they are known to have where something is on its way to followers that the secretary was not handed.
+  /// Restarts followers from their match index if appends that bypassed the secretary are in flight to them.
   ///
-  /// What it passes on may overtake that. A follower would reject it then, the leader would do without the secretary for
-  /// a while, and under load something is on its way whenever that ends.
+  /// A relayed batch could overtake those appends. The follower would reject it and the leader would back off from the
+  /// secretary, and under load this would repeat after every backoff.
   private mutating func startRelaying(of place: Int) {
     let secretary = leadership.fleet[place].node
     for slot in leadership.fleet[place].served where progress[slot].via != secretary && relay(of: slot) == place {
@@ -83,7 +83,7 @@ extension RaftNode {
   /// once for all.
   private var sharedWindow: Int { settings.maximumInflightMessages - settings.maximumInflightMessages / 4 }
 
-  /// Whom a batch is for: everybody to whom it says something new and who has room.
+  /// A batch's targets: the followers that need part of it and whose window is open.
   private mutating func targets(of batch: AppendEntries, through place: Int) -> [RelayTarget] {
     var targets: [RelayTarget] = []
     swap(&targets, &leadership.fleet[place].targets)

@@ -92,7 +92,7 @@ extension RaftNode {
   @inline(__always)
   private var bytesPerMessage: Int { min(settings.maximumBytesPerMessage, leadership.messageSize.limit) }
 
-  /// Sends the log's last batch, which takes so many bytes, to all members that have what is before it, and others what they lack.
+  /// Sends the log's last batch, of size `bytes`, to members that are up to date, and missing entries to the others.
   private mutating func sendLastBatch(after previous: LogPosition, bytes: Int) {
     let count = log.lastIndex - previous.index
     // Who has more on its way than one message may carry could have to wait for others.
@@ -164,7 +164,7 @@ extension RaftNode {
       commit: plays(.entriesWithoutCommit) && !entries.isEmpty ? .zero : commitIndex, entries: entries)
   }
 
-  /// Notes that a follower was sent so many entries of the slice, directly or by a secretary.
+  /// Records that `count` entries of the slice were sent to a follower, directly or through a secretary.
   @inline(__always)
   mutating func recordSent(to slot: Int, count: Int, via secretary: NodeID? = nil) {
     let whole = leadership.slice.count

@@ -1,9 +1,9 @@
-/// Rest: where thousands of groups share a process, a host leaves those alone that have nothing to do, and calls their nodes again when
-/// somebody asks for something or a leader's process is gone. What a node promised by the clock runs out meanwhile as ever.
+/// Quiescence: a host with thousands of groups stops driving idle ones, and wakes them on a request or when a leader's
+/// process dies. Leases still expire meanwhile.
 ///
-/// Hosts ask at the end of every turn: what they ask is mutating, since a getter that is called gets a copy of the whole node.
+/// Hosts query this after every turn. The accessors are mutating, because calling a getter would copy the whole node.
 extension RaftNode {
-  /// Whether the node leads, all members have all of its log, and nobody waits for anything: it would only send heartbeats.
+  /// Whether the node is an idle leader: all members have its whole log, and it would only send heartbeats.
   package var isAtRest: Bool {
     mutating get {
       guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
@@ -36,10 +36,10 @@ extension RaftNode {
       && appliedIndex == last && writes.isSettled
   }
 
-  /// Tells a node that was left alone that it is called again.
+  /// Wakes a quiescent node.
   ///
-  /// Nobody was silent meanwhile, since nobody was to speak: a leader has an election timeout to hear from a quorum, and a follower
-  /// `hearsLeader` for as long, unless it is known that the leader's process is gone.
+  /// Silence during quiescence is no failure: a leader gets an election timeout to hear from a quorum, and so does a
+  /// follower with `hearsLeader`, which is false if the leader's process is known to be dead.
   package mutating func wake(at now: Instant, hearsLeader: Bool) {
     guard fault == nil else { return }
     observe(now)

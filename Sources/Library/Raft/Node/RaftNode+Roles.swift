@@ -90,7 +90,7 @@ extension RaftNode {
       effects.events.append(.transferAborted(transfer.target))
     }
     leadership = Leadership()
-    // Leaders send to nobody any more; windows and slices are dropped with the office.
+    // A node that steps down drops its replication windows and slices.
     for slot in progress.indices { progress[slot].inflights.removeAll() }
   }
 

@@ -105,8 +105,8 @@ extension RaftNode {
     return ArrivingSnapshot(description: description, state: .staging(received: 0), from: from, round: chunk.round)
   }
 
-  /// Forgets a snapshot that is not complete: whoever leads next may encode the same state in other bytes, and a
-  /// leader that died in the middle must not keep this node from campaigning.
+  /// Drops an incomplete snapshot. The next leader may encode the same state differently, and a leader that died during
+  /// the transfer must not keep this node from campaigning.
   mutating func dropStagedChunks() {
     if case .staging = arriving?.state { arriving = nil }
   }

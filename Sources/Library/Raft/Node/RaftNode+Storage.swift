@@ -1,13 +1,13 @@
-/// Storage that is nearly full, stalled or very slow: its member should not lead.
+/// A member whose storage is nearly full, stalled or very slow should not lead.
 ///
-/// Such a leader would go on with its heartbeats and keep everybody from writing. The host says when little room is left;
-/// that writes do not end the node sees by itself. Members tell their leader in their answers to heartbeats.
+/// Such a leader would keep sending heartbeats while blocking all writes. The host reports low free space; the node
+/// detects stalled writes itself. Members report their condition in heartbeat responses.
 extension RaftNode {
   // Inlined, since a call would copy the whole node for every heartbeat.
   /// The current condition of this node's storage.
   @inline(__always)
   public var storageCondition: StorageCondition {
-    // Longer than a slow disk takes, and short beside the time in which somebody would come to help.
+    // Longer than a slow disk takes, but much shorter than an operator's response time.
     if writeStandstill > settings.electionTimeout.upperBound * 2 { return .stalled }
     return isStorageNearlyFull ? .nearlyFull : .sound
   }

@@ -3,7 +3,7 @@
 /// The others are spare. They get all entries of an interval in one message, and sooner what the quorum leaves unanswered. Who then
 /// makes the quorum is not spare any more. What counts as a quorum is not touched: only messages leave later.
 extension RaftNode {
-  /// How long the last quorum has to answer before everybody is asked.
+  /// How long the last quorum has to respond before the leader sends to all members.
   private var quorumTimeout: TimeSpan { settings.thriftInterval / 4 }
 
   private var mayBeThrifty: Bool {
@@ -12,7 +12,8 @@ extension RaftNode {
 
   // MARK: Entries
 
-  /// Sends a wave, whose new entries begin at `first`, to the last quorum; false when it is for everybody, and nothing was sent.
+  /// Sends a wave whose new entries start at `first` to the last quorum. Returns false, having sent nothing, if it must
+  /// go to all members.
   mutating func sendThriftyWave(from first: LogIndex) -> Bool {
     let hasEntries = first <= log.lastIndex
     defer { if hasEntries { leadership.thrift.wavesEnd = now + settings.thriftInterval } }
@@ -49,13 +50,13 @@ extension RaftNode {
   mutating func markSparesOfCommit() {
     // No learner is: it is promoted by how little it lags.
     for slot in peers { progress[slot].isSpareForWrites = progress[slot].votes && progress[slot].match < commitIndex }
-    // While later entries are under way the deadline stays: it is not later than theirs would be.
+    // Keep the deadline while later entries are in flight: theirs would not be earlier.
     if commitIndex.next == leadership.unwritten ?? log.lastIndex.next {
       leadership.thrift.commitDeadline = .distantFuture
     }
   }
 
-  /// Has everybody sent what is committed, and the commit index, at the end of this turn: somebody is about to wait for them to read.
+  /// Sends committed entries and the commit index to all members at the end of this turn, since a reader needs them.
   mutating func hurryForReader() {
     if leadership.commitToAnnounce { leadership.batchEnd = now }
     leadership.thrift.wavesEnd = now
@@ -64,7 +65,7 @@ extension RaftNode {
 
   // MARK: Reads
 
-  /// Sends a round for reads to the last quorum; false when it is for everybody, and nothing was sent.
+  /// Sends a read round to the last quorum. Returns false, having sent nothing, if it must go to all members.
   mutating func sendThriftyRound() -> Bool {
     defer { leadership.thrift.roundsEnd = now + settings.thriftInterval }
     guard now < leadership.thrift.roundsEnd, mayBeThrifty, !isAloneInQuorum else { return false }

@@ -40,7 +40,7 @@ extension RaftNode {
     leaveJointIfDue()
   }
 
-  /// Campaigns at once if the sender still leads and this node has its log; a late message elects nobody.
+  /// Campaigns immediately if the sender still leads and this node has its log; a late message has no effect.
   mutating func onTimeoutNow(_ message: TimeoutNow, from: NodeID) {
     guard message.term == term, role == .follower, leader == from, log.last == message.last, isPromotable else {
       counters.transfersOverdue += 1

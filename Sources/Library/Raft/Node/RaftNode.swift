@@ -51,7 +51,7 @@ public struct RaftNode: Sendable {
   var quorum: Quorum
   var random: RandomSource
   #if Mutants
-    /// The known-bad variant that the node plays; none but under the fuzzer.
+    /// The active mutant; nil except under the fuzzer.
     @usableFromInline package internal(set) var mutant: Mutant? {
       didSet { mutantTag = mutant?.tag ?? 0 }
     }
@@ -179,8 +179,8 @@ public struct RaftNode: Sendable {
     for (offset, entry) in state.entries.enumerated() where entry.isConfiguration {
       pendingConfigurations.append(log.firstIndex + offset)
     }
-    // A lease was promised by someone who forgot it: whoever restarts waits it out before voting.
-    // Even in term zero: rounds are acknowledged before the term they belong to is durable.
+    // A restarted node has forgotten any lease that it granted, so it waits one out before voting. This includes term
+    // zero, because rounds are acknowledged before their term is durable.
     if case .lease = settings.readConfirmation {
       stickyUntil = now + settings.electionTimeout.lowerBound
     }

@@ -4,7 +4,7 @@ struct Thrift: Sendable {
   /// Until when the next wave of entries, and the next round for reads, follow closely enough on the last to be thrifty.
   var wavesEnd: Instant = .zero
   var roundsEnd: Instant = .zero
-  /// The first entry that somebody was not sent; nil when nobody is owed entries or a commit index.
+  /// The first entry deferred for some member; nil if neither entries nor a commit index are deferred.
   var firstOwed: LogIndex?
 
   /// When what is owed leaves at the latest.

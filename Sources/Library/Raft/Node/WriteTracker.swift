@@ -11,7 +11,7 @@ struct WriteTracker: Sendable {
   @usableFromInline private(set) var durableIndex: LogIndex
   /// The highest commit index that is durable.
   @usableFromInline private(set) var durableCommit: LogIndex
-  /// When a write became durable last, or the oldest one under way was issued, whichever was later.
+  /// The later of the last completion and the issue time of the oldest write in flight.
   private(set) var lastProgress = Instant.zero
   /// How long the last write took, and the one before it.
   private(set) var lastWriteTime = TimeSpan.zero
@@ -47,7 +47,7 @@ struct WriteTracker: Sendable {
     self.durableCommit = durableCommit
   }
 
-  /// Whether nothing issued is still under way.
+  /// Whether no write is in flight.
   var isSettled: Bool { completed == issued }
 
   @inline(__always)

@@ -11,7 +11,7 @@ struct Inflights: Sendable {
 
   var count: Int { messages.count }
 
-  /// Whether there are so many messages, or so many bytes in them. One message always has room.
+  /// Whether the message or byte limit is reached. One message always fits.
   func isFull(limit: Int, bytes byteLimit: Int = .max) -> Bool { count >= limit || (count > 0 && bytes >= byteLimit) }
 
   func contains(_ end: LogIndex) -> Bool { (0..<count).contains { messages[$0].end == end } }

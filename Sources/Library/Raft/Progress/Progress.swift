@@ -36,7 +36,7 @@ struct Progress: Sendable {
   var handicap = LeaderHandicap()
   /// The secretary that was handed what is on its way to the member; nil when the leader sent it itself.
   var via: NodeID?
-  /// Since when what a secretary was to pass on has been unanswered; `distantFuture` when nothing is.
+  /// Since when relayed entries have been unacknowledged; `distantFuture` if none are.
   var relayedSince: Instant = .distantFuture
   /// Until when the member is served directly, and for how long it was the last time.
   var relaySnooze: Instant = .zero
@@ -111,8 +111,7 @@ struct Progress: Sendable {
     state = .snapshot(transfer)
   }
 
-  /// Notes a message with `count` entries from `next` on, which take so many bytes, and the commit index, round and time
-  /// of it; and the secretary that was handed it.
+  /// Records a sent message of `count` entries from `next`, with its size, commit index, round, time and secretary.
   mutating func sent(
     count: Int, bytes: Int, commit: LogIndex, round: Round, at now: Instant, inflightLimit: Int, byteLimit: Int,
     via secretary: NodeID?
@@ -124,7 +123,7 @@ struct Progress: Sendable {
     isProbeDoubted = false
   }
 
-  /// Notes a message with `count` entries from `next` on, which take so many bytes, and the secretary that was handed it.
+  /// Records a sent message of `count` entries from `next`, with its size and secretary.
   mutating func sent(
     count: Int, bytes: Int = 0, inflightLimit: Int, byteLimit: Int = .max, via secretary: NodeID? = nil
   ) {
@@ -145,7 +144,7 @@ struct Progress: Sendable {
     }
   }
 
-  /// Takes a sign of life, in answer to a round; whether it is a newer one than before and at most the `latest`.
+  /// Records a response to a round. Returns whether the round is newer than the last one and at most `latest`.
   mutating func heard(_ round: Round, atMost latest: Round, at now: Instant) -> Bool {
     lastHeard = now
     guard round > acknowledgedRound, round <= latest else { return false }

@@ -29,8 +29,8 @@ struct SendingWindow: Sendable {
     bytes = self.least
   }
 
-  /// Whether a message may follow on those that are under way. The share that a window begins with is everybody's; more
-  /// than that only while the way is not crowded by all together.
+  /// Whether another message may be sent. The initial window is always available; more only while the shared window is
+  /// not full.
   func hasRoom(besides inFlight: Int, isCrowded: @autoclosure () -> Bool) -> Bool {
     inFlight == 0 || (inFlight < bytes && (inFlight < least || !isCrowded()))
   }
@@ -50,7 +50,7 @@ struct SendingWindow: Sendable {
       freeRoundTrip = free
       if roundTrip > free + limits.queueing / 4 { opensSlowly = true }
       if roundTrip > free + limits.queueing {
-        // With so little under way nothing waits for it: the way itself has become longer.
+        // With this little in flight there is no queueing, so the path's base round trip has grown.
         if bytes == least { freeRoundTrip = roundTrip }
         bytes = max(least, fitting(free + limits.queueing / 2))
         return
@@ -61,7 +61,7 @@ struct SendingWindow: Sendable {
     bytes = max(least, min(limits.bytes, bytes + (opensSlowly ? count / 4 : count)))
   }
 
-  /// Begins anew after something was lost: what is still under way must not be taken for an answer to what follows.
+  /// Restarts after a loss, so that late responses are not attributed to later messages.
   mutating func startOver() {
     timed = nil
     bytes = least

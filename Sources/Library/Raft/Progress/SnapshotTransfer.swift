@@ -39,7 +39,7 @@ struct SnapshotTransfer: Sendable {
   /// Whether the host has been asked for a chunk and has not answered.
   var waitsForHost: Bool { reading == .asked }
 
-  /// How long the receiver may stand still before everything that it does not have is sent again.
+  /// How long the receiver may stall before all that it is missing is retransmitted.
   func retryTimeout(atLeast least: TimeSpan) -> TimeSpan { max(least, window.roundTrip * 2) }
 
   /// The offset to ask the host for, if there is room for another chunk.

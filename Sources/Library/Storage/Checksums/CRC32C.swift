@@ -2,7 +2,7 @@ import CRC32CIntrinsics
 
 /// CRC32C, the checksum of everything that a storage holds (Castagnoli's polynomial; RFC 3720, appendix B.4).
 package enum CRC32C {
-  /// Whether the processor has an instruction for it.
+  /// Whether the CPU has a CRC32C instruction.
   package static let isHardware = crc32c_is_available() != 0
 
   /// The checksum of bytes; `seed` is that of the bytes before them, or any number that they are to be bound to.
@@ -10,7 +10,7 @@ package enum CRC32C {
     isHardware ? byInstruction(bytes, seed: seed) : byTables(bytes, seed: seed)
   }
 
-  /// The checksum by the processor's instruction, which must be there.
+  /// The checksum by the CPU's instruction, which must be available.
   static func byInstruction(_ bytes: UnsafeRawBufferPointer, seed: UInt32) -> UInt32 {
     guard let start = bytes.baseAddress else { return seed }
     return ~crc32c_update(~seed, start, bytes.count)

@@ -1,12 +1,12 @@
-/// A way for a storage to treat its files wrongly: known-bad variants, only there to show that checkers find them.
+/// Storage mutants: deliberate mishandling of files, which the checkers must catch.
 package enum StorageDefect: Hashable, Sendable, CaseIterable {
   /// What was written is reported durable without having been synchronised.
   case acknowledgesBeforeSync
   /// New names are never made durable.
   case neverSynchronizesDirectory
-  /// Whatever stands in a sector is taken for what was written.
+  /// A sector's content is accepted without verifying its checksum.
   case ignoresChecksums
-  /// A synchronisation that failed is tried again.
+  /// A failed fsync is retried.
   case retriesFailedSync
   /// What a snapshot covers is removed before the snapshot's content is durable.
   case leavesSnapshotUnsynchronized

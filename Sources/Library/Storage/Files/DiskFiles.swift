@@ -94,7 +94,7 @@ package struct DiskFiles: FileSystem {
     guard fdatasync(file.descriptor) == 0 else { throw .failed("synchronize", file.name) }
   }
 
-  /// Gives a file another name, whoever had that.
+  /// Renames a file, replacing any file with the new name.
   package func rename(_ name: String, to newName: String) throws(StorageError) {
     guard renameat(directory.descriptor, name, directory.descriptor, newName) == 0 else {
       throw .failed("rename", name)
@@ -144,7 +144,7 @@ package struct DiskFiles: FileSystem {
   }
 }
 
-/// An open file, closed when nobody refers to it any more.
+/// An open file, closed when its last reference is released.
 package final class OpenFile: Sendable {
   let name: String
   let descriptor: Int32

@@ -25,7 +25,7 @@ package struct FileReplacement: Hashable, Sendable {
       .map { FileReplacement(name, mark: String($0.dropFirst("\(name).new-".count))) }
   }
 
-  /// Writes the new content beside the old one, and a copy of that, durably.
+  /// Durably writes the new content and a copy of the old, next to the old file.
   package func prepare<Files: FileSystem>(_ content: [UInt8], in files: inout Files) throws(StorageError) {
     let old = try files.open(name, .read)
     let former = try files.bytes(of: old, limit: .max)

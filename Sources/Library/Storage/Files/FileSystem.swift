@@ -26,7 +26,7 @@ package protocol FileSystem: Sendable {
   mutating func allocate(_ bytes: Int, for file: File) throws(StorageError)
   /// Makes durable what was written to a file. After an error nothing is known about what was written since the last time.
   mutating func synchronize(_ file: File) throws(StorageError)
-  /// Gives a file another name, whoever had that.
+  /// Renames a file, replacing any file with the new name.
   mutating func rename(_ name: String, to newName: String) throws(StorageError)
   /// Removes a file.
   mutating func remove(_ name: String) throws(StorageError)

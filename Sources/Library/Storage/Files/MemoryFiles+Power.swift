@@ -1,7 +1,7 @@
 import Raft
 
 extension MemoryFiles {
-  /// Which of the changes that were not synchronised survive a loss of power.
+  /// Which unsynced changes survive a power loss.
   package enum Survival: Hashable, Sendable {
     /// None.
     case none
@@ -11,7 +11,7 @@ extension MemoryFiles {
     case drawn
   }
 
-  /// What is there after a loss of power, or of the process alone, with the power on again and no faults to come.
+  /// The state after a power loss or process crash, with power restored and no faults scheduled.
   package func afterPowerLoss(_ survival: Survival, _ random: inout RandomSource) -> MemoryFiles {
     var result = MemoryFiles()
     result.path = path
@@ -89,7 +89,7 @@ struct MemoryNames: Hashable, Sendable {
 struct MemoryFile: Hashable, Sendable {
   private(set) var content: [UInt8] = []
   private var medium: [UInt8] = []
-  /// The sectors that were written since the last synchronisation, sorted.
+  /// The sectors written since the last fsync, sorted.
   private var changed: [Int] = []
 
   mutating func grow(to count: Int) {
@@ -117,7 +117,7 @@ struct MemoryFile: Hashable, Sendable {
     changed.removeAll()
   }
 
-  /// A synchronisation failed: the system takes for written what it may not have written.
+  /// After a failed fsync, the kernel marks dirty pages as clean although they may not have been written.
   mutating func forgetChanges() { changed.removeAll() }
 
   mutating func damage(at offset: Int, flipping bits: UInt8) {

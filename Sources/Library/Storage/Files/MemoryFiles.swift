@@ -1,9 +1,9 @@
 import Raft
 
-/// A directory in memory with what a loss of power does to a real one: for tests and simulated disks.
+/// An in-memory directory that models power loss, for tests and simulated disks.
 ///
-/// Bytes that were written and not synchronised are lost or kept by the sector, names that were not synchronised are
-/// lost from some operation on. Everything is a function of what is called and of the random source that is passed in.
+/// Unsynced data is lost or kept per sector, and unsynced directory operations are lost from some point on. The result
+/// depends only on the calls and the random source.
 package struct MemoryFiles: FileSystem {
   /// A name for messages.
   package var path = "memory"
@@ -36,8 +36,7 @@ package struct MemoryFiles: FileSystem {
 
   /// What can go wrong with an operation.
   package enum FileFault: Hashable, Sendable {
-    /// The operation fails with an input/output error. After a failed synchronisation what was written since the last one
-    /// is taken for written, and is not.
+    /// The operation fails with an I/O error. After a failed fsync, unsynced data is marked clean but is not durable.
     case failure
     /// A write takes only this many bytes.
     case shortWrite(Int)
@@ -76,7 +75,7 @@ package struct MemoryFiles: FileSystem {
     return File(number: number, name: name)
   }
 
-  /// Gives a file another name, whoever had that.
+  /// Renames a file, replacing any file with the new name.
   package mutating func rename(_ name: String, to newName: String) throws(StorageError) {
     if try step(.rename, name) == .failure { throw failure(.rename, name, .system(5)) }
     guard let number = names[name] else { throw failure(.rename, name, .missing) }
@@ -93,7 +92,7 @@ package struct MemoryFiles: FileSystem {
     pendingNames.append(names)
   }
 
-  /// Makes the names durable. A file without a name is empty from then on, whoever has it open.
+  /// Makes the directory entries durable. An unlinked file becomes empty, even if it is open.
   package mutating func synchronizeDirectory() throws(StorageError) {
     if try step(.synchronizeDirectory, path) == .failure {
       throw failure(.synchronizeDirectory, path, .system(5))
@@ -106,7 +105,7 @@ package struct MemoryFiles: FileSystem {
     for number in former where !present.contains(number) { files[number] = MemoryFile() }
   }
 
-  /// Opens a file, made when it is not there. Nobody else can have it: a directory in memory is a value.
+  /// Opens or creates a lock file. It is never contended, because an in-memory directory is a value.
   package mutating func lock(_ name: String) throws(StorageError) -> File {
     names[name] == nil ? try create(name) : try open(name, .write)
   }

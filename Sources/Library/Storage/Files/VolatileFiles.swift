@@ -1,18 +1,17 @@
 import Raft
 
-/// The files of one directory of a real file system, of which a killed process loses what a loss of power would.
+/// A directory on disk in which killing the process loses what a power loss would.
 ///
-/// What was written is kept in the memory of the process until ``synchronize(_:)``, and what was done to names until
-/// ``synchronizeDirectory()``; only then the directory learns of it. So a test that kills the process loses what the
-/// system's cache would save, and finds a storage that does not wait for its disk. Room that is set aside is there at
-/// once.
+/// Writes stay in process memory until ``synchronize(_:)``, and directory operations until ``synchronizeDirectory()``.
+/// Killing the process thus loses what the page cache would have kept, which exposes a missing fsync. Preallocation
+/// takes effect immediately.
 ///
-/// New files lie in a second directory beside the first, `<path>.unsynced`, until their names are durable.
+/// New files live in a sibling directory, `<path>.unsynced`, until their names are durable.
 package struct VolatileFiles: FileSystem {
   let disk: DiskFiles
   /// The files whose names are not durable.
   let nursery: DiskFiles
-  /// Draws what of a write reaches the disk although nobody asked for it; nil: nothing does.
+  /// Draws which parts of an unsynced write reach the disk anyway; nil for none.
   private var draws: RandomSource?
   /// What was done to names and is not durable, in order.
   private var changes: [NameChange] = []
@@ -77,7 +76,7 @@ package struct VolatileFiles: FileSystem {
     File(open: open, number: try disk.number(of: open))
   }
 
-  /// Gives a file another name, whoever had that.
+  /// Renames a file, replacing any file with the new name.
   package mutating func rename(_ name: String, to newName: String) throws(StorageError) {
     try expect(name, "rename")
     changes.append(.rename(name, newName))

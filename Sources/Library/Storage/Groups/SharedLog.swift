@@ -59,7 +59,7 @@ package struct SharedLog: ~Copyable {
     waiting.append((nextWrite, Request(group: group, snapshot: save)))
   }
 
-  /// Takes a snapshot of a group whose section was made before, where nobody waited: none of its bytes are moved.
+  /// Adds a group's snapshot whose section was encoded off-thread, without copying its bytes.
   package mutating func add(_ save: SnapshotSave, as section: [UInt8], of group: GroupID) throws(StorageError) {
     try states.applySnapshot(save, of: group)
     endEntry()
@@ -98,7 +98,7 @@ package struct SharedLog: ~Copyable {
   /// The only term that the shared log knows.
   private static let term = Term(1)
 
-  /// The states of all groups after the last write, if the log has become long: to be encoded where nobody waits, and saved.
+  /// If the log needs compaction, the states of all groups after the last write, to be encoded off-thread and saved.
   package mutating func shorten(beyond least: Int = SharedLog.mostBytes) -> (
     description: SnapshotDescription, states: GroupStates
   )? {
@@ -109,7 +109,7 @@ package struct SharedLog: ~Copyable {
     return (SnapshotDescription(last: position, configuration: Configuration(voters: [])), states)
   }
 
-  /// The snapshot of all states is durable, and took so many bytes.
+  /// Reports that the snapshot of all states, of `count` bytes, is durable.
   package mutating func wasShortened(to count: Int) {
     isShortening = false
     limit = 2 * count

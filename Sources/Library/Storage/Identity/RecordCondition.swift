@@ -1,10 +1,10 @@
-/// How recovery finds a record, which decides what becomes of it.
+/// The condition in which recovery finds a record.
 ///
-/// A record says how long it is, and its header has a checksum of its own, so that a damaged length is damage and
-/// nothing else. A loss of power cuts off what was being written: the last record is then *torn*, shorter than it says.
-/// Nobody was told that it is durable, so it is discarded. A record that has its full length and a wrong checksum is
-/// *damaged*: it was complete once and may have been acknowledged. So may a short record with another one behind it, as
-/// records are written in order. To drop either would break a promise: the start is refused.
+/// A record's header holds its length and has its own checksum, so a corrupt length is always detected. A power loss
+/// can leave the last record *torn*, shorter than its length. It was never acknowledged, so it is discarded. A
+/// full-length record with a wrong checksum is *damaged*: it may have been acknowledged. So may a short record that
+/// another follows, as records are written in order. Dropping either could lose committed data, so the node fails to
+/// start.
 package enum RecordCondition: Hashable, Sendable {
   /// As it was written.
   case intact

@@ -44,7 +44,7 @@ extension WriteAheadLog {
     try endSetUp(in: &files, identity, image, settings)
   }
 
-  /// Clears what an interrupted set-up left, and notes that one is under way; the lock.
+  /// Clears the remains of an interrupted set-up, marks a new one as in progress, and returns the lock.
   private static func beginSetUp(
     in files: inout Files, _ identity: StorageIdentity
   ) throws(StorageError) -> Files.File {
@@ -55,7 +55,7 @@ extension WriteAheadLog {
     if let foreign = names.first(where: { !isUnfinished || !FileName.isOurs($0) }) {
       throw .refused(.foreignDirectory(path: files.path, found: foreign))
     }
-    // The file that says that a set-up is under way goes last.
+    // The in-progress marker is removed last.
     for name in names where name != FileName.unfinishedIdentity { try files.remove(name) }
     if isUnfinished {
       try files.synchronizeDirectory()

@@ -62,7 +62,7 @@ package struct LogInspection: Sendable {
   package private(set) var snapshot = LogPosition.zero
   /// The last entry.
   package private(set) var lastIndex = LogIndex.zero
-  /// A batch at the end that a loss of power tore, which a start discards.
+  /// A final batch torn by a power loss, which recovery discards.
   package private(set) var discarded: DiscardedTail?
   /// Why a start would be refused, one reason for each file; empty when it would not be.
   package private(set) var damage: [StorageError] = []

@@ -8,7 +8,7 @@ struct OpenBatch: ~Copyable {
   var effect = BatchEffect()
   /// The last write that was appended.
   var appended = WriteSequence(0)
-  /// Whether an operation on the log is under way or has thrown.
+  /// Whether an operation on the log is in progress or has thrown.
   var isUnusable = false
 
   init(image: LogImage) { self.image = image }

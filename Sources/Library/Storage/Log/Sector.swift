@@ -1,9 +1,9 @@
-/// The unit in which a log is written: 512 bytes that a disk writes wholly or not at all.
+/// The unit of log writes: 512 bytes that a disk writes atomically.
 ///
-/// Every sector says to which batch it belongs, which one of its sectors it is, and has a checksum that is bound to its
-/// place. So recovery can tell three things apart that look alike to a checksum over the whole batch: a sector that was
-/// written, one that never reached the disk (zeros, or an older batch of a segment that is used again), and one that
-/// was changed afterwards. Only the second is what a loss of power leaves of a write that nobody was told of.
+/// Each sector holds its batch number, its index in the batch, and a checksum bound to its position. So recovery can
+/// distinguish three cases that a per-batch checksum cannot: a written sector, one that never reached the disk (zeros,
+/// or an older batch in a recycled segment), and a corrupted one. A power loss during an unacknowledged write causes
+/// only the second.
 enum Sector {
   /// The bytes of a sector.
   static let bytes = 512

@@ -20,8 +20,7 @@ extension WriteAheadLog {
     batch.buffer.removeAll()
   }
 
-  /// Behind the last batch lies nothing that counts, and zeros are what a start expects there: whichever of them a loss of power
-  /// leaves, the log is the same.
+  /// Recovery expects zeros after the last batch. No data there is live, so a power loss during this write is harmless.
   private func writeZeros(from first: Int) throws(StorageError) {
     written = min(first + settings.zeroedBytes / Sector.bytes, segments[segments.count - 1].sectors)
     let zeros = [UInt8](repeating: 0, count: (written - first) * Sector.bytes)
@@ -54,7 +53,7 @@ extension WriteAheadLog {
       } else {
         try files.remove(name)
       }
-      // In order, one by one: a loss of power must never leave a gap in the numbers.
+      // One at a time and in order, so that a power loss cannot leave a gap in the numbers.
       try files.synchronizeDirectory()
       retired += 1
     }

@@ -1,10 +1,9 @@
 import Raft
 
-/// The durable state of one member: a segmented log of writes and snapshot markers, and snapshot files beside it.
+/// The durable state of one member: a segmented log of writes and snapshot markers, plus snapshot files.
 ///
-/// A log has one owner. What was appended is durable once ``flush()`` has returned; everything between two flushes
-/// becomes durable together, or not at all. A log that has thrown takes nothing more. `docs/storage-formats.md`
-/// describes the files.
+/// A log has one owner. Appends are durable once ``flush()`` returns, and all appends between two flushes are atomic.
+/// After an error, the log rejects all operations. `docs/storage-formats.md` describes the files.
 package final class WriteAheadLog<Files: FileSystem> {
   /// Whose log it is.
   package let identity: StorageIdentity
@@ -15,7 +14,7 @@ package final class WriteAheadLog<Files: FileSystem> {
 
   /// The lock, held as long as the log is open.
   private let lock: Files.File
-  /// The batch that is being put together: one value, so that an append looks once whether somebody else uses it.
+  /// The batch being built. It is one value, so that an append needs only one exclusivity check.
   var batch: OpenBatch
   /// What the log amounts to without what is not durable yet.
   var durable: LogImage
@@ -34,7 +33,7 @@ package final class WriteAheadLog<Files: FileSystem> {
   var waitingSnapshots: [SnapshotSave] = []
   var staging: SnapshotStaging<Files>?
   #if Mutants
-    /// The known-bad variant that it plays, if any.
+    /// The active mutant, if any.
     var mutant: StorageMutant?
   #endif
 

@@ -6,7 +6,7 @@ package struct RecoveredStorage: Sendable {
   package var state: DurableState
   /// The bytes of the snapshot; nil while the storage still has the one that it was set up with.
   package var snapshot: SnapshotBytes?
-  /// The end of the log that was cut off because nobody was told that it is durable, if there was one.
+  /// The unacknowledged tail that recovery discarded, if any.
   package var discarded: DiscardedTail?
 
   /// Puts together what a start would find.
@@ -17,7 +17,7 @@ package struct RecoveredStorage: Sendable {
   }
 }
 
-/// A durable write that a loss of power tore: some of its sectors never reached the disk.
+/// A write torn by a power loss: some of its sectors never reached the disk.
 package struct DiscardedTail: Hashable, Sendable {
   /// The segment's file.
   package var file: String

@@ -16,9 +16,9 @@ struct ScannedBatch {
 
 /// Reads one segment batch by batch, and finds its end.
 ///
-/// A durable write starts only when the one before it has ended. So a sector of a later batch, wherever it is, proves
-/// that all earlier ones were durable and may have been acknowledged; a batch with a sector that was never written
-/// proves that nobody was told of it. What is damaged is refused, wherever that is before the log's end.
+/// A durable write starts only after the previous one has completed. So any sector of a later batch proves that all
+/// earlier batches were durable and may have been acknowledged, and an unwritten sector proves that its batch was not.
+/// Damage anywhere before the log's end is an error.
 struct SegmentScan<Files: FileSystem> {
   /// The file's name.
   let name: String
@@ -125,7 +125,7 @@ struct SegmentScan<Files: FileSystem> {
     highestSeen = max(highestSeen, torn ?? 0)
     for later in place..<reader.count {
       let condition = try reader.condition(at: later, in: &files)
-      // Damage behind a sector that was never written is damage to what nobody was told of.
+      // Damage after an unwritten sector affects only unacknowledged data.
       if case .damaged = condition { spoilt.append(later) }
       guard case .intact(let batch, let index) = condition, batch > last else { continue }
       // What starts here as well is the same torn batch, or one that an earlier recovery discarded.

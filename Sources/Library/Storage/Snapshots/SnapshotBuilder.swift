@@ -1,9 +1,9 @@
 import Raft
 
-/// Takes in the bytes of a snapshot part by part, in a file, so that a large one is never whole in memory.
+/// Collects a snapshot's parts in a file, so that a large snapshot is never entirely in memory.
 ///
-/// Whoever can wait for the disk has all of them there from the first on: a disk without room is found before the log has to do with it.
-/// Others keep few bytes in memory.
+/// A caller that may block on the disk writes all bytes there, which detects a full disk before the log is involved.
+/// Other callers keep small snapshots in memory.
 package struct SnapshotBuilder: Sendable {
   private let description: SnapshotDescription
   private let directory: SnapshotDirectory?

@@ -12,7 +12,7 @@ package final class SnapshotDirectory: Hashable, Sendable {
     self.mostInMemory = mostInMemory
   }
 
-  /// Whether so many bytes are too many for the memory.
+  /// Whether this size exceeds the in-memory limit.
   func isLarge(_ bytes: Int) -> Bool { bytes > mostInMemory }
 
   /// Makes a file for one snapshot. Its name is drawn: a node that ends while its successor has started removes none of that one's files.

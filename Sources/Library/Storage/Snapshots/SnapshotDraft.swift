@@ -4,7 +4,7 @@ import Raft
 
 /// The file of a snapshot while that is made: its chunks are written one after the other, and its header when the log takes it.
 struct SnapshotDraft: Sendable {
-  /// The draft's file, removed when nobody refers to it any more, unless the log has given it another name.
+  /// The draft's file, removed when its last reference is released unless the log has renamed it.
   final class File: Sendable {
     let open: OpenFile
     private let files: DiskFiles
@@ -29,7 +29,7 @@ struct SnapshotDraft: Sendable {
   private static let bytesPerSync = 4 << 20
 
   private let file: File
-  /// Whether whoever writes waits for the disk.
+  /// Whether writes block on the disk.
   private let waitsForDisk: Bool
   private let start: Int
   private var end: Int

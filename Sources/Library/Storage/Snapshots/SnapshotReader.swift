@@ -46,7 +46,7 @@ extension SnapshotFile {
     return result
   }
 
-  /// Checks a chunk that was read: its head says what its content is; answers the checksum. `place` is where it stands in the file.
+  /// Verifies a chunk against its header and returns the checksum. `place` is its offset in the file.
   @discardableResult
   static func check(
     _ bytes: [UInt8], head: Int, _ content: Range<Int>, number: Int, _ name: String, at place: Int

@@ -17,7 +17,7 @@ final class StoredContent: Sendable {
     self.draft = draft
   }
 
-  /// Some of the bytes, which must be there. Whole chunks are read and checked: what a disk has spoilt since goes to nobody.
+  /// Reads a range that must exist. Whole chunks are read and verified, so corrupt data is never returned.
   func bytes(in range: Range<Int>) throws(StorageError) -> [UInt8] {
     let size = SnapshotFile.chunkBytes
     let chunks = range.lowerBound / size..<(range.upperBound + size - 1) / size

@@ -1,6 +1,6 @@
-/// A known-bad variant of how a log treats its disk, for showing that tests of real processes can fail.
+/// A deliberately wrong variant of the log's disk I/O, which shows that tests of real processes can fail.
 ///
-/// Played where the package trait `Mutants` is on, and only by a node that is told to on its command line.
+/// Requires the package trait `Mutants`, and is enabled only on a node's command line.
 package enum StorageMutant: String, Hashable, Sendable, CaseIterable {
   /// What was written counts as durable at once; the disk is asked for it many batches later.
   case acknowledgesBeforeSync = "ack-before-fsync"
@@ -15,7 +15,7 @@ package enum StorageMutant: String, Hashable, Sendable, CaseIterable {
 
 extension WriteAheadLog {
   #if Mutants
-    /// Plays a known-bad variant from now on; for checking the checkers only.
+    /// Enables a mutant; only for testing the checkers.
     package func play(_ mutant: StorageMutant) { self.mutant = mutant }
 
     /// How many batches share one request to the disk in the variant that does not wait for it.

@@ -4,6 +4,6 @@ import Raft
 package enum StorageReport: Sendable {
   /// All writes up to `through` and these snapshots are durable.
   case durable(through: WriteSequence, snapshots: ContiguousArray<SnapshotSave>, space: StorageSpace)
-  /// The storage failed for good; nothing more is reported.
+  /// The storage failed permanently; no further reports follow.
   case failed(StorageError)
 }

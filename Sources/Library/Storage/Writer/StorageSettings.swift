@@ -2,8 +2,7 @@
 package struct StorageSettings: Hashable, Sendable {
   /// The bytes of a segment, a multiple of 512.
   package var segmentBytes = 64 << 20
-  /// The bytes that are to stay available on the disk beside the segments that are there; below, the disk counts as
-  /// nearly full.
+  /// The free space to keep in addition to existing segments. Below it, the disk counts as nearly full.
   package var reserveBytes = 128 << 20
   /// The bytes of writes after which a durable write starts, though more are waiting.
   package var batchBytes = 4 << 20
@@ -23,8 +22,8 @@ package struct StorageSettings: Hashable, Sendable {
 package enum StorageSpace: Hashable, Sendable {
   /// There is room.
   case ample
-  /// Only the reserve is left, or less, until a snapshot or somebody has made room: so many bytes are available, and so many
-  /// are to be. The host tells its node, which then leaves the lead to others.
+  /// At most the reserve is left, until compaction or an operator frees space. The host tells its node, which then
+  /// avoids leadership.
   case nearlyFull(available: Int, needed: Int)
 
   /// Whether there is room.

@@ -1,13 +1,13 @@
 import Raft
 import RaftSystem
 
-/// The thread that writes a log: what is queued while a durable write is under way shares the next one (group commit).
+/// The log's writer thread. Requests queued during a durable write share the next one (group commit).
 package final class StorageWriter: Sendable {
   private let queue = WriteQueue()
   private let thread: SystemThread
 
-  /// Starts the thread on a log that was just opened. `report` is called on that thread: once after every durable write,
-  /// or once to say that the storage failed for good.
+  /// Starts the thread on a newly opened log. `report` is called on that thread after each durable write, or once if
+  /// the storage fails permanently.
   package init<Files: FileSystem>(
     _ log: sending WriteAheadLog<Files>, report: @escaping @Sendable (StorageReport) -> Void
   ) {
@@ -50,7 +50,7 @@ private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
     guard let log else { return }
     do throws(StorageError) {
       var requests: ContiguousArray<WriteQueue.Request> = []
-      // Whoever starts on a full disk is to know before it campaigns.
+      // A node that starts on a full disk must know before it campaigns.
       if try look(log) { try flush(log) }
       while queue.dequeueAll(&requests, waiting: waitLimit(log)) || log.isStaging {
         for request in requests {

@@ -64,7 +64,7 @@ final class WriteQueue: @unchecked Sendable {
   enum WaitLimit {
     /// Not at all.
     case none
-    /// A second at most: long enough to cost nothing, short enough to notice that somebody made room on the disk.
+    /// At most a second: long enough to cost nothing, short enough to notice freed disk space.
     case second
     /// Until there are some.
     case endless

@@ -25,8 +25,7 @@ package struct JSONReader {
   /// The key whose value is read.
   private var key: String?
 
-  /// Reads a file that a user brought. Beside RFC 8259 it may hold what people add by hand: comments (`//`, `/* */`) and a comma
-  /// behind the last element.
+  /// Reads a user's file: RFC 8259, plus comments (`//`, `/* */`) and trailing commas.
   package init(_ text: UserText) { self.init(text.utf8[...], isStrict: false, deepest: 64) }
 
   /// Reads what a program wrote: RFC 8259 and nothing else.
@@ -343,7 +342,7 @@ extension JSONReader {
     return count
   }
 
-  /// Reads a number that has no sign and exactly so many decimals, in units of the last one.
+  /// Reads an unsigned fixed-point number with exactly `decimals` decimals, in units of the last one.
   package mutating func fixed(decimals: Int, expected: String) throws(UserFileError) -> Int64 {
     _ = peek()
     let spelled = text[offset...].prefix { $0 == UInt8(ascii: ".") || $0 &- UInt8(ascii: "0") < 10 }

@@ -51,7 +51,7 @@ package struct JSONWriter {
     raw(key, value.flatMap { $0.isFinite ? "\($0)" : nil } ?? "null")
   }
 
-  /// Writes a number with so many decimals, given in units of the last one; or null.
+  /// Writes a fixed-point number, given in units of its last decimal, or null.
   package mutating func fixed(_ key: String? = nil, _ value: Int64?, decimals: Int) {
     raw(key, value.map { FixedDecimals.text($0, decimals: decimals) } ?? "null")
   }

@@ -16,8 +16,8 @@ package enum FixedDecimals {
     return String((short.first == "." ? short.dropFirst() : short).reversed())
   }
 
-  /// Reads a plain decimal number such as `-1.25` or `0.009400`; nil when the text is something else, has digits beyond
-  /// so many decimals that are not zero, or does not fit.
+  /// Parses a plain decimal such as `-1.25` or `0.009400`; nil if it is invalid, overflows, or has non-zero digits
+  /// beyond `decimals`.
   package static func value(_ text: some StringProtocol, decimals: Int) -> Int64? {
     let point = UInt8(ascii: ".")
     var digits = Array(text.utf8)[...]

@@ -1,4 +1,4 @@
-/// The time of day behind a date as somebody wrote it, with its zone.
+/// The time of day and time zone after a date in user input.
 struct WrittenClock {
   /// Seconds since midnight.
   private(set) var seconds: Int64 = 0

@@ -1,4 +1,4 @@
-/// A date as somebody wrote it: a year, and a day and a month whose order may be open.
+/// A date in user input, whose order of day and month may be ambiguous.
 struct WrittenDate {
   private let year: Int64
   private let parts: (Int64, Int64)
@@ -43,7 +43,7 @@ struct WrittenDate {
     (order ?? known ?? proof).map(read)
   }
 
-  /// Both dates that may be meant, as nobody can misread them.
+  /// Both possible dates, in an unambiguous form.
   var readings: [String] {
     [DateOrder.dayFirst, .monthFirst].map { order in
       let (year, month, day) = read(order)

@@ -1,4 +1,4 @@
-/// A number as somebody wrote it: runs of digits with marks between them, before it is clear what the marks mean.
+/// A number in user input: runs of digits and separators whose meaning is not yet known.
 struct WrittenNumber {
   private var isNegative = false
   /// The runs of digits, one more than there are marks.

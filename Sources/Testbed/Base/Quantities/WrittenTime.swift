@@ -11,7 +11,7 @@ enum DateOrder: Hashable {
   }
 }
 
-/// A point of the calendar as somebody wrote it, and what is missing where it cannot be understood.
+/// A timestamp in user input, or what is missing to interpret it.
 enum WrittenTime: Hashable {
   case time(CalendarTime)
   /// The text says no zone.

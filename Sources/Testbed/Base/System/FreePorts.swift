@@ -1,9 +1,9 @@
 import Glibc
 
-/// Finds ports of this machine that nobody listens on.
+/// Finds free local ports.
 ///
-/// They lie below those that the system gives to outgoing connections: one of those could take a node's port while the node
-/// is down, or even connect it to itself.
+/// They are below the ephemeral range. Otherwise an outgoing connection could take a node's port while the node is
+/// down, or even connect to itself.
 package enum FreePorts {
   /// Those among which is chosen unless told otherwise.
   package static let usual: Range<UInt16> = 12_000..<32_000
@@ -48,7 +48,7 @@ package enum FreePorts {
     guard found == count else { throw SystemError("found \(found) free ports at \(host), expected \(count)", reason) }
   }
 
-  /// Whether nobody listens on a port.
+  /// Whether a port is free.
   package static func isFree(_ port: UInt16, at host: String = "127.0.0.1") -> Bool {
     guard let descriptor = try? TCPSocket.bound(to: host, port: port) else { return false }
     TCPSocket.giveBack(descriptor)

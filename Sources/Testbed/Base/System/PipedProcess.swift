@@ -1,10 +1,10 @@
 import Glibc
 import Raft
 
-/// A program at work, with pipes to its standard input and output, over which most are told and tell line by line.
+/// A child process with pipes to its standard input and output, usually for a line-based protocol.
 ///
-/// It leads a process group of its own: a Ctrl-C reaches this process alone, which then ends the program in good order with
-/// all that it started.
+/// It has its own process group, so Ctrl-C reaches only this process, which then shuts down the child and its
+/// descendants gracefully.
 package final class PipedProcess {
   /// Where a program's standard error goes.
   package enum Errors {
@@ -133,10 +133,10 @@ package final class PipedProcess {
     closeInput()
     let deadline = span.map { MonotonicClock.now + $0 } ?? .distantFuture
     while MonotonicClock.now < deadline, !child.hasEnded {
-      // Whoever still has much to say is not to wait for a reader.
+      // Drain the output, so that the child does not block on a full pipe.
       if readOutput() == nil { usleep(1_000) }
     }
-    // Before it is waited for: until then its number, which is that of its group, is given to nobody else.
+    // Kill before reaping: until then its pid, which is also its process group ID, cannot be reused.
     kill(-child.number, SIGKILL)
     let found = child.wait()
     ending = found

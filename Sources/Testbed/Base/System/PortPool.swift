@@ -7,7 +7,7 @@ package struct PortPool: Sendable {
   /// A pool that gives out ports of a range.
   package init(in range: Range<UInt16> = FreePorts.usual) { self.range = range }
 
-  /// A port that nobody listens on.
+  /// A free port.
   package mutating func take() throws(SystemError) -> UInt16 {
     if free.isEmpty {
       free = try FreePorts.choose(taken.count + 32, in: range).filter { !taken.contains($0) }

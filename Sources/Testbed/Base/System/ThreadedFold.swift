@@ -16,7 +16,7 @@ package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchec
   /// The queue's, while it works.
   private var state: State
 
-  /// A fold that works on a serial queue. Folds that share one take no more than one processor from their owner.
+  /// A fold on a serial queue. Folds that share a queue use at most one CPU core together.
   package init(
     _ state: State, on queue: DispatchQueue, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void
   ) {

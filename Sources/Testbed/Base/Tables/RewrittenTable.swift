@@ -1,8 +1,7 @@
-/// Brings a table that eraft wrote, and a spreadsheet saved again, back into the form in which it was written: commas,
-/// quotes where they are needed, LF, and so many decimals in each column.
+/// Restores an eraft table that a spreadsheet has saved to its original form: commas, minimal quoting, LF, and each
+/// column's number of decimals.
 ///
-/// A spreadsheet drops the zeros at the end of decimals, which come back. What it rounded stays lost, and such a field
-/// stays as it is, for the strict reader to refuse.
+/// Trailing zeros are restored. A rounded field is left unchanged, so that the strict reader rejects it.
 package enum RewrittenTable {
   /// The bytes as eraft writes them; `decimals` says how many a column has, and nil for texts.
   package static func restored(
@@ -61,7 +60,7 @@ package enum RewrittenTable {
       ?? UInt8(ascii: ",")
   }
 
-  /// A number with so many decimals; nil when it is none, or has lost digits.
+  /// The number with exactly `decimals` decimals; nil if it is not a number or has lost digits.
   private static func fixed(_ field: [UInt8], decimals: Int) -> [UInt8]? {
     // eraft writes no marks between thousands, so a single mark is the decimal one.
     let mark = field.contains(UInt8(ascii: ",")) ? UInt8(ascii: ",") : UInt8(ascii: ".")

@@ -80,7 +80,7 @@ struct TableHeader<Column: TableColumn> {
     return text
   }
 
-  /// A table whose columns stand in the order in which the program knows them.
+  /// A table whose columns are in the default order.
   private static func plain(_ text: [UInt8]) throws(UserFileError) -> TableHeader {
     var records = TableRecords(text, separator: UInt8(ascii: ","))
     _ = try records.next()

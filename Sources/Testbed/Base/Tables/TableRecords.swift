@@ -3,7 +3,7 @@
 /// A field in double quotes may hold separators, line breaks and doubled quotes; a quote within a field that does not
 /// begin with one is a letter like any other. Where the separator is a space, several count as one.
 package struct TableRecords {
-  /// Where a field stands in the text, without its quotes.
+  /// A field's range in the text, excluding quotes.
   package struct Field: Hashable {
     var range: Range<Int>
     /// Whether quotes within it are doubled.

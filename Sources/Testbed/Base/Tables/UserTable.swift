@@ -21,7 +21,7 @@
 package struct UserTable<Column: TableColumn> {
   let header: TableHeader<Column>
   private(set) var records: TableRecords
-  /// Where the columns stand that nobody asked for, and those that name a series.
+  /// The indices of unused columns, and of those that identify a series.
   let ignoredPlaces: [Int]
   let labelPlaces: [Int]
   private let conventions: TableConventions<Column>
@@ -49,7 +49,7 @@ package struct UserTable<Column: TableColumn> {
     self.isUTC = isUTC
   }
 
-  /// The columns that nobody asked for, for a note to the user.
+  /// The unused columns, for a warning.
   package var ignored: [String] { ignoredPlaces.map { header.names[$0] } }
 
   /// Those of them that hold a number in the current row.

@@ -29,11 +29,11 @@ package struct PartitionID: Hashable, Comparable, Sendable {
   package static func < (left: PartitionID, right: PartitionID) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// The partitions in force and, for each endpoint, what they cut.
+/// The active partitions, as bit masks per endpoint.
 ///
-/// A barrier is a bit: whoever has it set in `outward` reaches nobody who has it set in `inward`. A partition into k
-/// groups is k barriers, one around each group; a one-way cut is one. So the question on the path of every message is
-/// one `and`, whatever the number of endpoints.
+/// A barrier is one bit: an endpoint with it set in `outward` cannot reach one with it set in `inward`. A partition
+/// into k groups uses k barriers, and a one-way cut uses one. The check per message is thus a single `and`, for any
+/// number of endpoints.
 struct Partitions: Sendable {
   private var inForce: [(id: PartitionID, partition: Partition)] = []
   private var nextID: UInt64 = 0

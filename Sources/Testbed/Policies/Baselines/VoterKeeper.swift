@@ -18,10 +18,10 @@ package struct VoterKeeper {
   /// The reason that marks a standby learner.
   static let standbyTag = "standby for a failed voter"
 
-  /// As in Consul's Autopilot, a voter that is silent for so long is replaced, too; nil leaves it alone. Policies have no
-  /// timers, so a value above the election timeout takes effect at the next decision.
+  /// As in Consul's Autopilot, a voter that is silent for this long is also replaced; nil disables this. Policies have
+  /// no timers, so a value above the election timeout takes effect at the next decision.
   var lastContact: TimeSpan?
-  /// As in Autopilot's redundancy zones, so many learners wait to be promoted in place of a failed voter.
+  /// The number of learners kept ready to replace a failed voter, as in Autopilot's redundancy zones.
   var standbys = 0
 
   private let market: VoterMarket

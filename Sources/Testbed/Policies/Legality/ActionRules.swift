@@ -1,19 +1,17 @@
 import Raft
 
-/// Decides which proposals may happen now: a policy proposes, this disposes.
+/// Decides which of a policy's proposals are allowed.
 ///
-/// Proposals are judged in the order given, each in the world as the allowed ones before it leave it, so the decisions
-/// are a function of the proposals and the observation. The rules:
+/// Proposals are checked in order, each against the state that the earlier allowed ones produce. The decisions thus
+/// depend only on the proposals and the observation. The rules:
 ///
-/// * at most one change of voters or leadership per group and epoch, none while one is under way, and none without a
-///   living quorum before and after. Replacing a voter that is lost or under notice does not wait for other changes;
-/// * never fewer voters than wished, and never a quorum of voters in one pool when another place to add at, another
-///   voter to remove, or (for removal) leaving things as they are avoids it. Removing a voter whose instance is gone
-///   is exempt: it takes nothing away;
-/// * what the staying instances cost in the next epoch stays within ``Budget/nextEpoch``, and their number within
-///   ``Limits``; instances under notice are about to go and count in neither. What is already beyond stops new
-///   instances and nothing else;
-/// * nothing that does not exist is dismissed, removed or made leader.
+/// - At most one change of voters or leadership per group and epoch, none while one is in progress, and none without a
+///   live quorum before and after. Replacing a voter that is lost or under notice does not wait for other changes.
+/// - Never fewer voters than configured. Never a quorum of voters in one pool if another placement, another voter to
+///   remove, or (for a removal) doing nothing avoids it. Removing a voter whose instance is gone is exempt.
+/// - The next epoch's cost stays within ``Budget/nextEpoch``, and the number of instances within ``Limits``. Instances
+///   under notice count towards neither. An existing excess only blocks new instances.
+/// - A node must exist to be dismissed, removed or made leader.
 package struct ActionRules: Sendable {
   /// Creates the layer.
   package init() {}

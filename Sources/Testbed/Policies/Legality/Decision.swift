@@ -20,7 +20,7 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case noLeader = "no-leader"
   /// The node does not run, or its instance is about to be taken away.
   case notReady = "not-ready"
-  /// A change of the group, or of the set of groups, is under way or was decided in this epoch.
+  /// A change of the group, or of the set of groups, is in progress or was decided in this epoch.
   case changePending = "change-pending"
   /// Too few voters are alive to carry out a change, or would be after it.
   case noQuorum = "no-quorum"

@@ -117,9 +117,9 @@ package struct NodeObservation: Hashable, Sendable {
 
 /// A member as its leader sees it.
 package struct MemberHealth: Hashable, Sendable {
-  /// False once it has been silent for the longest election timeout. All members are silent while nobody leads.
+  /// False once it has been silent for the longest election timeout. Without a leader, all members count as silent.
   package var isHealthy: Bool
-  /// How many entries of the leader's log it is missing; nil while nobody leads.
+  /// How many entries of the leader's log it is missing; nil without a leader.
   package var lag: Int?
   /// For how long it has been silent; zero while it replies.
   package var lastContact: TimeSpan
@@ -139,7 +139,7 @@ package struct GroupObservation: Hashable, Sendable {
   package var voters: [NodeID]
   /// Its leader, when one is known.
   package var leader: NodeID?
-  /// Whether a change of its configuration or a transfer of its leadership is under way.
+  /// Whether a configuration change or leadership transfer is in progress.
   package var isChangePending: Bool
   /// Nodes that were requested as voters and are still booting or catching up.
   package var joining: [NodeID] = []

@@ -1,7 +1,7 @@
 /// Holt's linear smoothing of a noisy load, which follows a sudden rise immediately.
 struct LoadForecast {
   private static let (levelWeight, trendWeight, errorWeight) = (0.5, 0.2, 0.15)
-  /// A rise of more than so many mean errors is no noise.
+  /// A rise of more than this many mean errors is a surge, not noise.
   private static let surge = 3.0
 
   private var level: Double?

@@ -11,7 +11,8 @@ struct SecretaryRule {
 
   /// The highest utilisation wanted.
   private let target: Double
-  /// A site with so many followers and observers always has a secretary: each write is a burst of as many copies.
+  /// A site with this many followers and observers always has a secretary, since each write is a burst of that many
+  /// copies.
   private let fanOut: Int
   private var wanted: Set<SiteID> = []
 

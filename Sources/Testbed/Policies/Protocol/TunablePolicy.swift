@@ -54,7 +54,7 @@ extension PolicyParameter {
   static let target = PolicyParameter("target", .number(0.05...1, default: 0.7))
   /// The fewest observers per site.
   static let minimum = PolicyParameter("minimum", .count(0...64, default: 0))
-  /// A site with so many followers and observers has a secretary.
+  /// A site with this many followers and observers has a secretary.
   static let fanOut = PolicyParameter("fan_out", .count(2...1_000, default: 8))
   /// The relative deviation from the target that causes no scaling.
   static let tolerance = PolicyParameter("tolerance", .number(0...1, default: 0.1))

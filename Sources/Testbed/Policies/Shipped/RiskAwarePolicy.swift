@@ -11,7 +11,7 @@ import RaftNetworkModel
 ///   a spare is added if the expected share of time in overload exceeds `risk`.
 /// * A node moves to a cheaper pool when the saving is worth a new node.
 struct RiskAwarePolicy: MembershipPolicy {
-  /// A state transfer is worth avoiding for so many times its duration.
+  /// Avoiding a state transfer is worth this multiple of its duration.
   private static let transferPatience = 20.0
   /// The weight of the newest epoch in the estimates of capacity.
   private static let weight = 0.3

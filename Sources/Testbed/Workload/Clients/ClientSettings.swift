@@ -12,8 +12,8 @@ package struct ClientSettings: Hashable, Sendable {
   package var firstBackoff: TimeSpan = .milliseconds(10)
   /// The longest pause after a refusal; not shorter than the first.
   package var longestBackoff: TimeSpan = .milliseconds(500)
-  /// The sessions of one site in an open loop, in 1 ... ``SiteClients/maximumSessions``: so many operations are under
-  /// way at most, further ones wait in the queue.
+  /// The open-loop sessions per site, in 1 ... ``SiteClients/maximumSessions``. This limits the operations in flight;
+  /// further ones are queued.
   package var openLoopSessions = 1_024
   /// The most operations of an open loop that wait for a session; one more fails at once. In 1 ... 2^24.
   package var queueLimit = 100_000

@@ -15,7 +15,7 @@ struct ClientSlot: Sendable {
     /// Pauses before the next attempt.
     case pausing
 
-    /// Whether an operation is under way.
+    /// Whether an operation is in flight.
     var isBusy: Bool {
       switch self {
       case .waiting, .pausing: true
@@ -72,7 +72,7 @@ struct ClientSlot: Sendable {
   /// Whom the latest attempt asked, how many servers it passed over, and redirects followed since the last pause.
   var target = NodeID(0)
   var skipped = 0
-  /// When the attempt under way was sent.
+  /// When the current attempt was sent.
   var asked = Instant.zero
   /// The lane in which the command counts, and since when; nil for none.
   var lane: Int?

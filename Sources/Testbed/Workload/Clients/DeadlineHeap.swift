@@ -1,10 +1,9 @@
 import Raft
 
-/// The deadlines of a fixed number of slots, at most one each, with the earliest at hand. Equal deadlines are ordered by slot.
+/// A priority queue of at most one deadline per slot. Ties are ordered by slot.
 ///
-/// Most are those of answers: each is set for later than all before it, and taken away long before it comes. Such ones stand in
-/// a line, from which they are dropped when they come to its head. For all others there is a binary heap that knows where
-/// each slot stands.
+/// Most deadlines are response timeouts, which are set in increasing order and cancelled long before they expire. These
+/// go into a FIFO queue with lazy deletion. All others go into an indexed binary heap.
 struct DeadlineHeap: Sendable {
   private struct Entry: Sendable {
     var deadline: Instant
@@ -19,7 +18,7 @@ struct DeadlineHeap: Sendable {
   private static let absent: Int32 = -1
   private static let inLine: Int32 = -2
   private var heap: ContiguousArray<Entry> = []
-  /// Where in the heap each slot stands, or whether it stands in the line.
+  /// Each slot's index in the heap, or a marker that it is in the FIFO queue.
   private var places: ContiguousArray<Int32>
   /// Rising deadlines. The one at the head counts; of the others those that ``deadlines`` has, too.
   private var line: ContiguousArray<Entry> = []

@@ -5,10 +5,10 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftReplica
 
-/// Records of commands with copies of their keys and values, for another thread.
+/// Command records with copies of their keys and values, for another thread.
 ///
-/// The records themselves share these with stores and clients. Two threads that count references to the same memory take it from each
-/// other's processor all the time, which costs more than the copy.
+/// The original records share these with stores and clients. ARC from two threads on the same objects causes cache line
+/// contention, which costs more than the copy.
 package struct PackedCommands: Sendable {
   /// A record without its operation and result.
   private struct Header: Sendable {
@@ -43,7 +43,7 @@ package struct PackedCommands: Sendable {
   package mutating func append(contentsOf records: ContiguousArray<CommandRecord>) {
     // By pointer and part by part, since a record that is read as a whole is copied.
     records.withUnsafeBufferPointer { records in
-      // Nobody has looked at the values that were read: they are fetched all at once, and not one after the other.
+      // The values that were read are not in the cache yet, so prefetch them all.
       for place in records.indices {
         guard case .ok(.value(let value?)) = records[place].outcome else { continue }
         value.withUnsafeBytes { memory_prefetch($0.baseAddress, 128) }

@@ -5,7 +5,7 @@ import Raft
 struct ServerTable: Sendable {
   private struct Server: Sendable {
     var node: NodeID
-    /// Until when it is passed over when nobody points to it, and when somebody does.
+    /// Until when it is avoided, without and with a redirect to it.
     var avoidedUntil = Instant.zero
     var distrustedUntil = Instant.zero
     /// How many times in a row it did not answer, and when that was noted last.
@@ -27,7 +27,7 @@ struct ServerTable: Sendable {
   /// How many servers did not answer when they were asked last.
   private var silentServers = 0
 
-  /// Whether no server is known, so that there is nobody to ask.
+  /// Whether no server is known.
   var isEmpty: Bool { servers.isEmpty }
 
   /// Makes a table, nearest first.
@@ -61,10 +61,10 @@ struct ServerTable: Sendable {
     return servers[0].node
   }
 
-  /// One of the servers that are not to be avoided: which one differs with `spread`, so that they share the load.
+  /// A server that is not being avoided, chosen by `spread` to balance the load.
   ///
-  /// One that was silent the last time is on trial: whoever gets it here asks alone, and until it has answered, or
-  /// `trial` is over, others pass it over.
+  /// A server whose last request timed out gets a single probe. Other clients skip it until it responds or `trial` has
+  /// passed.
   mutating func share(at now: Instant, spread: UInt64, trial: TimeSpan) -> NodeID? {
     let count = servers.count { $0.avoidedUntil <= now }
     guard count > 0 else { return nil }
@@ -106,17 +106,16 @@ struct ServerTable: Sendable {
   /// Whether the server is one of those to ask.
   func contains(_ node: NodeID) -> Bool { servers.contains { $0.node == node } }
 
-  /// Whether a server that somebody points to may be asked; true for unknown ones.
+  /// Whether a redirect to the server may be followed; true for unknown servers.
   func isUsable(_ node: NodeID, at now: Instant) -> Bool {
     now >= avoidanceEnds || !servers.contains { $0.node == node && $0.distrustedUntil > now }
   }
 
-  /// Notes that a server did not answer in time.
+  /// Records that a request to a server timed out.
   ///
-  /// Each time in a row it is avoided for twice as long: otherwise a few dead servers near by, each usable again by the
-  /// time that the others have been waited for, would be asked in turns for ever. One that somebody points to is
-  /// avoided only as long as at first: it may have come back as the leader. What was `asked` before the last silence was
-  /// noted is part of that silence.
+  /// The backoff doubles with each consecutive timeout. Otherwise clients could cycle for ever through a few dead
+  /// nearby servers. Redirects use only the initial backoff, since the server may be back as the leader. A request that
+  /// was `asked` before the last recorded timeout does not count again.
   mutating func recordTimeout(of node: NodeID, asked: Instant = .distantFuture, at now: Instant, avoidance: TimeSpan) {
     if leader == node { leader = nil }
     guard let position = servers.firstIndex(where: { $0.node == node }) else { return }

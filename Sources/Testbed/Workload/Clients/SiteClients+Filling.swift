@@ -5,16 +5,15 @@ import RaftNetworkModel
 import RaftReplica
 
 extension SiteClients {
-  /// Makes clients that write the keys which are to exist before a run, and are done then. They never give up: whoever
-  /// waits for them may.
+  /// Creates clients that preload the initial keys and then stop. They retry for ever; the caller sets any timeout.
   ///
   /// - Parameters:
   ///   - keys: The keys, with their values.
   ///   - contents: What the store may hold already.
-  ///   - router: Which group has which keys; with several, the store has to be empty.
-  ///   - site: The site, whose other clients must not be at work.
-  ///   - servers: The servers to ask, nearest first; at least one.
-  ///   - random: Decides how long clients pause.
+  ///   - router: Maps keys to groups. With several groups, the store must be empty.
+  ///   - site: The site, whose other clients must be idle.
+  ///   - servers: The servers, nearest first; at least one.
+  ///   - random: The source of backoff delays.
   package init(
     filling keys: PreparedKeys, into contents: KeyFilling.StoreContents, by router: KeyRouter = KeyRouter(),
     site: SiteID, servers: [NodeID], random: RandomSource

@@ -162,10 +162,10 @@ package struct SiteClients: Sendable {
   @inline(__always)
   var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, min(queueDeadline, nextQueuedStart)) }
 
-  /// How many operations are under way.
+  /// The number of operations in flight.
   package var outstanding: Int { busyCount }
 
-  /// Whether no operation is under way or waiting: what was begun before the stop has ended.
+  /// Whether no operation is in flight or queued.
   package var isDrained: Bool { busyCount == 0 && queue.count == 0 }
 
   /// The client with the name that the session in a slot uses.

@@ -18,7 +18,7 @@ extension SiteClients {
 
   private func nextSequence(_ slot: Int) -> SequenceNumber { SequenceNumber(slots[slot].sequence.rawValue + 1) }
 
-  /// Sends the command to `target`, or to whoever seems best.
+  /// Sends the command to `target`, or to the best known server.
   private mutating func attempt(_ slot: Int, to target: NodeID? = nil, at now: Instant) {
     let deadline = slots[slot].intended + settings.operationDeadline
     if !routes.isSingle, slots[slot].kind == .scan { splitScan(slot, at: now) }
@@ -91,8 +91,8 @@ extension SiteClients {
     attempt(slot, at: now)
   }
 
-  /// Goes where a server points to, at once unless that has led nowhere before. While a leader is dead its followers
-  /// still point to it; whoever was silent lately is not asked again on their word.
+  /// Follows a redirect, immediately unless an earlier one failed. Followers keep redirecting to a dead leader, so
+  /// redirects to a server that recently timed out are ignored.
   mutating func follow(_ hint: NodeID?, from server: NodeID, _ slot: Int, at now: Instant) {
     if let replica = replica(after: server, rejected: slot, at: now) {
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }

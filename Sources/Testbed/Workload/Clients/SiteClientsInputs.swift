@@ -13,7 +13,7 @@ extension SiteClients {
     advance(to: now)
   }
 
-  /// Begins nothing new from `now` on; what is under way goes on to its end.
+  /// Starts no new operations from `now` on; those in flight complete.
   package mutating func stop(at now: Instant) {
     defer { nextDeadline = nextEvent }
     end = min(end, now)
@@ -21,8 +21,8 @@ extension SiteClients {
     for slot in slots.indices where slots[slot].state == .thinking && slots[slot].intended >= end { rest(slot) }
   }
 
-  /// Ends at once: operations under way end without an answer, as those that run out of time do, and those that wait
-  /// for a session fail. Only then does a history have all operations whose effects it may show.
+  /// Stops immediately: operations in flight end as if they timed out, and queued ones fail. Only then does the history
+  /// include every operation whose effects it may show.
   package mutating func abandon(at now: Instant) {
     stop(at: now)
     defer { nextDeadline = nextEvent }
@@ -56,7 +56,7 @@ extension SiteClients {
     }
   }
 
-  /// Has the processor fetch the session that an answer is about to reach: it has left the cache while the answer was under way.
+  /// Prefetches the session that a reply is about to reach, which has left the CPU cache since the request.
   package mutating func prefetch(_ client: ClientID) {
     guard let slot = slot(of: client) else { return }
     slots.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + slot, MemoryLayout<ClientSlot>.size) }

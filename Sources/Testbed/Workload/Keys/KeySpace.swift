@@ -1,8 +1,7 @@
 import RaftKeyValue
 
-/// Which keys there are: those of the start, numbered from 0, and those that each site inserts, whose numbers are
-/// interleaved so that no two sites insert the same key and none needs to ask another. An inserted key counts once its
-/// insert was acknowledged, so that nobody looks for one that is still on its way.
+/// The existing keys: the initial ones, numbered from 0, and those that each site inserts. Sites interleave their key
+/// numbers, so they need no coordination. An inserted key is eligible only once its insert is acknowledged.
 struct KeySpace: Sendable {
   /// Where this site stands among all sites with clients.
   var place: SitePlace

@@ -164,7 +164,7 @@ package struct KeyMover: Sendable {
   }
 }
 
-/// How long whoever moves keys waits.
+/// The timeouts of key migration.
 package struct KeyMoverSettings: Hashable, Sendable {
   /// How long a request waits for its answer before it is sent again; positive.
   package var attemptTimeout: TimeSpan = .seconds(2)

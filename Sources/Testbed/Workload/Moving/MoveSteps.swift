@@ -46,7 +46,7 @@ struct MoveSteps: Sendable {
     precondition(added.count + removed.count == 1, "one group is added or removed at a time")
     // All keys that move go to the group that is added, or come from the one that is removed.
     let (gaining, losing) = added.isEmpty ? (new.groups, removed) : (added, old.groups)
-    // Whoever gets keys has to know of it before anybody refuses them: else it might serve what has not come yet.
+    // Reroute the receiving groups before any group rejects the keys, or they might serve keys not yet moved.
     var steps = gaining.map { Step.reroute($0) }
     for group in losing {
       steps.append(.reroute(group))
