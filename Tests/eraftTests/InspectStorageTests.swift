@@ -89,7 +89,7 @@ import Testing
     #expect(try InspectSnapshotCommand.parse(["/no/such"]).outcome().code == .unusable)
     #expect(
       try InspectSnapshotCommand.parse(["/no/such"]).outcome().errors == [
-        "cannot open the directory /no: there is no such file"
+        "cannot open the directory /no: no such file"
       ])
   }
 }

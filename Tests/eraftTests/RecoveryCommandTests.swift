@@ -108,7 +108,7 @@ private final class NodeProcesses {
     #expect(backup.code == 0, "\(backup.text)")
     #expect(try nodes.keys(in: "first.eraft").count == 6)
     let again = try await nodes.run(["admin", "backup", "--config", "g/node-1.yaml", "first.eraft"])
-    #expect(again.code == 2 && again.text.contains("there is such a file already"), "\(again.text)")
+    #expect(again.code == 2 && again.text.contains("the file already exists"), "\(again.text)")
     for node in 1...3 { nodes.end("g/node-\(node)") }
 
     try await restore(in: nodes)

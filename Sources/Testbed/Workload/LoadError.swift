@@ -57,17 +57,17 @@ extension LoadError: CustomStringConvertible {
   package var description: String {
     switch self {
     case .phaseOrder(let phase): "phase \(phase) of the workload must begin after the one before it"
-    case .badMix(let phase): "the mix of phase \(phase) needs a kind of operation, and positive weights"
+    case .badMix(let phase): "the mix of phase \(phase) needs at least one operation kind, and positive weights"
     case .badRate(let phase):
-      "the rate of phase \(phase) must be a number from 0 on, and the times of a trace must rise"
+      "the rate of phase \(phase) must not be negative, and the times of a trace must increase"
     case .badClients(let phase):
-      "phase \(phase) needs 1 to \(SiteClients.maximumSessions) clients, and a think time from 0 on"
+      "phase \(phase) needs 1 to \(SiteClients.maximumSessions) clients, and a non-negative think time"
     case .badTheta(let phase): "the exponent of the keys of phase \(phase) must be between 0 and 1"
     case .badKeyCount(let phase): "phase \(phase) needs 1 to \(Int32.max) keys"
     case .badValueSize(let phase): "values of phase \(phase) may have 0 to \(Int32.max) bytes"
-    case .noServers: "there is no server to ask: name one"
-    case .badPlace: "the site is none of those that there are"
-    case .badSetting(let name): "the setting \(name) of the clients is out of its range"
+    case .noServers: "no server is given: name at least one"
+    case .badPlace: "the site index is out of range"
+    case .badSetting(let name): "the setting \(name) of the clients is out of range"
     }
   }
 }

@@ -36,8 +36,8 @@ struct JSONReaderTests {
       ("{\"other\": tru}", "line 1, character 11, other: found 'tru}', expected true"),
       ("{\"other\": 1.2.3}", "line 1, character 11, other: found '1.2.3}', expected a value"),
       ("{\"a\n\": 1}", "line 1, character 2: found a string that its line does not end, expected a closing quote"),
-      ("{\"a", "line 1, character 2: found a string that never ends, expected a closing quote"),
-      (#"{"\ud800x": 1}"#, #"line 1, character 3: found '\ud800x": 1}', expected an escape of JSON"#),
+      ("{\"a", "line 1, character 2: found an unterminated string, expected a closing quote"),
+      (#"{"\ud800x": 1}"#, #"line 1, character 3: found '\ud800x": 1}', expected a JSON escape sequence"#),
     ])
   func faults(text: String, message: String) { #expect(read(text) == message) }
 

@@ -105,7 +105,7 @@ struct UserTableTests {
         == "line 2, column timestamp: found '01/02/2024 00:00Z', expected 2024-02-01 or 2024-01-02, whichever is meant")
     #expect(
       times(["2024-02-01 00:00"])
-        == "line 2, column timestamp: found '2024-02-01 00:00', expected a zone behind the time, such as "
+        == "line 2, column timestamp: found '2024-02-01 00:00', expected a time zone after the time, such as "
         + "2025-01-31T18:00:00Z, or a column named timestamp_utc")
     #expect(times(["2024-02-01 00:00"], isUTC: true) == "2  1706745600 1")
     #expect(times(["2024-02-01 00:00"], name: "Timestamp (UTC)") == "2  1706745600 1")
@@ -124,7 +124,7 @@ struct UserTableTests {
         "at_s,usd_per_hour,\n1,0,5\n", "line 2: found 3 fields, expected 2; a number with a decimal comma needs quotes"
       ),
       ("at_s;usd_per_hour\n1;0;5\n", "line 2: found 3 fields, expected 2"),
-      ("at_s,usd_per_hour\n0,1\n\"1,2\n", "line 3: found a quote that never ends, expected a closing quote"),
+      ("at_s,usd_per_hour\n0,1\n\"1,2\n", "line 3: found an unterminated quote, expected a closing quote"),
       ("at_s,usd_per_hour\n\"1\"2,2\n", "line 2: found '2' after a closing quote, expected a separator"),
     ])
   func faults(text: String, message: String) { #expect(read(text) == message) }
@@ -137,7 +137,7 @@ struct UserTableTests {
     #expect(times("2024020100", "2024020101") == "2  1706745600 1; 3  1706749200 1")
     #expect(times("202402010001", "20240201000102") == "2  1706745660 1; 3  1706745662 1")
     #expect(times("1706745600", "1706745601") == "2  1706745600 1; 3  1706745601 1")
-    #expect(times("2024020100", isUTC: false).contains("expected a zone behind the time"))
+    #expect(times("2024020100", isUTC: false).contains("expected a time zone after the time"))
     #expect(times("2024020123", "2024020124").contains("expected either YYYYMMDDHH or seconds since 1970"))
   }
 
@@ -162,7 +162,7 @@ struct UserTableTests {
     #expect(
       read("at_s,usd_per_hour,note\n0,1,\(long)")
         == "line 2: found a line of more than 65536 bytes, expected at most 65536")
-    #expect(read("at_s,usd_per_hour,note\n0,1,\"\(long)").hasPrefix("line 2: found a quote that never ends"))
+    #expect(read("at_s,usd_per_hour,note\n0,1,\"\(long)").hasPrefix("line 2: found an unterminated quote"))
   }
 
   @Test("Columns that nobody asked for are known")

@@ -102,7 +102,7 @@ struct LatencyCSVTests {
     ("from,to,rtt_ms\n?,b,1", "line 2, column from: found '?', expected a site's name"),
     ("from,to,rtt_ms\na,,1", "line 2, column to: found ''"),
     ("from,to,rtt_ms\na,b,1\nb,a,1\na,b,2", "line 4: found a to b again (first on line 2), expected one row"),
-    ("from,to,rtt_ms\n\"a,b,1", "line 2: found a quote that never ends, expected a closing quote"),
+    ("from,to,rtt_ms\n\"a,b,1", "line 2: found an unterminated quote, expected a closing quote"),
     ("from,to,rtt_ms\n\"a\"x,b,1", "line 2: found 'x' after a closing quote, expected a separator"),
   ])
   func aFaultIsNamedWithItsPlace(text: String, message: String) {

@@ -140,7 +140,7 @@ struct Progress: Sendable {
         state = .replicate(isPaused: !wasPaused)
       }
     case .snapshot:
-      preconditionFailure("entries sent to a member that is being given a snapshot")
+      preconditionFailure("entries sent to a member during a snapshot transfer")
     }
   }
 

@@ -52,7 +52,7 @@ public struct RandomSource: Sendable, Hashable {
   /// The high word of a 128-bit product: its bias is below `bound` / 2^64.
   @inlinable
   public mutating func next(below bound: UInt64) -> UInt64 {
-    precondition(bound > 0, "a random number below zero was asked for")
+    precondition(bound > 0, "the bound must be positive")
     return next().multipliedFullWidth(by: bound).high
   }
 

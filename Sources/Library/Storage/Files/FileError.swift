@@ -44,11 +44,11 @@ extension FileError.Reason {
   /// The value in words.
   package var text: String {
     switch self {
-    case .missing: "there is no such file"
-    case .exists: "there is such a file already"
+    case .missing: "no such file"
+    case .exists: "the file already exists"
     case .full: "the disk is full"
     case .locked: "another process has it locked"
-    case .ended: "the file ends too early"
+    case .ended: "unexpected end of file"
     case .powerLost: "the power failed"
     case .system(let code): SystemError.reason(code)
     case .other(let text): text

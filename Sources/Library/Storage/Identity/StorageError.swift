@@ -38,7 +38,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
     case .outOfOrder(let end, let first):
       "a write starts at index \(first), but the stored log ends at \(end): expected at most \(end + 1)"
     case .tooLarge(let bytes, let limit): "a write takes \(bytes) bytes, more than the \(limit) that a segment can hold"
-    case .failedBefore: "the log failed earlier: what the disk holds since then is unknown"
+    case .failedBefore: "the log failed earlier, so its state on disk is unknown"
     }
   }
 }

@@ -29,7 +29,7 @@ package enum StorageRefusal: Error, Hashable, Sendable, CustomStringConvertible 
     case .fileDamaged(let damage): damage.description
     case .alreadySetUp(let found): "the directory holds the storage of \(found) already"
     case .foreignDirectory(let path, let found):
-      "\(path) is no storage and not empty: it holds \(found); expected an empty directory"
+      "\(path) is neither a data directory nor empty: it contains \(found); expected an empty directory"
     case .rejected(let marker, let reason): "the data directory is permanently rejected (\(marker)): \(reason)"
     }
   }

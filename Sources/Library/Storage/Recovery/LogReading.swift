@@ -36,7 +36,7 @@ struct LogReading<Files: FileSystem> {
         try replay.applyBatch(batch.records, in: &segments)
       } catch {
         throw .damaged(
-          header.name, batch.place * Sector.bytes, found: "\(error)", expected: "a write that follows on the log")
+          header.name, batch.place * Sector.bytes, found: "\(error)", expected: "a write that continues the log")
       }
     }
     if let next, next.lastBatch != scan.last {

@@ -70,7 +70,7 @@ struct SegmentScan<Files: FileSystem> {
     guard length >= BatchBuffer.header, sectors <= reader.count - place else {
       throw .damaged(
         name, place * Sector.bytes + Sector.prefix, found: "a batch of \(length) bytes",
-        expected: "at most \((reader.count - place) * Sector.capacity), what the segment has room for")
+        expected: "at most \((reader.count - place) * Sector.capacity), the space left in the segment")
     }
     content.removeAll(keepingCapacity: true)
     for index in 0..<sectors {

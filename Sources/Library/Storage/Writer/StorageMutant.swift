@@ -8,7 +8,7 @@ package enum StorageMutant: String, Hashable, Sendable, CaseIterable {
   /// What the variant does, in a few words.
   package var summary: String {
     switch self {
-    case .acknowledgesBeforeSync: "a real node acknowledges writes before its disk has them"
+    case .acknowledgesBeforeSync: "a real node acknowledges writes before fsync"
     }
   }
 }

@@ -90,7 +90,7 @@ package struct JSONReader {
         // As nearly all are: nothing in it has to be validated.
         if value.isEmpty, last.allSatisfy({ $0 < 0x80 }) { return String(decoding: last, as: UTF8.self) }
         if let string = String(validating: value + last, as: UTF8.self) { return string }
-        throw error(at: start, found: "a string of other bytes", expected: "UTF-8")
+        throw error(at: start, found: "a string with invalid bytes", expected: "UTF-8")
       case UInt8(ascii: "\\"):
         value += text[run..<offset - 1]
         value += try escaped().utf8
@@ -100,7 +100,7 @@ package struct JSONReader {
       default: break
       }
     }
-    throw error(at: start, found: "a string that never ends", expected: "a closing quote")
+    throw error(at: start, found: "an unterminated string", expected: "a closing quote")
   }
 
   /// Reads a string, or a number as its digits: files differ in what they put into quotes.
@@ -255,7 +255,7 @@ extension JSONReader {
       if let text = String(validating: units, as: UTF16.self) { return text }
     default: break
     }
-    throw error(at: start, found: nil, expected: "an escape of JSON")
+    throw error(at: start, found: nil, expected: "a JSON escape sequence")
   }
 
   private mutating func codeUnit() throws(UserFileError) -> UInt16 {
@@ -312,7 +312,7 @@ extension JSONReader {
     while offset < text.endIndex, text[offset] &- UInt8(ascii: "0") < 10 {
       let (product, overflow) = value.multipliedReportingOverflow(by: 10)
       let (sum, carry) = product.addingReportingOverflow(UInt64(text[offset] - UInt8(ascii: "0")))
-      guard !overflow, !carry else { throw error(at: start, found: nil, expected: "a whole number of 64 bits") }
+      guard !overflow, !carry else { throw error(at: start, found: nil, expected: "a 64-bit integer") }
       (value, offset) = (sum, offset + 1)
     }
     guard offset > start else { throw error(expected: "a whole number") }
@@ -327,7 +327,7 @@ extension JSONReader {
     let magnitude = try unsigned()
     if isNegative, magnitude == Int64.min.magnitude { return .min }
     guard let value = Int64(exactly: magnitude) else {
-      throw error(at: start, found: nil, expected: "a whole number of 64 bits with sign")
+      throw error(at: start, found: nil, expected: "a signed 64-bit integer")
     }
     return isNegative ? -value : value
   }

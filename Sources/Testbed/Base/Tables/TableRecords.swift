@@ -103,7 +103,7 @@ package struct TableRecords {
     var hasDoubledQuotes = false
     while true {
       guard offset < text.count, offset - start <= Self.longest else {
-        throw error("a quote that never ends", "a closing quote")
+        throw error("an unterminated quote", "a closing quote")
       }
       if text[offset] == 0x0A { nextLine += 1 }
       if text[offset] == UInt8(ascii: "\"") {

@@ -108,7 +108,7 @@ package struct UserTable<Column: TableColumn> {
     case .lacksZone:
       throw error(
         column,
-        expected: "a zone behind the time, such as 2025-01-31T18:00:00Z, or a column named \(column.rawValue)_utc")
+        expected: "a time zone after the time, such as 2025-01-31T18:00:00Z, or a column named \(column.rawValue)_utc")
     case .dayOrMonth(let dates):
       throw error(column, expected: "\(dates.joined(separator: " or ")), whichever is meant")
     case .none: throw error(column, expected: "a time such as 2025-01-31T18:00:00Z")

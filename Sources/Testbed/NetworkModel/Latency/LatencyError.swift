@@ -24,13 +24,13 @@ package enum LatencyError: Error, Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .unknownTable(let name, let nearest):
       let valid = LatencyTable.builtIn.map(\.name).joined(separator: ", ")
-      return "unknown latency matrix '\(excerpt(name))'\(suggestion(nearest)); built in are \(valid)"
+      return "unknown latency matrix '\(excerpt(name))'\(suggestion(nearest)); built-in matrices are \(valid)"
     case .unknownSite(let site, let table, let nearest, let valid, let elsewhere):
       let other = elsewhere.isEmpty ? "" : " (\(elsewhere.joined(separator: ", ")) has it)"
       let list = nearest == nil ? "; it has \(valid.prefix(40).joined(separator: ", "))" : ""
       return "latency matrix \(table) has no site '\(excerpt(site))'\(other)\(suggestion(nearest))\(list)"
     case .missingPair(let from, let to, let table):
-      return "latency matrix \(table) has no figure between \(from) and \(to)"
+      return "latency matrix \(table) has no latency between \(from) and \(to)"
     case .repeatedSite(let name): return "site \(excerpt(name)) is named twice"
     case .noSites: return "no site is named"
     case .tooManySites(let count): return "\(count) sites are named; at most \(LatencyTable.mostSites) are possible"

@@ -30,7 +30,7 @@ package struct LinkTable: Hashable, Sendable {
   }
 
   private func slot(_ from: SiteID, _ to: SiteID) -> Int {
-    precondition(from.slot < siteCount && to.slot < siteCount, "a link between sites that do not exist was asked for")
+    precondition(from.slot < siteCount && to.slot < siteCount, "site index out of range")
     return from.slot * siteCount + to.slot
   }
 }

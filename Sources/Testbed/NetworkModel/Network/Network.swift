@@ -107,7 +107,7 @@ package struct Network: Sendable {
 
   /// Forgets the order on every connection of an endpoint, as when its process starts again.
   package mutating func resetConnections(of endpoint: EndpointID) {
-    precondition(endpoint.slot < sites.count, "connections of an endpoint that does not exist were reset")
+    precondition(endpoint.slot < sites.count, "endpoint index out of range")
     for other in 0..<stride {
       lastArrivals[endpoint.slot * stride + other] = Self.never
       lastArrivals[other * stride + endpoint.slot] = Self.never
@@ -251,7 +251,7 @@ package struct Network: Sendable {
   }
 
   private func slot(_ from: SiteID, _ to: SiteID) -> Int {
-    precondition(from.slot < siteCount && to.slot < siteCount, "a link between sites that do not exist was asked for")
+    precondition(from.slot < siteCount && to.slot < siteCount, "site index out of range")
     return from.slot * siteCount + to.slot
   }
 

@@ -20,7 +20,7 @@ package final class ExternalPolicy: MembershipPolicy {
   /// The name that specs use.
   package static let name = "external"
   /// What it does, in one line.
-  package static let summary = "asks a command: an observation a line of JSON in, its actions a line of JSON out"
+  package static let summary = "runs a command that reads observations and writes actions as JSON lines"
 
   /// What may be set.
   package struct Settings: Hashable, Sendable {

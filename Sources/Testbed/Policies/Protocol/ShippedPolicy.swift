@@ -44,9 +44,9 @@ package enum ShippedPolicy: Hashable, Sendable {
   /// What it does, in one line.
   package var summary: String {
     switch self {
-    case .fixed: "keeps a fixed fleet up: replaces what was revoked, and voters that lost their instances"
-    case .reactive: "a secretary for a busy leader, an observer for busy servers of reads; dismisses with hysteresis"
-    case .budget: "the most predicted goodput for what an epoch may cost, greedy by gain over price"
+    case .fixed: "maintains a fixed fleet: replaces revoked nodes, and voters that lost their instances"
+    case .reactive: "adds secretaries for a busy leader and observers for busy read servers, with hysteresis"
+    case .budget: "maximises predicted goodput within the epoch's budget, greedily by gain per price"
     case .peek: "as budget, but knows the loads and prices of the next k epochs; a heuristic, not a bound"
     case .predictive: "as budget, for a load forecast by an exponential average or Holt-Winters smoothing"
     case .spotDiversified: "sizes the fleet by load and spreads it over pools by price and interruption rate"

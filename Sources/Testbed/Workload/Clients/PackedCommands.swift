@@ -89,7 +89,7 @@ extension PackedCommands: Sequence {
           consistency: header.consistency, started: header.started, ended: header.ended, server: header.server,
           role: header.role, attempts: header.attempts, outcome: outcome)
       } catch {
-        preconditionFailure("a command cannot be read as it was written: \(error)")
+        preconditionFailure("cannot decode a packed command: \(error)")
       }
     }
   }
