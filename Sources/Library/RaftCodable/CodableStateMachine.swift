@@ -70,8 +70,8 @@ private enum JSONCoding {
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     encoder.nonConformingFloatEncodingStrategy = .convertToString(
       positiveInfinity: "inf", negativeInfinity: "-inf", nan: "nan")
-    // What is left to fail is an `encode(to:)` of the user's own that throws: to be seen at its first use, and no node may go on
-    // without the value.
+    // Only a user-defined `encode(to:)` can throw here. It shows on first use, and no node may continue without the
+    // value.
     do { return Array(try encoder.encode(value)) } catch {
       preconditionFailure("a value of \(type(of: value)) cannot be encoded: \(error)")
     }

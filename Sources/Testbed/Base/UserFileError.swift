@@ -22,9 +22,9 @@ package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible
 
   /// Where it stands.
   package let place: Place
-  /// What stands there, cut to a readable length.
+  /// What was found, truncated to a readable length.
   package let found: String
-  /// What should stand there, or what to do.
+  /// What was expected, or the remedy.
   package let expected: String
 
   /// Creates an error; `found` is cut to a readable length, and line breaks in it become blanks.

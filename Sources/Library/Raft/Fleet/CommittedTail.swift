@@ -31,7 +31,7 @@ struct CommittedTail: Sendable {
       base = batch.previous
       entries.removeAll(keepingCapacity: true)
     }
-    // A batch for a follower that lags may begin before what is held; only what it adds behind the end is news.
+    // A batch for a lagging follower may overlap the tail; only the entries beyond its end are new.
     let known = end - batch.previous.index
     guard known < batch.entries.count else { return }
     entries.append(contentsOf: batch.entries[known...])

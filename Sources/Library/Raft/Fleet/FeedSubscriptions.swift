@@ -52,7 +52,7 @@ struct FeedSubscriptions: Sendable {
       window.sent(through: last.rawValue, at: now)
     }
 
-    /// Takes note of what the observer says it has, and of how many entries it has room for.
+    /// Records the observer's position and its window in entries.
     fileprivate mutating func asked(
       after position: LogIndex, room: Int, at now: Instant, _ limits: SendingWindow.Limits
     ) {
@@ -100,7 +100,7 @@ struct FeedSubscriptions: Sendable {
       isCrowded: all[place].lacks(moreThan: bulkEntries, upTo: end) && isCrowded(upTo: end, besides: others()))
   }
 
-  /// Takes note of what an observer says it has, and of how many entries it has room for.
+  /// Records an observer's position and its window in entries.
   mutating func asked(_ place: Int, after position: LogIndex, room: Int, at now: Instant) {
     all[place].asked(after: position, room: room, at: now, limits)
   }
@@ -110,8 +110,8 @@ struct FeedSubscriptions: Sendable {
     _modify { yield &all[place] }
   }
 
-  /// The place of an observer's subscription to `stream`, made anew if there is none; nil when the stream is an older
-  /// one than that at work, or when there are too many observers.
+  /// The index of an observer's subscription to `stream`, created if necessary; nil if the stream is stale or there are
+  /// too many observers.
   mutating func place(
     of observer: NodeID, _ stream: FeedStream, after received: LogIndex, expires: Instant, limit: Int
   ) -> Int? {

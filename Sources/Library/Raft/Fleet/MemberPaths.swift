@@ -1,12 +1,12 @@
-/// A secretary's paths to members: how long a round trip takes, and who leaves it without an answer.
+/// A secretary's failure detector and round-trip times for members.
 ///
-/// A member that leaves a question unanswered is asked once more, so that one lost message says nothing, and is lost when it
-/// leaves that unanswered, too. From then on several answers are needed before the path counts again.
+/// An unanswered probe is retried once, to tolerate one lost message. After a second timeout the member is unreachable
+/// until it has responded several times.
 struct MemberPaths: Sendable {
   /// What is known of one path.
   private struct Path: Sendable {
-    /// The shortest round trip of the latest answers, how many those are, and that of the answers before them: what
-    /// waited in a queue says nothing of the way.
+    /// The minimum round trip of the latest responses, their count, and the previous minimum. The minimum excludes
+    /// queueing delay.
     var latest: TimeSpan?
     var answers = 0
     var earlier: TimeSpan?
@@ -14,7 +14,7 @@ struct MemberPaths: Sendable {
     var heard: Instant?
     /// Whether something was sent to it since.
     var owesAnswer = false
-    /// When it was asked what it has not answered, and whether that was the second time.
+    /// When the unanswered probe was sent, and whether it was the retry.
     var asked: Instant?
     var wasAskedAgain = false
     /// How many answers are to come before a lost path counts again.
@@ -62,7 +62,7 @@ struct MemberPaths: Sendable {
 
   // MARK: What is said
 
-  /// Notes that a member was sent something that it will answer, to whomever.
+  /// Records that a member was sent a message that it will answer, possibly to the leader.
   @inline(__always)
   mutating func recordSent(to member: NodeID) {
     guard member.slot < paths.count else { return }

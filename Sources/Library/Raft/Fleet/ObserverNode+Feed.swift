@@ -134,7 +134,7 @@ extension ObserverNode {
     send(.feedRequest(FeedRequest(stream: stream, want: want)), to: source)
   }
 
-  /// Begins anew at what is here: whatever is still on its way belongs to the past.
+  /// Starts a new stream from the current position, which makes messages in flight stale.
   mutating func restartStream() {
     stream = FeedStream(stream.rawValue + 1)
     hasGap = false
@@ -166,7 +166,7 @@ extension ObserverNode {
     request()
   }
 
-  /// Whether a source that is preferred to the one at work may be asked again; the one at work is waited for first.
+  /// Whether a preferred source may be retried. The current source gets time to respond first.
   var hasBetterSource: Bool {
     guard hasAnswered, case .none = arriving, let best = nearestSource, best != source else { return false }
     guard let current = sources.first(where: { $0.node == source }) else { return true }

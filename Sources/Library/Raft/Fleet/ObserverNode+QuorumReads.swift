@@ -14,17 +14,16 @@ struct QuorumRead: Sendable {
   }
 }
 
-/// Quorum reads: an index from the nearest majority.
+/// Quorum reads: a read index from the nearest majority.
 ///
-/// A write that ended before the read began is in the log of a majority, so that one of the voters that answer has it.
-/// Then the end of that voter's log is no lower, and its term neither. What lies behind may never be committed, but an
-/// entry of a higher term can only come after whatever was committed until then.
+/// A write that completed before the read started is in a majority's logs, so one responding voter has it, and that
+/// voter's last index and term are no lower. Later entries may never commit, but an entry of a higher term can only
+/// follow everything committed before it.
 ///
-/// A majority of what? Voters that were removed would vouch for each other for ever. An answer counts only together with
-/// others that name the same configuration, and a voter names none as soon as its log holds a change of it. The next
-/// configuration is committed by a majority of this one, of which one is among those that answer. And under the
-/// configuration before it nothing is committed without one of them, since two that follow on each other overlap. So
-/// the observer need not know by itself who votes.
+/// Removed voters must not form a quorum of their own. So only responses that name the same configuration count
+/// together, and a voter names none once its log holds a change. A majority of this configuration commits the next one,
+/// and includes a responder. The previous configuration commits nothing without a responder either, since consecutive
+/// configurations overlap. So the observer need not know the voters itself.
 extension ObserverNode {
   mutating func askQuorum(_ id: ReadID) {
     let asked = knownVoters.isEmpty ? sources.map(\.node) : knownVoters

@@ -14,7 +14,7 @@ extension SecretaryNode {
     feeds.asked(place, after: position.index, room: Int(window), at: now)
     guard case .entries(let next, _) = feeds[place].state else { return }
     guard tail.term(at: next.previous) != nil else {
-      // The observer is ahead of what is held: it is told that its source is at work.
+      // The observer is ahead of the tail, so it only gets a keepalive.
       return send(
         .feedEntries(
           FeedEntries(stream: request.stream, term: seenTerm, previous: position, entries: [], leader: leader)),
@@ -43,7 +43,7 @@ extension SecretaryNode {
     }
   }
 
-  /// Sends an observer what it lacks and has room for; false when it had to be turned away.
+  /// Sends an observer its missing entries, within its window; false if it had to be rejected.
   @discardableResult
   private mutating func push(to place: Int, evenIfEmpty: Bool) -> Bool {
     guard case .entries(var next, let limit) = feeds[place].state else { return true }

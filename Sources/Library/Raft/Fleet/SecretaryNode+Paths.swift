@@ -1,6 +1,6 @@
-/// Finding out how far members are, and which cannot be reached: the leader is told before their silence tells it.
+/// Probes members for round-trip times and reachability, so that the leader learns of failures before its timeout.
 ///
-/// The questions are enlistments: every member answers them, of whatever version it is.
+/// The probes are enlistments, which members of all versions answer.
 extension SecretaryNode {
   /// The most members that are asked at once without a doubt.
   private static let mostSurveyed = 8

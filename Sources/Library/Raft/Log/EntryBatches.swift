@@ -179,7 +179,7 @@ struct EntryBatches: Sendable {
 
   /// How many batches lie before the one with the entry at `index`, which must be held.
   private func offset(of index: LogIndex) -> Int {
-    // What is asked for lies near the end most of the time.
+    // Most lookups are near the end.
     var (low, high, step) = (count - 1, count, 1)
     while ring[place(low)].first > index {
       high = low
@@ -210,8 +210,8 @@ struct EntryBatches: Sendable {
   @inline(__always)
   var last: [Entry] { ring[place(count &- 1)].entries }
 
-  /// What the last batch takes; nil unless this node made it, it begins at `first` and is within the limits. What a turn's
-  /// proposals appended nearly always is such a batch.
+  /// The size of the last batch; nil unless it is local, starts at `first` and is within the limits. A turn's proposals
+  /// nearly always form such a batch.
   @inline(__always)
   func bytes(ofLastFrom first: LogIndex, maximumCount: Int, maximumBytes: Int) -> Int? {
     guard count > 0 else { return nil }

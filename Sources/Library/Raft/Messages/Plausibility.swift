@@ -44,7 +44,7 @@ extension Message {
     term.rawValue < largestNumber && index.rawValue < largestNumber
   }
 
-  /// Whether a place in a snapshot leaves room for a chunk behind it.
+  /// Whether a chunk at this snapshot offset cannot overflow.
   fileprivate static func isPlausible(offset: Int) -> Bool { (0...Int.max >> 1).contains(offset) }
 }
 

@@ -7,7 +7,7 @@ extension RaftNode {
       quorum = quorumInForce
     }
 
-    /// A leader's own batch that came back: the variant takes it for a follower's and cuts its log behind it.
+    /// The mutant treats its own returned batch as a follower would, and truncates its log after it.
     mutating func acceptOwnBatch(_ envelope: Envelope) {
       guard mutant == .relaySendsToLeader, role == .leader, case .appendEntries(let message) = envelope.message,
         message.term == term, message.lastIndex >= commitIndex, message.lastIndex < log.lastIndex

@@ -110,9 +110,8 @@ struct Fleet: Sendable {
 
   mutating func remove(at place: Int) { secretaries.remove(at: place) }
 
-  /// Gives every follower a secretary that has room: one of its own place if there is one, others only when secretaries
-  /// reach the whole group. Among them it is that over which the way is shortest; where ways are equally long, or were not
-  /// measured, the one with the least to do, and then the one with the lowest number.
+  /// Assigns each follower to a secretary with spare capacity: a local one if possible, and others only if secretaries
+  /// reach the whole group. Prefers the shortest path, then the lowest load, then the lowest ID.
   mutating func assign(
     _ members: ContiguousArray<Int>, at localities: ContiguousArray<Locality?>, reach: Settings.RelayReach
   ) {

@@ -1,7 +1,7 @@
 /// Catch-up of members and observers: the data in flight to them, and the entries to retain for them.
 extension RaftNode {
-  /// Whether as much bulk is on its way to all together as may be to one: what is urgent leaves by the same line. Bulk is
-  /// what those are sent that lack more than a message holds; who keeps up is never held back by it.
+  /// Whether the bulk data in flight to all nodes fills one window. Urgent messages share the link with it. Only data
+  /// for nodes that lag by more than one message counts, and only those nodes are throttled.
   var isCrowded: Bool { feeds.isCrowded(upTo: feedEnd, besides: bulkToMembers) }
 
   /// The bulk that is on its way to members.

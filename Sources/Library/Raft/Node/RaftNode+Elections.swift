@@ -78,10 +78,10 @@ extension RaftNode {
     LogPosition(index: commitIndex, term: log.term(at: commitIndex) ?? .zero)
   }
 
-  /// Takes a voter's word for what is committed, if the log has that very entry.
+  /// Adopts a voter's commit position, if the log has that entry.
   ///
-  /// Without it a candidate could ask for ever for the vote of a removed member whose log is longer, when all it
-  /// lacks is the knowledge that it no longer needs that vote.
+  /// Otherwise a candidate could keep requesting the vote of a removed member with a longer log, not knowing that the
+  /// removal is committed.
   private mutating func learnCommit(_ position: LogPosition) {
     guard role != .leader, position.index > commitIndex, log.contains(position) else { return }
     counters.commitsLearntFromVoters += 1

@@ -88,7 +88,7 @@ extension RaftNode {
           from: next, maximumCount: min(last - next + 1, settings.maximumEntriesPerMessage),
           maximumBytes: feeds[place].longestMessage(settings.maximumBytesPerMessage))
       }
-      // An observer that is ahead is only told that its source is at work; it knows the term of what it has.
+      // An observer that is ahead only gets a keepalive; it knows the term of its last entry.
       let previous = LogPosition(index: next.previous, term: log.term(at: next.previous) ?? .zero)
       send(
         FeedEntries(stream: feeds[place].stream, term: term, previous: previous, entries: entries, leader: leader),

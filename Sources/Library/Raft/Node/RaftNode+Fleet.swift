@@ -68,7 +68,7 @@ extension RaftNode {
       return
     }
     guard let start = leadership.fleet[place].feedStart else {
-      // Nothing was sent for observers so far. What it holds is continued only if nothing committed lies between.
+      // No feed entries were sent yet. Continue from what it holds only if no committed entries are missing.
       return resumeFeed(place, held, unlessBefore: commitIndex)
     }
     guard now >= leadership.fleet[place].lastSent + settings.heartbeatInterval,
@@ -77,10 +77,10 @@ extension RaftNode {
     resumeFeed(place, held, unlessBefore: start)
   }
 
-  /// Sends a secretary that feeds observers again what got lost on the way to it.
+  /// Retransmits lost entries to a secretary that feeds observers.
   ///
-  /// The feed of one that holds too little begins anew with what is not committed yet: observers get the rest from
-  /// members, with flow control, and the leader does not send all that was written since it hired the secretary.
+  /// If it lags too far, its feed restarts at the uncommitted entries. Observers get the rest from members, with flow
+  /// control, so the leader never resends everything since the enlistment.
   private mutating func resumeFeed(_ place: Int, _ held: Enlistment.Holdings, unlessBefore start: LogIndex) {
     if held.term == term, held.end >= start, held.end > .zero {
       leadership.fleet[place].feedStart = start
@@ -107,8 +107,8 @@ extension RaftNode {
     leadership.fleet[place].feedSnooze = now + backoff
   }
 
-  /// Takes what a secretary found out about its paths to members. Those that it cannot reach are served otherwise at once,
-  /// before their silence would tell; for shorter paths, who serves whom is decided anew now and then.
+  /// Records a secretary's path measurements. Members that it cannot reach are rerouted immediately, without waiting
+  /// for a timeout. Followers are periodically reassigned to shorter paths.
   private mutating func updatePaths(_ place: Int, _ survey: Enlistment.Survey?) {
     guard let survey, !survey.paths.isEmpty, !plays(.relayNeverTakenOver) else { return }
     leadership.fleet[place].recordPaths(survey.paths, of: id, slots: progress.count)

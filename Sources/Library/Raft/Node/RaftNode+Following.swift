@@ -47,7 +47,7 @@ extension RaftNode {
     }
   }
 
-  /// Takes entries, and answers the leader whichever way they came (rules F1 to F3).
+  /// Appends entries and responds to the leader, by whichever route they came (rules F1 to F3).
   @inline(__always)
   mutating func onAppendEntries(
     _ message: consuming AppendEntries, _ scan: EntryScan, from: NodeID, via secretary: NodeID?

@@ -22,8 +22,7 @@ extension RaftNode {
     return log.lastIndex - last
   }
 
-  /// Tells of members that fell further behind: at twice what may be on the way to one that keeps up, and whenever it has
-  /// doubled; and once more when the member has caught up.
+  /// Reports a member when its lag reaches twice the in-flight limit, each time it doubles, and when it has caught up.
   mutating func reportLags() {
     let usual = max(1, settings.promotionLag)
     for slot in peers {

@@ -1,4 +1,4 @@
-/// Which messages a node takes, and who handles each. What there is most of is looked at once.
+/// Message validation and dispatch. The most frequent messages are matched only once.
 extension RaftNode {
   /// Processes a message from another member.
   ///

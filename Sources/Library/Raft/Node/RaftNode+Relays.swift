@@ -53,8 +53,8 @@ extension RaftNode {
     progress[slot].via != leadership.fleet[place].node && progress[slot].inflights.bytes > leadership.messageSize.limit
   }
 
-  /// The first entry that some follower of a secretary lacks and has room for; nil also while most of those that lack
-  /// entries have no room: soon they will, and can be sent the same.
+  /// The first entry needed by a follower of the secretary whose window is open. Nil while most lagging followers have
+  /// full windows: they will open soon, and can then share a batch.
   private func lowestNext(through place: Int) -> LogIndex? {
     var lowest: LogIndex?
     var ready = 0

@@ -54,7 +54,7 @@ extension RaftNode {
     restartElectionTimer()
   }
 
-  /// Takes office: probes every member, and commits what it inherited by an empty entry of its own (thesis, 3.6.2).
+  /// Becomes leader: probes every member, and appends a no-op to commit entries of earlier terms (thesis, 3.6.2).
   mutating func becomeLeader() {
     precondition(role == .candidate, "only a candidate wins")
     role = .leader
@@ -82,7 +82,7 @@ extension RaftNode {
     sendHeartbeats()
   }
 
-  /// Leaves office: what waits for this leadership is told so, and what it appended reaches the disk.
+  /// Steps down: fails pending requests, and persists the entries appended as leader.
   private mutating func endLeadership() {
     writeUnwritten()
     while !leadership.reads.isEmpty { answer(leadership.reads.removeFirst(), index: nil) }

@@ -91,8 +91,8 @@ extension RaftNode {
     answerSnapshot(last, .wanted(offset: received), to: from, round: message.round)
   }
 
-  /// Takes out the snapshot that is arriving and that a chunk belongs to, or begins it; nil, and nothing is taken out, for
-  /// a late chunk of an older snapshot.
+  /// Removes and returns the staged snapshot that a chunk belongs to, or starts one. Returns nil, and removes nothing,
+  /// for a late chunk of an older snapshot.
   private mutating func removeStaged(for chunk: InstallSnapshot, from: NodeID) -> ArrivingSnapshot? {
     let description = chunk.snapshot.value
     if let arriving {

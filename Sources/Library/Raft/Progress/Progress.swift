@@ -97,7 +97,7 @@ struct Progress: Sendable {
 
   mutating func becomeReplicate() {
     var end = match
-    // The answer to an older message came before that to the probe: what the probe carries is on its way.
+    // An older message was acknowledged before the probe, whose entries are still in flight.
     if case .probe(let awaited?) = state, next == match.next { end = max(match, awaited) }
     next = end.next
     inflights.removeAll()

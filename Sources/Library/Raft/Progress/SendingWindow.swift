@@ -1,8 +1,7 @@
-/// How many bytes may be on their way to one receiver: as many as the way there takes without a long queue.
+/// A delay-based congestion window: the bytes that may be in flight to one receiver without a long queue.
 ///
-/// It opens by what arrives, so that it doubles with each round trip, and more slowly once an answer took noticeably
-/// longer than on a free way. When one takes too much longer, what is sent fills a line and holds up all that passes it:
-/// then the window closes to what fits.
+/// It grows by the bytes acknowledged, doubling each round trip, and more slowly once the round trip exceeds the base
+/// round trip noticeably. If the delay grows too much, the link is saturated and the window shrinks to fit.
 struct SendingWindow: Sendable {
   /// What bounds windows.
   struct Limits: Sendable {
@@ -17,7 +16,7 @@ struct SendingWindow: Sendable {
   private(set) var bytes: Int
   /// How long the answer took that was timed last.
   private(set) var roundTrip = TimeSpan.zero
-  /// How long an answer takes on a free way.
+  /// The base round trip, without queueing.
   private var freeRoundTrip = TimeSpan(nanoseconds: .max)
   /// The place whose answer is timed, and since when: one at a time.
   private var timed: UInt64?
@@ -56,7 +55,7 @@ struct SendingWindow: Sendable {
         return
       }
     }
-    // What was not used says nothing about what would fit.
+    // An underused window gives no evidence that a larger one would fit.
     guard inFlight >= bytes / 2 else { return }
     bytes = max(least, min(limits.bytes, bytes + (opensSlowly ? count / 4 : count)))
   }

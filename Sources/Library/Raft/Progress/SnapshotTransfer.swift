@@ -1,8 +1,7 @@
-/// A snapshot on its way to a member or an observer, several chunks at once.
+/// A pipelined snapshot transfer to a member or an observer.
 ///
-/// The receiver says up to where it has everything. What lies behind that is on its way or lost, which cannot be told
-/// apart: after a silence all of it is sent again. A receiver that takes chunks only in their order, and one that says
-/// nothing about the last of them, is served by the same rules.
+/// Acknowledgements are cumulative, and everything after the last one is retransmitted on a timeout (go-back-N). This
+/// also works for receivers that accept chunks only in order, or do not acknowledge the last one.
 struct SnapshotTransfer: Sendable {
   /// How the host stands with the next chunk.
   private enum Reading: Sendable {
@@ -58,7 +57,7 @@ struct SnapshotTransfer: Sendable {
     return true
   }
 
-  /// Takes what the receiver says it has, in answer to a round if it names one; whether that is news.
+  /// Records a cumulative acknowledgement, with its round if any. Returns whether it is new.
   mutating func acknowledged(
     _ offset: Int, in answered: Round?, at now: Instant, _ limits: SendingWindow.Limits
   ) -> Bool {

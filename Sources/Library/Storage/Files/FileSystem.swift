@@ -24,7 +24,7 @@ package protocol FileSystem: Sendable {
   mutating func write(_ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int) throws(StorageError) -> Int
   /// Makes a file at least this many bytes long and sets room aside for all of them; what was not written reads as zeros.
   mutating func allocate(_ bytes: Int, for file: File) throws(StorageError)
-  /// Makes durable what was written to a file. After an error nothing is known about what was written since the last time.
+  /// Makes a file's content durable (fsync). After an error, the state of all unsynced writes is unknown.
   mutating func synchronize(_ file: File) throws(StorageError)
   /// Renames a file, replacing any file with the new name.
   mutating func rename(_ name: String, to newName: String) throws(StorageError)

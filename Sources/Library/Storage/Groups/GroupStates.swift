@@ -1,8 +1,8 @@
 import Raft
 
-/// What a log amounts to that many groups share: the state of each, as its own log would have it.
+/// The state of each group in a shared log, as its own log would hold it.
 ///
-/// It follows the log entry by entry, on a node that runs as at its start, so that the log can begin anew behind a snapshot of it.
+/// It is updated entry by entry, both at run time and in recovery, so that a snapshot of it can compact the log.
 package struct GroupStates: Sendable {
   private struct State: Sendable {
     var replay = LogReplay(.empty)

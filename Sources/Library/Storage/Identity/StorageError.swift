@@ -9,7 +9,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   case locked(path: String)
   /// What is stored may not be started from.
   case refused(StorageRefusal)
-  /// The disk has no room for the next segment. Nothing was torn: what is durable stays so.
+  /// The disk has no space for the next segment. Durable data is intact.
   case full(needed: Int, available: Int)
   /// A write did not follow on the stored log: the node has broken the order of its writes.
   case outOfOrder(end: UInt64, first: UInt64)

@@ -10,10 +10,10 @@ struct LogImage: Hashable, Sendable {
   /// The last entry.
   var end: LogIndex
 
-  /// Takes a write of `count` entries from `first` on; the index of the first one that counts, or nil when none does.
+  /// Applies a write of `count` entries from `first`. Returns the index of the first effective entry, from which the
+  /// log is truncated, or nil if there is none.
   ///
-  /// The log is cut before that one. What a write says about entries that a snapshot covers by now is moot, and without
-  /// entries it may lie beyond the end: then nothing is cut, see `Write`.
+  /// Entries that a snapshot already covers are ignored. An empty write may lie beyond the end; see `Write`.
   mutating func applyWrite(first: LogIndex, count: Int) throws(StorageError) -> LogIndex? {
     let covered = snapshot.last.index
     guard count > 0 else {

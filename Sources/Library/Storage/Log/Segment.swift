@@ -25,7 +25,7 @@ struct BatchEffect {
     highest = max(min(highest, first.previous), first <= end ? end : .zero)
   }
 
-  /// Notes that a snapshot takes the place of all entries before it.
+  /// Records that a snapshot replaces all earlier entries.
   mutating func recordReplacement() {
     replacesAll = true
     highest = .zero

@@ -6,7 +6,7 @@ struct BatchDecoder {
   private let bytes: UnsafeRawBufferPointer
   private var place = BatchBuffer.header
 
-  /// What is wrong with a batch: where in its content, what is there, and what belongs there.
+  /// A decoding error: the offset in the batch, what was found, and what was expected.
   struct Problem: Error {
     var place: Int
     var found: String

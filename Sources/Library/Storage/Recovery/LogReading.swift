@@ -54,8 +54,8 @@ struct LogReading<Files: FileSystem> {
     if scan.isTorn { discarded = DiscardedTail(file: header.name, offset: scan.place * Sector.bytes) }
   }
 
-  /// Writes the last batch again, and waits until it is durable. A sync alone would not do: after one that failed the
-  /// system may hold what it never wrote, and take it for written. Blanks what is damaged where nothing is stored.
+  /// Rewrites and fsyncs the last batch, and zeroes damaged unused sectors. An fsync alone is not enough: after a
+  /// failed one, the page cache may hold unwritten data that is marked clean.
   func makeDurable(in files: inout Files) throws(StorageError) {
     for (file, places) in spoilt {
       for place in places {

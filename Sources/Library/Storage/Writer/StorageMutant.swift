@@ -2,7 +2,7 @@
 ///
 /// Requires the package trait `Mutants`, and is enabled only on a node's command line.
 package enum StorageMutant: String, Hashable, Sendable, CaseIterable {
-  /// What was written counts as durable at once; the disk is asked for it many batches later.
+  /// Writes are reported durable immediately, and fsynced many batches later.
   case acknowledgesBeforeSync = "ack-before-fsync"
 
   /// What the variant does, in a few words.

@@ -10,8 +10,8 @@ package struct StorageSettings: Hashable, Sendable {
   package var snapshotChunkBytes = 1 << 20
   /// How many segments that are no longer needed are kept for reuse.
   package var spareSegments = 2
-  /// How many bytes of zeros are written behind a small batch that reaches room which is only set aside; a multiple of 512. A
-  /// file system that writes to such room has to make its own records durable, too: so it does that once for many batches.
+  /// The bytes of zeros written after a small batch that reaches preallocated space; a multiple of 512. The first write
+  /// to such space also syncs file system metadata, and the zeros amortise that over many batches.
   package var zeroedBytes = 0
 
   /// The defaults.

@@ -174,7 +174,7 @@ package struct JSONReader {
       .character(character, line: line, key: key), found: found ?? sight(at: offset), expected: expected)
   }
 
-  /// What stands at a place, for an error.
+  /// The text at an offset, for an error message.
   private func sight(at offset: Int) -> String {
     guard offset < text.endIndex else { return "the end" }
     let rest = text[offset...].prefix(24).prefix { $0 >= 0x20 }

@@ -9,7 +9,7 @@ package struct JSONWriter {
   private var isLined = false
   /// Whether the next one does.
   private var startsLine = false
-  /// Whether any did, so that the bracket behind them stands on a line of its own.
+  /// Whether any did, so that the closing bracket gets its own line.
   private var hasLines = false
   private var depth = 0
 

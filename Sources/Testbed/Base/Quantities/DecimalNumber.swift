@@ -9,7 +9,7 @@ package struct DecimalNumber: Hashable, Sendable, CustomStringConvertible {
   /// The number when it is whole and fits.
   package var integer: Int? { Int(description) }
 
-  /// Takes a number that stands in plain notation already, as nearly all do; nil when it is something else.
+  /// The fast path for a number in plain notation; nil for any other.
   init?(plain text: ArraySlice<UInt8>) {
     let digits = text.first == UInt8(ascii: "-") ? text.dropFirst() : text
     guard digits.count <= 40, let first = digits.first, let last = digits.last else { return nil }

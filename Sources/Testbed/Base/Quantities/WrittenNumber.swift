@@ -3,7 +3,7 @@ struct WrittenNumber {
   private var isNegative = false
   /// The runs of digits, one more than there are marks.
   private var runs: [[UInt8]] = [[]]
-  /// What stands between the runs; a blank or an apostrophe, which only ever part thousands, is a blank.
+  /// The separators between the runs. A space or an apostrophe, which only separate thousands, is stored as a space.
   private var marks: [UInt8] = []
   private var exponent: Int?
 

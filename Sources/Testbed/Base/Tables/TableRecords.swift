@@ -96,7 +96,7 @@ package struct TableRecords {
     nextLine += 1
   }
 
-  /// Takes a field in quotes, of which the first stands here, and goes to the separator or line end behind it.
+  /// Parses a quoted field from its opening quote, and advances to the next separator or line end.
   private mutating func quoted(since start: Int) throws(UserFileError) -> Field {
     offset += 1
     let first = offset

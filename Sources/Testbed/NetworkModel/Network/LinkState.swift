@@ -48,7 +48,7 @@ struct LinkState: Sendable {
     adopt(model)
   }
 
-  /// Takes over a model's values except its routes; what is queued keeps its place.
+  /// Adopts a model's values except its routes. Queued messages keep their positions.
   mutating func adopt(_ model: LinkModel) {
     loss = model.loss
     duplication = model.duplication

@@ -260,9 +260,9 @@ package struct Network: Sendable {
   /// The partitions in force, oldest first.
   package var partitionsInForce: [PartitionID] { partitions.identifiers }
 
-  /// Cuts the network; several partitions may hold at once, and what any of them cuts is cut.
+  /// Starts a partition. Several can be active; a path is blocked if any of them blocks it.
   ///
-  /// Throws ``NetworkError`` when a place does not exist, groups overlap or are too few, or partitions are too many.
+  /// Throws ``NetworkError`` for an unknown site or endpoint, overlapping or too few groups, or too many partitions.
   package mutating func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
     try partitions.begin(partition, sites: sites, siteCount: siteCount)
   }

@@ -82,7 +82,7 @@ package final class ExternalPolicy: MembershipPolicy {
 
   package func react(to observation: Observation) -> [ProposedAction] { decide(observation) }
 
-  /// What the command answers; nothing when it does not answer.
+  /// The command's actions; empty if it does not respond.
   package func decide(_ observation: Observation) -> [ProposedAction] {
     do {
       guard let conversation = try conversation() else { return [] }

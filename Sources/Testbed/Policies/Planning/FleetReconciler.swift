@@ -1,8 +1,8 @@
 import Raft
 import RaftBase
 
-/// Turns a wished fleet into actions: books what is missing at once, and lets go of what is not wished any more only
-/// after it has been so for a number of epochs in a row, unless its money is needed.
+/// Turns a desired fleet into actions. Missing nodes are hired immediately. Surplus nodes are dismissed only after
+/// several consecutive epochs, unless their budget is needed.
 struct FleetReconciler: Hashable, Sendable {
   /// Epochs in a row in which a node must not be wished before it is dismissed.
   var patience: Int

@@ -1,6 +1,6 @@
 import RaftBase
 
-/// Why a policy gave no answer for an epoch. The run goes on as if it had proposed nothing.
+/// Why a policy gave no response for an epoch. The run continues as if it had proposed nothing.
 package enum PolicyFault: Error, Hashable, Sendable {
   /// The command could not be started; the system's words.
   case notStarted(String)

@@ -77,7 +77,7 @@ extension SiteClients {
     slots[slot].server = server
     slots[slot].role = reply.role
     slots[slot].unanswered = max(0, slots[slot].unanswered - 1)
-    // Only the answer of the server asked last decides what to do next; an earlier attempt's refusal is just counted.
+    // Only the latest attempt's response decides the next step; rejections of earlier attempts are just counted.
     let isAwaited = slots[slot].state == .waiting && slots[slot].target == server
     switch reply.outcome {
     case .done(let result):

@@ -56,7 +56,7 @@ struct MoveSteps: Sendable {
     left = steps.reversed()
   }
 
-  /// Takes the answer to the step at hand; false when the same is to be asked again.
+  /// Handles the response to the current step; false if the step must be retried.
   mutating func handleAnswer(_ answer: ShardAnswer) -> Bool {
     guard let step = left.last else { return true }
     switch (step, answer) {
