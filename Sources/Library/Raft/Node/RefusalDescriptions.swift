@@ -4,9 +4,9 @@ extension ProposalRefusal: CustomStringConvertible {
     switch self {
     case .notLeader(let hint): leadsElsewhere(hint)
     case .transferring(let target):
-      "leadership is being handed to node \(target.rawValue): ask again once that node leads"
-    case .logFull: "too much waits to be committed: ask again once a majority of the voters has caught up"
-    case .removed: "the leader has been removed from the group: ask again once another node leads"
+      "leadership is being transferred to node \(target.rawValue): retry on that node"
+    case .logFull: "too many uncommitted bytes: retry when a majority of the voters has caught up"
+    case .removed: "the leader has been removed from the group: retry when a new leader is elected"
     }
   }
 }
@@ -17,25 +17,25 @@ extension ConfigurationRefusal: CustomStringConvertible {
     switch self {
     case .proposal(let refusal): refusal.description
     case .changePending(let index):
-      "an earlier change, at index \(index) or before, is not in force yet: ask again once it is"
-    case .mustLeaveJointFirst: "an earlier change is only half in force: ask again once the group has left it behind"
-    case .notJoint: "no change is half in force: there is nothing to leave behind"
+      "an earlier change, at index \(index) or before, is still pending: retry when it is applied"
+    case .mustLeaveJointFirst: "the group is in a joint configuration: retry when it has left it"
+    case .notJoint: "the group is not in a joint configuration"
     case .noVotersLeft: "no voter would be left: add another voter first"
     case .invalidStep(let step): wrong(step)
     case .learnerBehind(let node, let lag):
-      "node \(node.rawValue) lacks \(lag) entries: ask again once it has caught up"
+      "node \(node.rawValue) lags by \(lag) entries: retry when it has caught up"
     }
   }
 
   private func wrong(_ step: ConfigurationChange.Step) -> String {
     let node = step.node
     guard node <= NodeID.largest else {
-      return "node \(node.rawValue) is beyond the largest number, \(NodeID.largest.rawValue): choose a lower one"
+      return "node \(node.rawValue) exceeds the largest node ID, \(NodeID.largest.rawValue): choose a lower one"
     }
     return switch step {
-    case .addVoter: "node \(node.rawValue) votes already, or is named twice: leave it out"
-    case .addLearner: "node \(node.rawValue) is a learner already, or is named twice: leave it out"
-    case .remove: "node \(node.rawValue) is no member, or is named twice: leave it out"
+    case .addVoter: "node \(node.rawValue) is already a voter, or is named twice: leave it out"
+    case .addLearner: "node \(node.rawValue) is already a learner, or is named twice: leave it out"
+    case .remove: "node \(node.rawValue) is not a member, or is named twice: leave it out"
     }
   }
 }
