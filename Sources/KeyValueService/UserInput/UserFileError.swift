@@ -22,12 +22,12 @@ package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible
 
   /// Where it stands.
   package let place: Place
-  /// What stands there, cut to a readable length.
+  /// What was found, truncated to a readable length.
   package let found: String
-  /// What should stand there, or what to do.
+  /// What was expected, or the remedy.
   package let expected: String
 
-  /// Makes an error; `found` is cut to a readable length, and line breaks in it become blanks.
+  /// Creates an error; `found` is cut to a readable length, and line breaks in it become blanks.
   package init(_ place: Place = .file, found: String, expected: String) {
     self.place = place
     self.found = Self.excerpt(found)

@@ -1,6 +1,6 @@
-/// Who takes a committed feed from a node, and how far each of them got: soft state that expires by itself.
+/// The observers that a node feeds, and their progress: soft state that expires.
 ///
-/// Observers that are far behind share one window of `limits.bytes`, and each has a small share of its own beside it.
+/// Observers that are far behind share one window of `limits.bytes`, plus a small allowance each.
 struct FeedSubscriptions: Sendable {
   /// What bounds the windows in which entries are sent.
   let limits: SendingWindow.Limits
@@ -37,7 +37,7 @@ struct FeedSubscriptions: Sendable {
       if case .entries(let next, _) = state { end - next.previous > count } else { true }
     }
 
-    /// Whether entries may follow on those that are under way.
+    /// Whether the window allows more entries in flight.
     fileprivate func hasRoom(isCrowded: @autoclosure () -> Bool) -> Bool {
       window.hasRoom(besides: inflights.bytes, isCrowded: isCrowded())
     }
@@ -52,7 +52,7 @@ struct FeedSubscriptions: Sendable {
       window.sent(through: last.rawValue, at: now)
     }
 
-    /// Takes note of what the observer says it has, and of how many entries it has room for.
+    /// Records the observer's position and its window in entries.
     fileprivate mutating func asked(
       after position: LogIndex, room: Int, at now: Instant, _ limits: SendingWindow.Limits
     ) {
@@ -100,7 +100,7 @@ struct FeedSubscriptions: Sendable {
       isCrowded: all[place].lacks(moreThan: bulkEntries, upTo: end) && isCrowded(upTo: end, besides: others()))
   }
 
-  /// Takes note of what an observer says it has, and of how many entries it has room for.
+  /// Records an observer's position and its window in entries.
   mutating func asked(_ place: Int, after position: LogIndex, room: Int, at now: Instant) {
     all[place].asked(after: position, room: room, at: now, limits)
   }
@@ -110,8 +110,8 @@ struct FeedSubscriptions: Sendable {
     _modify { yield &all[place] }
   }
 
-  /// The place of an observer's subscription to `stream`, made anew if there is none; nil when the stream is an older
-  /// one than that at work, or when there are too many observers.
+  /// The index of an observer's subscription to `stream`, created if necessary; nil if the stream is stale or there are
+  /// too many observers.
   mutating func place(
     of observer: NodeID, _ stream: FeedStream, after received: LogIndex, expires: Instant, limit: Int
   ) -> Int? {
@@ -132,6 +132,6 @@ struct FeedSubscriptions: Sendable {
 
   mutating func remove(at place: Int) { all.remove(at: place) }
 
-  /// Forgets whoever did not ask for a while.
+  /// Removes expired subscriptions.
   mutating func expire(at now: Instant) { all.removeAll { $0.expires <= now } }
 }

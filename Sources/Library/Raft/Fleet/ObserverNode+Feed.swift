@@ -1,10 +1,10 @@
 /// Taking in what the source sends.
 extension ObserverNode {
-  /// Takes entries, whoever sent them and in whatever stream: what is committed is committed. Only what the source at
-  /// work sends shows whether that source is there and whether its stream has a gap.
-  mutating func take(_ message: FeedEntries, from: NodeID) {
+  /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
+  /// for its liveness and for gap detection.
+  mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
     if from == source { checkSource(by: message) }
-    note(message.term, leader: message.leader)
+    observeTerm(message.term, leader: message.leader)
     if case .some = arriving { return }
     guard message.lastIndex > last.index else { return }
     guard message.previous.index <= last.index else {
@@ -26,9 +26,9 @@ extension ObserverNode {
     if last.index - askedFrom >= Int(settings.window) / 2 || unaskedBytes >= ObserverNode.bytesForRequest { request() }
   }
 
-  mutating func take(_ message: FeedSnapshot, from: NodeID) {
+  mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
     guard from == source, message.stream == stream else { return }
-    noteAnswer()
+    recordResponse()
     let description = message.snapshot.value
     guard description.last.index > last.index else { return }
     var snapshot = Arriving(description: description)
@@ -51,14 +51,14 @@ extension ObserverNode {
       effects.snapshotChunks.append(next)
       snapshot.received += next.bytes.count
       snapshot.isComplete = next.isLast
-      chunk = next.isLast ? nil : snapshot.early.take(at: snapshot.received)
+      chunk = next.isLast ? nil : snapshot.early.removeChunk(at: snapshot.received)
     }
     arriving = snapshot
     if !snapshot.isComplete { request() }
   }
 
-  /// Whether the node waits for its host to restore the snapshot. When the stream began anew meanwhile it does not: then
-  /// the state must stay as it is, since what is taken in from now on continues that.
+  /// Whether the node is waiting for its host to restore the snapshot. False if the stream has restarted meanwhile: the
+  /// host must then keep its state, because the new stream continues from it.
   public func isAwaiting(_ snapshot: SnapshotDescription) -> Bool { arriving?.description == snapshot }
 
   /// The last entry of the snapshot that is arriving; nil when none is.
@@ -67,7 +67,7 @@ extension ObserverNode {
     mutating get { arriving?.description.last.index }
   }
 
-  /// Reports that the host's state is that of the snapshot.
+  /// Reports that the host has restored the snapshot.
   public mutating func snapshotInstalled(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
     guard arriving?.description == snapshot else { return }
@@ -79,7 +79,7 @@ extension ObserverNode {
     request()
   }
 
-  /// Reports that the snapshot could not be restored: it is asked of another source, if there is one.
+  /// Reports that the snapshot could not be restored. The observer requests it from another source, if any.
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
     guard arriving?.description == snapshot else { return }
@@ -91,16 +91,16 @@ extension ObserverNode {
   private mutating func checkSource(by message: FeedEntries) {
     // Position zero is sent while a snapshot is being prepared.
     guard message.entries.isEmpty, message.previous.index > .zero, message.previous.index <= last.index else {
-      return noteAnswer()
+      return recordResponse()
     }
     if isTryingNearerSource, !hasAnswered, message.leader == nil, leader != nil, message.term <= term {
       changeSource()
     } else if last.index >= knownCommit {
-      noteAnswer()
+      recordResponse()
     }
   }
 
-  private mutating func noteAnswer() {
+  private mutating func recordResponse() {
     heard = now
     hasAnswered = true
     sourceTimeout = settings.sourceTimeout
@@ -108,7 +108,7 @@ extension ObserverNode {
     sources[place].failures = 0
   }
 
-  private mutating func note(_ newTerm: Term, leader newLeader: NodeID?) {
+  private mutating func observeTerm(_ newTerm: Term, leader newLeader: NodeID?) {
     if newTerm > term {
       term = newTerm
       leader = newLeader
@@ -134,7 +134,7 @@ extension ObserverNode {
     send(.feedRequest(FeedRequest(stream: stream, want: want)), to: source)
   }
 
-  /// Begins anew at what is here: whatever is still on its way belongs to the past.
+  /// Starts a new stream from the current position, which makes messages in flight stale.
   mutating func restartStream() {
     stream = FeedStream(stream.rawValue + 1)
     hasGap = false
@@ -142,16 +142,14 @@ extension ObserverNode {
     counters.streamsRestarted += 1
   }
 
-  /// Leaves the source at work: for a better one, or because it was silent or refused, for the one that was so least
-  /// often since it last answered.
+  /// Switches to a better source or, after a timeout or rejection, to the one with the fewest consecutive failures.
   ///
-  /// A source that fails is passed over for twice as long each time, and whoever failed less often is asked before it
-  /// is: otherwise a few near ones that are dead or hold too little, each usable again by the time that the others were
-  /// waited for, would be asked in turns for ever.
+  /// The backoff doubles with each failure. Otherwise the observer could cycle for ever through a few dead or lagging
+  /// nearby sources, each of whose backoffs expires while it waits for the others.
   mutating func changeSource() {
     let wasSilent = now >= heard + settings.sourceTimeout
     let makesRoom = !wasSilent && hasBetterSource
-    // A round trip may take longer than the wait for a source: then nobody would ever answer in time.
+    // Back off: if the round trip exceeds the timeout, no source would ever respond in time.
     if wasSilent { sourceTimeout = min(sourceTimeout * 2, settings.sourceTimeout * ObserverNode.longestTimeout) }
     // Who makes room for a better source has done nothing wrong, unless it was silent.
     if let old = sources.firstIndex(where: { $0.node == source }), !makesRoom {
@@ -168,7 +166,7 @@ extension ObserverNode {
     request()
   }
 
-  /// Whether a source that is preferred to the one at work may be asked again; the one at work is waited for first.
+  /// Whether a preferred source may be retried. The current source gets time to respond first.
   var hasBetterSource: Bool {
     guard hasAnswered, case .none = arriving, let best = nearestSource, best != source else { return false }
     guard let current = sources.first(where: { $0.node == source }) else { return true }

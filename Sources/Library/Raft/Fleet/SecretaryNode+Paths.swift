@@ -1,6 +1,6 @@
-/// Finding out how far members are, and which cannot be reached: the leader is told before their silence tells it.
+/// Probes members for round-trip times and reachability, so that the leader learns of failures before its timeout.
 ///
-/// The questions are enlistments: every member answers them, of whatever version it is.
+/// The probes are enlistments, which members of all versions answer.
 extension SecretaryNode {
   /// The most members that are asked at once without a doubt.
   private static let mostSurveyed = 8
@@ -27,7 +27,7 @@ extension SecretaryNode {
   }
 
   private mutating func ask(_ member: NodeID) {
-    paths.noteAsked(member, at: now)
+    paths.recordProbe(member, at: now)
     send(.enlistment(enlistment(paths: [])), to: member)
   }
 
@@ -36,21 +36,21 @@ extension SecretaryNode {
     for member in contacts {
       let (isOverdue, wasAskedOnce) = paths.isOverdue(member, at: now)
       guard isOverdue else { continue }
-      if wasAskedOnce { ask(member) } else { noteUnreachable(member) }
+      if wasAskedOnce { ask(member) } else { markUnreachable(member) }
     }
   }
 
   /// Takes note that a member cannot be reached.
-  mutating func noteUnreachable(_ member: NodeID) {
+  mutating func markUnreachable(_ member: NodeID) {
     guard paths.lose(member) else { return }
     counters.pathsLost += 1
-    // Nobody else's word is waited for: the leader hears of it now.
+    // Report to the leader immediately.
     if leader != nil, leader != member { enlistmentDeadline = now }
   }
 
   /// Tells the secretary that the connection to a member broke.
   public mutating func connectionLost(to member: NodeID, at now: Instant) {
     observe(now)
-    noteUnreachable(member)
+    markUnreachable(member)
   }
 }

@@ -44,12 +44,12 @@ public struct SecretaryNode: Sendable {
   var surveyed = 0
   var now: Instant
   #if Mutants
-    /// The known-bad variant that the secretary plays; none but under the fuzzer.
+    /// The active mutant; nil except under the fuzzer.
     package var mutant: Mutant?
     var mutations = RelayMutations()
   #endif
 
-  /// A batch that waits to be passed on.
+  /// A batch queued for relaying.
   struct Waiting: Sendable {
     var batch: RelayAppend
     var leader: NodeID
@@ -57,7 +57,7 @@ public struct SecretaryNode: Sendable {
     var bytes: Int
   }
 
-  /// Starts a secretary that knows whom it may ask for the leader.
+  /// Starts a secretary with the members that it may ask for the leader.
   public init(id: NodeID, incarnation: Incarnation, settings: SecretarySettings, contacts: [NodeID], now: Instant) {
     self.id = id
     self.incarnation = incarnation
@@ -74,7 +74,7 @@ public struct SecretaryNode: Sendable {
     paths.setMembers(contacts)
   }
 
-  /// The last entry that it holds for observers, and the last one of them that is committed.
+  /// The last entry, and the last committed entry, that it holds for observers.
   public var held: (end: LogIndex, committed: LogIndex) { (tail.end, tail.lastCommitted) }
 
   /// When ``advance(to:)`` is to be called next.
@@ -96,11 +96,11 @@ public struct SecretaryNode: Sendable {
     else { return }
     observe(now)
     switch envelope.message {
-    case .relayAppend(let batch): take(batch, from: envelope.from)
+    case .relayAppend(let batch): handleBatch(batch, from: envelope.from)
     case .appendAccepted(let response): carry(envelope, term: response.term)
     case .appendRejected(let response): carry(envelope, term: response.term)
-    case .enlistmentAnswer(let answer): take(answer, from: envelope.from)
-    case .feedRequest(let request): take(request, from: envelope.from)
+    case .enlistmentAnswer(let answer): handleEnlistmentAnswer(answer, from: envelope.from)
+    case .feedRequest(let request): handleFeedRequest(request, from: envelope.from)
     default: break
     }
   }
@@ -165,18 +165,18 @@ public struct SecretaryNode: Sendable {
       survey: Enlistment.Survey(asked: now, paths: paths))
   }
 
-  private mutating func take(_ answer: EnlistmentAnswer, from: NodeID) {
-    paths.noteHeard(from: from, at: now)
-    if let asked = answer.asked, asked >= .zero, asked <= now { paths.noteRoundTrip(now - asked, to: from) }
+  private mutating func handleEnlistmentAnswer(_ answer: EnlistmentAnswer, from: NodeID) {
+    paths.recordContact(from: from, at: now)
+    if let asked = answer.asked, asked >= .zero, asked <= now { paths.recordRoundTrip(now - asked, to: from) }
     if from == offered { unansweredSince = nil }
     guard answer.term >= seenTerm else { return }
-    note(answer.term, leader: answer.leader)
+    observeTerm(answer.term, leader: answer.leader)
     // Another member leads: it is to hear of this secretary now, not an interval later.
     if let leader = answer.leader, leader != offered { enlistmentDeadline = now }
   }
 
   /// Takes note of a term: batches of older ones are dropped, and nothing else changes (rule R2).
-  mutating func note(_ term: Term, leader newLeader: NodeID?) {
+  mutating func observeTerm(_ term: Term, leader newLeader: NodeID?) {
     if term > seenTerm {
       #if Mutants
         mutations.adopted = term
@@ -201,23 +201,23 @@ public struct SecretaryNode: Sendable {
 
 /// What a secretary did since it started.
 public struct SecretaryCounters: Sendable, Hashable {
-  /// Batches taken from leaders.
+  /// Batches accepted from leaders.
   public var batches = 0
   /// Per-follower slices of batches that were sent.
   public var cuts = 0
-  /// Batches dropped: of an older term, incarnation or assignment, too old, or too many.
+  /// Batches dropped because of a stale term, incarnation or assignment, their age, or a full queue.
   public var dropped = 0
   /// Targets whose next entry was not in the batch.
   public var gaps = 0
-  /// Responses carried to leaders.
+  /// Responses relayed to leaders.
   public var carried = 0
-  /// Members that could not be reached any more.
+  /// Members that became unreachable.
   public var pathsLost = 0
 
-  /// Nothing done yet.
+  /// All counters start at zero.
   public init() {}
 
-  /// Both counts together.
+  /// The sum of two sets of counters.
   public static func + (left: SecretaryCounters, right: SecretaryCounters) -> SecretaryCounters {
     var sum = left
     sum.batches += right.batches

@@ -13,7 +13,7 @@ struct EntryBatches: Sendable {
     var bytes = 0
 
     @inline(__always)
-    mutating func take(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
+    mutating func adopt(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
       swap(&self.entries, &entries)
       (self.first, self.bytes) = (first, bytes)
     }
@@ -43,14 +43,14 @@ struct EntryBatches: Sendable {
     push(&entries, from: first, bytes: 0)
   }
 
-  /// Begins a batch of this node's own with an entry, which takes so many bytes.
+  /// Starts a local batch with an entry of size `bytes`.
   mutating func start(at first: LogIndex, with entry: consuming Entry, bytes: Int) {
     var entries = spareArray(atMost: 1)
     if entries.isEmpty { entries.append(entry) } else { entries[0] = entry }
     push(&entries, from: first, bytes: bytes)
   }
 
-  /// The same with commands, which take so many bytes as entries.
+  /// Starts a local batch with commands whose entries total `bytes`.
   mutating func start(at first: LogIndex, with commands: [[UInt8]], in term: Term, bytes: Int) {
     var entries = spareArray(atMost: commands.count)
     entries.withUnsafeMutableBufferPointer { entries in
@@ -75,14 +75,14 @@ struct EntryBatches: Sendable {
     return entries
   }
 
-  /// Adds an entry, which takes so many bytes, to the last batch.
+  /// Adds an entry of size `bytes` to the last batch.
   mutating func append(_ entry: consuming Entry, bytes: Int) {
     let last = place(count &- 1)
     ring[last].entries.append(entry)
     ring[last].bytes += bytes
   }
 
-  /// Adds commands, which take so many bytes as entries, to the last batch.
+  /// Adds commands whose entries total `bytes` to the last batch.
   mutating func append(_ commands: [[UInt8]], in term: Term, bytes: Int) {
     let last = place(count &- 1)
     EntryBatches.add(commands, from: 0, in: term, to: &ring[last].entries)
@@ -98,7 +98,7 @@ struct EntryBatches: Sendable {
   @inline(__always)
   private mutating func push(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
     if count &+ spares == ring.count { makeRoom() }
-    ring[place(count)].take(&entries, from: first, bytes: bytes)
+    ring[place(count)].adopt(&entries, from: first, bytes: bytes)
     count &+= 1
   }
 
@@ -179,7 +179,7 @@ struct EntryBatches: Sendable {
 
   /// How many batches lie before the one with the entry at `index`, which must be held.
   private func offset(of index: LogIndex) -> Int {
-    // What is asked for lies near the end most of the time.
+    // Most lookups are near the end.
     var (low, high, step) = (count - 1, count, 1)
     while ring[place(low)].first > index {
       high = low
@@ -210,8 +210,8 @@ struct EntryBatches: Sendable {
   @inline(__always)
   var last: [Entry] { ring[place(count &- 1)].entries }
 
-  /// What the last batch takes; nil unless this node made it, it begins at `first` and is within the limits. What a turn's
-  /// proposals appended nearly always is such a batch.
+  /// The size of the last batch; nil unless it is local, starts at `first` and is within the limits. A turn's proposals
+  /// nearly always form such a batch.
   @inline(__always)
   func bytes(ofLastFrom first: LogIndex, maximumCount: Int, maximumBytes: Int) -> Int? {
     guard count > 0 else { return nil }
@@ -282,7 +282,7 @@ struct EntryBatches: Sendable {
     return bytes
   }
 
-  /// The first of the entries that end with `last` and take at most so many bytes together, or `floor` if it comes later.
+  /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; at least `floor`.
   func start(ofLast maximumBytes: Int, through last: LogIndex, notBefore floor: LogIndex) -> LogIndex {
     var (first, bytes) = (last.next, 0)
     while first > floor {

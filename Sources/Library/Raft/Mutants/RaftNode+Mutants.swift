@@ -1,14 +1,14 @@
-/// Where the core asks whether it plays a known-bad variant.
+/// The core's hooks for mutants.
 extension RaftNode {
   #if Mutants
-    /// Plays a known-bad variant from now on; for checking the checkers only.
+    /// Enables a mutant; only for testing the checkers.
     package mutating func play(_ mutant: Mutant) {
       self.mutant = mutant
       quorum = quorumInForce
     }
 
-    /// A leader's own batch that came back: the variant takes it for a follower's and cuts its log behind it.
-    mutating func takeForFollowersShare(_ envelope: Envelope) {
+    /// The mutant treats its own returned batch as a follower would, and truncates its log after it.
+    mutating func acceptOwnBatch(_ envelope: Envelope) {
       guard mutant == .relaySendsToLeader, role == .leader, case .appendEntries(let message) = envelope.message,
         message.term == term, message.lastIndex >= commitIndex, message.lastIndex < log.lastIndex
       else { return }

@@ -1,16 +1,16 @@
 /// Hiring and dismissing secretaries: soft state of the leader, learnt from what they say themselves (elastic Raft, 4.2).
 extension RaftNode {
-  /// A secretary that works for this leader.
+  /// A secretary enlisted with this leader.
   public struct Worker: Hashable, Sendable {
     /// The secretary.
     public var node: NodeID
     /// How many followers it serves.
     public var targets: Int
-    /// Whether it is to leave soon.
+    /// Whether it is retiring.
     public var isRetiring: Bool
   }
 
-  /// The secretaries that work for this leader, in order of their numbers; none while it does not lead.
+  /// The secretaries enlisted with this leader, ordered by ID; empty if the node is not the leader.
   public var fleetAtWork: [Worker] {
     guard role == .leader else { return [] }
     return leadership.fleet.secretaries.map {
@@ -18,7 +18,7 @@ extension RaftNode {
     }
   }
 
-  /// Tells the node where members stand, by slot; followers are assigned to secretaries near them.
+  /// Sets the members' localities, indexed by slot. Followers are assigned to nearby secretaries.
   public mutating func setLocalities(_ localities: ContiguousArray<Locality?>) {
     self.localities = localities
     if role == .leader { assignFleet() }
@@ -40,8 +40,8 @@ extension RaftNode {
 
   private mutating func refresh(_ place: Int, _ message: Enlistment) {
     leadership.fleet[place].lastHeard = now
-    takeFeed(place, message.feed)
-    takePaths(place, message.survey)
+    updateFeed(place, message.feed)
+    updatePaths(place, message.survey)
     guard message.isRetiring, !leadership.fleet[place].isRetiring else { return }
     leadership.fleet[place].isRetiring = true
     effects.events.append(.secretaryRetiring(leadership.fleet[place].node))
@@ -53,22 +53,22 @@ extension RaftNode {
     var secretary = Fleet.KnownSecretary(
       node: node, incarnation: message.incarnation, locality: message.locality, capacity: Int(message.capacity),
       isRetiring: false, lastHeard: now, sentThrough: log.lastIndex, lastSent: now)
-    secretary.note(message.survey?.paths ?? [], of: id, slots: progress.count)
+    secretary.recordPaths(message.survey?.paths ?? [], of: id, slots: progress.count)
     leadership.fleet.add(secretary)
     effects.events.append(.secretaryHired(node))
     assignFleet()
-    if let place = leadership.fleet.place(of: node) { takeFeed(place, message.feed) }
+    if let place = leadership.fleet.place(of: node) { updateFeed(place, message.feed) }
     watchFleet()
   }
 
   /// Takes note of whether observers want a feed of a secretary, and of what it holds for them.
-  private mutating func takeFeed(_ place: Int, _ held: Enlistment.Holdings?) {
+  private mutating func updateFeed(_ place: Int, _ held: Enlistment.Holdings?) {
     guard let held else {
       leadership.fleet[place].feedStart = nil
       return
     }
     guard let start = leadership.fleet[place].feedStart else {
-      // Nothing was sent for observers so far. What it holds is continued only if nothing committed lies between.
+      // No feed entries were sent yet. Continue from what it holds only if no committed entries are missing.
       return resumeFeed(place, held, unlessBefore: commitIndex)
     }
     guard now >= leadership.fleet[place].lastSent + settings.heartbeatInterval,
@@ -77,10 +77,10 @@ extension RaftNode {
     resumeFeed(place, held, unlessBefore: start)
   }
 
-  /// Sends a secretary that feeds observers again what got lost on the way to it.
+  /// Retransmits lost entries to a secretary that feeds observers.
   ///
-  /// The feed of one that holds too little begins anew with what is not committed yet: observers get the rest from
-  /// members, with flow control, and the leader does not send all that was written since it hired the secretary.
+  /// If it lags too far, its feed restarts at the uncommitted entries. Observers get the rest from members, with flow
+  /// control, so the leader never resends everything since the enlistment.
   private mutating func resumeFeed(_ place: Int, _ held: Enlistment.Holdings, unlessBefore start: LogIndex) {
     if held.term == term, held.end >= start, held.end > .zero {
       leadership.fleet[place].feedStart = start
@@ -107,11 +107,11 @@ extension RaftNode {
     leadership.fleet[place].feedSnooze = now + backoff
   }
 
-  /// Takes what a secretary found out about its paths to members. Those that it cannot reach are served otherwise at once,
-  /// before their silence would tell; for shorter paths, who serves whom is decided anew now and then.
-  private mutating func takePaths(_ place: Int, _ survey: Enlistment.Survey?) {
+  /// Records a secretary's path measurements. Members that it cannot reach are rerouted immediately, without waiting
+  /// for a timeout. Followers are periodically reassigned to shorter paths.
+  private mutating func updatePaths(_ place: Int, _ survey: Enlistment.Survey?) {
     guard let survey, !survey.paths.isEmpty, !plays(.relayNeverTakenOver) else { return }
-    leadership.fleet[place].note(survey.paths, of: id, slots: progress.count)
+    leadership.fleet[place].recordPaths(survey.paths, of: id, slots: progress.count)
     let orphans = leadership.fleet[place].unreachableServed
     guard !orphans.isEmpty || now >= leadership.fleet.assigned + settings.electionTimeout.lowerBound else { return }
     assignFleet()
@@ -119,7 +119,7 @@ extension RaftNode {
     for slot in orphans where progress[slot].relayedSince != .distantFuture { takeOver(slot, avoidsRelay: false) }
   }
 
-  /// Does without a secretary; what it was to pass on is sent directly at once.
+  /// Drops a secretary, and immediately sends directly what it was to relay.
   mutating func dismiss(_ place: Int) {
     let orphans = leadership.fleet[place].served
     effects.events.append(.secretaryLost(leadership.fleet[place].node))
@@ -168,7 +168,7 @@ extension RaftNode {
       && silence < settings.electionTimeout.lowerBound
   }
 
-  /// Sets the time at which somebody will have been silent for too long.
+  /// Sets the deadline for the next timeout in the fleet.
   mutating func watchFleet() {
     var earliest = leadership.fleet.deadline
     for secretary in leadership.fleet.secretaries {

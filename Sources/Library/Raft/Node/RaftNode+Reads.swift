@@ -11,7 +11,7 @@ extension RaftNode {
     guard fault == nil else { return }
     observe(now)
     if role == .leader {
-      takeRead(id, from: self.id)
+      admitRead(id, from: self.id)
     } else if let leader, leader != self.id {
       send(ReadIndexRequest(term: term, id: id), to: leader)
     } else {
@@ -21,7 +21,7 @@ extension RaftNode {
 
   mutating func onReadIndexRequest(_ message: ReadIndexRequest, from: NodeID) {
     if role == .leader, message.term <= term {
-      takeRead(message.id, from: from)
+      admitRead(message.id, from: from)
     } else {
       send(ReadIndexResponse(term: term, id: message.id, index: nil), to: from)
     }
@@ -33,8 +33,8 @@ extension RaftNode {
     effects.reads.append(ReadOutcome(id: message.id, index: message.index))
   }
 
-  /// Says what this voter knows. It does not count in a configuration that is about to change: the change may be
-  /// committed by others, and so may entries under it that nobody here has heard of.
+  /// Reports this voter's log position. The response does not count during a configuration change, because other voters
+  /// may have committed the change and entries after it.
   mutating func onQuorumReadRequest(_ message: QuorumReadRequest, from: NodeID) {
     if role == .leader { hurryForReader() }
     let isSettled = pendingConfigurations.isEmpty && !configuration.isJoint && configuration.isVoter(id)
@@ -44,9 +44,9 @@ extension RaftNode {
       to: from)
   }
 
-  private mutating func takeRead(_ id: ReadID, from: NodeID) {
+  private mutating func admitRead(_ id: ReadID, from: NodeID) {
     let read = Leadership.PendingRead(id: id, from: from, index: commitIndex, round: .zero)
-    // Whoever asks will wait until it has applied this index.
+    // The requester will wait until it has applied this index.
     if from != self.id { hurryForReader() }
     // Until an entry of its term is committed, a leader's commit index may lag what was acknowledged.
     if commitIndex < leadership.termStart, !plays(.readBeforeFirstCommit) {
@@ -105,7 +105,7 @@ extension RaftNode {
     confirmReads()
   }
 
-  /// Answers what the configuration in force has confirmed already; a smaller one may need nobody's answer any more.
+  /// Releases the reads that the current configuration has confirmed; a smaller one may need no further responses.
   mutating func confirmReads() {
     guard leadership.assignedReads > 0 else { return }
     progress[id.slot].acknowledgedRound = leadership.round
@@ -117,7 +117,7 @@ extension RaftNode {
       let read = leadership.reads.removeFirst()
       answer(read, index: read.index)
     }
-    if settings.thriftInterval > .zero { noteSpares(of: confirmed) }
+    if settings.thriftInterval > .zero { markSpares(of: confirmed) }
   }
 
   /// The first commit of the term: the reads that came before it now have a sound index.
@@ -144,8 +144,8 @@ extension RaftNode {
 
   // MARK: Lease
 
-  /// Whether reads need no round: a quorum acknowledged a round sent so recently that none of its members can have
-  /// voted for somebody else since (thesis, 6.4.1).
+  /// Whether reads need no round: a quorum acknowledged one so recently that none of its members can have voted for
+  /// another node since (thesis, 6.4.1).
   var holdsLease: Bool {
     mutating get {
       guard case .lease(let drift) = settings.readConfirmation, settings.checksQuorum else { return false }

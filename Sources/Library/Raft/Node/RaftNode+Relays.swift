@@ -16,7 +16,7 @@ extension RaftNode {
 
   /// Hands one secretary batches until each of its followers has everything on its way, or a full window.
   mutating func relay(through place: Int) {
-    takeUpFollowers(of: place)
+    startRelaying(of: place)
     while let next = lowestNext(through: place) {
       guard let batch = batch(from: next) else {
         // What the follower lacks is compacted away: it needs a snapshot, and that goes directly.
@@ -27,18 +27,18 @@ extension RaftNode {
       }
       let targets = targets(of: batch, through: place)
       for target in targets {
-        noteRelayed(target.node.slot, count: batch.lastIndex.next - target.next, via: leadership.fleet[place].node)
+        recordRelayed(target.node.slot, count: batch.lastIndex.next - target.next, via: leadership.fleet[place].node)
       }
       hand(batch, to: place, targets)
     }
     feedThrough(place)
   }
 
-  /// Begins with what they are known to have where something is on its way to followers that the secretary was not handed.
+  /// Restarts followers from their match index if appends that bypassed the secretary are in flight to them.
   ///
-  /// What it passes on may overtake that. A follower would reject it then, the leader would do without the secretary for
-  /// a while, and under load something is on its way whenever that ends.
-  private mutating func takeUpFollowers(of place: Int) {
+  /// A relayed batch could overtake those appends. The follower would reject it and the leader would back off from the
+  /// secretary, and under load this would repeat after every backoff.
+  private mutating func startRelaying(of place: Int) {
     let secretary = leadership.fleet[place].node
     for slot in leadership.fleet[place].served where progress[slot].via != secretary && relay(of: slot) == place {
       // What is compacted away could not be sent again.
@@ -53,8 +53,8 @@ extension RaftNode {
     progress[slot].via != leadership.fleet[place].node && progress[slot].inflights.bytes > leadership.messageSize.limit
   }
 
-  /// The first entry that some follower of a secretary lacks and has room for; nil also while most of those that lack
-  /// entries have no room: soon they will, and can be sent the same.
+  /// The first entry needed by a follower of the secretary whose window is open. Nil while most lagging followers have
+  /// full windows: they will open soon, and can then share a batch.
   private func lowestNext(through place: Int) -> LogIndex? {
     var lowest: LogIndex?
     var ready = 0
@@ -83,7 +83,7 @@ extension RaftNode {
   /// once for all.
   private var sharedWindow: Int { settings.maximumInflightMessages - settings.maximumInflightMessages / 4 }
 
-  /// Whom a batch is for: everybody to whom it says something new and who has room.
+  /// A batch's targets: the followers that need part of it and whose window is open.
   private mutating func targets(of batch: AppendEntries, through place: Int) -> [RelayTarget] {
     var targets: [RelayTarget] = []
     swap(&targets, &leadership.fleet[place].targets)
@@ -113,8 +113,8 @@ extension RaftNode {
     return append(entries, after: LogPosition(index: next.previous, term: term))
   }
 
-  private mutating func noteRelayed(_ slot: Int, count: Int, via secretary: NodeID) {
-    noteSent(to: slot, count: count, via: secretary)
+  private mutating func recordRelayed(_ slot: Int, count: Int, via secretary: NodeID) {
+    recordSent(to: slot, count: count, via: secretary)
     guard count > 0, progress[slot].relayedSince == .distantFuture else { return }
     progress[slot].relayedSince = now
     leadership.fleet.deadline = min(leadership.fleet.deadline, now + settings.relayTimeout)
@@ -149,7 +149,7 @@ extension RaftNode {
 
   /// Takes note of a follower's acknowledgement: the route works.
   @inline(__always)
-  mutating func noteRelayAnswered(_ slot: Int) {
+  mutating func recordRelayAck(_ slot: Int) {
     guard progress[slot].relayedSince != .distantFuture else { return }
     if progress[slot].inflights.count == 0 {
       progress[slot].relayedSince = .distantFuture

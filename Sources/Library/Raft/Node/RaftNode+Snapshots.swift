@@ -72,7 +72,7 @@ extension RaftNode {
 
   private mutating func stage(_ message: InstallSnapshot, from: NodeID) {
     let last = message.snapshot.value.last.index
-    guard var snapshot = takeStaged(for: message, from: from), case .staging(var received) = snapshot.state else {
+    guard var snapshot = removeStaged(for: message, from: from), case .staging(var received) = snapshot.state else {
       return answerSnapshot(last, .wanted(offset: 0), to: from, round: message.round)
     }
     if message.offset > received { snapshot.early.keep(message, limit: settings.maximumInflightBytes) }
@@ -81,7 +81,7 @@ extension RaftNode {
       effects.snapshotChunks.append(next)
       received += next.bytes.count
       snapshot.state = next.isLast ? .installing : .staging(received: received)
-      chunk = next.isLast ? nil : snapshot.early.take(at: received)
+      chunk = next.isLast ? nil : snapshot.early.removeChunk(at: received)
     }
     (snapshot.from, snapshot.round) = (from, message.round)
     arriving = snapshot
@@ -91,9 +91,9 @@ extension RaftNode {
     answerSnapshot(last, .wanted(offset: received), to: from, round: message.round)
   }
 
-  /// Takes out the snapshot that is arriving and that a chunk belongs to, or begins it; nil, and nothing is taken out, for
-  /// a late chunk of an older snapshot.
-  private mutating func takeStaged(for chunk: InstallSnapshot, from: NodeID) -> ArrivingSnapshot? {
+  /// Removes and returns the staged snapshot that a chunk belongs to, or starts one. Returns nil, and removes nothing,
+  /// for a late chunk of an older snapshot.
+  private mutating func removeStaged(for chunk: InstallSnapshot, from: NodeID) -> ArrivingSnapshot? {
     let description = chunk.snapshot.value
     if let arriving {
       if arriving.description == description {
@@ -105,8 +105,8 @@ extension RaftNode {
     return ArrivingSnapshot(description: description, state: .staging(received: 0), from: from, round: chunk.round)
   }
 
-  /// Forgets a snapshot that is not complete: whoever leads next may encode the same state in other bytes, and a
-  /// leader that died in the middle must not keep this node from campaigning.
+  /// Drops an incomplete snapshot. The next leader may encode the same state differently, and a leader that died during
+  /// the transfer must not keep this node from campaigning.
   mutating func dropStagedChunks() {
     if case .staging = arriving?.state { arriving = nil }
   }
@@ -138,7 +138,7 @@ extension RaftNode {
     }
   }
 
-  /// Reports that a received snapshot could not be restored: the node asks for it from the beginning.
+  /// Reports that a received snapshot could not be restored. The node requests it again from the beginning.
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     guard fault == nil, let arrived = arriving, arrived.description == snapshot else { return }
     observe(now)

@@ -47,21 +47,21 @@ package struct SharedLog: ~Copyable {
   /// Takes what a group's node wants written in this turn.
   package mutating func add(_ writes: ContiguousArray<Write>, of group: GroupID) throws(StorageError) {
     guard let through = writes.last?.sequence else { return }
-    try states.take(writes, of: group)
+    try states.applyWrites(writes, of: group)
     sections.add(writes, of: group)
     waiting.append((nextWrite, Request(group: group, through: through)))
   }
 
   /// Takes a snapshot of a group.
   package mutating func add(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
-    try states.take(save, of: group)
+    try states.applySnapshot(save, of: group)
     try sections.add(save, of: group)
     waiting.append((nextWrite, Request(group: group, snapshot: save)))
   }
 
-  /// Takes a snapshot of a group whose section was made before, where nobody waited: none of its bytes are moved.
+  /// Adds a group's snapshot whose section was encoded off-thread, without copying its bytes.
   package mutating func add(_ save: SnapshotSave, as section: [UInt8], of group: GroupID) throws(StorageError) {
-    try states.take(save, of: group)
+    try states.applySnapshot(save, of: group)
     endEntry()
     bytes += section.count
     entries.append(Entry(term: SharedLog.term, payload: .command(section)))
@@ -98,7 +98,7 @@ package struct SharedLog: ~Copyable {
   /// The only term that the shared log knows.
   private static let term = Term(1)
 
-  /// The states of all groups after the last write, if the log has become long: to be encoded where nobody waits, and saved.
+  /// If the log needs compaction, the states of all groups after the last write, to be encoded off-thread and saved.
   package mutating func shorten(beyond least: Int = SharedLog.mostBytes) -> (
     description: SnapshotDescription, states: GroupStates
   )? {
@@ -109,7 +109,7 @@ package struct SharedLog: ~Copyable {
     return (SnapshotDescription(last: position, configuration: Configuration(voters: [])), states)
   }
 
-  /// The snapshot of all states is durable, and took so many bytes.
+  /// Reports that the snapshot of all states, of `count` bytes, is durable.
   package mutating func wasShortened(to count: Int) {
     isShortening = false
     limit = 2 * count

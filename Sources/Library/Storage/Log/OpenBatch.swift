@@ -8,7 +8,7 @@ struct OpenBatch: ~Copyable {
   var effect = BatchEffect()
   /// The last write that was appended.
   var appended = WriteSequence(0)
-  /// Whether an operation on the log is under way or has thrown.
+  /// Whether an operation on the log is in progress or has thrown.
   var isUnusable = false
 
   init(image: LogImage) { self.image = image }
@@ -20,8 +20,8 @@ struct OpenBatch: ~Copyable {
   mutating func append(_ write: Write) throws(StorageError) {
     try begin()
     if let state = write.hardState { image.hardState = state }
-    if let first = try image.take(first: write.firstIndex, count: write.entries.count) {
-      effect.note(first: first, end: image.end)
+    if let first = try image.applyWrite(first: write.firstIndex, count: write.entries.count) {
+      effect.recordWrite(first: first, end: image.end)
     }
     buffer.put(write)
     guard buffer.sectors < Int(UInt32.max) / Sector.bytes else {

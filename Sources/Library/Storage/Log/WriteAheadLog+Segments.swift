@@ -20,8 +20,7 @@ extension WriteAheadLog {
     batch.buffer.removeAll()
   }
 
-  /// Behind the last batch lies nothing that counts, and zeros are what a start expects there: whichever of them a loss of power
-  /// leaves, the log is the same.
+  /// Recovery expects zeros after the last batch. No data there is live, so a power loss during this write is harmless.
   private func writeZeros(from first: Int) throws(StorageError) {
     written = min(first + settings.zeroedBytes / Sector.bytes, segments[segments.count - 1].sectors)
     let zeros = [UInt8](repeating: 0, count: (written - first) * Sector.bytes)
@@ -48,20 +47,20 @@ extension WriteAheadLog {
       let segment = segments[retired]
       let name = SegmentHeader.name(segment.number)
       if spares.count < settings.spareSegments, segment.sectors == settings.segmentBytes / Sector.bytes {
-        let spare = takeSpareName()
+        let spare = nextSpareName()
         try files.rename(name, to: spare)
         spares.append((spare, wasUsed: true))
       } else {
         try files.remove(name)
       }
-      // In order, one by one: a loss of power must never leave a gap in the numbers.
+      // One at a time and in order, so that a power loss cannot leave a gap in the numbers.
       try files.synchronizeDirectory()
       retired += 1
     }
     segments.removeFirst(retired)
   }
 
-  private func takeSpareName() -> String {
+  private func nextSpareName() -> String {
     defer { nextSpare += 1 }
     return FileName.spare + hex(nextSpare, digits: 16)
   }
@@ -72,7 +71,7 @@ extension WriteAheadLog {
     if spares.isEmpty, settings.spareSegments > 0 {
       let needed = settings.segmentBytes + settings.reserveBytes
       guard available >= needed else { return .nearlyFull(available: available, needed: needed) }
-      let name = takeSpareName()
+      let name = nextSpareName()
       let file = try files.create(name)
       do throws(StorageError) {
         try files.allocate(settings.segmentBytes, for: file)

@@ -2,8 +2,7 @@
 package struct StorageSettings: Hashable, Sendable {
   /// The bytes of a segment, a multiple of 512.
   package var segmentBytes = 64 << 20
-  /// The bytes that are to stay available on the disk beside the segments that are there; below, the disk counts as
-  /// nearly full.
+  /// The free space to keep in addition to existing segments. Below it, the disk counts as nearly full.
   package var reserveBytes = 128 << 20
   /// The bytes of writes after which a durable write starts, though more are waiting.
   package var batchBytes = 4 << 20
@@ -11,8 +10,8 @@ package struct StorageSettings: Hashable, Sendable {
   package var snapshotChunkBytes = 1 << 20
   /// How many segments that are no longer needed are kept for reuse.
   package var spareSegments = 2
-  /// How many bytes of zeros are written behind a small batch that reaches room which is only set aside; a multiple of 512. A
-  /// file system that writes to such room has to make its own records durable, too: so it does that once for many batches.
+  /// The bytes of zeros written after a small batch that reaches preallocated space; a multiple of 512. The first write
+  /// to such space also syncs file system metadata, and the zeros amortise that over many batches.
   package var zeroedBytes = 0
 
   /// The defaults.
@@ -23,8 +22,8 @@ package struct StorageSettings: Hashable, Sendable {
 package enum StorageSpace: Hashable, Sendable {
   /// There is room.
   case ample
-  /// Only the reserve is left, or less, until a snapshot or somebody has made room: so many bytes are available, and so many
-  /// are to be. The host tells its node, which then leaves the lead to others.
+  /// At most the reserve is left, until compaction or an operator frees space. The host tells its node, which then
+  /// avoids leadership.
   case nearlyFull(available: Int, needed: Int)
 
   /// Whether there is room.

@@ -44,7 +44,7 @@ final class WriteQueue: @unchecked Sendable {
     if wakes { pthread_cond_signal(arrival) }
   }
 
-  /// Lets ``take(_:waiting:)`` end once nothing is left.
+  /// Lets ``dequeueAll(_:waiting:)`` end once nothing is left.
   func stop() {
     pthread_mutex_lock(mutex)
     isStopping = true
@@ -64,14 +64,14 @@ final class WriteQueue: @unchecked Sendable {
   enum WaitLimit {
     /// Not at all.
     case none
-    /// A second at most: long enough to cost nothing, short enough to notice that somebody made room on the disk.
+    /// At most a second: long enough to cost nothing, short enough to notice freed disk space.
     case second
     /// Until there are some.
     case endless
   }
 
   /// Exchanges an empty buffer for all that waits; false when nothing does and nothing will.
-  func take(_ requests: inout ContiguousArray<Request>, waiting limit: WaitLimit) -> Bool {
+  func dequeueAll(_ requests: inout ContiguousArray<Request>, waiting limit: WaitLimit) -> Bool {
     pthread_mutex_lock(mutex)
     defer { pthread_mutex_unlock(mutex) }
     var isOver = limit == .none

@@ -25,8 +25,7 @@ package struct JSONReader {
   /// The key whose value is read.
   private var key: String?
 
-  /// Reads a file that a user brought. Beside RFC 8259 it may hold what people add by hand: comments (`//`, `/* */`) and a comma
-  /// behind the last element.
+  /// Reads a user's file: RFC 8259, plus comments (`//`, `/* */`) and trailing commas.
   package init(_ text: UserText) { self.init(text.utf8[...], isStrict: false, deepest: 64) }
 
   /// Reads what a program wrote: RFC 8259 and nothing else.
@@ -91,7 +90,7 @@ package struct JSONReader {
         // As nearly all are: nothing in it has to be validated.
         if value.isEmpty, last.allSatisfy({ $0 < 0x80 }) { return String(decoding: last, as: UTF8.self) }
         if let string = String(validating: value + last, as: UTF8.self) { return string }
-        throw error(at: start, found: "a string of other bytes", expected: "UTF-8")
+        throw error(at: start, found: "a string with invalid bytes", expected: "UTF-8")
       case UInt8(ascii: "\\"):
         value += text[run..<offset - 1]
         value += try escaped().utf8
@@ -101,7 +100,7 @@ package struct JSONReader {
       default: break
       }
     }
-    throw error(at: start, found: "a string that never ends", expected: "a closing quote")
+    throw error(at: start, found: "an unterminated string", expected: "a closing quote")
   }
 
   /// Reads a string, or a number as its digits: files differ in what they put into quotes.
@@ -175,7 +174,7 @@ package struct JSONReader {
       .character(character, line: line, key: key), found: found ?? sight(at: offset), expected: expected)
   }
 
-  /// What stands at a place, for an error.
+  /// The text at an offset, for an error message.
   private func sight(at offset: Int) -> String {
     guard offset < text.endIndex else { return "the end" }
     let rest = text[offset...].prefix(24).prefix { $0 >= 0x20 }
@@ -256,7 +255,7 @@ extension JSONReader {
       if let text = String(validating: units, as: UTF16.self) { return text }
     default: break
     }
-    throw error(at: start, found: nil, expected: "an escape of JSON")
+    throw error(at: start, found: nil, expected: "a JSON escape sequence")
   }
 
   private mutating func codeUnit() throws(UserFileError) -> UInt16 {
@@ -287,22 +286,22 @@ extension JSONReader {
   /// Whether a number is spelled as RFC 8259 has it.
   private static func isNumber(_ text: ArraySlice<UInt8>) -> Bool {
     var rest = text.first == UInt8(ascii: "-") ? text.dropFirst() : text
-    func takeDigits() -> Int {
+    func skipDigits() -> Int {
       let count = rest.prefix { $0 &- UInt8(ascii: "0") < 10 }.count
       rest = rest.dropFirst(count)
       return count
     }
     let startsWithZero = rest.first == UInt8(ascii: "0")
-    let whole = takeDigits()
+    let whole = skipDigits()
     guard whole > 0, !startsWithZero || whole == 1 else { return false }
     if rest.first == UInt8(ascii: ".") {
       rest = rest.dropFirst()
-      guard takeDigits() > 0 else { return false }
+      guard skipDigits() > 0 else { return false }
     }
     guard rest.first.map({ $0 | 0x20 }) == UInt8(ascii: "e") else { return rest.isEmpty }
     rest = rest.dropFirst()
     if rest.first == UInt8(ascii: "-") || rest.first == UInt8(ascii: "+") { rest = rest.dropFirst() }
-    return takeDigits() > 0 && rest.isEmpty
+    return skipDigits() > 0 && rest.isEmpty
   }
 
   /// Reads a whole number of 64 bits without a sign.
@@ -313,7 +312,7 @@ extension JSONReader {
     while offset < text.endIndex, text[offset] &- UInt8(ascii: "0") < 10 {
       let (product, overflow) = value.multipliedReportingOverflow(by: 10)
       let (sum, carry) = product.addingReportingOverflow(UInt64(text[offset] - UInt8(ascii: "0")))
-      guard !overflow, !carry else { throw error(at: start, found: nil, expected: "a whole number of 64 bits") }
+      guard !overflow, !carry else { throw error(at: start, found: nil, expected: "a 64-bit integer") }
       (value, offset) = (sum, offset + 1)
     }
     guard offset > start else { throw error(expected: "a whole number") }
@@ -328,7 +327,7 @@ extension JSONReader {
     let magnitude = try unsigned()
     if isNegative, magnitude == Int64.min.magnitude { return .min }
     guard let value = Int64(exactly: magnitude) else {
-      throw error(at: start, found: nil, expected: "a whole number of 64 bits with sign")
+      throw error(at: start, found: nil, expected: "a signed 64-bit integer")
     }
     return isNegative ? -value : value
   }
@@ -343,7 +342,7 @@ extension JSONReader {
     return count
   }
 
-  /// Reads a number that has no sign and exactly so many decimals, in units of the last one.
+  /// Reads an unsigned fixed-point number with exactly `decimals` decimals, in units of the last one.
   package mutating func fixed(decimals: Int, expected: String) throws(UserFileError) -> Int64 {
     _ = peek()
     let spelled = text[offset...].prefix { $0 == UInt8(ascii: ".") || $0 &- UInt8(ascii: "0") < 10 }

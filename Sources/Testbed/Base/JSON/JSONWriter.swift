@@ -9,11 +9,11 @@ package struct JSONWriter {
   private var isLined = false
   /// Whether the next one does.
   private var startsLine = false
-  /// Whether any did, so that the bracket behind them stands on a line of its own.
+  /// Whether any did, so that the closing bracket gets its own line.
   private var hasLines = false
   private var depth = 0
 
-  /// Makes a writer.
+  /// Creates a writer.
   package init(isSpaced: Bool = false) { self.isSpaced = isSpaced }
 
   /// Lets the next member or element begin a line.
@@ -51,7 +51,7 @@ package struct JSONWriter {
     raw(key, value.flatMap { $0.isFinite ? "\($0)" : nil } ?? "null")
   }
 
-  /// Writes a number with so many decimals, given in units of the last one; or null.
+  /// Writes a fixed-point number, given in units of its last decimal, or null.
   package mutating func fixed(_ key: String? = nil, _ value: Int64?, decimals: Int) {
     raw(key, value.map { FixedDecimals.text($0, decimals: decimals) } ?? "null")
   }

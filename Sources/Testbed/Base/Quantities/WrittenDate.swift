@@ -1,4 +1,4 @@
-/// A date as somebody wrote it: a year, and a day and a month whose order may be open.
+/// A date in user input, whose order of day and month may be ambiguous.
 struct WrittenDate {
   private let year: Int64
   private let parts: (Int64, Int64)
@@ -13,7 +13,7 @@ struct WrittenDate {
       (year, parts, order) = (value / 10_000, (value / 100 % 100, value % 100), .monthFirst)
       return
     }
-    guard let mark = text.takeDateMark(), let second = Part(&text), let other = text.takeDateMark(),
+    guard let mark = text.scanDateMark(), let second = Part(&text), let other = text.scanDateMark(),
       let third = Part(&text)
     else { return nil }
     switch (first, second, third) {
@@ -43,7 +43,7 @@ struct WrittenDate {
     (order ?? known ?? proof).map(read)
   }
 
-  /// Both dates that may be meant, as nobody can misread them.
+  /// Both possible dates, in an unambiguous form.
   var readings: [String] {
     [DateOrder.dayFirst, .monthFirst].map { order in
       let (year, month, day) = read(order)
@@ -74,7 +74,7 @@ struct WrittenDate {
 
 extension TextScanner {
   /// Goes past what stands between the parts of a date; a comma and blanks count as one blank.
-  fileprivate mutating func takeDateMark() -> UInt8? {
+  fileprivate mutating func scanDateMark() -> UInt8? {
     for mark in ["-", "/", "."] as [Unicode.Scalar] where take(mark) { return UInt8(ascii: mark) }
     let hasComma = take(",")
     return skipBlanks() || hasComma ? UInt8(ascii: " ") : nil

@@ -1,9 +1,9 @@
-/// A number as somebody wrote it: runs of digits with marks between them, before it is clear what the marks mean.
+/// A number in user input: runs of digits and separators whose meaning is not yet known.
 struct WrittenNumber {
   private var isNegative = false
   /// The runs of digits, one more than there are marks.
   private var runs: [[UInt8]] = [[]]
-  /// What stands between the runs; a blank or an apostrophe, which only ever part thousands, is a blank.
+  /// The separators between the runs. A space or an apostrophe, which only separate thousands, is stored as a space.
   private var marks: [UInt8] = []
   private var exponent: Int?
 

@@ -16,7 +16,7 @@ package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchec
   /// The queue's, while it works.
   private var state: State
 
-  /// A fold that works on a serial queue. Folds that share one take no more than one processor from their owner.
+  /// A fold on a serial queue. Folds that share a queue use at most one CPU core together.
   package init(
     _ state: State, on queue: DispatchQueue, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void
   ) {
@@ -30,7 +30,7 @@ package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchec
     try throwFailure()
     room.wait()
     queue.async {
-      self.take(item)
+      self.foldItem(item)
       self.room.signal()
     }
   }
@@ -46,7 +46,7 @@ package final class ThreadedFold<State, Item: Sendable, Failure: Error>: @unchec
     if let failure = failure.withLock({ $0 }) { throw failure }
   }
 
-  private func take(_ item: Item) {
+  private func foldItem(_ item: Item) {
     do {
       try throwFailure()
       try work(&state, item)

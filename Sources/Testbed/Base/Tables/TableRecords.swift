@@ -3,7 +3,7 @@
 /// A field in double quotes may hold separators, line breaks and doubled quotes; a quote within a field that does not
 /// begin with one is a letter like any other. Where the separator is a space, several count as one.
 package struct TableRecords {
-  /// Where a field stands in the text, without its quotes.
+  /// A field's range in the text, excluding quotes.
   package struct Field: Hashable {
     var range: Range<Int>
     /// Whether quotes within it are doubled.
@@ -96,14 +96,14 @@ package struct TableRecords {
     nextLine += 1
   }
 
-  /// Takes a field in quotes, of which the first stands here, and goes to the separator or line end behind it.
+  /// Parses a quoted field from its opening quote, and advances to the next separator or line end.
   private mutating func quoted(since start: Int) throws(UserFileError) -> Field {
     offset += 1
     let first = offset
     var hasDoubledQuotes = false
     while true {
       guard offset < text.count, offset - start <= Self.longest else {
-        throw error("a quote that never ends", "a closing quote")
+        throw error("an unterminated quote", "a closing quote")
       }
       if text[offset] == 0x0A { nextLine += 1 }
       if text[offset] == UInt8(ascii: "\"") {

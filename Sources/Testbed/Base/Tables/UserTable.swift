@@ -21,7 +21,7 @@
 package struct UserTable<Column: TableColumn> {
   let header: TableHeader<Column>
   private(set) var records: TableRecords
-  /// Where the columns stand that nobody asked for, and those that name a series.
+  /// The indices of unused columns, and of those that identify a series.
   let ignoredPlaces: [Int]
   let labelPlaces: [Int]
   private let conventions: TableConventions<Column>
@@ -49,7 +49,7 @@ package struct UserTable<Column: TableColumn> {
     self.isUTC = isUTC
   }
 
-  /// The columns that nobody asked for, for a note to the user.
+  /// The unused columns, for a warning.
   package var ignored: [String] { ignoredPlaces.map { header.names[$0] } }
 
   /// Those of them that hold a number in the current row.
@@ -108,7 +108,7 @@ package struct UserTable<Column: TableColumn> {
     case .lacksZone:
       throw error(
         column,
-        expected: "a zone behind the time, such as 2025-01-31T18:00:00Z, or a column named \(column.rawValue)_utc")
+        expected: "a time zone after the time, such as 2025-01-31T18:00:00Z, or a column named \(column.rawValue)_utc")
     case .dayOrMonth(let dates):
       throw error(column, expected: "\(dates.joined(separator: " or ")), whichever is meant")
     case .none: throw error(column, expected: "a time such as 2025-01-31T18:00:00Z")

@@ -107,7 +107,7 @@ package struct Network: Sendable {
 
   /// Forgets the order on every connection of an endpoint, as when its process starts again.
   package mutating func resetConnections(of endpoint: EndpointID) {
-    precondition(endpoint.slot < sites.count, "connections of an endpoint that does not exist were reset")
+    precondition(endpoint.slot < sites.count, "endpoint index out of range")
     for other in 0..<stride {
       lastArrivals[endpoint.slot * stride + other] = Self.never
       lastArrivals[other * stride + endpoint.slot] = Self.never
@@ -251,7 +251,7 @@ package struct Network: Sendable {
   }
 
   private func slot(_ from: SiteID, _ to: SiteID) -> Int {
-    precondition(from.slot < siteCount && to.slot < siteCount, "a link between sites that do not exist was asked for")
+    precondition(from.slot < siteCount && to.slot < siteCount, "site index out of range")
     return from.slot * siteCount + to.slot
   }
 
@@ -260,9 +260,9 @@ package struct Network: Sendable {
   /// The partitions in force, oldest first.
   package var partitionsInForce: [PartitionID] { partitions.identifiers }
 
-  /// Cuts the network; several partitions may hold at once, and what any of them cuts is cut.
+  /// Starts a partition. Several can be active; a path is blocked if any of them blocks it.
   ///
-  /// Throws ``NetworkError`` when a place does not exist, groups overlap or are too few, or partitions are too many.
+  /// Throws ``NetworkError`` for an unknown site or endpoint, overlapping or too few groups, or too many partitions.
   package mutating func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
     try partitions.begin(partition, sites: sites, siteCount: siteCount)
   }

@@ -20,7 +20,7 @@ package final class ExternalPolicy: MembershipPolicy {
   /// The name that specs use.
   package static let name = "external"
   /// What it does, in one line.
-  package static let summary = "asks a command: an observation a line of JSON in, its actions a line of JSON out"
+  package static let summary = "runs a command that reads observations and writes actions as JSON lines"
 
   /// What may be set.
   package struct Settings: Hashable, Sendable {
@@ -68,7 +68,7 @@ package final class ExternalPolicy: MembershipPolicy {
   private var failuresInARow = 0
   private var faults: [PolicyFault] = []
 
-  /// Makes the policy; the command starts with the first observation.
+  /// Creates the policy; the command starts with the first observation.
   package init(_ settings: Settings) { self.settings = settings }
 
   deinit {
@@ -82,7 +82,7 @@ package final class ExternalPolicy: MembershipPolicy {
 
   package func react(to observation: Observation) -> [ProposedAction] { decide(observation) }
 
-  /// What the command answers; nothing when it does not answer.
+  /// The command's actions; empty if it does not respond.
   package func decide(_ observation: Observation) -> [ProposedAction] {
     do {
       guard let conversation = try conversation() else { return [] }

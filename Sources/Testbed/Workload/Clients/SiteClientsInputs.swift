@@ -13,7 +13,7 @@ extension SiteClients {
     advance(to: now)
   }
 
-  /// Begins nothing new from `now` on; what is under way goes on to its end.
+  /// Starts no new operations from `now` on; those in flight complete.
   package mutating func stop(at now: Instant) {
     defer { nextDeadline = nextEvent }
     end = min(end, now)
@@ -21,8 +21,8 @@ extension SiteClients {
     for slot in slots.indices where slots[slot].state == .thinking && slots[slot].intended >= end { rest(slot) }
   }
 
-  /// Ends at once: operations under way end without an answer, as those that run out of time do, and those that wait
-  /// for a session fail. Only then does a history have all operations whose effects it may show.
+  /// Stops immediately: operations in flight end as if they timed out, and queued ones fail. Only then does the history
+  /// include every operation whose effects it may show.
   package mutating func abandon(at now: Instant) {
     stop(at: now)
     defer { nextDeadline = nextEvent }
@@ -56,7 +56,7 @@ extension SiteClients {
     }
   }
 
-  /// Has the processor fetch the session that an answer is about to reach: it has left the cache while the answer was under way.
+  /// Prefetches the session that a reply is about to reach, which has left the CPU cache since the request.
   package mutating func prefetch(_ client: ClientID) {
     guard let slot = slot(of: client) else { return }
     slots.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + slot, MemoryLayout<ClientSlot>.size) }
@@ -72,20 +72,20 @@ extension SiteClients {
       if case .done = reply.outcome { recordLateResult(at: now) }
       return
     }
-    routes[slots[slot].group].noteAnswer(of: server)
-    replicas[Int(slots[slot].group.rawValue)].noteAnswer(of: server)
+    routes[slots[slot].group].recordResponse(of: server)
+    replicas[Int(slots[slot].group.rawValue)].recordResponse(of: server)
     slots[slot].server = server
     slots[slot].role = reply.role
     slots[slot].unanswered = max(0, slots[slot].unanswered - 1)
-    // Only the answer of the server asked last decides what to do next; an earlier attempt's refusal is just counted.
+    // Only the latest attempt's response decides the next step; rejections of earlier attempts are just counted.
     let isAwaited = slots[slot].state == .waiting && slots[slot].target == server
     switch reply.outcome {
     case .done(let result):
-      if reply.role == .leader { routes.noteLeader(server, of: slots[slot].group) }
+      if reply.role == .leader { routes.recordLeader(server, of: slots[slot].group) }
       recordResult(of: slot, from: server, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
-      noteRedirect(from: server, to: hint, slot, at: now)
+      handleRedirect(from: server, to: hint, slot, at: now)
       if isAwaited { follow(hint, from: server, slot, at: now) }
     case .moved(let router):
       routes.learn(router)
@@ -96,7 +96,7 @@ extension SiteClients {
       if isAwaited { backOff(slot, retryAfter: retryAfter, at: now) }
     case .unknown(let hint):
       slots[slot].isUncertain = true
-      noteRedirect(from: server, to: hint, slot, at: now)
+      handleRedirect(from: server, to: hint, slot, at: now)
       if isAwaited { pause(slot, at: now) }
     case .sessionExpired(let watermark):
       giveUp(slot, at: now, goingOnAbove: watermark)

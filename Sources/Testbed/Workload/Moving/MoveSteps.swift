@@ -46,7 +46,7 @@ struct MoveSteps: Sendable {
     precondition(added.count + removed.count == 1, "one group is added or removed at a time")
     // All keys that move go to the group that is added, or come from the one that is removed.
     let (gaining, losing) = added.isEmpty ? (new.groups, removed) : (added, old.groups)
-    // Whoever gets keys has to know of it before anybody refuses them: else it might serve what has not come yet.
+    // Reroute the receiving groups before any group rejects the keys, or they might serve keys not yet moved.
     var steps = gaining.map { Step.reroute($0) }
     for group in losing {
       steps.append(.reroute(group))
@@ -56,8 +56,8 @@ struct MoveSteps: Sendable {
     left = steps.reversed()
   }
 
-  /// Takes the answer to the step at hand; false when the same is to be asked again.
-  mutating func take(_ answer: ShardAnswer) -> Bool {
+  /// Handles the response to the current step; false if the step must be retried.
+  mutating func handleAnswer(_ answer: ShardAnswer) -> Bool {
     guard let step = left.last else { return true }
     switch (step, answer) {
     case (.reroute, .done), (.release, .done), (.collect, .nothingLeft):
