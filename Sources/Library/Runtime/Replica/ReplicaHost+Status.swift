@@ -16,7 +16,7 @@ extension ReplicaHost {
   }
 
   /// The status of a group's server.
-  func memberStatus(_ server: borrowing ReplicaServer<State>) -> NodeStatus {
+  func memberStatus(_ server: ReplicaServer<State>) -> NodeStatus {
     var status = NodeStatus(node: host.introduction, part: .member(server.node.role))
     status.term = server.node.term
     status.leader = server.node.leader
@@ -60,7 +60,7 @@ extension ReplicaHost {
     return MonotonicClock.now - connection.lastHeard <= bound
   }
 
-  private func secretaryStatus(_ server: borrowing ReplicaSecretary<State>) -> NodeStatus {
+  private func secretaryStatus(_ server: ReplicaSecretary<State>) -> NodeStatus {
     var status = NodeStatus(node: host.introduction, part: .secretary)
     status.term = server.node.seenTerm
     status.leader = server.node.leader
@@ -70,7 +70,7 @@ extension ReplicaHost {
     return status
   }
 
-  private func observerStatus(_ server: borrowing ReplicaObserver<State>) -> NodeStatus {
+  private func observerStatus(_ server: ReplicaObserver<State>) -> NodeStatus {
     var status = NodeStatus(node: host.introduction, part: .observer)
     status.term = server.node.term
     status.leader = server.node.leader
