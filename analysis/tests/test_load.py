@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 from pathlib import Path
 
@@ -12,7 +11,7 @@ from synthetic import HEADERS
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.load import read_trace
-from eraft_analysis.schema import LATENCY, OUTAGES, SCHEMAS, TEXT, TRAFFIC, Schema
+from eraft_analysis.schema import LATENCY, OUTAGES, SCHEMAS, TRAFFIC, Schema
 
 HEADER = HEADERS["outages"]
 GOOD = "g0,read,1.000000,2.500000,1.500000,crash us-east-1.0\n"
@@ -174,27 +173,6 @@ def test_the_synthetic_run_has_the_headers_of_the_schemas() -> None:
     assert {name: header.split(",") for name, header in HEADERS.items()} == {
         name: schema.names for name, schema in SCHEMAS.items()
     }
-
-
-ROWS = Path(__file__).parents[2] / "Sources" / "Traces" / "Rows"
-
-
-@pytest.mark.parametrize("schema", SCHEMAS.values(), ids=list(SCHEMAS))
-def test_schemas_are_those_of_the_writer(schema: Schema) -> None:
-    """The columns that the Swift writer declares are the ones read here, in order, and may be empty alike."""
-    sources = [file.read_text() for file in sorted(ROWS.glob("*.swift"))]
-    case = re.sub(r"_(\w)", lambda match: match[1].upper(), schema.name)
-    (source,) = [text for text in sources if re.search(rf"file: \.{case}\b", text)]
-    # Several files share one declaration of their last column.
-    source = source.split("extension Column")[0].replace(".weight(at:", 'Column("weight", .count, added: true')
-    declared = re.findall(
-        r'Column\(\s*"(\w+)",\s*\.(\w+)(?:\([\w.]+\))?(,\s*optional: true)?(,\s*added: true)?', source
-    )
-    assert [name for name, *_ in declared] == schema.names
-    for (name, kind, optional, added), column in zip(declared, schema.columns, strict=True):
-        assert bool(optional or added) <= column.optional, name
-        assert bool(added) == column.added, name
-        assert (kind in ("text", "word")) == (column.type is TEXT), name
 
 
 def test_a_million_rows_are_read_quickly(tmp_path: Path, warnings: list[str]) -> None:

@@ -92,6 +92,19 @@ import Testing
     #expect(try CSVReader<OutageRow>.readAll(path: path, isSampled: true).rows.map(\.duration.seconds) == [2.5])
   }
 
+  @Test(arguments: [
+    "1,,,,,,", "0,1.000,1.000,1.000,1.000,1.000,1.000", "1,1.000,,1.000,1.000,1.000,1.000", "0,,,,,,1.000",
+  ])
+  func percentilesAreAllPresentOrAllEmpty(fields: String) throws {
+    let scratch = try Scratch()
+    func read(_ fields: String) throws -> Int {
+      let text = LatencyWindowRow.schema.header + "\n0.000000,1.000000,all,all,\(fields),0.000,1\n"
+      return try CSVReader<LatencyWindowRow>.readAll(path: scratch.write(text, to: "latency_windows.csv")).rows.count
+    }
+    #expect(try read("0,,,,,,") == 1)
+    #expect(throws: TraceError.self) { try read(fields) }
+  }
+
   @Test func missingFileIsASystemError() {
     #expect(throws: TraceError.system(operation: "open", path: "/nowhere/faults.csv", code: 2)) {
       try CSVReader<FaultRow>.readAll(path: "/nowhere/faults.csv")

@@ -7,21 +7,18 @@ import Testing
 
 /// A row of a file that got two columns later.
 private struct GrownRow: TraceRow {
-  static let schema = TraceSchema(
-    file: .switch, row: "", notes: "",
-    columns: [
-      Column("at_s", .seconds, ""), Column("order", .text, ""), Column("size", .count, added: true, ""),
-      Column("place", .text, added: true, ""),
-    ])
-  var order: String
+  static let blank = Self()
+  static let schema = TraceSchema(Self.self, file: .switch, row: "", notes: "")
+  var at = Instant.zero
+  var order = ""
   var size: Int?
   var place: String?
 
-  func encode(into row: inout RowEncoder) {}
-
-  init(from row: inout RowDecoder) throws(TraceError) {
-    _ = try row.instant()
-    (order, size, place) = try (row.text(), row.optionalCount(), row.optionalText())
+  mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
+    column("at_s", &at, .runClock, "")
+    column("order", &order, "")
+    column("size", &size, added: true, "")
+    column("place", &place, added: true, "")
   }
 }
 
@@ -51,6 +48,29 @@ private struct GrownRow: TraceRow {
     #expect(counts == manifest.files.map(\.rows))
     // A file without rows would show nothing.
     #expect(counts.allSatisfy { $0 > 0 }, "\(counts)")
+  }
+
+  /// Released files pin every column's position and format, which a round trip through one declaration cannot.
+  @Test(arguments: ["Format1", "Format2/full", "Format2/sampled"])
+  func rewritingReleasedFilesKeepsTheirBytes(fixture: String) throws {
+    let scratch = try Scratch()
+    func check<Row: TraceRow>(_: Row.Type) throws {
+      let name = Row.schema.file.name
+      let path = "\(Self.package)/Tests/Testbed/TracesTests/\(fixture)/\(name)"
+      let writer = try CSVWriter<Row>(path: scratch.file(name))
+      try writer.write(contentsOf: CSVReader<Row>.readAll(path: path).rows)
+      _ = try writer.close()
+      let old = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
+      let new = try scratch.read(name).split(separator: "\n")
+      #expect(new.count == old.count && zip(new, old).allSatisfy { "\($0),".hasPrefix("\($1),") }, "\(name)")
+    }
+    let types: [any TraceRow.Type] = [
+      LatencyRow.self, LatencyWindowRow.self, ElectionRow.self, AvailabilityRow.self, OutageRow.self,
+      MembershipRow.self, TrafficRow.self, FaultRow.self, RevocationRow.self, CostRow.self, EpochRow.self,
+      ActionRow.self,
+    ]
+    for type in types { try check(type) }
+    if fixture != "Format1" { try check(PriceRow.self) }
   }
 
   @Test func whatIsAddedLeavesTheFormatAsItIs() throws {

@@ -5,15 +5,31 @@ import Testing
 @testable import RaftTraces
 
 @Suite struct SchemaReferenceTests {
-  /// With `ERAFT_REWRITE=1` the page is written anew instead of compared.
-  @Test func catalogPageIsWhatTheCodeSays() throws {
-    let package = Checkout.root
-    let page = package.appendingPathComponent("docs/traces.md")
-    if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" {
-      try Data(SchemaReference.markdown.utf8).write(to: page)
+  /// With `ERAFT_REWRITE=1` the file is regenerated instead of compared.
+  private func expectCurrent(_ path: String, _ generated: String) throws {
+    let file = Checkout.root.appendingPathComponent(path)
+    if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" { try Data(generated.utf8).write(to: file) }
+    let text = try String(contentsOf: file, encoding: .utf8)
+    #expect(text == generated, "run the tests with ERAFT_REWRITE=1 and review the difference in \(path)")
+  }
+
+  @Test func catalogPageIsWhatTheCodeSays() throws { try expectCurrent("docs/traces.md", SchemaReference.markdown) }
+
+  @Test func pythonSchemaIsCurrent() throws {
+    let traces = TraceFile.allCases.compactMap(\.schema).map { schema in
+      let columns = schema.columns.map { "    \(json($0))" }.joined(separator: ",\n")
+      return "  \"\(schema.file.name.dropLast(".csv".count))\": [\n\(columns)\n  ]"
     }
-    let text = try String(contentsOf: page, encoding: .utf8)
-    #expect(text == SchemaReference.markdown, "run the tests with ERAFT_REWRITE=1 and look at the difference")
+    try expectCurrent("analysis/eraft_analysis/schema.json", "{\n\(traces.joined(separator: ",\n"))\n}\n")
+  }
+
+  private func json(_ column: Column) -> String {
+    let type = column.type.decimals == nil ? "text" : column.type == .count ? "count" : "number"
+    var members = [#""name": "\#(column.name)""#, #""type": "\#(type)""#]
+    if column.isOptional { members.append(#""optional": true"#) }
+    if column.isAdded { members.append(#""added": true"#) }
+    if case .word(let words) = column.type { members.append(#""words": \#(words)"#) }
+    return "{\(members.joined(separator: ", "))}"
   }
 
   @Test func everyColumnIsNamedOnceAndItsUnitStandsInItsName() {
@@ -21,6 +37,7 @@ import Testing
       guard let schema = file.schema else { continue }
       #expect(schema.file == file)
       #expect(Set(schema.columns.map(\.name)).count == schema.columns.count)
+      #expect(schema.columns.drop { !$0.isAdded }.allSatisfy { $0.isAdded }, "added columns come last")
       for column in schema.columns {
         let suffix: String? =
           switch column.type {

@@ -58,16 +58,3 @@ extension InputBytes {
     return kept
   }
 }
-
-extension FieldType {
-  /// How many decimals a field has; nil for texts.
-  fileprivate var decimals: Int? {
-    switch self {
-    case .text, .word: nil
-    case .count: 0
-    case .milliseconds, .microseconds, .megabits, .rate: 3
-    case .seconds, .ratio, .share, .decimal: 6
-    case .usd: 9
-    }
-  }
-}

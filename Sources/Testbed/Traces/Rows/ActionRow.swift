@@ -1,39 +1,29 @@
 import Raft
 
-/// Something that a policy asked for, and what became of it.
+/// An action that a policy requested, with its outcome.
 package struct ActionRow: TraceRow {
-  /// What became of a proposal.
-  package enum Outcome: String, Hashable, Sendable, CaseIterable {
-    /// It was seen to be done.
+  package enum Outcome: String, Hashable, Sendable, WordField {
+    /// It was observed to complete.
     case done
-    /// It was not allowed, and not tried.
+    /// It was disallowed and not attempted.
     case skipped
-    /// It was asked of the market or of the group, and the run ended before anything came of it.
+    /// It was still in progress when the run ended.
     case unknown
-    /// The market or the group did not do it.
+    /// The market or the group rejected it.
     case refused
-    /// The policy itself failed and asked for nothing.
+    /// The policy itself failed and requested nothing.
     case fault
   }
 
-  /// The epoch at whose end it was asked for.
-  package var epoch: Int
-  /// When.
-  package var at: Instant
-  /// The policy.
-  package var policy: String
-  /// What was asked for, such as `hire`; nil for a fault.
+  package var epoch = 0
+  package var at = Instant.zero
+  package var policy = ""
   package var action: String?
-  /// Of whom or where.
   package var target: String?
-  /// Why the policy wanted it, or what went wrong inside it.
-  package var reason: String
-  /// What became of it.
-  package var outcome: Outcome
-  /// Why it was not allowed, or not done.
+  package var reason = ""
+  package var outcome = Outcome.unknown
   package var refusal: String?
 
-  /// Makes a row.
   package init(
     epoch: Int, at: Instant, policy: String, action: String?, target: String?, reason: String, outcome: Outcome,
     refusal: String?
@@ -48,42 +38,22 @@ package struct ActionRow: TraceRow {
     self.refusal = refusal
   }
 
-  /// The columns of `actions.csv`.
+  private init() {}
+
+  package static var blank: Self { Self() }
+
   package static let schema = TraceSchema(
-    file: .actions, row: "an action that a policy requested, with its outcome",
-    notes: "Rows are in request order.",
-    columns: [
-      Column("epoch", .count, "the epoch at whose end the action was requested"),
-      Column("at_s", .seconds, "when"),
-      Column("policy", .text, "the policy"),
-      Column("action", .text, optional: true, "the requested action; empty if the policy failed"),
-      Column("target", .text, optional: true, "the node or location that it applies to"),
-      Column("reason", .text, "the policy's reason, or its error if it failed"),
-      Column("outcome", .word(Outcome.self), "the action's outcome"),
-      Column("refusal", .text, optional: true, "why it was disallowed or not carried out"),
-    ])
+    Self.self, file: .actions, row: "an action that a policy requested, with its outcome",
+    notes: "Rows are in request order.")
 
-  /// Writes the fields in the order of the schema.
-  package func encode(into row: inout RowEncoder) {
-    row.count(epoch)
-    row.runSeconds(at)
-    row.text(policy)
-    row.text(action)
-    row.text(target)
-    row.text(reason)
-    row.word(outcome)
-    row.text(refusal)
-  }
-
-  /// Reads the fields in the order of the schema.
-  package init(from row: inout RowDecoder) throws(TraceError) {
-    epoch = try row.count()
-    at = try row.instant()
-    policy = try row.text()
-    action = try row.optionalText()
-    target = try row.optionalText()
-    reason = try row.text()
-    outcome = try row.word()
-    refusal = try row.optionalText()
+  package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
+    column("epoch", &epoch, "the epoch at whose end the action was requested")
+    column("at_s", &at, .runClock, "when")
+    column("policy", &policy, "the policy")
+    column("action", &action, "the requested action; empty if the policy failed")
+    column("target", &target, "the node or location that it applies to")
+    column("reason", &reason, "the policy's reason, or its error if it failed")
+    column("outcome", &outcome, "the action's outcome")
+    column("refusal", &refusal, "why it was disallowed or not carried out")
   }
 }

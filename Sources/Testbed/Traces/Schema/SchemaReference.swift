@@ -25,6 +25,21 @@ package enum SchemaReference {
     }
     text += "\n## \(TraceFile.history.name)\n\n\(HistoryEntry.reference)\n"
     text += "\n## manifest.json\n\n\(Manifest.reference)\n"
+    text += """
+
+      ## Other files
+
+      | file | content |
+      | --- | --- |
+      | `observations.jsonl` | every observation sent to the policy, one JSON line each, up to 256 MiB |
+      | `replies.jsonl` | the policy's replies, one JSON line each, up to 256 MiB |
+      | `policy.log` | the policy's standard error, under a heading per decision, up to 16 MiB |
+      | `measured-links.csv` | in the `remote` world, the median round trip between sites before the run \
+      (`from,to,rtt_ms`); valid as `links.matrix` |
+
+      Each exists only if the run has something to write to it.
+
+      """
     return text
   }
 

@@ -9,12 +9,14 @@ package struct TraceSchema: Hashable, Sendable {
   /// The columns from left to right.
   package var columns: [Column]
 
-  /// Makes a schema.
-  package init(file: TraceFile, row: String, notes: String, columns: [Column]) {
+  /// Collects the columns that a row type declares.
+  init<Row: ColumnGroup>(_ type: Row.Type, file: TraceFile, row: String, notes: String) {
+    var (blank, collector) = (Row.blank, ColumnCollector())
+    blank.columns(&collector)
     self.file = file
     self.row = row
     self.notes = notes
-    self.columns = columns
+    columns = collector.columns
   }
 
   /// The file's first line, without the line feed.
@@ -29,9 +31,9 @@ package struct Column: Hashable, Sendable {
   package var type: FieldType
   /// Whether the field may be empty, which means: none.
   package var isOptional: Bool
-  /// Whether older files may lack the column, which then reads as empty. Such columns are optional, and the last ones.
+  /// Whether older files may lack the column, which then reads as empty. Such columns are optional and come last.
   package var isAdded: Bool
-  /// What the field says.
+  /// The description in `docs/traces.md`.
   package var meaning: String
 
   /// Makes a column; one that was `added` is optional.
@@ -46,7 +48,7 @@ package struct Column: Hashable, Sendable {
 
 /// How a field is written.
 package enum FieldType: Hashable, Sendable {
-  /// Text, quoted as RFC 4180 says when it holds a comma, a quote or a line break.
+  /// Text, quoted per RFC 4180 when it contains a comma, a quote or a line break.
   case text
   /// One of a closed set of words.
   case word([String])
@@ -71,9 +73,15 @@ package enum FieldType: Hashable, Sendable {
   /// A number with six decimals, in the unit of another column.
   case decimal
 
-  /// A type made of the raw values of an enumeration.
-  static func word<Word: RawRepresentable<String> & CaseIterable>(_ type: Word.Type) -> FieldType {
-    .word(type.allCases.map(\.rawValue))
+  /// The number of decimals; nil for text.
+  var decimals: Int? {
+    switch self {
+    case .text, .word: nil
+    case .count: 0
+    case .milliseconds, .microseconds, .megabits, .rate: 3
+    case .seconds, .ratio, .share, .decimal: 6
+    case .usd: 9
+    }
   }
 
   /// What the reader expects, for error messages and the reference.
@@ -94,15 +102,21 @@ package enum FieldType: Hashable, Sendable {
   }
 }
 
-/// A row of a trace file: a value that can be written as a line and read back.
-///
-/// Times are kept in nanoseconds and written in whole microseconds, so a row survives the way through a file exactly
-/// when its times are whole microseconds. An optional text that is empty comes back as none.
-package protocol TraceRow: Hashable, Sendable {
-  /// The description of the file; the one place where its columns are named.
-  static var schema: TraceSchema { get }
-  /// Writes the fields in the order of the schema's columns.
-  func encode(into row: inout RowEncoder)
-  /// Reads the fields in the order of the schema's columns; throws ``TraceError/malformed(file:line:column:found:expected:)``.
-  init(from row: inout RowDecoder) throws(TraceError)
+private struct ColumnCollector: ColumnVisitor {
+  var columns: [Column] = []
+  var isInOptionalGroup = false
+
+  mutating func visit<Value: FieldValue>(
+    _ name: String, _ value: inout Value, _ unit: Value.Unit, added: Bool, _ meaning: () -> String
+  ) {
+    let isOptional = Value.isOptional || isInOptionalGroup
+    columns.append(Column(name, Value.fieldType(unit), optional: isOptional, added: added, meaning()))
+  }
+
+  mutating func group<Group: ColumnGroup>(_ group: inout Group?) {
+    var blank = Group.blank
+    isInOptionalGroup = true
+    blank.columns(&self)
+    isInOptionalGroup = false
+  }
 }

@@ -4,7 +4,7 @@ import RaftReplica
 import RaftWorkload
 
 /// How an operation ended, as the client knows it.
-package enum OutcomeWord: String, Hashable, Sendable, CaseIterable {
+package enum OutcomeWord: String, Hashable, Sendable, WordField {
   /// It took effect once.
   case ok
   /// It certainly took no effect.
@@ -27,7 +27,7 @@ package enum OutcomeWord: String, Hashable, Sendable, CaseIterable {
 }
 
 /// The part that a node plays.
-package enum NodeRole: String, Hashable, Sendable, CaseIterable {
+package enum NodeRole: String, Hashable, Sendable, WordField {
   /// The voter that leads the term.
   case leader
   /// A voter that follows.
@@ -67,7 +67,7 @@ package enum NodeRole: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Why a group needed a new leader.
-package enum ElectionTrigger: String, Hashable, Sendable, CaseIterable {
+package enum ElectionTrigger: String, Hashable, Sendable, WordField {
   /// The run began.
   case initial
   /// The leader crashed.
@@ -89,7 +89,7 @@ package enum ElectionTrigger: String, Hashable, Sendable, CaseIterable {
 }
 
 /// The two kinds of operation that an outage can concern.
-package enum OutageKind: String, Hashable, Sendable, CaseIterable {
+package enum OutageKind: String, Hashable, Sendable, WordField {
   /// Operations that change nothing.
   case read
   /// Operations that change the store.
@@ -107,7 +107,7 @@ package enum OutageKind: String, Hashable, Sendable, CaseIterable {
 }
 
 /// What happened to the membership.
-package enum MembershipChange: String, Hashable, Sendable, CaseIterable {
+package enum MembershipChange: String, Hashable, Sendable, WordField {
   /// The node was a member when the run began.
   case initial
   /// The node became a voter.
@@ -133,7 +133,7 @@ package enum MembershipChange: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Whether a link was what the run says.
-package enum LinkVerdict: String, Hashable, Sendable, CaseIterable {
+package enum LinkVerdict: String, Hashable, Sendable, WordField {
   /// It was, as far as its packets can show.
   case ok
   /// Packets came through where the link was cut.
@@ -157,7 +157,7 @@ package enum LinkVerdict: String, Hashable, Sendable, CaseIterable {
 }
 
 /// What became of a fault.
-package enum FaultOutcome: String, Hashable, Sendable, CaseIterable {
+package enum FaultOutcome: String, Hashable, Sendable, WordField {
   /// It was done.
   case injected
   /// There was nothing to do it to.
@@ -165,3 +165,6 @@ package enum FaultOutcome: String, Hashable, Sendable, CaseIterable {
   /// It could not be done.
   case failed
 }
+
+extension OperationKind: WordField {}
+extension ReadConsistency: WordField {}
