@@ -15,7 +15,7 @@ package final class CSVWriter<Row: TraceRow> {
   ///
   /// After an error, every later write to the file throws the same error, and the file keeps what it has: it may end
   /// within a row then, which readers report.
-  package func write(_ row: Row) throws(TraceError) {
+  package func write(_ row: consuming Row) throws(TraceError) {
     row.encode(into: &encoder)
     encoder.endRow()
     file.rows += 1
@@ -24,7 +24,7 @@ package final class CSVWriter<Row: TraceRow> {
 
   /// Appends rows.
   package func write(contentsOf rows: [Row]) throws(TraceError) {
-    // In place: a loop over the array would copy each of them.
+    // By index: a loop over the array would copy each row twice.
     try rows.withUnsafeBufferPointer { (rows) throws(TraceError) in
       for index in rows.indices { try write(rows[index]) }
     }

@@ -18,15 +18,14 @@ package protocol TraceRow: ColumnGroup, Hashable, Sendable {
   static var schema: TraceSchema { get }
 
   // Rows use the defaults of these two. As requirements they are specialised per row type, even for callers in other modules.
-  func encode(into encoder: inout RowEncoder)
+  consuming func encode(into encoder: inout RowEncoder)
   init(from decoder: inout RowDecoder) throws(TraceError)
 }
 
 extension TraceRow {
   @inline(__always)
-  package func encode(into encoder: inout RowEncoder) {
-    var row = self
-    row.columns(&encoder)
+  package consuming func encode(into encoder: inout RowEncoder) {
+    columns(&encoder)
   }
 
   package init(from decoder: inout RowDecoder) throws(TraceError) {
