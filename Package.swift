@@ -81,8 +81,13 @@ let modules: [Target] = [
   module("NodeConfig", in: .library, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Wire"]),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
+  module("Records", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base"], hasTests: false),
   module(
-    "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
+    "Verification", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "Records"],
+    testsUse: ["NetworkModel", "Workload"]),
+  module(
+    "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Records"],
+    and: ["ProcessIntrinsics"]),
   module(
     "Runtime", in: .library,
     uses: [
@@ -97,14 +102,13 @@ let modules: [Target] = [
       "Runtime",
     ], and: [logging, coreMetrics, lifecycle], testsUse: ["Base", "RaftTesting"], fixtures: ["Released"]),
   module(
-    "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Workload"],
+    "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Records", "Workload"],
     fixtures: ["Format1", "Format2"]),
   module(
     "Netns", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Wire", "Traces"], and: ["PacketIntrinsics", heaps]),
-  module("Verification", in: .testbed, uses: ["Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Workload"]),
   module(
     "Simulation", in: .testbed,
-    uses: ["Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Workload", "Verification"],
+    uses: ["Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Verification", "Workload"],
     and: ["ProcessIntrinsics", deques, heaps]),
   module(
     "RaftTesting", in: .testbed,
@@ -118,19 +122,19 @@ let modules: [Target] = [
     ], and: [yams], settings: unoptimised, fixtures: ["Released"]),
   module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "Experiment"], settings: unoptimised),
   module(
-    "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Traces", "Verification", "Experiment"],
+    "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
     testsUse: ["Workload"]),
   module(
     "ExperimentEngine", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Cloud", "Policies", "Workload", "Traces", "Verification",
+      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Cloud", "Policies", "Verification", "Workload", "Traces",
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
   module(
     "ProcessWorlds", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Workload",
-      "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "ExperimentEngine",
+      "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "NodeConfig", "Cloud", "Policies", "Verification",
+      "Workload", "Runtime", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine",
     ], and: [heaps]),
 ].flatMap { $0 }
 
@@ -164,8 +168,8 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Cloud", "Policies", "Workload",
-        "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recovery", "Recomputation",
+        "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Cloud", "Policies", "Verification",
+        "Workload", "Runtime", "Traces", "Netns", "Simulation", "Experiment", "Recovery", "Recomputation",
         "ExperimentEngine", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
@@ -182,7 +186,7 @@ let package = Package(
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "Storage", "KeyValue", "Base", "Wire", "Workload", "Verification", "Experiment", "ExperimentEngine",
+        "Raft", "Storage", "KeyValue", "Base", "Wire", "Verification", "Workload", "Experiment", "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Testbed/Benchmarks",
       swiftSettings: settings

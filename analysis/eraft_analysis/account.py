@@ -10,7 +10,7 @@ from eraft_analysis.comparison import Comparison
 from eraft_analysis.run import Election, Run
 from eraft_analysis.timeline import Clock
 
-#: So many reigns of a run are told; the rest is counted.
+#: The number of leaders listed per run; the rest are counted.
 _MOST_REIGNS = 6
 #: Shorter spans are not worth a line: two worlds' clocks never agree on the moment of a fault.
 _SHORTEST = 0.05
@@ -75,7 +75,7 @@ def strip(panel: Axes, comparison: Comparison) -> None:
 
 def _reigns(run: Run) -> str:
     if not run.elections:
-        return "nobody knows who" if not run.has("elections") else "nobody"
+        return "not recorded" if not run.has("elections") else "none"
     several = len({won.group for won in run.elections}) > 1
     parts = [_reign(run, won, several) for won in run.elections[:_MOST_REIGNS]]
     rest = len(run.elections) - len(parts)

@@ -1,4 +1,4 @@
-"""Which spans of several runs can be held against each other: those in which the same sites led and the same faults
+"""Which spans of several runs are comparable: those in which the same sites led and the same faults
 were at work.
 
 Who wins an election is chance, and where the leader stands decides what clients wait. Latencies under leaders at
@@ -23,7 +23,7 @@ _NUMBER = re.compile(r"\.[a-z]?\d+\b")
 class State:
     """What decides latencies at a moment: the site that leads each group, and the faults at work."""
 
-    #: A group and its leader's site each, None for a group without a leader; None when nobody recorded who led.
+    #: A group and its leader's site each, None for a group without a leader; None when leaders were not recorded.
     leaders: tuple[tuple[str, str | None], ...] | None
     faults: tuple[str, ...]
 
@@ -35,9 +35,9 @@ class State:
     def led(self) -> str:
         """Who leads, in words."""
         if self.leaders is None:
-            return "nobody knows who"
-        sites = [site or "nobody" for _, site in self.leaders]
-        return ", ".join(dict.fromkeys(sites)) or "nobody"
+            return "an unknown site"
+        sites = [site or "no site" for _, site in self.leaders]
+        return ", ".join(dict.fromkeys(sites)) or "no site"
 
 
 @dataclass(frozen=True)
@@ -55,7 +55,7 @@ def spans(pools: Sequence[Sequence[Run]]) -> list[Span]:
     """Cut the time after the longest warm-up where any run changes its state, and choose what is alike.
 
     Of every state as many runs are kept in each pool as the pool with the fewest has in it at that time, so that pools
-    are mixed alike. The last span goes on to the end of what was under way.
+    are mixed alike. The last span goes on to the end of the operations in flight.
     """
     runs = [run for pool in pools for run in pool]
     start, end = max(run.manifest.warmup_s for run in runs), min(run.load_end for run in runs)

@@ -114,7 +114,7 @@ def _sweep(options: argparse.Namespace) -> None:
 
 
 def _out(options: argparse.Namespace, run_dir: Path) -> Path:
-    """Where to write: as the user says, or beside the run."""
+    """Where to write: the given path, or next to the run."""
     return options.out or run_dir / "figures"
 
 

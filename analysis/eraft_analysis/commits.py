@@ -1,4 +1,4 @@
-"""How long leaders waited for a majority, read from the wire, beside the round trips that their links allow at best."""
+"""How long leaders waited for a majority, read from the wire, compared with the minimum round trips of their links."""
 
 from __future__ import annotations
 

@@ -48,7 +48,7 @@ def as_text(compared: Sequence[Comparison]) -> str:
         ratio = f"ratios are to {pools[0].name}; times without a leader are means over runs ± 95 %"
     old = [run.path for comparison in compared for run in comparison.runs if run.manifest.is_old]
     notes = [f"{path}: {OLD}" for path in dict.fromkeys(old)]
-    return "\n".join(["\n\n".join(blocks), f"{ratio}; operations that lie in what is compared and ended well", *notes])
+    return "\n".join(["\n\n".join(blocks), f"{ratio}; successful operations in the compared spans", *notes])
 
 
 def write_csv(compared: Sequence[Comparison], path: Path) -> None:

@@ -1,4 +1,4 @@
-"""Runs of one spec as pools that are held against each other, and what is alike enough for that."""
+"""Runs of one spec as pools to compare, and the spans that are comparable."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ class Pool:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The runs of one spec, as pools of which the first is what the others are held against."""
+    """The runs of one spec, as pools of which the first is the baseline."""
 
     spec: str
     pools: tuple[Pool, ...]

@@ -1,4 +1,4 @@
-"""What a leader sends to replicate, as it was on the wire, beside the formula of elastic Raft.
+"""What a leader sends to replicate, as it was on the wire, compared with the formula of elastic Raft.
 
 A leader with S secretaries and U followers that none of them serves should send its log S + U times.
 """
@@ -23,7 +23,7 @@ from eraft_analysis.run import Run
 TITLE = "What leaders send to replicate, on the wire"
 _STEM = "wire-egress"
 _COLUMNS = ["sent_s", "from", "to", "group", "message", "first_index", "last_index", "bytes"]
-#: Beyond so many runs the bars have no room for their numbers.
+#: With more runs than this, value labels do not fit on the bars.
 _MOST_NUMBERED = 6
 _FORMULA = {"facecolor": "none", "edgecolor": theme.BLACK, "linewidth": 0.9, "hatch": "////"}
 
@@ -155,9 +155,9 @@ def write(rows: Sequence[Egress], out: Path, formats: Sequence[str]) -> list[Pat
 
 
 def figure(rows: Sequence[Egress]) -> Figure:
-    """Make the figure: bars for what was sent, beside what the formula says; as a rate, and as copies of the log."""
+    """Make the figure: bars for what was sent, next to the formula's value; as a rate, and as copies of the log."""
     labels = list(dict.fromkeys(row.run.manifest.label for row in rows))
-    # Beside each other two panels have room for a few runs; more need the whole width.
+    # Side by side, two panels fit a few runs; more need the whole width.
     across = 2 if len(rows) <= _MOST_NUMBERED else 1
     label = labels[0] if len(labels) == 1 else f"{len(rows)} runs"
     made = frame.titled(TITLE, label, height=3.1 if across == 2 else 5.2)

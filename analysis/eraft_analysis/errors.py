@@ -13,7 +13,7 @@ class TraceError(AnalysisError):
     """A file of a run that does not read as its schema says."""
 
     def __init__(self, path: Path, reason: str, line: int | None = None, column: str | None = None) -> None:
-        """Keep the place beside the reason: line counts from 1, column is a name from the header."""
+        """Store the location with the reason: line counts from 1, column is a name from the header."""
         self.path = path
         self.line = line
         self.column = column

@@ -138,7 +138,7 @@ def with_gaps(starts: np.ndarray, ends: np.ndarray, values: np.ndarray) -> tuple
 
 
 def series(axes: Axes, run: Run, unit: float, rows: pl.DataFrame, values: pl.Series, **style: Any) -> None:
-    """Draw a value for each window of a trace, on an axis whose unit is so many seconds.
+    """Draw a value for each window of a trace, on an axis whose unit is the given number of seconds.
 
     It is a line with breaks where windows are missing. In a run with gaps, where nothing is known between the windows,
     each is a mark; one that reaches over several simulated parts, as in format 1, is a step as long as it is.

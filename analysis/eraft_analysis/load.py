@@ -1,6 +1,6 @@
 """Reads one trace file under its schema.
 
-The quick way is polars' reader. Only when that refuses, or when a value is not what the schema allows, is the file
+The quick way is polars' reader. Only when that fails, or when a value is not what the schema allows, is the file
 gone through row by row, to say which line and which column is wrong.
 """
 
@@ -102,7 +102,7 @@ def _open(source: Path | bytes) -> TextIO:
 
 
 def _header(path: Path, source: Path | bytes, schema: Schema) -> list[str]:
-    """Read the names in the header and hold them to the schema."""
+    """Read the names in the header and check them against the schema."""
     with io.BytesIO(source) if isinstance(source, bytes) else source.open("rb") as file:
         header = next(csv.reader([file.readline().decode().rstrip("\n")]), [])
     for column in schema.columns:
@@ -110,7 +110,7 @@ def _header(path: Path, source: Path | bytes, schema: Schema) -> list[str]:
             raise TraceError(path, "is missing from the header", line=1, column=column.name)
     for name in header:
         if header.count(name) > 1:
-            raise TraceError(path, "stands in the header twice", line=1, column=name)
+            raise TraceError(path, "appears twice in the header", line=1, column=name)
     return header
 
 

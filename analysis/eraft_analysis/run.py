@@ -247,7 +247,7 @@ class Run:
 
     @cached_property
     def elections(self) -> list[Election]:
-        """The elections that somebody won, by time."""
+        """The elections that produced a leader, by time."""
         rows = self.trace("elections")
         return [
             Election(

@@ -21,7 +21,7 @@ from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.sweep_table import column_scale, remarks_of
 
-#: So many seeds give an interval.
+#: The minimum number of seeds for an interval.
 _SEEDS = 3
 #: How much room a frame leaves beyond its outermost mark or interval, as a share of the axis.
 _ROOM = 0.06

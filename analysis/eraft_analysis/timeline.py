@@ -1,6 +1,6 @@
 """Figures over the run's time: their axis, and the faults and elections marked on every panel.
 
-Above the panels runs a strip that names each fault beside its bar; the panels carry the same faults as tints.
+Above the panels runs a strip that names each fault next to its bar; the panels carry the same faults as tints.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from eraft_analysis import frame, theme
 from eraft_analysis.run import Run
 
 _LANE = 0.16
-#: Faults that find no room in so many lanes share one more, without names.
+#: Faults that do not fit in this many lanes share one more, without names.
 _MOST_LANES = 5
 _MOST_ELECTION_LINES = 30
 _LABEL_SIZE = theme.SMALLEST_TEXT
@@ -36,7 +36,7 @@ class Clock:
 
     @classmethod
     def of(cls, duration: float) -> Clock:
-        """Choose the unit for a run of so many seconds."""
+        """Choose the unit for a run of the given duration."""
         for unit, size, least in (("days", 86400.0, 4), ("hours", 3600.0, 3), ("min", 60.0, 20)):
             if duration >= size * least:
                 return cls(unit, size)

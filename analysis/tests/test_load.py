@@ -153,7 +153,7 @@ def test_a_missing_column_is_named(file: Path, warnings: list[str]) -> None:
 
 
 def test_a_column_given_twice_is_named(file: Path, warnings: list[str]) -> None:
-    with pytest.raises(TraceError, match=r"line 1, column kind: stands in the header twice"):
+    with pytest.raises(TraceError, match=r"line 1, column kind: appears twice in the header"):
         read(file, f"{HEADER},kind\n", warnings)
 
 

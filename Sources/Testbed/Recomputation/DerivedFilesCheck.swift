@@ -1,9 +1,9 @@
 import RaftTraces
 
-/// Computes the derived files of a run a second time, from the raw ones, and holds what is there against that.
+/// Recomputes the derived files of a run from the raw ones and compares them with the recorded files.
 ///
-/// The formulas are those of `docs/definitions.md`, written down once more: this check has no code in common with those
-/// who write the files, but for their schemas.
+/// The formulas are those of `docs/definitions.md`, implemented a second time: this check shares only the schemas with
+/// the code that writes the files.
 package struct DerivedFilesCheck {
   private let directory: String
   private let manifest: Manifest
@@ -124,11 +124,11 @@ package struct DerivedFilesCheck {
     var summary = StoppingCheck { try SummaryCheck(directory: directory, facts) }
     operations.step { operations in
       while let operation = try operations.next() {
-        windows.step { try $0.take(operation) }
-        availability.step { $0.take(operation) }
-        outages.step { $0.take(operation) }
-        epochs.step { try $0.take(operation) }
-        summary.step { $0.take(operation) }
+        windows.step { try $0.accumulate(operation) }
+        availability.step { $0.accumulate(operation) }
+        outages.step { $0.accumulate(operation) }
+        epochs.step { try $0.accumulate(operation) }
+        summary.step { $0.accumulate(operation) }
         if operations.count.isMultiple(of: 1 << 16) { progress(operations.count, total) }
       }
       windows.step { try $0.finish() }
@@ -148,7 +148,7 @@ package struct DerivedFilesCheck {
     ]
   }
 
-  /// Checks what is left to check when nobody knows all operations.
+  /// Runs the checks that remain possible when not all operations were recorded.
   private func checkWithoutOperations(_ facts: RunFacts, _ why: String) -> [DerivedFilesReport.Item?] {
     [
       check(.latencyWindows, gap: "percentiles and goodput: \(why)") {

@@ -81,7 +81,7 @@ def _seen(run: Run, style: dict[str, Any]) -> dict[str, Any]:
 
 
 def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock: Clock) -> None:
-    """Draw each outage as a bar in the row of its kind, and its length and cause beside it where they fit."""
+    """Draw each outage as a bar in the row of its kind, and its length and cause next to it where they fit."""
     inches = theme.WIDTH * 0.8 / run.duration
     for row, kind in enumerate(kinds):
         bars = list(outages.filter(pl.col("kind") == kind).iter_rows(named=True))
@@ -107,7 +107,7 @@ def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock:
 def _beside(
     outage: dict[str, Any], free_from: float, limit: float, inches: float
 ) -> tuple[float, tuple[str, float, str] | None]:
-    """Find what can be written beside an outage: its length and cause, or its length alone, to the right or the left.
+    """Find what can be written next to an outage: its length and cause, or its length alone, to the right or the left.
 
     Gives from where on the row is free after that, and the text, its place in seconds and its side, if one fits.
     """

@@ -1,4 +1,4 @@
-"""How long leaders waited for a majority, beside the round trip to it: what replication costs beyond distance."""
+"""How long leaders waited for a majority, against the round trip to it: what replication costs beyond distance."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ from eraft_analysis.timeline import Clock, event_handles, tint
 NAME = "latency-by-site"
 TITLE = "Latency over time by client site"
 
-#: So many panels stand beside each other; more sites go on in further rows.
+#: Panels per row; more sites wrap to further rows.
 _COLUMNS = 4
 
 

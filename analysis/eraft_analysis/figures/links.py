@@ -29,17 +29,17 @@ _LOOKS = {
     "fast": (theme.GREEN, "D"),
     "unchecked": (theme.GREY, "."),
 }
-#: So many links that were not as configured are named.
+#: The maximum number of deviating links that are named.
 _MOST_NAMED = 3
-#: Errors up to so many microseconds are drawn to scale, larger ones logarithmically.
+#: Errors up to this many microseconds are drawn to scale, larger ones logarithmically.
 _TO_SCALE = 100.0
 _LABEL_SIZE = theme.SMALLEST_TEXT
-#: A logarithmic axis has no zero: delays are drawn from so many milliseconds on.
+#: A logarithmic axis has no zero: delays are drawn from this many milliseconds.
 _LEAST_MS = 0.01
 
 
 def draw(run: Run) -> Figure | None:
-    """Draw a column of marks for each directed link; no figure at all for a run whose links nobody looked at."""
+    """Draw a column of marks for each directed link; no figure at all for a run whose links were not verified."""
     rows = run.trace("links").sort(["delay_ms", "from", "to"])
     if rows.is_empty():
         return frame.without_data(run, TITLE, [run.why_empty("links")]) if run.has("links") else None

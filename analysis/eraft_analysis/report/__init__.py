@@ -1,1 +1,1 @@
-"""A report: one page of HTML on a run, on several, or on a sweep, that needs nothing beside it."""
+"""A report: one page of HTML on a run, on several, or on a sweep, with no external files."""

@@ -11,7 +11,7 @@ import polars as pl
 
 from eraft_analysis.run import Run
 
-#: So many events of a kind are shown one by one; more of them are counted by spans of time.
+#: Up to this many events of a kind are shown individually; more are binned by time.
 MOST = 1500
 _SPANS = 300
 #: The maximum number of groups that get a row for their leaders.
@@ -40,7 +40,7 @@ class Event:
     text: str
     #: In a few words, for counting many events together.
     brief: str = ""
-    #: For many events together: how many they are, beside the fullest span of time.
+    #: For many events together: how many they are, relative to the fullest bin.
     share: float | None = None
 
 

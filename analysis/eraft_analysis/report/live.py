@@ -1,4 +1,4 @@
-"""The state of a run that goes on, read again while somebody watches."""
+"""The state of a run in progress, re-read while a browser is watching."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from eraft_analysis.report import page
 from eraft_analysis.report.single import RunSection
 from eraft_analysis.run import Run
 
-#: Traces are read again after so many seconds, or so many times the processor time that it took, whichever is longer.
+#: Traces are re-read after this many seconds, or this multiple of the CPU time that reading took, whichever is longer.
 _PAUSE_S = 1.0
 _SHARE = 5.0
 
@@ -60,7 +60,7 @@ class LiveRun:
             self._changed.notify_all()
 
     def close(self) -> None:
-        """Let go whoever waits."""
+        """Wake all waiting threads."""
         with self._changed:
             self._is_closed = True
             self._changed.notify_all()
@@ -100,7 +100,7 @@ class LiveRun:
             try:
                 section = RunSection(Run(self.directory, lambda warning: None), 1, is_going_on=not is_final)
                 news = News(1 if latest is None else latest.number + 1, section, is_final)
-                # Made here, once: whoever shows it reads no file.
+                # Built once here, so that rendering reads no file.
                 _ = news.update
             except AnalysisError:
                 # A row was being written. At the end it is the user's to know.

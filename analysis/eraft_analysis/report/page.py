@@ -17,7 +17,7 @@ _LIBRARY = ("bokeh.min.js", "bokeh-api.min.js")
 
 
 def as_data(value: Any) -> Markup:
-    """A value as JSON that can stand in a script element: without `<`, nothing in it can end the element."""
+    """A value as JSON that is safe in a script element: without `<`, nothing in it can end the element."""
     text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), allow_nan=False)
     for character in "<>&\u2028\u2029":
         text = text.replace(character, f"\\u{ord(character):04x}")

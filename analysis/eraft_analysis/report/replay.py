@@ -69,7 +69,7 @@ def _plain(role: str) -> str:
 
 
 class _Failure:
-    """A node that was down or stood still."""
+    """A node that was down or paused."""
 
     def __init__(self, node: str, kind: str, start: float, end: float | None) -> None:
         self.node, self.kind, self.start, self.end = node, kind, start, end

@@ -16,7 +16,7 @@ from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.sweep_table import column_scale, remarks_of
 from eraft_analysis.totals import dollars
 
-#: So many rows of the table are shown.
+#: The maximum number of table rows shown.
 _MOST_ROWS = 400
 #: More values than this have no chart each.
 _MOST_PANELS = 4
@@ -45,7 +45,7 @@ class Score:
     y: float
     #: Each run's own values.
     runs: tuple[tuple[float, float], ...]
-    #: Whether nobody had more for the same or less.
+    #: Whether the point is Pareto-optimal.
     is_best: bool = False
 
 
@@ -92,7 +92,7 @@ class SweepSection:
 
     @property
     def meaning(self) -> str:
-        """The same for somebody who has not seen such a page before."""
+        """The same for a first-time reader."""
         if self.tone == "good":
             return "Every correctness check of every run passed" + ", but see the remarks" * bool(self.remarks)
         return "Runs that did not pass are left out of the chart and of the means"

@@ -30,7 +30,7 @@ def watch(directory: Path, listening: int, orders: Iterable[str]) -> None:
     """Serve the page until there are no more orders, on the socket with the number `listening`.
 
     The orders are `begin` once the run directory is this run's, and `end` once its files are final. `end 10` also ends
-    the server: when somebody has seen the finished page, or after ten seconds.
+    the server: when a browser has fetched the finished page, or after ten seconds.
     """
     # What is measured comes first.
     os.nice(10)
@@ -66,7 +66,7 @@ class _Server(ThreadingHTTPServer):
         self.finished = 0
 
     def wait(self, seconds: float) -> None:
-        """Let whoever has the page open see its end, and else somebody come for so many seconds."""
+        """Let open pages fetch the final state; if there are none, wait the given time for one."""
         with self.count:
             # Who has the first answer may still be about to ask for news.
             self.count.wait_for(lambda: self.finished > 0, seconds)

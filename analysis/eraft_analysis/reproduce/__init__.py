@@ -1,1 +1,1 @@
-"""Holds what our runs measured against what was published: a table of verdicts and a figure per experiment."""
+"""Compares our results with the published ones: a table of verdicts and a figure per experiment."""

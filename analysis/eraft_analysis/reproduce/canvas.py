@@ -17,7 +17,7 @@ from eraft_analysis.reproduce.statistics import Interval
 from eraft_analysis.reproduce.verdicts import NotComparableError
 
 MARKERS = ("o", "s", "^", "D", "v", "P", "X")
-#: How published values are drawn, beside ours in colour.
+#: How published values are drawn, next to ours in colour.
 PUBLISHED = {"facecolor": "none", "edgecolor": theme.BLACK, "linewidth": 0.7}
 HATCHES = ("////", "....", "xxxx")
 #: How bounds of an acceptance rule are drawn.

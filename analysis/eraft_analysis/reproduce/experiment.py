@@ -23,7 +23,7 @@ SOURCES = {
     FIGURE: "Figures from the authors' repositories",
     OURS: "Our own checks, with no published measurement",
 }
-#: Where verdicts come from. Results of real processes lie in a directory of that name, beside the simulated ones.
+#: Where verdicts come from. Results of real processes lie in a directory of that name, next to the simulated ones.
 SIMULATED, LOCAL = "simulated", "local"
 #: The verdict on claims whose experiment has no results.
 NOT_RUN = "not comparable: not run"
@@ -90,7 +90,7 @@ class Row:
 def rows(experiment: Experiment, results: Results | None, real: Results | None = None) -> list[Row]:
     """Judge every claim of an experiment; without results none can be.
 
-    `real` are runs with real processes. They are set beside the simulated ones, and judged when there are no others.
+    `real` are runs with real processes. They are compared with the simulated ones, and judged when there are no others.
     """
     judged, world = (results, SIMULATED) if results is not None else (real, LOCAL)
     if judged is None:

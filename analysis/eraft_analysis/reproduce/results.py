@@ -1,4 +1,4 @@
-"""What a sweep left: its table, and the run directories beside it."""
+"""A sweep's output: its table and its run directories."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ HEIGHT = 5.2
 _LABEL_SIZE = 7
 #: More lanes than this cannot be told apart.
 MOST_LANES = 9
-#: So many kinds of messages that are left out are counted by name.
+#: The maximum number of omitted message types that are counted by name.
 _MOST_COUNTED = 5
 #: Where along its arrow a label may stand, best first.
 _PLACES = (0.5, 0.35, 0.65, 0.22, 0.78)

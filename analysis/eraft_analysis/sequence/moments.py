@@ -10,11 +10,11 @@ import polars as pl
 from eraft_analysis.run import Run
 from eraft_analysis.sequence.frames import ASKS, VOTES, longest_delay, wire
 
-#: No diagram of an election is longer than so many seconds before its end: split votes can take many.
+#: No diagram of an election is longer than this many seconds before its end: split votes can take many.
 _LONGEST_CAMPAIGN_S = 1.0
-#: A secretary was at work when it handed something on in so many seconds before it was gone.
+#: A secretary counts as active if it relayed a message within this many seconds before it was lost.
 _AT_WORK_S = 2.0
-#: Somebody else must go on with its followers within so many seconds.
+#: Another node must take over its followers within this many seconds.
 _LONGEST_TAKE_OVER_S = 5.0
 _LEADING = ("append-entries", "relay-append", "heartbeat")
 
@@ -86,7 +86,7 @@ def take_over(run: Run) -> Moment | None:
 
 
 def chosen(run: Run, start: float, end: float) -> Moment:
-    """Make a moment of a span that somebody chose; all who speak then take part."""
+    """Make a moment of a span that the user chose, with all nodes that send in it."""
     rows = wire(run).filter(pl.col("sent_s").is_between(start, end))
     marks = [
         Mark(won.won, won.leader, "leads", f"leads term {won.term}") for won in run.elections if start <= won.won <= end
@@ -98,7 +98,7 @@ def chosen(run: Run, start: float, end: float) -> Moment:
 
 
 def _by_site(nodes: Iterable[str]) -> tuple[str, ...]:
-    """Put the nodes of a site beside each other, and the site of the first one in the middle."""
+    """Put the nodes of a site side by side, and the site of the first one in the middle."""
     sites: dict[str, list[str]] = {}
     for node in dict.fromkeys(nodes):
         sites.setdefault(node.rpartition(".")[0], []).append(node)

@@ -23,8 +23,8 @@ final class AvailabilityCheck {
     windows = Windows(facts)
   }
 
-  /// Takes an operation.
-  func take(_ operation: RecordedOperation) {
+  /// Adds an operation.
+  func accumulate(_ operation: RecordedOperation) {
     let window = windows.window(at: operation.intended).simulated.lowerBound
     let cell = table.cell(of: operation)
     func count(_ cell: inout Outcomes) {

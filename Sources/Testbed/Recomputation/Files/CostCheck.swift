@@ -19,7 +19,7 @@ enum CostCheck {
         billed.insert(try rows.text("item"))
       case "transfer":
         lastPair = try checkTransfer(rows, billing, after: lastPair, facts)
-        try sent.take(rows)
+        try sent.subtractBilled(rows)
       default: throw rows.mistake(try rows.column("kind"), expected: "instance | transfer")
       }
     }
@@ -121,7 +121,7 @@ private struct SentBytes {
   }
 
   /// Subtracts what a row of `cost.csv` says; no row may say more than was sent.
-  mutating func take(_ rows: FieldReader) throws {
+  mutating func subtractBilled(_ rows: FieldReader) throws {
     let site = sites.firstIndex(of: try rows.text("site")) ?? 0
     let bytes = Int128(try rows.number("bytes"))
     if try rows.text("site") == rows.text("detail") {

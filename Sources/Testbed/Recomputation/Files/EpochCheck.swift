@@ -32,8 +32,8 @@ final class EpochCheck {
     try advance()
   }
 
-  /// Takes the operation that ended next.
-  func take(_ operation: RecordedOperation) throws {
+  /// Adds the next operation in completion order.
+  func accumulate(_ operation: RecordedOperation) throws {
     while let end, operation.end > end { try close() }
     guard end != nil else { return }
     operations?.offered += operation.weight

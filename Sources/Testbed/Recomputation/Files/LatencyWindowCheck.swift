@@ -19,8 +19,8 @@ final class LatencyWindowCheck {
     good = Array(repeating: 0, count: table.cellCount)
   }
 
-  /// Takes the operation that ended next.
-  func take(_ operation: RecordedOperation) throws {
+  /// Adds the next operation in completion order.
+  func accumulate(_ operation: RecordedOperation) throws {
     while let window, operation.end > window.simulated.upperBound, window.simulated.upperBound < windows.end {
       try close(window)
     }

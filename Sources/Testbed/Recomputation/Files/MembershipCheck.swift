@@ -34,7 +34,7 @@ enum MembershipCheck {
     var membership = MembershipHistory()
     var steps: [Step] = []
     while try rows.next() {
-      try membership.take(rows)
+      try membership.applyChange(rows)
       let (group, change) = (try rows.text("group"), try rows.text("change"))
       steps.append(
         Step(

@@ -1,8 +1,8 @@
 import RaftBase
 import RaftTraces
 
-/// `outages.csv`: of each group and kind, the intervals between two successes that follow each other in which somebody
-/// waited for longer than the threshold.
+/// `outages.csv`: per group and kind, the intervals between two consecutive successes in which operations were
+/// pending for longer than the threshold.
 ///
 /// An operation waits from its intended start to its end, whatever its outcome, also one that succeeds later. The start
 /// and the end of the run stand in for successes that are missing. All this is in simulated time.
@@ -14,7 +14,7 @@ final class OutageCheck {
     var start: Int64
     /// When the second success was; none until there is one.
     var end = Int64.max
-    /// When somebody waited.
+    /// When operations were pending.
     var waiting: MergedIntervals
 
     /// An operation waited, which concerns what of it lies between the successes.
@@ -40,8 +40,8 @@ final class OutageCheck {
     Gap(start: start, waiting: MergedIntervals(longestBreak: facts.outageThreshold))
   }
 
-  /// Takes the operation that ended next.
-  func take(_ operation: RecordedOperation) {
+  /// Adds the next operation in completion order.
+  func accumulate(_ operation: RecordedOperation) {
     while gaps.count <= 2 * operation.group { gaps += [[gap(from: 0)], [gap(from: 0)]] }
     let lane = 2 * operation.group + (operation.isRead ? 0 : 1)
     let last = gaps[lane].count - 1

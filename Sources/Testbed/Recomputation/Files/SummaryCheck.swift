@@ -30,8 +30,8 @@ final class SummaryCheck {
     cells = Array(repeating: Cell(), count: facts.sites.count * Operations.kinds.count)
   }
 
-  /// Takes an operation.
-  func take(_ operation: RecordedOperation) {
+  /// Adds an operation.
+  func accumulate(_ operation: RecordedOperation) {
     guard operation.intended >= facts.warmup else { return }
     let place = operation.site * kinds.count + operation.kind
     cells[place].outcomes[operation.outcome.rawValue] += operation.weight
@@ -144,7 +144,7 @@ final class SummaryCheck {
       path, found: found, expected: "about \(FixedDecimals.text(expected, decimals: decimals - 3))", by: source)
   }
 
-  /// A length with so many decimals, the last three of which are those of a microsecond; nil when there is none.
+  /// A duration with the given number of decimals, the last three of which are those of a microsecond; nil when there is none.
   private func microseconds(_ path: String, decimals: Int) throws -> Int64? {
     guard let text = members[path]?.text else { return nil }
     let digits = text.filter { $0 != "." }

@@ -9,7 +9,7 @@ struct TimeOrderCheck {
 
   init(_ columns: String...) { self.columns = columns }
 
-  /// Holds the current row against the one before.
+  /// Compares the current row with the previous one.
   mutating func check(_ rows: FieldReader) throws {
     for column in columns {
       guard let time = try rows.optional(column) else { continue }

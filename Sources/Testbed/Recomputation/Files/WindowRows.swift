@@ -26,7 +26,7 @@ final class WindowRows {
   /// The cell of an operation.
   func cell(of operation: RecordedOperation) -> Int { operation.site * kinds.count + operation.kind }
 
-  /// Notes that there was an operation in a cell, so that its kind needs a row from now on.
+  /// Records that there was an operation in a cell, so that its kind needs a row from now on.
   func need(kindOf cell: Int) { isNeeded[cell % kinds.count] = true }
 
   /// Goes through the rows of a window; `check` judges the current row, which sums up the operations of some cells.

@@ -4,7 +4,7 @@ import RaftVerification
 
 /// A history as a run recorded it, for the check of linearizability.
 extension History {
-  /// Takes a line of `history.jsonl` in.
+  /// Appends a line of `history.jsonl`.
   package mutating func append(_ entry: HistoryEntry) {
     if let initial = entry.initial { return assume(initial.key, holds: initial.value) }
     append(

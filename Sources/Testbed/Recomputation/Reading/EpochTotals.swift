@@ -15,7 +15,7 @@ struct EpochTotals {
 
   /// What came of the actions of an epoch.
   struct Actions {
-    /// Done, or still under way at the end of the run.
+    /// Done, or still in progress at the end of the run.
     var done: Int64 = 0
     /// Not allowed, or refused.
     var skipped: Int64 = 0
@@ -51,7 +51,7 @@ struct EpochTotals {
         counts[epoch] = membership.counts()
         epoch += 1
       }
-      try membership.take(rows)
+      try membership.applyChange(rows)
     }
     for rest in epoch..<max(epoch, ends.count) { counts[rest] = membership.counts() }
   }
@@ -109,18 +109,18 @@ struct EpochTotals {
   /// the end of each epoch is rounded, and not each epoch's part, so that all epochs cost what the instances do.
   private mutating func add(_ life: Life, _ billing: RunFacts.Billing, _ series: Prices.Series) {
     var (epoch, sum, paid) = (0, Int128(0), Int64(0))
-    func settle() {
+    func chargeEpoch() {
       let cost = Decimals.quotient(sum, times: 1, by: 3_600) ?? 0
       costs?[epoch] += cost - paid
       paid = cost
     }
     life.forEachBilledSecond(billing, series) { start, price in
       while epoch + 1 < ends.count, start >= ends[epoch] {
-        settle()
+        chargeEpoch()
         epoch += 1
       }
       sum += Int128(price)
     }
-    settle()
+    chargeEpoch()
   }
 }

@@ -18,8 +18,8 @@ struct MembershipHistory {
   /// The role of each node, by group and node.
   private var roles: [String: [String: String]] = [:]
 
-  /// Takes the current row's change in.
-  mutating func take(_ rows: FieldReader) throws {
+  /// Applies the current row's change.
+  mutating func applyChange(_ rows: FieldReader) throws {
     let (group, node) = (try rows.text("group"), try rows.text("node"))
     switch try rows.text("change") {
     case "initial": roles[group, default: [:]][node] = try rows.text("role") == "learner" ? "learner" : "voter"
@@ -31,7 +31,7 @@ struct MembershipHistory {
     }
   }
 
-  /// Everybody who was there at some time, in the order in which they came.
+  /// All nodes that were ever present, in order of arrival.
   static func names(path: String) throws -> [String] {
     let rows = try FieldReader(path: path)
     var names: [String] = []

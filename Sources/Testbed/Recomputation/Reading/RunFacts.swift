@@ -4,7 +4,7 @@ import RaftCloud
 import RaftExperiment
 import RaftTraces
 
-/// What the formulas need to know of a run beside its traces. Times are in microseconds, money in billionths of a US
+/// The inputs of the formulas other than the run's traces. Times are in microseconds, money in billionths of a US
 /// dollar.
 struct RunFacts {
   /// The sites' names, in the order of the spec.

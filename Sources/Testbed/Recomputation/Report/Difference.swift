@@ -22,7 +22,7 @@ package struct Difference: Error, Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// What a derived file says, held against what it has to say. Numbers are in units of their last decimal.
+/// A value in a derived file, compared with the expected one. Numbers are in units of their last decimal.
 extension FieldReader {
   /// The number of a column in the current row, which must have one.
   func number(_ name: String) throws -> Int64 { try count(column(name)) }

@@ -1,7 +1,7 @@
 /// The CRC-32 of zlib, gzip and PNG (IEEE 802.3, reflected, polynomial EDB88320), sixteen bytes at a time.
 ///
 /// It finds accidents, not forgeries. It was chosen because every language's standard library can repeat it
-/// (`zlib.crc32` in Python) and because it costs little beside formatting a row.
+/// (`zlib.crc32` in Python) and because it costs little compared with formatting a row.
 package struct CRC32: Hashable, Sendable {
   private var state: UInt32 = 0xFFFF_FFFF
 
@@ -21,7 +21,7 @@ package struct CRC32: Hashable, Sendable {
   package mutating func update(_ bytes: UnsafeRawBufferPointer) {
     var crc = state
     CRC32.tables.withUnsafeBufferPointer { table in
-      /// What four bytes come to that are followed by so many others.
+      /// The contribution of four bytes that are followed by `others` more.
       @inline(__always) func effect(_ word: UInt32, followedBy others: Int) -> UInt32 {
         table[(others + 3) * 256 + Int(word & 0xFF)] ^ table[(others + 2) * 256 + Int(word >> 8 & 0xFF)]
           ^ table[(others + 1) * 256 + Int(word >> 16 & 0xFF)] ^ table[others * 256 + Int(word >> 24)]

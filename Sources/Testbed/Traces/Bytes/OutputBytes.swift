@@ -1,9 +1,9 @@
 import RaftKeyValue
 
-/// Bytes on their way to a file: a buffer that is written at its end and emptied as a whole.
+/// An append-only output buffer that is flushed as a whole.
 ///
-/// Rows are formatted here byte by byte, so it is memory of its own instead of an array: that saves a check of
-/// uniqueness per byte. Room is reserved before every store, so no store leaves the memory.
+/// Rows are formatted here byte by byte, so it owns raw memory instead of an array, which saves a uniqueness
+/// check per byte. Capacity is reserved before every store.
 struct OutputBytes: ~Copyable, @unchecked Sendable {
   private var base: UnsafeMutablePointer<UInt8>
   private var capacity: Int
@@ -26,7 +26,7 @@ struct OutputBytes: ~Copyable, @unchecked Sendable {
 
   mutating func removeAll() { count = 0 }
 
-  /// Takes back the last bytes; used to complete a line that ends in one separator too many.
+  /// Removes the last byte; used to complete a line that ends in one separator too many.
   mutating func removeLast() { count -= 1 }
 
   @inline(__always)
@@ -85,7 +85,7 @@ struct OutputBytes: ~Copyable, @unchecked Sendable {
     append(decimal: value.magnitude)
   }
 
-  /// Appends `value / 10^decimals` with exactly so many decimals.
+  /// Appends `value / 10^decimals` with exactly `decimals` decimals.
   @inline(__always)
   mutating func append(_ value: Int64, decimals: Int) {
     if value < 0 { append(UInt8(ascii: "-")) }

@@ -2,7 +2,7 @@
 package struct CSVReader<Row: TraceRow>: ~Copyable {
   private var decoder: RowDecoder
 
-  /// Opens a file and checks its header; lines longer than `lineLimit` bytes are refused.
+  /// Opens a file and checks its header; lines longer than `lineLimit` bytes are rejected.
   ///
   /// A file that ends within its header, or is empty, has no rows and is truncated. `isSampled` says that the file
   /// belongs to a sampled run, whose weighted durations may exceed the interval that they were measured in.

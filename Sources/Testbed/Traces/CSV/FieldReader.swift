@@ -1,8 +1,6 @@
-/// Reads a trace file as it stands, for those who judge what it says: fields, with their lines and their columns'
-/// names.
+/// Reads the raw fields of a trace file, with line numbers and column names, for independent checks.
 ///
-/// ``CSVReader`` makes values of rows and refuses a row whose fields contradict each other; here nothing is made of
-/// them.
+/// ``CSVReader`` decodes rows and rejects those whose fields contradict each other; this reader does not.
 package final class FieldReader {
   /// A column of the file.
   package struct Column: Hashable, Sendable {
@@ -19,10 +17,10 @@ package final class FieldReader {
   package let names: [String]
   private var records: RecordSplitter
 
-  /// The largest number that a field may hold, so that whoever adds a few of them needs no care.
+  /// The largest number that a field may hold, so that sums of a few cannot overflow.
   private static let largest: Int64 = 1 << 58
 
-  /// Opens a file and holds its header against the schema of its name, if there is one.
+  /// Opens a file and checks its header against the schema of its name, if there is one.
   package init(path: String) throws(TraceError) {
     let file = path.split(separator: "/").last.map(String.init) ?? path
     let schema = TraceFile(rawValue: file)?.schema
@@ -57,7 +55,7 @@ package final class FieldReader {
     return Column(name: name, decimals: Self.decimals(of: name), place: place)
   }
 
-  /// Units stand in the names of columns, and each is written with the same number of decimals everywhere.
+  /// A column's name ends in its unit, and each unit has a fixed number of decimals.
   private static func decimals(of name: String) -> Int {
     for (unit, decimals) in [("_per_s", 3), ("_s", 6), ("_ms", 3), ("_ratio", 6), ("_usd", 9)]
     where name.hasSuffix(unit) {
@@ -88,7 +86,7 @@ package final class FieldReader {
     String(decoding: records.input.bytes[records.fields[column.place]], as: UTF8.self)
   }
 
-  /// The place of a field's text in a list; nil when it is not there. Makes no text.
+  /// The index of a field's text in a list, or nil. Does not allocate.
   package func place(_ column: Column, in words: [[UInt8]]) -> Int? {
     let field = records.input.bytes[records.fields[column.place]]
     return words.firstIndex { $0.elementsEqual(field) }

@@ -1,8 +1,8 @@
 import Raft
 import RaftBase
 import RaftKeyValue
+import RaftRecords
 import RaftReplica
-import RaftWorkload
 
 /// Reads `history.jsonl` line by line, strictly; members may stand in any order.
 package struct HistoryReader: ~Copyable {

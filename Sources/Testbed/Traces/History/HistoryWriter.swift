@@ -1,11 +1,11 @@
 import Raft
 import RaftKeyValue
-import RaftWorkload
+import RaftRecords
 
 /// Writes `history.jsonl` line by line as commands end.
 ///
-/// Before the first command on a key that existed at the start stands a put that ended before time zero: so whoever checks
-/// the history knows what the key held, and keys that nobody asked for take no room.
+/// The first command on a preloaded key is preceded by a put that ended before time zero. That gives checkers the key's
+/// initial value, and unused keys take no space.
 package final class HistoryWriter {
   private var output = OutputBytes(capacity: OutputFile.blockSize + 4096)
   private let file: OutputFile

@@ -1,8 +1,8 @@
 import Raft
 import RaftBase
 import RaftKeyValue
+import RaftRecords
 import RaftReplica
-import RaftWorkload
 
 /// The lines of the history.
 extension OutputBytes {

@@ -57,13 +57,13 @@ struct CatchUpWatch: Sendable {
     if voters.indices.contains(node.slot) { voters[node.slot] = nil }
   }
 
-  /// Takes how far the log of a node has come at the end of a window; windows come in order.
+  /// Records a node's log indexes at the end of a window; windows come in order.
   mutating func look(at now: Instant, _ node: NodeID, _ log: LogGauges) {
     guard voters.indices.contains(node.slot), var voter = voters[node.slot] else { return }
     if now > groups[voter.group].end { groups[voter.group].begin(windowTo: now, timeout: timeout) }
     groups[voter.group].committed = max(groups[voter.group].committed, log.commit)
     let group = groups[voter.group]
-    // Whoever missed a window or lost what it had applied was down.
+    // A node that missed a window or lost applied entries was down.
     if voter.window < group.window - 1 || log.applied < voter.applied { voter.hasCaughtUp = false }
     if group.due > Self.initialState, log.applied >= group.due { voter.hasCaughtUp = true }
     voter.window = group.window

@@ -41,7 +41,7 @@ struct ElectionTracker: Sendable {
   /// The group comes, and has no leader yet.
   mutating func begin(at: Instant) { loss = Leaderless(start: at, end: nil, trigger: .initial, old: nil) }
 
-  /// The group is gone, and misses no leader any more; returns the interval that was under way.
+  /// The group was removed; returns the leaderless interval that was open.
   mutating func end(at: Instant) -> Leaderless? {
     defer { loss = nil }
     loss?.end = at
@@ -75,7 +75,7 @@ struct ElectionTracker: Sendable {
     if campaign == .transfer { transferTerm = term }
   }
 
-  /// A node won; nil when its term is not above that of the latest leader, so that it leads nobody.
+  /// A node won; nil when its term is not above that of the latest leader, so that it has no followers.
   mutating func elected(_ node: NodeID, term: Term, at: Instant) -> Election? {
     guard term > self.term else { return nil }
     let isTransfer = transferTerm == term

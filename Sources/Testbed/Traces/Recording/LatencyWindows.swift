@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 import RaftWorkload
 
 extension OperationKind {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// The names that people gave to sites, nodes and groups: identifiers become names here, on the way to the traces.
 package struct NameTable: Sendable {

@@ -54,7 +54,7 @@ struct OutageDetector: Sendable {
   private var open = Gap(start: .zero)
   /// Earlier ones that are not certain yet, in order.
   private var closed: [ClosedGap] = []
-  /// Whether nobody waited in vain since the last success, and nothing is held back.
+  /// Whether no operation ended without success since the last success, and nothing is held back.
   private var isQuiet = true
 
   init(threshold: TimeSpan, horizon: TimeSpan) {
@@ -67,7 +67,7 @@ struct OutageDetector: Sendable {
     min(now - horizon, closed.first?.gap.waits.first?.start ?? now, open.waits.first?.start ?? now)
   }
 
-  /// Notes an operation that ended; calls `found` with the outages that are certain now.
+  /// Records an operation that ended; calls `found` with the outages that are certain now.
   @inline(__always)
   mutating func record(intended: Instant, ended: Instant, isSuccess: Bool, found: (Interval) -> Void) {
     if isSuccess, isQuiet, ended - open.start <= threshold {
@@ -91,12 +91,12 @@ struct OutageDetector: Sendable {
       open.start = max(open.start, end)
       open.waits.removeAll(keepingCapacity: true)
     }
-    settle(since: end - horizon, found: found)
+    reportFinalOutages(since: end - horizon, found: found)
     isQuiet = closed.isEmpty && open.waits.isEmpty
   }
 
-  /// Reports what no operation can change that was meant to start at `earliest` or later.
-  private mutating func settle(since earliest: Instant, found: (Interval) -> Void) {
+  /// Reports the outages that no operation scheduled at `earliest` or later can change.
+  private mutating func reportFinalOutages(since earliest: Instant, found: (Interval) -> Void) {
     while let first = closed.first, first.isCertain(since: earliest) {
       report(first.gap, found)
       closed.removeFirst()

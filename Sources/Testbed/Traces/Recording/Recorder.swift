@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftNetworkModel
 import RaftReplica
 import RaftWorkload
 
@@ -62,7 +61,7 @@ package struct Recorder: Sendable {
     rows.latency.count >= 1_024 || rows.availability.count >= 1_024 || rows.traffic.count >= 1_024
   }
 
-  /// Notes an operation that ended.
+  /// Records an operation that ended.
   package mutating func record(_ record: OperationRecord, group: Int = 0) {
     let (intended, ended) = (record.intended.inMicroseconds, record.ended.inMicroseconds)
     advance(to: ended)
@@ -91,11 +90,11 @@ package struct Recorder: Sendable {
     }
   }
 
-  /// Whether nobody has read a value so far, so that answers to reads are of interest.
+  /// Whether no read has returned a value yet, so that read results still matter.
   var awaitsValues: Bool { !summary.readsFoundValues }
 
-  /// Notes what a read was answered.
-  mutating func noteAnswer(_ result: OperationResult) {
+  /// Records the result of a read.
+  mutating func recordReadResult(_ result: OperationResult) {
     summary.readsFoundValues =
       switch result {
       case .value(let value): value != nil
@@ -155,7 +154,7 @@ package struct Recorder: Sendable {
 
   private mutating func report(_ found: [OutageDetector.Interval], group: Int, kind: OutageKind) {
     for var interval in found {
-      // After the load nobody asks, so the lack of a success says nothing about the group.
+      // After the load there are no requests, so the lack of a success says nothing about the group.
       interval.end = min(interval.end, loadEnd)
       guard interval.length > settings.outageThreshold else { continue }
       summary.add(interval, kind: kind)
@@ -176,7 +175,7 @@ package struct Recorder: Sendable {
 
 // What happens to nodes and groups.
 extension Recorder {
-  /// Notes that a group begins, which need not have a name.
+  /// Records that a group begins, which need not have a name.
   package mutating func groupBegan(_ group: Int, at: Instant) {
     while elections.count <= group {
       elections.append(ElectionTracker(isThere: false))
@@ -186,19 +185,19 @@ extension Recorder {
     elections[group].begin(at: at)
   }
 
-  /// Notes that a group was removed.
+  /// Records that a group was removed.
   package mutating func groupEnded(_ group: Int, at: Instant) {
     if let loss = elections[group].end(at: at) { summary.addLeaderless(from: loss.start, to: at) }
   }
 
-  /// Notes that a group lost its leader: it crashed, stalled, was cut off or stepped down.
+  /// Records that a group lost its leader: it crashed, stalled, was cut off or stepped down.
   ///
   /// The loss of a node that does not lead the group, or is lost already, is ignored.
   package mutating func leaderLost(group: Int = 0, node: NodeID, at: Instant, cause: ElectionTrigger) {
     elections[group].lost(node, at: at, trigger: cause)
   }
 
-  /// Notes that the lost leader works again and leads as before: it was paused or cut off too briefly to be replaced.
+  /// Records that the lost leader works again and leads as before: it was paused or cut off too briefly to be replaced.
   package mutating func leaderResumed(group: Int = 0, node: NodeID, at: Instant) {
     guard let interval = elections[group].resumed(node, at: at) else { return }
     summary.addLeaderless(from: interval.start, to: at)
@@ -206,12 +205,12 @@ extension Recorder {
     pruneCauses()
   }
 
-  /// Notes that a node asks for votes, or whether it would get them.
+  /// Records that a node asks for votes, or whether it would get them.
   package mutating func campaignStarted(group: Int = 0, node: NodeID, term: Term, at: Instant, campaign: Campaign) {
     elections[group].campaignStarted(campaign, term: term, at: at)
   }
 
-  /// Notes that a node won an election.
+  /// Records that a node won an election.
   package mutating func leaderElected(group: Int = 0, node: NodeID, term: Term, at: Instant) {
     guard let election = elections[group].elected(node, term: term, at: at) else { return }
     let weight = clock.weight(at: at.inMicroseconds)
@@ -230,7 +229,7 @@ extension Recorder {
     rows.elections[rows.elections.count - 1].weight = weight
   }
 
-  /// Notes a change of voters or fleet.
+  /// Records a change of voters or fleet.
   package mutating func membershipChanged(
     group: Int = 0, at: Instant, _ change: MembershipChange, node: NodeID, role: NodeRole, market: String? = nil,
     decidedBy: String, reason: String? = nil, counts: MembershipRow.Counts
@@ -244,7 +243,7 @@ extension Recorder {
     if change.isOfFleet {
       fleet = (group, counts.secretaries, counts.observers)
     } else if group == fleet.group {
-      // Whoever tells of members knows nothing of the fleet that serves them.
+      // The caller that reports a membership change does not know the fleet's size.
       (counts.secretaries, counts.observers) = (fleet.secretaries, fleet.observers)
     }
     rows.membership.append(
@@ -253,7 +252,7 @@ extension Recorder {
         site: names.site(of: node), market: market, decidedBy: decidedBy, reason: reason, counts: counts))
   }
 
-  /// Notes what a node sent, received and worked in a window; busy times are nil when they are not known.
+  /// Records what a node sent, received and worked in a window; busy times are nil when they are not known.
   package mutating func traffic(
     from start: Instant, to end: Instant, node: NodeID, role: NodeRole, counters: TrafficCounters,
     cpuBusy: TimeSpan? = nil, nicBusy: TimeSpan? = nil, diskBusy: TimeSpan? = nil, log: LogGauges, behind: Int? = nil
@@ -269,12 +268,12 @@ extension Recorder {
     rows.traffic[rows.traffic.count - 1].weight = clock.weight(at: start)
   }
 
-  /// Notes an order that the switch between network namespaces was given.
+  /// Records a control command sent to the switch between network namespaces.
   package mutating func switchOrder(_ order: String, at: Instant) {
     rows.switchOrders.append(SwitchRow(at: at, order: order))
   }
 
-  /// Notes a fault whose end is known, that is over at once, or that was not done.
+  /// Records a fault whose end is known, that is instantaneous, or that was not done.
   package mutating func fault(_ row: FaultRow) {
     rows.faults.append(row)
     faultCount += 1
@@ -285,7 +284,7 @@ extension Recorder {
     pruneCauses()
   }
 
-  /// Notes a fault that lasts until ``faultEnded(_:at:_:)``, or until the end of the run; its row is written then.
+  /// Records a fault that lasts until ``faultEnded(_:at:_:)``, or until the end of the run; its row is written then.
   package mutating func faultBegan(_ row: FaultRow) -> FaultID {
     faultCount += 1
     let id = FaultID(rawValue: faultCount)
@@ -294,7 +293,7 @@ extension Recorder {
     return id
   }
 
-  /// Notes the end of a fault, on the run's clock; one that has ended already is ignored. `change` may change its row.
+  /// Records the end of a fault, on the run's clock; one that has ended already is ignored. `change` may change its row.
   package mutating func faultEnded(_ id: FaultID, at: Instant, _ change: (inout FaultRow) -> Void = { _ in }) {
     guard let index = openFaults.firstIndex(where: { $0.id == id }) else { return }
     var row = openFaults.remove(at: index).row

@@ -36,7 +36,7 @@ package enum LatencySelection: Hashable, Sendable {
   }
 }
 
-/// What a recorder needs to know beside the names.
+/// A recorder's configuration, apart from names.
 package struct RecorderSettings: Hashable, Sendable {
   /// How long the windows of the windowed files are; positive.
   package var window: TimeSpan

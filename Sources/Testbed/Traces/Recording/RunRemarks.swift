@@ -4,10 +4,10 @@ import RaftWorkload
 ///
 /// A verdict judges what it saw: that may have been little.
 package enum RunRemarks {
-  /// The share of all operations, as one in so many, from which on those that did not succeed are a large part.
+  /// Unsuccessful operations count as a large part from one in this many.
   static let largePart = 10
 
-  /// What should be known beside the verdict on a run, a sentence each; none for a run that says what it seems to.
+  /// The caveats that accompany a run's verdict, one sentence each.
   package static func on(_ summary: Summary) -> [String] {
     operations(summary) + reads(summary) + voters(summary)
   }

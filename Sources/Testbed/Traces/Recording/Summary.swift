@@ -37,7 +37,7 @@ package struct Summary: Hashable, Sendable {
 
   /// The end of the warm-up.
   package var start: Instant
-  /// The end of the load; what was under way then ends later.
+  /// The end of the load; operations in flight then end later.
   package var loadEnd: Instant
   /// The end of the run.
   package var end: Instant

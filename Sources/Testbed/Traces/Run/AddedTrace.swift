@@ -1,8 +1,7 @@
 /// A trace that is made after the end of a run, from what the run left, and put into its directory.
 ///
-/// It is written beside the place that it is to have, and takes that in ``finish(_:)``. Whatever happens before, the
-/// directory is as it was. At no moment does the manifest list a file that is not as it says: an older trace of the name
-/// is taken off the list before it is replaced.
+/// It is written to a temporary file that ``finish(_:)`` renames; until then the directory is unchanged. The manifest
+/// never lists a file with other contents: an older trace of the same name is unlisted before it is replaced.
 package final class AddedTrace<Row: TraceRow> {
   private let directory: RunDirectory
   private let writer: CSVWriter<Row>

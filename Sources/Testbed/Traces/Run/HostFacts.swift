@@ -1,8 +1,8 @@
-/// What a run's bytes may depend on beside spec, seed and version: the machine and the compiler.
+/// What a run's bytes may depend on other than spec, seed and version: the machine and the compiler.
 package struct HostFacts: Hashable, Sendable {
   /// The operating system, such as `Linux`.
   package var system: String
-  /// The processor's architecture, such as `x86_64`.
+  /// The CPU architecture, such as `x86_64`.
   package var architecture: String
   /// The compiler, such as `6.3`.
   package var swift: String

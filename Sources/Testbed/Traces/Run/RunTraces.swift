@@ -18,7 +18,7 @@ package final class RunTraces {
   /// The clock that the files tell; the recorder goes by simulated time.
   package let clock: RunClock
 
-  /// Where the large files are written. Other work beside a run belongs there, too: more threads would take the run's own processor.
+  /// Where the large files are written. Other off-thread work belongs there too: more threads would compete for the run's CPU core.
   package let queue = DispatchQueue(label: "traces")
 
   /// What the rows written so far come to.
@@ -142,9 +142,11 @@ package final class RunTraces {
   /// Whether ``noteAnswer(of:)`` may still learn something.
   package var awaitsValues: Bool { recorder.awaitsValues }
 
-  /// Notes whether a command that ended has read a value.
+  /// Records whether a command that ended has read a value.
   package func noteAnswer(of command: CommandRecord) {
-    if awaitsValues, command.operation.isRead, case .ok(let result) = command.outcome { recorder.noteAnswer(result) }
+    if awaitsValues, command.operation.isRead, case .ok(let result) = command.outcome {
+      recorder.recordReadResult(result)
+    }
   }
 
   /// Records the TCP congestion control that is in force, for the final manifest.

@@ -14,21 +14,21 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
   case membership = "membership.csv"
   /// Messages, bytes and busy times per window and node.
   case traffic = "traffic.csv"
-  /// Faults and what became of them.
+  /// Faults and their outcomes.
   case faults = "faults.csv"
-  /// Spot instances that providers took back.
+  /// Revoked spot instances.
   case revocations = "revocations.csv"
   /// The bill.
   case cost = "cost.csv"
   /// Epochs of policies and markets.
   case epochs = "epochs.csv"
-  /// What policies asked for.
+  /// Actions that policies requested.
   case actions = "actions.csv"
   /// Prices of instances.
   case prices = "prices.csv"
   /// Steady windows of a sampled run.
   case segments = "segments.csv"
-  /// Orders to the switch between network namespaces.
+  /// Control commands to the switch between network namespaces.
   case `switch` = "switch.csv"
   /// Links as a capture shows them.
   case links = "links.csv"

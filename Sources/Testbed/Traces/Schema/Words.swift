@@ -26,7 +26,7 @@ package enum OutcomeWord: String, Hashable, Sendable, WordField {
   package init(_ outcome: CommandRecord.Outcome) { self.init(OperationRecord.Outcome(outcome)) }
 }
 
-/// The part that a node plays.
+/// A node's role.
 package enum NodeRole: String, Hashable, Sendable, WordField {
   /// The voter that leads the term.
   case leader
@@ -36,7 +36,7 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case preCandidate = "pre-candidate"
   /// A voter that asks for votes.
   case candidate
-  /// A voter, whatever its part in the term.
+  /// A voter in any Raft role.
   case voter
   /// A member without a vote.
   case learner
@@ -45,7 +45,7 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   /// A stateless server of reads.
   case observer
 
-  /// The word for who answered a client.
+  /// The role of the node that replied to a client.
   package init(_ responder: Responder) {
     switch responder {
     case .member(let role): self.init(role)
@@ -76,13 +76,13 @@ package enum ElectionTrigger: String, Hashable, Sendable, WordField {
   case pause
   /// The leader was cut off from a quorum.
   case partition
-  /// The leader's machine was taken away.
+  /// The leader's instance was revoked.
   case revocation
   /// The leader left the group.
   case removal
   /// The leader gave up by itself: check quorum, or a message of a higher term.
   case stepDown = "step-down"
-  /// The leader handed its leadership over.
+  /// The leader transferred leadership.
   case transfer
   /// Others replaced a leader that had not been seen to fail.
   case timeout
@@ -120,7 +120,7 @@ package enum MembershipChange: String, Hashable, Sendable, WordField {
   case hire
   /// A secretary or observer was dismissed.
   case dismiss
-  /// The node's spot instance was taken away.
+  /// The node's spot instance was revoked.
   case revoke
 
   /// Whether it is one of the fleet, and not of a group's members.
@@ -132,9 +132,9 @@ package enum MembershipChange: String, Hashable, Sendable, WordField {
   }
 }
 
-/// Whether a link was what the run says.
+/// Whether a link behaved as configured.
 package enum LinkVerdict: String, Hashable, Sendable, WordField {
-  /// It was, as far as its packets can show.
+  /// It did, as far as its packets can show.
   case ok
   /// Packets came through where the link was cut.
   case leaky
@@ -156,11 +156,11 @@ package enum LinkVerdict: String, Hashable, Sendable, WordField {
   case unchecked
 }
 
-/// What became of a fault.
+/// The outcome of a fault.
 package enum FaultOutcome: String, Hashable, Sendable, WordField {
   /// It was done.
   case injected
-  /// There was nothing to do it to.
+  /// It had no target.
   case skipped
   /// It could not be done.
   case failed

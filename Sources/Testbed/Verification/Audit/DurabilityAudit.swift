@@ -1,6 +1,6 @@
 import Raft
 import RaftKeyValue
-import RaftWorkload
+import RaftRecords
 
 /// Checks at the end of a run that every acknowledged write took effect exactly once, and no command twice.
 ///
@@ -38,7 +38,7 @@ package struct DurabilityAudit: Sendable {
   /// An audit of nothing yet.
   package init(capacity: Int = 1 << 26) { self.capacity = capacity }
 
-  /// Takes a client's record into account; only writes that ended well promise anything.
+  /// Records a finished command; only successful writes promise anything.
   package mutating func acknowledged(_ record: CommandRecord) {
     guard case .ok = record.outcome, !record.operation.isRead else { return }
     acknowledged(client: record.client, sequence: record.sequence)

@@ -1,8 +1,8 @@
 import Raft
 
-/// A leader counts for a follower only what that follower said to a leader of the same term.
+/// A leader counts for a follower only what that follower acknowledged to a leader of the same term.
 ///
-/// Rules R3, R4 and L1 of `docs/elastic.md`: nobody acknowledges for anybody else, whatever way the words took.
+/// Rules R3, R4 and L1 of `docs/elastic.md`: no node acknowledges for another, on any route.
 struct AcknowledgedMatches {
   private struct Said {
     var term: Term
@@ -13,7 +13,7 @@ struct AcknowledgedMatches {
   private var said: ContiguousArray<ContiguousArray<Said>> = []
 
   /// A node acknowledged everything up to an index.
-  mutating func note(_ node: NodeID, _ match: LogIndex, in term: Term) {
+  mutating func recordMatch(_ node: NodeID, _ match: LogIndex, in term: Term) {
     while said.count <= node.slot { said.append([]) }
     if let place = said[node.slot].firstIndex(where: { $0.term == term }) {
       said[node.slot][place].match = max(said[node.slot][place].match, match)

@@ -22,7 +22,7 @@ struct CarriedRejections {
   private var said: ContiguousArray<Said> = []
 
   /// A node rejected an append.
-  mutating func note(_ node: NodeID, _ rejected: AppendRejected) {
+  mutating func recordRejection(_ node: NodeID, _ rejected: AppendRejected) {
     while said.count <= node.slot { said.append(Said()) }
     if said[node.slot].rejections.count >= 2 * CarriedRejections.limit {
       for old in said[node.slot].rejections.prefix(CarriedRejections.limit) {

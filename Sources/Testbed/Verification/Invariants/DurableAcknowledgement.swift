@@ -33,7 +33,7 @@ struct DurableAcknowledgement {
   }
 
   /// A node told the leader of a term that it has everything up to an index.
-  mutating func noteSent(by node: NodeID, upTo index: LogIndex, in term: Term) {
+  mutating func recordAcknowledgement(by node: NodeID, upTo index: LogIndex, in term: Term) {
     while promises.count <= node.slot { promises.append(Promise()) }
     if index >= promises[node.slot].index { promises[node.slot] = Promise(index: index, term: term) }
   }

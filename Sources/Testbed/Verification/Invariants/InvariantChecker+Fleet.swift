@@ -13,8 +13,8 @@ extension InvariantChecker {
       for response in carried.envelopes {
         let found: InvariantViolation? =
           switch response.message {
-          case .appendAccepted(let accepted): saidMatches.check(accepted, of: response.from, by: node)
-          case .appendRejected(let rejected): saidRejections.check(rejected, of: response.from, by: node)
+          case .appendAccepted(let accepted): sentMatches.check(accepted, of: response.from, by: node)
+          case .appendRejected(let rejected): sentRejections.check(rejected, of: response.from, by: node)
           default: nil
           }
         if let found { return found }
@@ -31,7 +31,7 @@ extension InvariantChecker {
 
   /// Looks at what a leader counts for its followers.
   package mutating func observeCounting(_ node: UnsafePointer<RaftNode>) -> InvariantViolation? {
-    saidMatches.check(node)
+    sentMatches.check(node)
   }
 
   /// Looks at an entry that an observer applied: it must be the one that was committed there, and only entries that

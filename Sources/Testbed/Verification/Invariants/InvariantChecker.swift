@@ -15,8 +15,8 @@ package struct InvariantChecker: Sendable {
   private var durableAcknowledgement = DurableAcknowledgement()
   private var logMatching: LogMatching
   var relayHonesty = RelayIntegrity()
-  var saidMatches = AcknowledgedMatches()
-  var saidRejections = CarriedRejections()
+  var sentMatches = AcknowledgedMatches()
+  var sentRejections = CarriedRejections()
   private(set) var committed: CommittedLog
   private var keptAfterTrim = 1024
   /// How many observations found something changed.
@@ -65,10 +65,10 @@ package struct InvariantChecker: Sendable {
     case .appendAccepted(let accepted):
       promise(node, accepted.term)
       acknowledge(node, accepted.match, in: accepted.term)
-    case .appendRejected(let rejected): saidRejections.note(node, rejected)
+    case .appendRejected(let rejected): sentRejections.recordRejection(node, rejected)
     case .snapshotReceived(let received):
       if received.progress == .installed { acknowledge(node, received.last, in: received.term) }
-    case .relayAppend(let batch): relayHonesty.note(batch.append, by: node)
+    case .relayAppend(let batch): relayHonesty.recordBatch(batch.append, by: node)
     default: break
     }
     return nil
@@ -126,16 +126,17 @@ package struct InvariantChecker: Sendable {
     return leaderCompleteness.check(node, against: committed)
   }
 
-  /// Takes an acknowledgement that leaves its node.
+  /// Checks an acknowledgement that leaves its node.
   ///
   /// One that waited for its write while the node went on to a later term is about entries that the later leader may
   /// have replaced meanwhile. It does no harm: the voters of that leader did not have them when they voted, so that no
   /// majority for them can come about any more. What was committed stays promised.
   private mutating func acknowledge(_ node: NodeID, _ match: LogIndex, in term: Term) {
-    saidMatches.note(node, match, in: term)
+    sentMatches.recordMatch(node, match, in: term)
     let shadow = node.slot < shadows.count ? shadows[node.slot] : nil
     let isOutdated = shadow.map { $0.term > term } ?? false
-    durableAcknowledgement.noteSent(by: node, upTo: isOutdated ? min(match, shadow?.commit ?? .zero) : match, in: term)
+    durableAcknowledgement.recordAcknowledgement(
+      by: node, upTo: isOutdated ? min(match, shadow?.commit ?? .zero) : match, in: term)
   }
 
   private mutating func promise(_ node: NodeID, _ term: Term) {

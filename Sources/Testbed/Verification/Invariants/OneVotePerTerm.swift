@@ -4,7 +4,7 @@ import Raft
 ///
 /// Raft thesis, section 3.4 and figure 3.1 (`votedFor` is persistent); `VotesGrantedInv` in etcd's and CCF's
 /// specifications. Within one incarnation the vote itself is watched. Across restarts only votes count that left the
-/// node: one that was not durable yet may be forgotten as long as nobody heard of it.
+/// node: one that was not durable yet may be forgotten as long as it was never sent.
 struct OneVotePerTerm {
   private struct Vote {
     var term: Term

@@ -15,7 +15,7 @@ struct RelayIntegrity {
   private var forgotten = false
 
   /// A leader handed a batch to a secretary.
-  mutating func note(_ append: AppendEntries, by leader: NodeID) {
+  mutating func recordBatch(_ append: AppendEntries, by leader: NodeID) {
     if batches.count >= 2 * RelayIntegrity.limit {
       batches.removeFirst(RelayIntegrity.limit)
       forgotten = true

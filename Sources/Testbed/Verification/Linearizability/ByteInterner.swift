@@ -33,6 +33,6 @@ struct ByteInterner<Bytes: ByteString>: Sendable {
     }
   }
 
-  /// What stands in the table for the last of `count` strings.
+  /// The table entry for the last of `count` strings.
   private static func entry(_ hash: UInt64, count: Int) -> UInt64 { (hash >> 32) << 32 | UInt64(count) }
 }

@@ -3,9 +3,9 @@
 ///
 /// The first two are known by a 128-bit fingerprint, the exclusive or of random words (Zobrist hashing): constant
 /// memory and time, however long the history. With 2^32 of them the chance of mistaking one for another is below
-/// 2^-64. The open operations are kept as they are, since a configuration is also of no use when one is known that
-/// has placed fewer of them: whatever could still be done from the former can be done from the latter, as nobody
-/// needs an open operation placed. Without that rule, writes of unknown outcome would double the work each.
+/// 2^-64. The open operations are kept as they are, since a configuration is also redundant when one is known that
+/// has placed fewer of them: whatever could still be done from the former can be done from the latter, as an open
+/// operation never has to be placed. Without that rule, writes of unknown outcome would double the work each.
 struct ConfigurationCache {
   private struct Slot {
     var low: UInt64 = 0
@@ -27,7 +27,7 @@ struct ConfigurationCache {
   /// Sets of open operations, each behind the number of the next older one with the same fingerprint.
   private var sets: ContiguousArray<UInt64> = []
 
-  /// Forgets everything; sets have so many words from now on.
+  /// Clears the cache and sets the number of words per set.
   mutating func clear(words: Int) {
     self.words = words
     guard used > 0 else { return }

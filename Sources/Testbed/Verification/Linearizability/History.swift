@@ -1,12 +1,12 @@
 import Raft
 import RaftKeyValue
+import RaftRecords
 import RaftReplica
-import RaftWorkload
 
 /// A value's number in its history; 0 stands for an absent key.
 typealias ValueNumber = Int32
 
-/// What clients asked and were told, in a compact form for checking: 56 bytes an operation beside keys and values.
+/// Requests and responses in a compact form for checking: 56 bytes per operation, plus keys and values.
 ///
 /// Left out at once, and counted, is what constrains nothing: operations that certainly failed, reads whose outcome
 /// is unknown, and reads that were never promised to be fresh (``ReadConsistency/local``). A read with
@@ -76,14 +76,14 @@ package struct History: Sendable {
     return number
   }
 
-  /// Takes a client's record in. The operation lasts from the sending of its first attempt to its end.
+  /// Appends a client's record. The operation lasts from the sending of its first attempt to its end.
   package mutating func append(_ record: CommandRecord) {
     append(
       record.operation, client: record.client, sequence: record.sequence, consistency: record.consistency,
       invoked: record.started, returned: record.ended, outcome: record.outcome)
   }
 
-  /// Takes an operation in; operations may come in any order. One that returned before it was invoked counts as
+  /// Appends an operation; operations may come in any order. One that returned before it was invoked counts as
   /// returned at once.
   package mutating func append(
     _ operation: Operation, client: ClientID, sequence: SequenceNumber,
@@ -118,7 +118,7 @@ package struct History: Sendable {
     // The largest moment is kept for operations that never return.
     let began = min(start.nanoseconds, .max - 1)
     let ended = isOpen ? .max : max(began, min(returned.nanoseconds, .max - 1))
-    func note(_ key: Key, _ step: HistoryStep) {
+    func appendStep(_ key: Key, _ step: HistoryStep) {
       operations.append(
         HistoryOperation(
           client: client.rawValue, sequence: sequence.rawValue, invoked: began, returned: ended,
@@ -126,7 +126,7 @@ package struct History: Sendable {
     }
     guard let keys = operation.severalKeys else {
       let step = if case .ok(let result) = outcome { step(operation, result) } else { openStep(operation) }
-      return note(operation.key, step)
+      return appendStep(operation.key, step)
     }
     var seen: Set<Key> = []
     let distinct = Set(keys).count
@@ -137,7 +137,7 @@ package struct History: Sendable {
         } else {
           openStep(operation, at: place)
         }
-      note(keys[place], step)
+      appendStep(keys[place], step)
     }
   }
 

@@ -2,9 +2,8 @@ import Glibc
 import Raft
 import RaftBase
 import RaftKeyValue
-import RaftNetworkModel
+import RaftRecords
 import RaftReplica
-import RaftWorkload
 
 /// Makes histories that are linearizable by construction: clients against one atomic store, where each operation
 /// takes effect at a random moment between its invocation and its return.
@@ -126,20 +125,20 @@ package struct HistoryGenerator: Sendable {
     let key = keys[number]
     let weights = shape.weights
     var ticket = random.next(below: weights.sum)
-    func takes(_ weight: UInt64) -> Bool {
+    func selects(_ weight: UInt64) -> Bool {
       if ticket < weight { return true }
       ticket -= weight
       return false
     }
-    if takes(weights.get) { return .get(key) }
-    if takes(weights.put) { return .put(key, value()) }
-    if takes(weights.delete) { return .delete(key) }
-    if takes(weights.compareAndSwap) {
+    if selects(weights.get) { return .get(key) }
+    if selects(weights.put) { return .put(key, value()) }
+    if selects(weights.delete) { return .delete(key) }
+    if selects(weights.compareAndSwap) {
       // One in three expects what may well not be there.
       let expected = random.next(below: 3) == 0 ? value() : registers[number].value
       return .compareAndSwap(key, expected: expected, new: value())
     }
-    if takes(weights.increment) { return .increment(key, by: 1) }
+    if selects(weights.increment) { return .increment(key, by: 1) }
     return .append(key, value())
   }
 

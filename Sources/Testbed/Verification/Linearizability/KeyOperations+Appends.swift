@@ -1,4 +1,4 @@
-/// Appends whose result somebody saw.
+/// Appends whose result was observed.
 ///
 /// What an append leaves depends on what it finds, which keeps a search from looking ahead. But when an operation
 /// that must take effect demands a value, and only one append can have left it, then that append left just this value
@@ -133,7 +133,7 @@ struct AppendResolution {
     return nil
   }
 
-  /// Notes that an append leaves one state and finds another.
+  /// Records that an append leaves one state and finds another.
   mutating func resolve(_ append: Int32, to state: Int32, from base: Int32, in key: borrowing KeyOperations) {
     for other in possible[Int(append)] {
       makers[Int(other)].removeAll { $0 == append }

@@ -187,7 +187,7 @@ struct KeyOperations {
     return Int32(pieces.count - 1)
   }
 
-  /// Drops open writes whose value nobody saw: whatever order has one of them also does without.
+  /// Drops open writes whose value was never observed: any valid order stays valid without them.
   ///
   /// Only where no value is derived from another. A write that leaves any value at all is kept where deletes found
   /// something (`keepingPresence`), since one of them may have found just that.
@@ -241,7 +241,7 @@ struct KeyOperations {
   }
 
   /// Finds known operations that do the same: of those that can come next, the one that returned first may be taken
-  /// to. Where it came later it can change places with the one that came first, which is still under way then.
+  /// to. Where it came later it can change places with the one that came first, which is still in flight then.
   private mutating func linkRivals() {
     rivals.append(contentsOf: repeatElement(-1, count: knownCount))
     var latest: [HistoryStep: Int32] = [:]

@@ -31,7 +31,7 @@ extension KeySearch {
     state = after
   }
 
-  mutating func takeBack(_ frame: Frame) {
+  mutating func undoPlacement(_ frame: Frame) {
     let operation = frame.operation
     let index = Int(operation)
     if frame.isChoice {
@@ -59,11 +59,11 @@ extension KeySearch {
     state = frame.previous
   }
 
-  /// Takes operations back up to and including the last choice, and says where to look for another one.
+  /// Undoes placements up to and including the last choice, and says where to look for another one.
   mutating func backtrack() -> Cursor? {
     while frames.count > finalCount {
       let frame = frames.removeLast()
-      takeBack(frame)
+      undoPlacement(frame)
       guard frame.isChoice else { continue }
       if Int(frame.operation) < key.knownCount {
         return Cursor(

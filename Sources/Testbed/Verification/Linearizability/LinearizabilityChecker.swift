@@ -110,6 +110,6 @@ package struct LinearizabilityChecker: Sendable {
       default: break
       }
     }
-    return key.table.text(of: end.state, in: history) ?? "a value that nobody expects"
+    return key.table.text(of: end.state, in: history) ?? "a value that no operation expects"
   }
 }

@@ -1,7 +1,7 @@
 /// The states that one key can be in, numbered from 0; state 0 is absence.
 ///
 /// States are told apart only as far as an operation can tell: every value that one demands has a state of its own,
-/// and all that nobody demands are one state. On keys where values are derived from others (by increments and
+/// and all other values share one state. On keys where values are derived from others (by increments and
 /// appends) that is coarser still than the text, but as fine as needed: a text that a demanded value begins with is
 /// known exactly; of any other one, its length counts where operations tell a length, and the integer that it spells
 /// where operations add. What follows from such states is the same whatever their text is.
@@ -18,7 +18,7 @@ struct StateTable {
   private(set) var values: ContiguousArray<ValueNumber> = []
   /// The state of each demanded value; -1 for other values.
   private var states: ContiguousArray<Int32>
-  /// The state of all present values that nobody demands, where no values are derived; -1 for none yet.
+  /// The state of all present values that no operation demands, where no values are derived; -1 for none yet.
   private var other: Int32 = -1
   private var demanded = DemandedValues()
   private var derives = false

@@ -1,4 +1,4 @@
-"""The published numbers that were obtained, with whom they are from; README.md beside the files says more."""
+"""The published numbers that were obtained, with their sources; README.md in this directory says more."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cache
 from importlib.resources import files
 
-#: How figures name the source of what they draw beside our runs.
+#: How figures name the source of what they draw next to our runs.
 CREDIT = "Zhang and others, BW-Raft"
 
 RAFT, BW_RAFT, BFT = "Raft", "BW-Raft", "BFT_BW-Raft"

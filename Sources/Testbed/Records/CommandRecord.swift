@@ -1,21 +1,16 @@
 import Raft
 import RaftBase
 import RaftKeyValue
-import RaftNetworkModel
 import RaftReplica
 
-/// One finished command as its client knows it: what was asked of the store, and what came back.
+/// One finished command as its client knows it: the request and its outcome.
 ///
-/// Commands are what histories and audits are made of. An operation of a mix takes one or several, see
-/// ``OperationRecord``.
+/// Histories and audits consist of commands. A workload operation (`OperationRecord`) takes one or more.
 package struct CommandRecord: Hashable, Sendable {
-  /// Whose command it was.
   package var client: ClientID
   /// Its number within the client's session.
   package var sequence: SequenceNumber
-  /// Where the client is.
   package var site: SiteID
-  /// What was asked.
   package var operation: Operation
   /// How fresh a read had to be.
   package var consistency: ReadConsistency
@@ -23,16 +18,15 @@ package struct CommandRecord: Hashable, Sendable {
   package var started: Instant
   /// When the client learnt or gave up on the outcome.
   package var ended: Instant
-  /// The server that answered last, and its role; nil when none did.
+  /// The last server that replied; nil if none did.
   package var server: NodeID?
-  /// The role of the server that answered last.
+  /// That server's role.
   package var role: Responder?
   /// How many times the command was sent.
   package var attempts: Int
-  /// What the client knows of the end.
   package var outcome: Outcome
 
-  /// What the client knows of a command's end.
+  /// The outcome as known to the client.
   package enum Outcome: Hashable, Sendable {
     /// It took effect once, with this result.
     case ok(OperationResult)
@@ -42,7 +36,6 @@ package struct CommandRecord: Hashable, Sendable {
     case unknown
   }
 
-  /// Makes a record.
   package init(
     client: ClientID, sequence: SequenceNumber, site: SiteID, operation: Operation, consistency: ReadConsistency,
     started: Instant, ended: Instant, server: NodeID?, role: Responder?, attempts: Int, outcome: Outcome
