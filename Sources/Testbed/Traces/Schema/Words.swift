@@ -4,7 +4,7 @@ import RaftReplica
 import RaftWorkload
 
 /// How an operation ended, as the client knows it.
-package enum OutcomeWord: String, Hashable, Sendable, CaseIterable {
+package enum OutcomeWord: String, Hashable, Sendable, WordField {
   /// It took effect once.
   case ok
   /// It certainly took no effect.
@@ -26,8 +26,8 @@ package enum OutcomeWord: String, Hashable, Sendable, CaseIterable {
   package init(_ outcome: CommandRecord.Outcome) { self.init(OperationRecord.Outcome(outcome)) }
 }
 
-/// The part that a node plays.
-package enum NodeRole: String, Hashable, Sendable, CaseIterable {
+/// A node's role.
+package enum NodeRole: String, Hashable, Sendable, WordField {
   /// The voter that leads the term.
   case leader
   /// A voter that follows.
@@ -36,7 +36,7 @@ package enum NodeRole: String, Hashable, Sendable, CaseIterable {
   case preCandidate = "pre-candidate"
   /// A voter that asks for votes.
   case candidate
-  /// A voter, whatever its part in the term.
+  /// A voter in any Raft role.
   case voter
   /// A member without a vote.
   case learner
@@ -45,7 +45,7 @@ package enum NodeRole: String, Hashable, Sendable, CaseIterable {
   /// A stateless server of reads.
   case observer
 
-  /// The word for who answered a client.
+  /// The role of the node that replied to a client.
   package init(_ responder: Responder) {
     switch responder {
     case .member(let role): self.init(role)
@@ -67,7 +67,7 @@ package enum NodeRole: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Why a group needed a new leader.
-package enum ElectionTrigger: String, Hashable, Sendable, CaseIterable {
+package enum ElectionTrigger: String, Hashable, Sendable, WordField {
   /// The run began.
   case initial
   /// The leader crashed.
@@ -76,20 +76,20 @@ package enum ElectionTrigger: String, Hashable, Sendable, CaseIterable {
   case pause
   /// The leader was cut off from a quorum.
   case partition
-  /// The leader's machine was taken away.
+  /// The leader's instance was revoked.
   case revocation
   /// The leader left the group.
   case removal
   /// The leader gave up by itself: check quorum, or a message of a higher term.
   case stepDown = "step-down"
-  /// The leader handed its leadership over.
+  /// The leader transferred leadership.
   case transfer
   /// Others replaced a leader that had not been seen to fail.
   case timeout
 }
 
 /// The two kinds of operation that an outage can concern.
-package enum OutageKind: String, Hashable, Sendable, CaseIterable {
+package enum OutageKind: String, Hashable, Sendable, WordField {
   /// Operations that change nothing.
   case read
   /// Operations that change the store.
@@ -107,7 +107,7 @@ package enum OutageKind: String, Hashable, Sendable, CaseIterable {
 }
 
 /// What happened to the membership.
-package enum MembershipChange: String, Hashable, Sendable, CaseIterable {
+package enum MembershipChange: String, Hashable, Sendable, WordField {
   /// The node was a member when the run began.
   case initial
   /// The node became a voter.
@@ -120,7 +120,7 @@ package enum MembershipChange: String, Hashable, Sendable, CaseIterable {
   case hire
   /// A secretary or observer was dismissed.
   case dismiss
-  /// The node's spot instance was taken away.
+  /// The node's spot instance was revoked.
   case revoke
 
   /// Whether it is one of the fleet, and not of a group's members.
@@ -132,9 +132,9 @@ package enum MembershipChange: String, Hashable, Sendable, CaseIterable {
   }
 }
 
-/// Whether a link was what the run says.
-package enum LinkVerdict: String, Hashable, Sendable, CaseIterable {
-  /// It was, as far as its packets can show.
+/// Whether a link behaved as configured.
+package enum LinkVerdict: String, Hashable, Sendable, WordField {
+  /// It did, as far as its packets can show.
   case ok
   /// Packets came through where the link was cut.
   case leaky
@@ -156,12 +156,15 @@ package enum LinkVerdict: String, Hashable, Sendable, CaseIterable {
   case unchecked
 }
 
-/// What became of a fault.
-package enum FaultOutcome: String, Hashable, Sendable, CaseIterable {
+/// The outcome of a fault.
+package enum FaultOutcome: String, Hashable, Sendable, WordField {
   /// It was done.
   case injected
-  /// There was nothing to do it to.
+  /// It had no target.
   case skipped
   /// It could not be done.
   case failed
 }
+
+extension OperationKind: WordField {}
+extension ReadConsistency: WordField {}
