@@ -77,7 +77,7 @@ struct ListCommand: ParsableCommand {
 
   private static var faults: String {
     var table = TextTable([.left("fault"), .left("what happens")])
-    for kind in Fault.Kind.allCases { table.add([kind.rawValue, kind.summary]) }
+    for kind in FaultType.all { table.add([kind.name, kind.summary]) }
     return table.text
   }
 

@@ -235,7 +235,7 @@ struct ReportMerger {
     _ changes: [LeadershipChange], of group: Int, into traces: RunTraces
   ) -> [LeadershipChange] {
     for change in changes {
-      traces.recorder.note(change, group: group)
+      traces.recorder.recordLeadership(change, group: group)
       if case .elected(let node, _, let at) = change { groups[group].membership.elected(node, at: at) }
     }
     return changes

@@ -74,7 +74,7 @@ struct TrafficSamples {
     replicas = []
     var committed = CommittedByGroup()
     for subject in subjects where subject.role.isMember {
-      if let look = found[subject.node] { committed.note(look.sample.commit, in: subject.group) }
+      if let look = found[subject.node] { committed.recordCommit(look.sample.commit, in: subject.group) }
     }
     for subject in subjects.sorted(by: { $0.node < $1.node }) {
       guard let look = found[subject.node] else { continue }

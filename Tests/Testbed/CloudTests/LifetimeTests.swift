@@ -94,7 +94,7 @@ import Testing
   @Test("Lives of the scarce types are three to four orders of magnitude shorter than the advisor's")
   func theGapBetweenSources() throws {
     let scarce = try #require(RevocationPresets.named("exponential-aws-r5-2023")?.model)
-    guard case .exponential(let model) = scarce else { return #expect(Bool(false), "not exponential") }
+    let model = try #require(scarce.lifetime as? ExponentialLifetime)
     for band in InterruptionBand.allCases {
       let ratio = AdvisorLifetime(band: band).memoryless.mean.hours / model.mean.hours
       #expect((1_000...20_000).contains(ratio))
@@ -104,17 +104,17 @@ import Testing
   @Test("Parameters out of bounds are named with what was expected")
   func faultsNameTheParameter() {
     let faults: [(Revocation, String)] = [
-      (.exponential(ExponentialLifetime(mean: .zero)), "exponential: the mean is 0s; it must lie in 1s ... 100 years"),
+      (.rule(ExponentialLifetime(mean: .zero)), "exponential: the mean is 0s; it must lie in 1s ... 100 years"),
       (
-        .weibull(WeibullLifetime(shape: .nan, scale: .hours(1))),
+        .rule(WeibullLifetime(shape: .nan, scale: .hours(1))),
         "weibull: the shape is nan; it must lie in 0.05 ... 100.0"
       ),
       (
-        .lognormal(LognormalLifetime(median: .hours(1), sigma: 11)),
+        .rule(LognormalLifetime(median: .hours(1), sigma: 11)),
         "lognormal: the sigma is 11.0; it must lie in 0.001 ... 10.0"
       ),
       (
-        .bathtub(BathtubLifetime(scale: 1.5, early: .hours(1), late: .hours(1), bound: .hours(24))),
+        .rule(BathtubLifetime(scale: 1.5, early: .hours(1), late: .hours(1), bound: .hours(24))),
         "bathtub: the scale A is 1.5; it must lie in 0.001 ... 1.0"
       ),
     ]
@@ -125,7 +125,7 @@ import Testing
   func registryIsComplete() {
     let models =
       RevocationPresets.all.map(\.model) + [
-        .none, .priceCrossing(PriceCrossing(bid: .free)), .trace(.availability(.constant(true))),
+        .none, .rule(PriceCrossing(bid: .free)), .trace(.availability(.constant(true))),
       ]
     let used = Set(models.map(\.kind))
     #expect(used.union([.correlated]) == Set(RevocationKind.allCases))

@@ -5,7 +5,7 @@ import RaftNetworkModel
 import Testing
 
 @Suite struct MarketTests {
-  private static let hour = RevocationModel(.exponential(ExponentialLifetime(mean: .hours(1))))
+  private static let hour = RevocationModel(.rule(ExponentialLifetime(mean: .hours(1))))
 
   @Test("An instance is launched after the pending time, of use after the boot, and ends with the run")
   func lifeOfAnInstance() throws {
@@ -40,7 +40,7 @@ import Testing
 
   @Test("A kill is announced by a rebalance signal and a notice with their leads")
   func announcements() throws {
-    let bid = RevocationModel(.priceCrossing(PriceCrossing(bid: .microUSD(50_000))))
+    let bid = RevocationModel(.rule(PriceCrossing(bid: .microUSD(50_000))))
     let prices = steps([(0, HourlyRate.microUSD(30_000)), (1_000, .microUSD(60_000)), (2_000, .microUSD(50_000))])
     let notice = NoticeRule(notice: .init(lead: .seconds(120)), rebalance: .init(lead: .seconds(300)))
     var markets = try SpotMarkets(
@@ -65,7 +65,7 @@ import Testing
 
   @Test("Within an instant ends come before starts, and instances in the order of their numbers")
   func orderWithinAnInstant() throws {
-    let bid = RevocationModel(.priceCrossing(PriceCrossing(bid: .microUSD(50_000))))
+    let bid = RevocationModel(.rule(PriceCrossing(bid: .microUSD(50_000))))
     let prices = steps([(0, HourlyRate.microUSD(30_000)), (100, .microUSD(60_000))])
     let startUp = StartUp(pending: .seconds(50), boot: .seconds(50))
     var markets = try SpotMarkets(
@@ -121,7 +121,7 @@ import Testing
   func livesFollowTheModel() throws {
     let model = WeibullLifetime(shape: 0.6, scale: .hours(1.75))
     var markets = try SpotMarkets(
-      [.plain(0, "c5.large", RevocationModel(.weibull(model)))], random: RandomSource(seed: 6))
+      [.plain(0, "c5.large", RevocationModel(.rule(model)))], random: RandomSource(seed: 6))
     for hour in 0..<100 {
       try markets.fill(30)
       _ = markets.advance(to: .at(Double(hour) * 3_600))

@@ -6,7 +6,7 @@ import Testing
 
 /// Random events belong to pools: users that behave differently face the same ones, and lifetimes keep their distribution.
 @Suite struct PoolTests {
-  private static let memoryless = RevocationModel(.exponential(ExponentialLifetime(mean: .hours(1))))
+  private static let memoryless = RevocationModel(.rule(ExponentialLifetime(mean: .hours(1))))
 
   private static func pool(
     _ zone: String, site: UInt16 = 0, _ model: RevocationModel = memoryless, notice: NoticeRule = .none,

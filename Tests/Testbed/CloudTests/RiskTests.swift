@@ -19,7 +19,7 @@ import Testing
 
   @Test("A memoryless lifetime is lost at its own rate, however short it is", arguments: [0.01, 0.5, 1, 100])
   func memoryless(mean: Double) throws {
-    let rate = try Self.rate(RevocationModel(.exponential(ExponentialLifetime(mean: .hours(mean)))))
+    let rate = try Self.rate(RevocationModel(.rule(ExponentialLifetime(mean: .hours(mean)))))
     // The sum over seconds is off by the twelfth of the square of a second over the mean.
     #expect(abs(rate * mean - 1) < 1e-3)
   }
@@ -27,7 +27,7 @@ import Testing
   @Test("The young of a falling hazard are lost more often than the mean says")
   func falling() throws {
     let weibull = WeibullLifetime(shape: 0.6, scale: .hours(2))
-    let rate = try Self.rate(RevocationModel(.weibull(weibull)))
+    let rate = try Self.rate(RevocationModel(.rule(weibull)))
     // Drawn lives: how many end within their first hour, and how much of it they have.
     var random = RandomSource(seed: 5)
     let lives = (0..<200_000).map { _ in 2 * pow(random.nextExponential(), 1 / 0.6) }
@@ -41,7 +41,7 @@ import Testing
     let shocks = CorrelatedShocks(
       region: Shock(interval: .hours(10), severity: .share(0.5)),
       pool: Shock(interval: .hours(100), severity: .mixture(all: 0.4, one: 0.4)), instance: .hours(20))
-    let base = Revocation.exponential(ExponentialLifetime(mean: .hours(4)))
+    let base = Revocation.rule(ExponentialLifetime(mean: .hours(4)))
     let lonely = try Self.rate(RevocationModel(base, shocks: shocks))
     #expect(Self.isNear(lonely, 0.36))
     // Of four: all with 0.4, one with 0.4, and two and a half on average with 0.2.
@@ -53,7 +53,7 @@ import Testing
   func past() throws {
     // Above the bid in every fourth hour.
     let prices: PriceSeries = steps([(0, .microUSD(10)), (3 * 3_600, .microUSD(50))], period: 4 * 3_600)
-    let crossing = RevocationModel(.priceCrossing(PriceCrossing(bid: .microUSD(20))))
+    let crossing = RevocationModel(.rule(PriceCrossing(bid: .microUSD(20))))
     #expect(try Self.rate(crossing, at: 2.5, spot: prices) == 0)
     #expect(try Self.isNear(Self.rate(crossing, at: 40, spot: prices), 1 / 3.0))
     let once: PriceSeries = steps([(0, .microUSD(10)), (3_600, .microUSD(50)), (7_200, .microUSD(10))])

@@ -116,7 +116,7 @@ import Testing
   @Test("Shocks of single instances are exponential, on top of what the model does")
   func instanceShocks() throws {
     let base = ExponentialLifetime(mean: .hours(6))
-    let model = RevocationModel(.exponential(base), shocks: CorrelatedShocks(instance: .hours(3)))
+    let model = RevocationModel(.rule(base), shocks: CorrelatedShocks(instance: .hours(3)))
     var markets = try SpotMarkets([.plain(0, "c5.large", model)], random: RandomSource(seed: 7))
     try markets.fill(3_000)
     let events = markets.advance(to: .at(1e7))

@@ -24,9 +24,9 @@ struct ExampleTests {
       spec.nodes.map(\.name) == ["us-east-1.0", "us-east-1.1", "us-west-2.0", "us-west-2.1", "eu-central-1.0"])
     #expect(spec.workload.map(\.load.arrival) == [.poisson(rate: 3_000)])
     #expect(spec.workload[0].sites == spec.sites)
-    #expect(spec.faults.map(\.fault.kind) == [.crash, .partition])
-    #expect(
-      spec.faults[0] == TimedFault(timing: .once(at: .seconds(20)), fault: .crash(.leader, restartAfter: .seconds(10))))
+    #expect(spec.faults.map(\.fault.kind.name) == ["crash", "partition"])
+    #expect(spec.faults[0].timing == .once(at: .seconds(20)) && spec.faults[0].fault.span == .seconds(10))
+    #expect(FaultKeys.text(spec.faults[0]) == "{at: 20s, crash: leader, restart_after: 10s}")
     #expect(spec.record.history)
     #expect(spec.resources == MachinePresets.m5Large.model)
   }

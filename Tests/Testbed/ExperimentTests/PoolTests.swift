@@ -60,7 +60,7 @@ struct PoolTests {
       ])
     #expect(pools.map(\.capacity) == [9, 4, 1, 1, 9])
     #expect(pools.map(\.revocation.shocks?.instance) == [5, 5, 5, 5, 1].map { .hours($0) })
-    #expect(spec.revocation(at: "us-east-1", by: pools[2].revocation).base.kind == .exponential)
+    #expect(spec.revocation(at: "us-east-1", by: pools[2].revocation).base.kind == ExponentialLifetime.kind)
     #expect(try spec.spotPrices(of: pools[2]) == .constant(.microUSD(500_000)))
     // The catalog has 32,900 to 37,800 around a mean of 36,020.
     #expect(try spec.spotPrices(of: pools[0]) == .constant(.microUSD(34_240)))

@@ -260,13 +260,14 @@ struct SpotTests {
 
   @Test("every revocation model that is listed is a model of specs")
   func listed() throws {
-    let examples: [RevocationKind: String] = [
-      .none: "", .exponential: "mean: 1h", .weibull: "shape: 0.6, scale: 1h", .lognormal: "median: 1h, sigma: 1",
-      .bathtub: "early_share: 0.4, early: 1h, late: 1h, bound: 24h", .priceCrossing: "bid: 0.1", .advisor: "band: <5%",
-      .trace: "replays: capacity, file: counts.csv", .correlated: "base: {model: none}, shocks: {instance: 1h}",
+    let examples: [String: String] = [
+      "none": "", "exponential": "mean: 1h", "weibull": "shape: 0.6, scale: 1h", "lognormal": "median: 1h, sigma: 1",
+      "bathtub": "early_share: 0.4, early: 1h, late: 1h, bound: 24h", "price-crossing": "bid: 0.1",
+      "advisor": "band: <5%",
+      "trace": "replays: capacity, file: counts.csv", "correlated": "base: {model: none}, shocks: {instance: 1h}",
     ]
     for kind in RevocationKind.allCases {
-      let spec = try load("revocation: {model: \(kind.name), \(try #require(examples[kind]))}")
+      let spec = try load("revocation: {model: \(kind.name), \(try #require(examples[kind.name]))}")
       let model = spec.revocation(at: "us-east-1")
       #expect(kind == .correlated ? model.shocks != nil : model.base.kind == kind)
     }

@@ -3,7 +3,7 @@ import Raft
 // What takes several instances at once: shocks, and falls of a replayed count.
 extension SpotMarkets {
   /// A shock: victims are chosen among what runs now, and the pools in reach dry up for a while.
-  mutating func strike(_ process: Int) {
+  mutating func applyShock(_ process: Int) {
     let markets = shocks[process].markets
     let candidates = markets.flatMap { pools[$0].running }
     for id in shocks[process].victims(at: now, among: candidates) {

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-// How often instances of a market are taken back, as somebody who cannot look ahead would estimate it.
+// Estimates of a market's revocation rate that use no knowledge of the future.
 extension SpotMarkets {
   /// How far back prices and replayed traces are looked at for an estimate: a week.
   package static let memory = TimeSpan.seconds(7 * 86_400)
@@ -28,9 +28,8 @@ extension SpotMarkets {
   /// Losses per instance-hour for which the past has to stand; zero for models with lifetimes.
   private func pastRate(_ market: MarketSettings, before end: Instant) -> Double {
     switch market.revocation.base {
-    case .none, .exponential, .weibull, .lognormal, .bathtub, .advisor: 0
-    case .priceCrossing(let model):
-      market.spot.lossesPerHour(before: end, runs: { $0 <= model.bid }, loss: { $1 > model.bid ? 1 : 0 })
+    case .none: 0
+    case .rule(let rule): rule.pastRate(before: end, prices: market.spot)
     case .trace(.availability(let series)):
       series.lossesPerHour(before: end, runs: { $0 }, loss: { $1 ? 0 : 1 })
     case .trace(.counts(let series, _)):
@@ -42,7 +41,7 @@ extension SpotMarkets {
 extension StepSeries {
   /// Losses per hour in which an instance could run, over the last week before an instant: `loss` is the share that a
   /// step from one value to the next takes.
-  fileprivate func lossesPerHour(before end: Instant, runs: (Value) -> Bool, loss: (Value, Value) -> Double) -> Double {
+  func lossesPerHour(before end: Instant, runs: (Value) -> Bool, loss: (Value, Value) -> Double) -> Double {
     var at = max(.zero, end - SpotMarkets.memory)
     var value = value(at: at)
     var hours = 0.0

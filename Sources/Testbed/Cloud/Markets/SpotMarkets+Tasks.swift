@@ -11,7 +11,7 @@ extension SpotMarkets {
     case .rebalance(let id): return rebalance(id)
     case .notice(let id): return notice(id)
     case .revoke(let id): revokeFromSlot(id)
-    case .shock(let process): strike(process)
+    case .shock(let process): applyShock(process)
     case .decide(let market, let fall): decide(market, fall: fall)
     case .enforce(let market): enforce(market)
     }
@@ -42,18 +42,18 @@ extension SpotMarkets {
     if now < pools[index].droughtEnd { return .afterShock }
     if let capacity = market.capacity, count >= capacity { return .noCapacity }
     switch market.revocation.base {
-    case .priceCrossing(let model): return market.spot.value(at: now) > model.bid ? .priceAboveBid : nil
+    case .rule(let rule): return rule.refusal(at: now, prices: market.spot)
     case .trace(.availability(let series)): return series.value(at: now) ? nil : .noCapacity
     case .trace(.counts(let series, .capacity)): return count < series.value(at: now) ? nil : .noCapacity
     case .trace(.counts(let series, .share)): return series.value(at: now) > 0 ? nil : .noCapacity
-    case .none, .exponential, .weibull, .lognormal, .bathtub, .advisor: return nil
+    case .none: return nil
     }
   }
 
   private mutating func decideLifetime(of id: InstanceID, _ market: MarketSettings) {
     occupySlot(id)
-    let base = market.revocation.base
-    if let end = base.revocation(startedAt: now, prices: market.spot) { condemn(id, kill: end, cause: base.cause) }
+    guard let end = market.revocation.base.revocation(startedAt: now, prices: market.spot) else { return }
+    condemn(id, kill: end.at, cause: end.cause)
   }
 
   private mutating func ready(_ id: InstanceID) -> MarketEvent? {
@@ -99,16 +99,5 @@ extension SpotMarkets {
     queue.add(.kill(id), at: kill)
     if let notice = scheduled.notice { queue.add(.notice(id), at: notice) }
     if let rebalance = scheduled.rebalance { queue.add(.rebalance(id), at: rebalance) }
-  }
-}
-
-extension Revocation {
-  /// Why an instance is taken back by this model.
-  fileprivate var cause: RevocationCause {
-    switch self {
-    case .none, .exponential, .weibull, .lognormal, .bathtub, .advisor: .lifetime
-    case .priceCrossing: .price
-    case .trace: .trace
-    }
   }
 }

@@ -34,7 +34,7 @@ struct GooglePrices {
   private(set) var isEmpty = true
 
   /// Reads an item, and keeps it when it is the spot price of a part.
-  mutating func take(_ reader: inout JSONReader) throws(UserFileError) {
+  mutating func readItem(_ reader: inout JSONReader) throws(UserFileError) {
     isEmpty = false
     var description = ""
     var regions: [String] = []

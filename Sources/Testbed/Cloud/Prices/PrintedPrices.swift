@@ -22,26 +22,26 @@ struct PrintedPrices {
       case .text:
         // Other lines hold the token of the next page.
         guard line.hasPrefix("SPOTPRICEHISTORY") else { continue }
-        try take(Self.fields(of: line.drop { !$0.isWhitespace }), line: position + 1)
+        try addRecord(Self.fields(of: line.drop { !$0.isWhitespace }), line: position + 1)
       case .rows:
         guard !Self.isSilent(line) else { continue }
-        try take(Self.fields(of: line), line: position + 1)
+        try addRecord(Self.fields(of: line), line: position + 1)
       case .table, .yaml:
         let mark: Character = form == .table ? "|" : ":"
         var cells = line.split(separator: mark, maxSplits: form == .table ? .max : 1).map { $0.trimmed(" '\"-+") }
         cells.removeAll(where: \.isEmpty)
         if cells.count == 2, Self.names.contains(cells[0]) {
           if cells[0] == Self.names[0] {
-            try take(listed.fields, line: listed.line)
+            try addRecord(listed.fields, line: listed.line)
             listed = (position + 1, [])
           }
           listed.fields.append(cells[1])
         } else if cells.count > 2, !cells.contains(where: { Self.names.contains($0) }) {
-          try take(cells, line: position + 1)
+          try addRecord(cells, line: position + 1)
         }
       }
     }
-    try take(listed.fields, line: listed.line)
+    try addRecord(listed.fields, line: listed.line)
   }
 
   /// The names of the fields; in lists the first one begins a record.
@@ -67,7 +67,7 @@ struct PrintedPrices {
     return line.split(separator: mark).map { $0.trimmed(" \"") }
   }
 
-  private mutating func take(_ fields: [Substring], line: Int) throws(UserFileError) {
+  private mutating func addRecord(_ fields: [Substring], line: Int) throws(UserFileError) {
     guard !fields.isEmpty else { return }
     guard let record = PrintedRecord(fields).record else {
       throw UserFileError(

@@ -38,7 +38,7 @@ private struct PricePages {
         isPage = true
         try reader.array { reader throws(UserFileError) in
           var record = AWSPrice()
-          try reader.object { reader, key throws(UserFileError) in try record.take(key, &reader) }
+          try reader.object { reader, key throws(UserFileError) in try record.readMember(key, &reader) }
           records.append(try record.finished(reader))
         }
       case "Items":
@@ -49,8 +49,8 @@ private struct PricePages {
         if records.isEmpty { emptyList = "Azure's price list without a spot price" }
       case "skus":
         isPage = true
-        try reader.array { reader throws(UserFileError) in try google.take(&reader) }
-      default: try record.take(key, &reader)
+        try reader.array { reader throws(UserFileError) in try google.readItem(&reader) }
+      default: try record.readMember(key, &reader)
       }
     }
     if isPage { return }
@@ -80,7 +80,7 @@ private struct AWSPrice {
   /// Whether nothing of a record was there.
   var isEmpty: Bool { time == nil && product == nil && type == nil && price == nil && zone == nil }
 
-  mutating func take(_ key: String, _ reader: inout JSONReader) throws(UserFileError) {
+  mutating func readMember(_ key: String, _ reader: inout JSONReader) throws(UserFileError) {
     switch key {
     case "Timestamp": time = try reader.time()
     case "ProductDescription": product = try reader.scalar()

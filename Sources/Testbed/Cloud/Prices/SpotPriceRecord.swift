@@ -19,7 +19,7 @@ package struct SpotPriceRecord: Hashable, Sendable {
 
 /// What has one spot price at a time: an instance type with a product in a zone.
 package struct PricePool: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The product of which a price is meant when nobody names one.
+  /// The default product of a price record.
   package static let usualProduct = "Linux/UNIX"
 
   /// The instance type.

@@ -43,10 +43,15 @@ package enum InterruptionBand: Int, Hashable, Sendable, CaseIterable, CustomStri
 /// of 730 h, so the hazard is -ln(1 - p) / 730 per hour (a mean of 28,834 h at 2.5 % to 2,538 h at 25 %). It is a lower
 /// bound if most instances live less than a month.
 package struct AdvisorLifetime: LifetimeModel {
-  /// The band.
+  package static let kind = RevocationKind(
+    name: "advisor", summary: "memoryless at the rate of an AWS Spot Instance Advisor band")
+  package static let blank = Self(band: .below5)
+  package static var parameters: [ModelParameter<Self>] {
+    [.init("band", .band(\.band), "The fraction of instances interrupted per month.")]
+  }
+
   package var band: InterruptionBand
 
-  /// Makes a model from a band.
   package init(band: InterruptionBand) { self.band = band }
 
   /// The same model as an exponential one.
@@ -54,9 +59,7 @@ package struct AdvisorLifetime: LifetimeModel {
     ExponentialLifetime(mean: .hours(-730 / naturalLogarithm(1 - band.share)))
   }
 
-  /// The probability of having been revoked by this age: 1 - exp(-age · hazard).
   package func cumulative(_ age: TimeSpan) -> Double { memoryless.cumulative(age) }
 
-  /// What is wrong with the parameters, or nil: nothing ever is.
   package var fault: String? { nil }
 }

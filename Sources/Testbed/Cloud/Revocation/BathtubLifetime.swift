@@ -8,16 +8,25 @@ import RaftNetworkModel
 /// Kadupitiya, Jadhao and Sharma, HPDC 2020. F is not 0 at t = 0 but A exp(-bound / late), which is about 10^-14 for
 /// the published parameters: that share dies at once. F reaches 1 a little after `bound`, at ``end``. GCP's *Spot* VMs have no such bound.
 package struct BathtubLifetime: LifetimeModel {
-  /// A: the scale of both ends; without late revocations the share A would ever be revoked.
+  package static let kind = RevocationKind(
+    name: "bathtub", summary: "bounded lifetime with early and late revocations (GCP preemptible, 24 h)")
+  package static let blank = Self(scale: 0, early: .zero, late: .zero, bound: .zero)
+  package static var parameters: [ModelParameter<Self>] {
+    [
+      .init(
+        "early_share", .probability(\.scale),
+        "The scale A of the bathtub curve: roughly the fraction of instances revoked early."),
+      .init("early", .duration(\.early), "The time constant of early revocations."),
+      .init("late", .duration(\.late), "The time constant of late revocations."),
+      .init("bound", .duration(\.bound), "The approximate maximum lifetime."),
+    ]
+  }
+
   package var scale: Double
-  /// τ1: how fast the early hazard decays.
   package var early: TimeSpan
-  /// τ2: how sharply the late hazard rises.
   package var late: TimeSpan
-  /// b: about when the late hazard ends all lives.
   package var bound: TimeSpan
 
-  /// Makes a model.
   package init(scale: Double, early: TimeSpan, late: TimeSpan, bound: TimeSpan) {
     self.scale = scale
     self.early = early
@@ -25,7 +34,6 @@ package struct BathtubLifetime: LifetimeModel {
     self.bound = bound
   }
 
-  /// The probability of having been revoked by this age: the formula above, in 0 ... 1.
   package func cumulative(_ age: TimeSpan) -> Double {
     guard age >= .zero else { return 0 }
     let rise = 1 - exponential(-age.hours / early.hours) + exponential((age.hours - bound.hours) / late.hours)
@@ -47,7 +55,6 @@ package struct BathtubLifetime: LifetimeModel {
     return TimeSpan(nanoseconds: high)
   }
 
-  /// What is wrong with the parameters, or nil: A lies in 0.001 ... 1, the times in 1 s ... 100 years.
   package var fault: String? {
     Self.fault(of: "scale A", scale, in: 0.001...1) ?? Self.fault(of: "early time τ1", early)
       ?? Self.fault(of: "late time τ2", late) ?? Self.fault(of: "bound b", bound)

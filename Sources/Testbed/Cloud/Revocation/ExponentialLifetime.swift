@@ -3,13 +3,16 @@ import RaftNetworkModel
 
 /// `exponential`: memoryless, F(t) = 1 - exp(-t / mean), as Flint- and SpotOn-class systems assume.
 package struct ExponentialLifetime: LifetimeModel {
-  /// The mean time to revocation.
+  package static let kind = RevocationKind(name: "exponential", summary: "memoryless: mean time to revocation")
+  package static let blank = Self(mean: .zero)
+  package static var parameters: [ModelParameter<Self>] {
+    [.init("mean", .duration(\.mean), "The mean time to revocation.")]
+  }
+
   package var mean: TimeSpan
 
-  /// Makes a model from its mean.
   package init(mean: TimeSpan) { self.mean = mean }
 
-  /// The probability of having been revoked by this age: 1 - exp(-age / mean).
   package func cumulative(_ age: TimeSpan) -> Double { age > .zero ? 1 - exponential(-age.hours / mean.hours) : 0 }
 
   /// Draws a lifetime; one uniform number.
@@ -17,6 +20,5 @@ package struct ExponentialLifetime: LifetimeModel {
     Self.lifetime(hours: mean.hours * random.nextExponential())
   }
 
-  /// What is wrong with the parameters, or nil: the mean lies in 1 s ... 100 years.
   package var fault: String? { Self.fault(of: "mean", mean) }
 }

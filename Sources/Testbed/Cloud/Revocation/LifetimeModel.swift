@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 #if canImport(Glibc)
   import Glibc
@@ -12,14 +13,18 @@ import Raft
 ///
 /// Lifetimes use the C library's `exp`, `log`, `pow` and `cos`, whose last bit may differ between machines; they are
 /// rounded to the nanosecond before anything depends on them, and cut at ``longest``.
-package protocol LifetimeModel: Hashable, Sendable {
+package protocol LifetimeModel: RevocationRule {
   /// The probability of having been revoked by this age: F(age).
   func cumulative(_ age: TimeSpan) -> Double
-  /// What is wrong with the parameters, or nil.
-  var fault: String? { get }
 }
 
 extension LifetimeModel {
+  // The pool draws lifetimes, and estimates their rate, from `cumulative`.
+  package var cause: RevocationCause { .lifetime }
+  package func revocation(startedAt start: Instant, prices: PriceSeries) -> Instant? { nil }
+  package func refusal(at now: Instant, prices: PriceSeries) -> RefusalReason? { nil }
+  package func pastRate(before end: Instant, prices: PriceSeries) -> Double { 0 }
+
   /// The longest lifetime: 100 years of 365 days.
   package static var longest: TimeSpan { .seconds(100 * 365 * 86_400) }
 

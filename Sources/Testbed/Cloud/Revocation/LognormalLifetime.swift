@@ -3,12 +3,18 @@ import RaftNetworkModel
 
 /// `lognormal`: the logarithm of the lifetime is normal, F(t) = Φ(ln(t / median) / sigma).
 package struct LognormalLifetime: LifetimeModel {
-  /// The median lifetime: e^μ.
+  package static let kind = RevocationKind(name: "lognormal", summary: "median and sigma; the best fit to AWS 2023")
+  package static let blank = Self(median: .zero, sigma: 0)
+  package static var parameters: [ModelParameter<Self>] {
+    [
+      .init("median", .duration(\.median), "The age by which half of the instances are revoked."),
+      .init("sigma", .number(\.sigma), "The standard deviation of the lifetime's logarithm."),
+    ]
+  }
+
   package var median: TimeSpan
-  /// The standard deviation of the natural logarithm.
   package var sigma: Double
 
-  /// Makes a model from its median and the spread of the logarithm.
   package init(median: TimeSpan, sigma: Double) {
     self.median = median
     self.sigma = sigma
@@ -19,11 +25,9 @@ package struct LognormalLifetime: LifetimeModel {
     self.init(median: Self.lifetime(hours: exponential(mu)), sigma: sigma)
   }
 
-  /// The probability of having been revoked by this age: Φ(ln(age / median) / sigma).
   package func cumulative(_ age: TimeSpan) -> Double {
     age > .zero ? standardNormal(naturalLogarithm(age.hours / median.hours) / sigma) : 0
   }
 
-  /// What is wrong with the parameters, or nil: the median lies in 1 s ... 100 years, sigma in 0.001 ... 10.
   package var fault: String? { Self.fault(of: "median", median) ?? Self.fault(of: "sigma", sigma, in: 0.001...10) }
 }

@@ -1,7 +1,7 @@
 import Raft
 import RaftNetworkModel
 
-/// The revocation events of one slot of a pool: fixed by the seed, on the run's clock, whoever occupies the slot.
+/// The revocation events of one slot of a pool: fixed by the seed, on the run's clock, independent of its instance.
 ///
 /// The events are a Poisson process of unit intensity in the plane of time and *threshold*. An event revokes the slot's
 /// instance if the instance's hazard rate at its current age exceeds the event's threshold. Such events arrive at exactly

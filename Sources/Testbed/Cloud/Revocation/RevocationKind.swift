@@ -1,55 +1,17 @@
-/// The revocation models by the names that specs use.
-package enum RevocationKind: String, Hashable, Sendable, CaseIterable {
-  /// See ``Revocation/none``.
-  case none
-  /// See ``ExponentialLifetime``.
-  case exponential
-  /// See ``WeibullLifetime``.
-  case weibull
-  /// See ``LognormalLifetime``.
-  case lognormal
-  /// See ``BathtubLifetime``.
-  case bathtub
-  /// See ``PriceCrossing``.
-  case priceCrossing = "price-crossing"
-  /// See ``AdvisorLifetime``.
-  case advisor
-  /// See ``TraceReplay``.
-  case trace
-  /// See ``CorrelatedShocks``.
-  case correlated
+/// The name of a revocation model in specs, and its description in one line.
+package struct RevocationKind: Hashable, Sendable, CaseIterable {
+  /// The models with parameters, in the order of the reference.
+  package static let rules: [any RevocationRule.Type] = [
+    ExponentialLifetime.self, WeibullLifetime.self, LognormalLifetime.self, BathtubLifetime.self, PriceCrossing.self,
+    AdvisorLifetime.self,
+  ]
 
-  /// The name that specs use.
-  package var name: String { rawValue }
+  package static let none = Self(name: "none", summary: "instances are never revoked")
+  package static let trace = Self(name: "trace", summary: "replays recorded instance counts or availability")
+  package static let correlated = Self(
+    name: "correlated", summary: "shocks per region, pool and instance on top of any other model")
+  package static let allCases: [Self] = [Self.none] + rules.map { $0.kind } + [trace, correlated]
 
-  /// What the model does, in one line.
-  package var summary: String {
-    switch self {
-    case .none: "nothing is ever taken back"
-    case .exponential: "memoryless: mean time to revocation"
-    case .weibull: "shape and scale; a shape below 1 kills the young (AWS 2023: about 0.6)"
-    case .lognormal: "median and sigma; the best fit to AWS 2023"
-    case .bathtub: "bounded lifetime with early and late deaths (GCP preemptible, 24 h)"
-    case .priceCrossing: "runs while the price is at most a bid (AWS before late 2017 only)"
-    case .advisor: "memoryless at the rate of an AWS Spot Instance Advisor band"
-    case .trace: "replays recorded instance counts or availability"
-    case .correlated: "shocks per region, pool and instance on top of any other model"
-    }
-  }
-}
-
-extension Revocation {
-  /// Which model it is.
-  package var kind: RevocationKind {
-    switch self {
-    case .none: .none
-    case .exponential: .exponential
-    case .weibull: .weibull
-    case .lognormal: .lognormal
-    case .bathtub: .bathtub
-    case .priceCrossing: .priceCrossing
-    case .advisor: .advisor
-    case .trace: .trace
-    }
-  }
+  package let name: String
+  package let summary: String
 }

@@ -1,12 +1,12 @@
 import Raft
 
-/// A revocation model with parameters that somebody fitted or published.
+/// A revocation model with fitted or published parameters.
 package struct RevocationPreset: Hashable, Sendable {
   /// The name that people use, such as `bathtub-gcp-2019`.
   package let name: String
   /// The model.
   package let model: Revocation
-  /// Whose figures they are, of what, and what to keep in mind.
+  /// The source of the parameters, and caveats.
   package let source: String
 }
 
@@ -56,7 +56,7 @@ package enum RevocationPresets {
   /// The bands of the AWS Spot Instance Advisor, 2025-07-28.
   static let advisor: [RevocationPreset] = zip(InterruptionBand.allCases, ["5", "10", "15", "20", "over-20"]).map {
     RevocationPreset(
-      name: "advisor-\($1)", model: .advisor(AdvisorLifetime(band: $0)),
+      name: "advisor-\($1)", model: .rule(AdvisorLifetime(band: $0)),
       source: "AWS Spot Instance Advisor, \($0) interrupted in a trailing month; the hazard is an assumption")
   }
 
@@ -71,19 +71,19 @@ package enum RevocationPresets {
     _ name: String, _ scale: Double, _ early: Double, _ late: Double, _ bound: Double, _ source: String
   ) -> RevocationPreset {
     let model = BathtubLifetime(scale: scale, early: .hours(early), late: .hours(late), bound: .hours(bound))
-    return RevocationPreset(name: name, model: .bathtub(model), source: source)
+    return RevocationPreset(name: name, model: .rule(model), source: source)
   }
 
   private static func lognormal(_ name: String, _ mu: Double, _ sigma: Double, _ source: String) -> RevocationPreset {
-    RevocationPreset(name: name, model: .lognormal(LognormalLifetime(muOfHours: mu, sigma: sigma)), source: source)
+    RevocationPreset(name: name, model: .rule(LognormalLifetime(muOfHours: mu, sigma: sigma)), source: source)
   }
 
   private static func weibull(_ name: String, _ shape: Double, _ hours: Double, _ source: String) -> RevocationPreset {
     RevocationPreset(
-      name: name, model: .weibull(WeibullLifetime(shape: shape, scale: .hours(hours))), source: source)
+      name: name, model: .rule(WeibullLifetime(shape: shape, scale: .hours(hours))), source: source)
   }
 
   private static func memoryless(_ name: String, _ hours: Double, _ source: String) -> RevocationPreset {
-    RevocationPreset(name: name, model: .exponential(ExponentialLifetime(mean: .hours(hours))), source: source)
+    RevocationPreset(name: name, model: .rule(ExponentialLifetime(mean: .hours(hours))), source: source)
   }
 }

@@ -7,15 +7,14 @@ package enum TraceReplay: Hashable, Sendable {
   /// Such a trace answers "could I get one?", which is not quite "was mine taken?". Where several could be had at a time,
   /// their count is a capacity: ``capacity(ofAvailability:)``.
   case availability(StepSeries<Bool>)
-  /// How many instances somebody else's fleet had, and how that is applied to ours.
+  /// The recorded size of another fleet, and the rule that applies it to this one.
   case counts(StepSeries<Int>, CountRule)
 }
 
 extension TraceReplay {
   /// The capacity that recorded availability stands for: as many instances as could be had.
   ///
-  /// Whoever never counted more than one asked for one, and learnt nothing about a second: there one stands for any
-  /// number.
+  /// A trace that never exceeds 1 probed for a single instance, so 1 means unlimited capacity.
   package static func capacity(ofAvailability counts: StepSeries<Int>) -> StepSeries<Int> {
     guard counts.steps.allSatisfy({ $0.value <= 1 }) else { return counts }
     // The steps stay in order, and none moves.

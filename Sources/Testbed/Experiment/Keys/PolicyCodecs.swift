@@ -82,7 +82,7 @@ enum PolicyCodecs {
       write: { kinds in kinds.isEmpty ? nil : list.write(all.filter(kinds.contains)) })
   }()
 
-  /// Makes the words absolute that name a file beside the spec and none in the working directory. A program's bare name is
+  /// Makes arguments absolute that name a file in the spec's directory but not in the working directory. A program's bare name is
   /// left to the search path.
   static func resolve(_ command: [String], besideSpec spec: String) -> [String] {
     let folder = URL(fileURLWithPath: spec).deletingLastPathComponent()

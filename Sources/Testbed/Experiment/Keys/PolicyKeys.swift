@@ -53,7 +53,7 @@ enum PolicyKeys {
       Field(
         "command", Codec<String>.word.list("a list of words", of: "words").optional(), \.command,
         fallback: "required by `external`",
-        "The command and its arguments. A file is looked for in the working directory, then beside the spec."),
+        "The command and its arguments. A file is looked up in the working directory, then in the spec's directory."),
       Field(
         "timeout", Codec<TimeSpan>.positiveDuration.optional(), \.timeout, fallback: "`5s`; for `external`",
         "The wall-clock time limit for the command's decision on one epoch."),
@@ -135,12 +135,12 @@ enum PolicyKeys {
       case .none, .shipped(.fixed), .shipped(.tunable), .registered: break
       case .shipped(.reactive(let it)):
         (high, low, patience, followersPerSecretary) = (it.high, it.low, it.patience, it.followersPerSecretary)
-      case .shipped(.budget(let it)): take(it.sizing)
+      case .shipped(.budget(let it)): setSizing(it.sizing)
       case .shipped(.peek(let it)):
-        take(it.sizing)
+        setSizing(it.sizing)
         horizon = it.lookahead
       case .shipped(.predictive(let it)):
-        take(it.sizing)
+        setSizing(it.sizing)
         season = it.forecast.season
       case .shipped(.spotDiversified(let it)):
         (target, readsPerServer, patience) = (it.target, it.readsPerServer, it.patience)
@@ -151,11 +151,11 @@ enum PolicyKeys {
       }
     }
 
-    private mutating func take(_ sizing: FleetSizing) {
+    private mutating func setSizing(_ sizing: FleetSizing) {
       (target, readsPerServer, patience) = (sizing.target, sizing.readsPerServer, sizing.patience)
     }
 
-    /// The keys that a policy takes beside those that all take.
+    /// The keys that a policy accepts in addition to the common ones.
     private var taken: [String] {
       switch name {
       case "reactive": ["high", "low", "patience", "followers_per_secretary", "fallback", "voters"]

@@ -8,71 +8,17 @@ enum RevocationKeys {
     { section }, initial: { Draft() }, finish: { draft, node, key, reading in draft.plan(node, key, reading) },
     start: { Draft($0.base) })
 
-  enum Model: String, CaseIterable, Sendable {
-    case none, preset, exponential, weibull, lognormal, bathtub
-    case priceCrossing = "price-crossing"
-    case advisor, trace, correlated
-
-    /// The parameters that the model needs.
-    var parameters: [String] {
-      switch self {
-      case .none: []
-      case .preset: ["name"]
-      case .exponential: ["mean"]
-      case .weibull: ["shape", "scale"]
-      case .lognormal: ["median", "sigma"]
-      case .bathtub: ["early_share", "early", "late", "bound"]
-      case .priceCrossing: ["bid"]
-      case .advisor: ["band"]
-      case .trace: ["replays"]
-      case .correlated: ["base", "shocks"]
-      }
-    }
-
-    /// The parameters that the model also takes.
-    var optional: [String] { self == .trace ? ["file", "unit", "repeats", "steps", "period", "offset"] : [] }
-  }
+  private static let models = ["none", "preset"] + RevocationKind.allCases.dropFirst().map(\.name)
 
   private static var section: Section<Draft> {
-    Section(fields: [
+    let selection: [Field<Draft>] = [
       Field(
-        "model", .words(), \.model,
+        "model", Codec<String>.choice(models.map { ($0, $0) }), \.model,
         "`eraft list revocations` describes each model; `preset` selects a named set of fitted parameters."),
       Field(
         "name", presetName.optional(), \.name, fallback: "required by `preset`", "The preset, such as `advisor-5`."),
-      Field(
-        "mean", Codec<TimeSpan>.positiveDuration.optional(), \.mean, fallback: "required by `exponential`",
-        "The mean time to revocation."),
-      Field(
-        "shape", Codec<Double>.positiveNumber.optional(), \.shape, fallback: "required by `weibull`",
-        "The Weibull shape. Below 1, new instances have the highest revocation rate."),
-      Field(
-        "scale", Codec<TimeSpan>.positiveDuration.optional(), \.scale, fallback: "required by `weibull`",
-        "The age by which 63 % of instances are revoked."),
-      Field(
-        "median", Codec<TimeSpan>.positiveDuration.optional(), \.median, fallback: "required by `lognormal`",
-        "The age by which half of the instances are revoked."),
-      Field(
-        "sigma", Codec<Double>.positiveNumber.optional(), \.sigma, fallback: "required by `lognormal`",
-        "The standard deviation of the lifetime's logarithm."),
-      Field(
-        "early_share", Codec<Double>.probability.optional(), \.earlyShare, fallback: "required by `bathtub`",
-        "The scale A of the bathtub curve: roughly the fraction of instances revoked early."),
-      Field(
-        "early", Codec<TimeSpan>.positiveDuration.optional(), \.early, fallback: "required by `bathtub`",
-        "The time constant of early revocations."),
-      Field(
-        "late", Codec<TimeSpan>.positiveDuration.optional(), \.late, fallback: "required by `bathtub`",
-        "The time constant of late revocations."),
-      Field(
-        "bound", Codec<TimeSpan>.positiveDuration.optional(), \.bound, fallback: "required by `bathtub`",
-        "The approximate maximum lifetime."),
-      Field(
-        "bid", Codec<HourlyRate>.usdPerHour.optional(), \.bid, fallback: "required by `price-crossing`",
-        "The price above which an instance is revoked."),
-      Field(
-        "band", band.optional(), \.band, fallback: "required by `advisor`",
-        "The fraction of instances interrupted per month."),
+    ]
+    let others: [Field<Draft>] = [
       Field(
         "replays", Codec<Replay>.words().optional(), \.replays, fallback: "required by `trace`",
         "How to interpret the trace. `availability`: 1 if instances are available, 0 if not, which revokes all "
@@ -105,7 +51,8 @@ enum RevocationKeys {
       Field(
         "shocks", SpotKeys.shocks.optional(), \.shocks, fallback: "required by `correlated`",
         "Events that revoke several instances together: a mapping like `spot.shocks`."),
-    ])
+    ]
+    return Section(fields: selection + ruleFields + others)
   }
 
   /// What a trace says.
@@ -117,7 +64,7 @@ enum RevocationKeys {
   private static let base = Codec<BaseRevocation>(
     type: "a mapping",
     read: { node, key, reading in
-      if let model = node.entries?.first(where: { $0.key == "model" })?.value, model.text == Model.correlated.rawValue {
+      if let model = node.entries?.first(where: { $0.key == "model" })?.value, model.text == "correlated" {
         reading.refuse(
           "\(key).model", at: model.place,
           "found correlated within correlated, expected the model that shocks come on top of")
@@ -128,22 +75,12 @@ enum RevocationKeys {
     write: { codec.write(RevocationPlan(base: $0)) })
 
   private static let presetName = Codec<String>.choice(RevocationPresets.all.map { ($0.name, $0.name) })
-  private static let band = Codec<InterruptionBand>.choice(InterruptionBand.allCases.map { ($0.description, $0) })
 
   struct Draft: Sendable {
-    var model = Model.none
+    var model = "none"
     var name: String?
-    var mean: TimeSpan?
-    var shape: Double?
-    var scale: TimeSpan?
-    var median: TimeSpan?
-    var sigma: Double?
-    var earlyShare: Double?
-    var early: TimeSpan?
-    var late: TimeSpan?
-    var bound: TimeSpan?
-    var bid: HourlyRate?
-    var band: InterruptionBand?
+    /// The parameters of a ``RevocationRule``.
+    var arguments = Arguments()
     var replays: Replay?
     var file: PerSite<String>?
     var unit: TraceReplay.TimeUnit?
@@ -161,18 +98,18 @@ enum RevocationKeys {
       case .model(let model): self.init(model)
       case .availability(let series, let offset):
         self.init()
-        take(
+        setTrace(
           .availability,
           series.map { StepSeries($1.steps.map { .init(at: $0.at, value: $0.value ? 1 : 0) }, period: $1.period) },
           offset)
       case .counts(let series, let rule, let offset):
         self.init()
-        take(rule == .capacity ? .capacity : .share, series, offset)
+        setTrace(rule == .capacity ? .capacity : .share, series, offset)
       }
     }
 
-    private mutating func take(_ replays: Replay, _ series: PerSite<StepSeries<Int>>?, _ offset: TraceOffset) {
-      (model, self.replays) = (.trace, replays)
+    private mutating func setTrace(_ replays: Replay, _ series: PerSite<StepSeries<Int>>?, _ offset: TraceOffset) {
+      (model, self.replays) = ("trace", replays)
       self.offset = offset == .start ? nil : offset
       steps = series?.map { $1.steps }
       // One key gives the period of all sites; files of different lengths that repeat are refused.
@@ -181,57 +118,36 @@ enum RevocationKeys {
 
     private init(_ revocation: Revocation) {
       if let preset = RevocationPresets.all.first(where: { $0.model == revocation }) {
-        (model, name) = (.preset, preset.name)
-        return
-      }
-      switch revocation {
-      case .none, .trace: break
-      case .exponential(let life): (model, mean) = (.exponential, life.mean)
-      case .weibull(let life): (model, shape, scale) = (.weibull, life.shape, life.scale)
-      case .lognormal(let life): (model, median, sigma) = (.lognormal, life.median, life.sigma)
-      case .bathtub(let life):
-        (model, earlyShare, early, late, bound) = (.bathtub, life.scale, life.early, life.late, life.bound)
-      case .priceCrossing(let crossing): (model, bid) = (.priceCrossing, crossing.bid)
-      case .advisor(let life): (model, band) = (.advisor, life.band)
+        (model, name) = ("preset", preset.name)
+      } else if case .rule(let rule) = revocation {
+        (model, arguments) = (revocation.kind.name, rule.arguments)
       }
     }
 
     func plan(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> RevocationPlan? {
-      guard
-        reading.accepts(model.parameters, optional: model.optional, of: model.rawValue, in: node, key)
-      else { return nil }
-      switch model {
-      case .correlated: return base.map { RevocationPlan(base: $0, shocks: shocks) }
-      case .trace: return trace(node, key, reading).map { RevocationPlan(base: $0) }
-      default: return simple(node, key, reading).map { RevocationPlan(base: .model($0)) }
+      func accepts(_ required: [String], optional: [String] = []) -> Bool {
+        reading.accepts(required, optional: optional, of: model, in: node, key)
       }
-    }
-
-    private func simple(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> Revocation? {
-      guard let revocation = made else { return nil }
-      if let fault = revocation.fault {
+      if let rule = RevocationKind.rules.first(where: { $0.kind.name == model }) {
+        guard accepts(rule.parameterNames) else { return nil }
+        let revocation = Revocation.rule(rule.init(arguments: arguments))
+        guard let fault = revocation.fault else { return RevocationPlan(base: .model(revocation)) }
         reading.refuse(key, at: node.place, "found that \(fault)")
         return nil
       }
-      return revocation
-    }
-
-    /// The model; nil when a parameter is missing, which was reported.
-    private var made: Revocation? {
       switch model {
-      case .none: return Revocation.none
-      case .preset: return name.flatMap { RevocationPresets.named($0)?.model }
-      case .exponential: return mean.map { .exponential(ExponentialLifetime(mean: $0)) }
-      case .weibull:
-        return shape.flatMap { shape in scale.map { .weibull(WeibullLifetime(shape: shape, scale: $0)) } }
-      case .lognormal:
-        return median.flatMap { median in sigma.map { .lognormal(LognormalLifetime(median: median, sigma: $0)) } }
-      case .bathtub:
-        guard let earlyShare, let early, let late, let bound else { return nil }
-        return .bathtub(BathtubLifetime(scale: earlyShare, early: early, late: late, bound: bound))
-      case .priceCrossing: return bid.map { .priceCrossing(PriceCrossing(bid: $0)) }
-      case .advisor: return band.map { .advisor(AdvisorLifetime(band: $0)) }
-      case .trace, .correlated: return nil
+      case "none": return accepts([]) ? RevocationPlan() : nil
+      case "preset":
+        guard accepts(["name"]), let preset = name.flatMap(RevocationPresets.named) else { return nil }
+        return RevocationPlan(base: .model(preset.model))
+      case "trace":
+        guard accepts(["replays"], optional: ["file", "unit", "repeats", "steps", "period", "offset"]) else {
+          return nil
+        }
+        return trace(node, key, reading).map { RevocationPlan(base: $0) }
+      case "correlated":
+        return accepts(["base", "shocks"]) ? base.map { RevocationPlan(base: $0, shocks: shocks) } : nil
+      default: preconditionFailure("the revocation model \(model) has no reader")
       }
     }
   }

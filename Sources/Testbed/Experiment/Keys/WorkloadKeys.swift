@@ -113,7 +113,7 @@ enum WorkloadKeys {
   private static let size = Codec<Int>.positiveSize.filtered("a size of at most 1MiB") { $0 <= 1 << 20 }
 }
 
-/// A phase as the spec gives it, before its keys are held against each other.
+/// A phase as the spec gives it, before its keys are cross-checked.
 struct PhaseDraft: Sendable {
   var start: TimeSpan?
   var sites: [String] = []

@@ -53,7 +53,7 @@ extension ExperimentSpec {
     return lines
   }
 
-  /// What happens when, one line each; a repeated fault stands at its first strike.
+  /// One line per event; a repeated fault is listed at its first injection.
   private var timeline: [String] {
     var events: [(at: TimeSpan, text: String)] = workload.enumerated().map { position, phase in
       (phase.load.start, "load: phase \(position + 1), \(phase.load.mix.name), \(describe(phase))")

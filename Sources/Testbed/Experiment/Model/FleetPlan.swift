@@ -19,7 +19,7 @@ package struct FleetPlan: Hashable, Sendable {
   /// How long before its revocation a node stops taking work; nil for the whole notice period.
   package var drain: TimeSpan?
 
-  /// Whether anybody works from the start.
+  /// Whether the run starts with secretaries or observers.
   package var isEmpty: Bool { (secretaries + observers).allSatisfy { $0.count == 0 } }
 }
 

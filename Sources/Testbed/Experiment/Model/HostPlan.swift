@@ -26,7 +26,7 @@ package struct HostMachine: Hashable, Sendable {
   package var site = ""
   /// The most nodes that it takes; nil: any number.
   package var nodes: Int?
-  /// Whom it takes; empty: everybody.
+  /// The roles that it hosts; empty means all.
   package var roles: [Guest] = []
   /// Where the other machines reach it; nil: at the address at which `ssh` did.
   package var reachedAt: String?

@@ -43,7 +43,7 @@ extension ExperimentSpec {
       for _ in 0..<entry.count { place(at: entry.site, .learner) }
     }
     for (position, timed) in faults.enumerated() {
-      if case .add(let site, _, _) = timed.fault { place(at: site, .added(byFault: position)) }
+      if let member = timed.fault.addedMember { place(at: member.site, .added(byFault: position)) }
     }
     return plans
   }

@@ -28,7 +28,7 @@ package struct PolicyPlan: Hashable, Sendable {
 
 /// A policy by its name, with its settings.
 package enum PolicyChoice: Hashable, Sendable {
-  /// Nobody decides anything: what is lost is not replaced.
+  /// No policy: lost instances are not replaced.
   case none
   /// One that comes with eraft.
   case shipped(ShippedPolicy)

@@ -7,9 +7,9 @@ import RaftNetworkModel
 package struct SpotPlan: Hashable, Sendable {
   /// The price of a spot instance over time.
   package var price = PricePlan.catalog
-  /// When instances are taken back.
+  /// When instances are revoked.
   package var revocation = RevocationPlan()
-  /// How long before it is taken back an instance is told; nil for never.
+  /// The notice period of a revocation; nil for no notice.
   package var notice: TimeSpan? = .seconds(120)
   /// The probability that the notice is lost.
   package var noticeLost = 0.0
@@ -63,9 +63,9 @@ package enum PricePlan: Hashable, Sendable {
   case recorded(PerSite<PriceSeries>, offset: TraceOffset)
 }
 
-/// When spot instances are taken back.
+/// When spot instances are revoked.
 package struct RevocationPlan: Hashable, Sendable {
-  /// What takes them back one by one, or all of a site's at once.
+  /// The model without shocks.
   package var base = BaseRevocation.model(.none)
   /// Shocks on top of it; nil for none.
   package var shocks: CorrelatedShocks?

@@ -1,4 +1,4 @@
-/// Whom a fault concerns: a node or site by name, or whoever plays a role when the fault strikes.
+/// The target of a fault: a node or site by name, or the node that has a role at injection time.
 package enum Target: Hashable, Sendable, CustomStringConvertible {
   /// One node: the `number`-th of a site, from 0, as in `us-east-1.0`.
   case node(site: String, number: Int)

@@ -33,9 +33,7 @@ extension Validation {
 
   /// What is billed for the members that are sure to be there to the end.
   private func certainMembers() -> [BilledTime] {
-    let mayShrink =
-      spec.policy.choice != .none
-      || spec.faults.contains { if case .remove = $0.fault { true } else { false } }
+    let mayShrink = spec.policy.choice != .none || spec.faults.contains { $0.fault.kind == .remove }
     return spec.nodes.flatMap { node -> [BilledTime] in
       var since = TimeSpan.zero
       if case .added(let fault) = node.origin {

@@ -33,14 +33,10 @@ extension Validation {
         "group.count",
         "found \(spec.group.count) groups, expected at most policy.groups, which is \(spec.policy.groups)")
     }
-    for (position, timed) in spec.faults.enumerated() {
-      switch timed.fault {
-      case .add, .remove, .promote:
-        reading.refuse(
-          "faults[\(position)].\(timed.fault.kind.rawValue)",
-          "found a change of one group's members with system: multi-raft, where groups come and go as a whole")
-      default: break
-      }
+    for (position, timed) in spec.faults.enumerated() where timed.fault.kind.changesMembers {
+      reading.refuse(
+        "faults[\(position)].\(timed.fault.kind.name)",
+        "found a change of one group's members with system: multi-raft, where groups come and go as a whole")
     }
   }
 

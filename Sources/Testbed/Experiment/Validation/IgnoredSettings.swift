@@ -115,7 +115,7 @@ extension ExperimentSpec {
   }
 
   fileprivate func linkFaultKey(_ name: String, inPatch: (LinkPatch) -> Bool) -> String? {
-    faults.firstIndex { if case .link(let patch, _) = $0.fault { inPatch(patch) } else { false } }
+    faults.firstIndex { $0.fault.linkPatch.map(inPatch) ?? false }
       .map { "faults[\($0)].link.\(name)" }
   }
 }

@@ -11,8 +11,8 @@ extension Validation {
     var spotKeys = spec.group.market == .spot ? ["group.market"] : []
     let startUp = spec.spot.startUp.pending + spec.spot.startUp.boot
     for (position, timed) in spec.faults.enumerated() {
-      guard case .add(_, _, let market) = timed.fault else { continue }
-      if market == .spot { spotKeys.append("faults[\(position)].market") }
+      guard let member = timed.fault.addedMember else { continue }
+      if member.market == .spot { spotKeys.append("faults[\(position)].market") }
       guard knowsDuration, case .once(let moment) = timed.timing, moment + startUp >= spec.duration else { continue }
       reading.warn(
         "faults[\(position)].add",

@@ -22,34 +22,8 @@ extension Validation {
       reading.refuse(
         "record.checks", "found every-step with \(world), expected end: the steps of real processes cannot be observed")
     }
-    for (position, timed) in spec.faults.enumerated() { checkRealWorld(timed.fault, "faults[\(position)]") }
-  }
-
-  private func checkRealWorld(_ fault: Fault, _ key: String) {
-    let world = "world: \(spec.world.rawValue)"
-    switch fault {
-    case .clock:
-      reading.refuse(
-        "\(key).clock",
-        "found a clock fault with \(world), expected world: simulated: processes on one machine share its clock")
-    case .disk:
-      reading.refuse(
-        "\(key).disk",
-        "found a disk fault with \(world), expected world: simulated: faults cannot be injected into real disks"
-      )
-    // The switch of the other world has all that links have.
-    case .link(let patch, _) where spec.world != .netns:
-      let names = [
-        ("duplication", patch.duplication != nil), ("queue_limit", patch.queueLimit != nil),
-        ("ordering", patch.ordering != nil),
-      ].filter(\.1).map(\.0)
-      for name in names {
-        reading.refuse(
-          "\(key).link.\(name)",
-          "found it with \(world), expected delay, jitter, loss or bandwidth: only those change "
-            + "while real processes run")
-      }
-    case .crash, .restart, .pause, .link, .partition, .heal, .transfer, .add, .remove, .promote, .revoke: break
+    for (position, timed) in spec.faults.enumerated() {
+      timed.fault.kind.validateRealWorld(timed.fault, "faults[\(position)]", self)
     }
   }
 }

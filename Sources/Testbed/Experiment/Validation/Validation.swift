@@ -3,7 +3,7 @@ import RaftBase
 import RaftNetworkModel
 import RaftWorkload
 
-/// Holds the parts of a spec against each other; what is wrong is reported where it stands.
+/// Cross-checks the parts of a spec, and reports each problem at its location.
 ///
 /// A part that could not be read has its default, and checks that would then blame it are left out.
 struct Validation {
@@ -14,8 +14,8 @@ struct Validation {
   static let siteLimit = 256
   /// The most nodes of an experiment.
   static let nodeLimit = 10_000
-  /// The most strikes of a fault that repeats.
-  static let strikeLimit = 100_000
+  /// The maximum number of injections of a repeated fault.
+  static let injectionLimit = 100_000
   /// The most windows of a run.
   static let windowLimit = 1_000_000
 
@@ -49,7 +49,7 @@ struct Validation {
     return isSound
   }
 
-  /// Whether the spec says how long the run lasts; if it says it badly, no other time is held against it.
+  /// Whether `duration` is valid; if not, other times are not compared with it.
   var knowsDuration: Bool { !reading.blames("duration") }
 
   private func checkTimes() {

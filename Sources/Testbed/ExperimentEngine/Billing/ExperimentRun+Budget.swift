@@ -25,7 +25,7 @@ extension ExperimentRun {
     }
     if let cap = plan.spec.budget.perEpoch {
       let last = plan.spec.epochCount - 1
-      // Whoever is there now may be billed beyond the next epoch; all other epochs have their members alone.
+      // Current instances may be billed beyond the next epoch; all other epochs pay only for members.
       let reach = (fleetTimes + more).map { min($0.launched + .seconds($0.seconds), loadEnd) }.max() ?? .zero
       let known = currentEpoch...max(currentEpoch, min(epoch(at: reach), last))
       for epoch in Array(known) + (known.contains(last) ? [] : [last]) {
@@ -44,7 +44,7 @@ extension ExperimentRun {
 
   private func epoch(at moment: Instant) -> Int { Int(moment.nanoseconds / plan.spec.epochLength.nanoseconds) }
 
-  /// The epoch that is under way, or begins now.
+  /// The current epoch, or the one that begins now.
   private var currentEpoch: Int { min(epoch(at: marketNow), plan.spec.epochCount - 1) }
 
   /// The end of that epoch.
@@ -121,7 +121,7 @@ extension ExperimentRun {
 
   // MARK: Keeping it
 
-  /// Holds what instances cost against the budget, unless that is planned for later by now.
+  /// Compares instance costs with the budget, unless the check has been postponed.
   func keepBudgetAsPlanned() {
     if fleet.nextBudgetCheck <= now { keepBudget() }
   }
@@ -198,7 +198,7 @@ extension ExperimentRun {
     }
   }
 
-  /// Enters what the fleet was billed for up to the end of an epoch, so that nobody has to look at it again.
+  /// Accumulates the fleet's charges up to the end of an epoch, so that they are not computed again.
   func settleFleet() {
     guard plan.spec.costs != nil else { return }
     for place in fleet.fleetInstances.indices where !fleet.fleetInstances[place].isPaid {

@@ -1,14 +1,14 @@
 import Raft
 import RaftExperiment
 
-/// What a driver is to do, and when: earliest first by the run's clock, in the order of the spec where times are equal.
+/// The engine's pending actions: earliest first by the run's clock, in the order of the spec where times are equal.
 package struct Schedule {
   /// One thing to do.
   package enum Action {
-    /// A fault of the spec strikes.
-    case strike(fault: Int)
+    /// Injects a fault of the spec.
+    case inject(fault: Int)
     /// A fault that lasts is over.
-    case undo(FaultInForce)
+    case undo(ActiveFault)
     /// The membership procedures of a group take their next step.
     case pollGroup(GroupID)
     /// A node of the fleet that was sent away goes.
@@ -21,7 +21,7 @@ package struct Schedule {
     case bringHome(GroupID)
     /// The transfer to the spec's first leader is retried.
     case pinFirstLeader
-    /// What instances cost is held against the budget, unless that is planned for another moment by now.
+    /// Compares instance costs with the budget, unless the check has been rescheduled.
     case keepBudget
     /// A secretary or observer with a notice stops taking work.
     case drain(instance: Int)
@@ -38,10 +38,10 @@ package struct Schedule {
   private var entries: [Entry]
 
   package init(_ spec: ExperimentSpec) {
-    let strikes = spec.faults.enumerated().flatMap { index, timed in
+    let injections = spec.faults.enumerated().flatMap { index, timed in
       timed.times(within: spec.duration).map { (at: Instant.zero + $0, fault: index) }
     }
-    entries = strikes.sorted { $0 > $1 }.map { Entry(at: $0.at, action: .strike(fault: $0.fault)) }
+    entries = injections.sorted { $0 > $1 }.map { Entry(at: $0.at, action: .inject(fault: $0.fault)) }
   }
 
   /// When the next action is due.

@@ -43,7 +43,6 @@ package struct ActionLog {
   /// Why a file with the policy's observations, replies or standard error is incomplete.
   var recordingProblem: String?
 
-  /// Nobody asked for anything yet.
   package init() {}
 
   /// Adds an action; with an effect it is of unknown outcome until that is seen.
@@ -66,20 +65,20 @@ package struct ActionLog {
     }
   }
 
-  /// An effect was seen, whoever asked for it.
+  /// Completes the actions that await an effect, whatever caused it.
   package mutating func seen(_ effect: Effect, at time: Instant) {
-    for entry in take(where: { $0.isMet(by: effect, at: time) }) { rows[entry].outcome = .done }
+    for entry in removeAwaited(where: { $0.isMet(by: effect, at: time) }) { rows[entry].outcome = .done }
   }
 
   /// An effect will not come about.
   package mutating func failed(_ effect: Effect, _ why: String) {
-    for entry in take(where: { $0 == effect }) {
+    for entry in removeAwaited(where: { $0 == effect }) {
       rows[entry].outcome = .refused
       rows[entry].refusal = why
     }
   }
 
-  /// What should be known beside the verdict on the run: without its policy it says nothing of that.
+  /// Caveats for the verdict: a run whose policy failed does not evaluate that policy.
   package var remarks: [String] {
     let faults = rows.filter { $0.outcome == .fault }
     let incomplete = recordingProblem.map { [$0] } ?? []
@@ -88,14 +87,14 @@ package struct ActionLog {
     return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"] + incomplete
   }
 
-  private mutating func take(where isMeant: (Effect) -> Bool) -> [Int] {
+  private mutating func removeAwaited(where isMeant: (Effect) -> Bool) -> [Int] {
     let taken = awaited.filter { isMeant($0.effect) }.map(\.row)
     if !taken.isEmpty { awaited.removeAll { isMeant($0.effect) } }
     ended += taken
     return taken
   }
 
-  /// What came of what was asked for at the end of each of so many epochs.
+  /// The outcomes of the actions requested at the end of each epoch.
   package func summaries(of epochs: Int) -> [EpochRow.Actions] {
     var summaries = Array(repeating: EpochRow.Actions(), count: epochs)
     for row in rows where row.epoch < epochs {

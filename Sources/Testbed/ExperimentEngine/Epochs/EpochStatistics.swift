@@ -50,7 +50,7 @@ package struct EpochStatistics {
     let latency = record.ended.inMicroseconds - record.intended.inMicroseconds
     let isOK = record.outcome == .ok
     let isGood = isOK && objective.map { latency <= $0 } ?? true
-    func note(_ cell: inout Cell) {
+    func accumulate(_ cell: inout Cell) {
       cell.offered += weight
       guard isOK else { return }
       cell.ok += weight
@@ -58,11 +58,11 @@ package struct EpochStatistics {
       cell.latencies.add(latency, weight: weight)
     }
     if isRead {
-      note(&reads[record.site.slot])
-      note(&allReads)
+      accumulate(&reads[record.site.slot])
+      accumulate(&allReads)
     } else {
-      note(&writes[record.site.slot])
-      note(&allWrites)
+      accumulate(&writes[record.site.slot])
+      accumulate(&allWrites)
     }
   }
 

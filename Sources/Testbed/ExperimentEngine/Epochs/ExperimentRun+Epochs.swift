@@ -6,9 +6,9 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftTraces
 
-/// The end of an epoch: what was seen is told to the policy, and what it wants is held against what may happen.
+/// The end of an epoch: the policy gets an observation, and its proposals are checked against the limits.
 extension ExperimentRun {
-  /// Ends the epoch that is under way; `isLast` when nothing more is to be decided.
+  /// Ends the current epoch; `isLast` when nothing more is to be decided.
   func endEpoch(at moment: Instant, isLast: Bool = false) {
     guard epochs != nil, moment > epochs!.start else { return }
     advanceMarkets()

@@ -208,7 +208,7 @@ extension ExperimentRun {
     let load = OfferedLoad(spec: plan.spec)
     return (0..<count).map { ahead in
       let start = epochs!.length * Int64(epochs!.number + 1 + ahead)
-      // Clients that wait for answers offer what they did in this epoch, as far as anybody can know.
+      // For closed-loop clients, this epoch's rate is the best estimate of the offered load.
       let loads =
         load.loads(at: start)
         ?? plan.spec.sites.indices.map { place in

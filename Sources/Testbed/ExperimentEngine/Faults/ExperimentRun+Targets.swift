@@ -3,7 +3,7 @@ import RaftExperiment
 import RaftNetworkModel
 import RaftTraces
 
-/// Who a target is when a fault strikes.
+/// Resolves targets at injection time.
 extension ExperimentRun {
   /// The nodes that a target stands for now; random choices are among nodes for which `isFit` holds.
   func resolve(_ target: Target, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {

@@ -3,21 +3,38 @@ import RaftExperiment
 import RaftNetworkModel
 import RaftTraces
 
-/// What became of a spec's faults: how many were due and injected, those that last, and their records in the traces.
-package struct FaultLog {
-  /// How many faults came due, and how many of them were injected.
-  package var counts = (due: 0, injected: 0)
-  private var inForce: [FaultInForce] = []
-  /// The strikes that asked something of the group and got it.
-  private var fulfilled: Set<Int> = []
-  /// How many rows of `faults.csv` have another outcome than `injected`, and the first of them in words.
+/// A fault that is still in effect.
+package struct ActiveFault {
+  var id: FaultID
+  var undo: Undo
+  /// The number of the injection that it belongs to.
+  var injection: Int
+
+  enum Undo {
+    case node(NodeID, NodeOperation)
+    case network(NetworkOperation)
+    /// A request to the group: it is not undone, and ends when this effect is observed.
+    case awaitChange(ActionLog.Effect)
+  }
+}
+
+/// Tracks the outcomes of a spec's faults, and writes them to the traces.
+struct FaultLog {
+  /// How many injections came due, which is also the number of the latest.
+  var due = 0
+  private(set) var active: [ActiveFault] = []
+  /// The injections that took effect.
+  private var injected: Set<Int> = []
+  /// How many rows of `faults.csv` have an outcome other than `injected`, and a description of the first.
   private var missed: (count: Int, first: String)?
 
-  /// Nothing came due yet.
-  package init() {}
+  var counts: (due: Int, injected: Int) { (due, injected.count) }
 
-  /// The remark on a run that is milder than its spec says.
-  package var remarks: [String] {
+  /// Counts the latest injection, once.
+  mutating func markInjected() { injected.insert(due) }
+
+  /// The remark for a run in which faults were not injected.
+  var remarks: [String] {
     guard let missed else { return [] }
     return [
       missed.count == 1
@@ -33,107 +50,68 @@ package struct FaultLog {
     )
   }
 
-  private mutating func record(_ row: FaultRow, in traces: RunTraces) {
+  /// Records a fault without a duration.
+  mutating func record(_ row: FaultRow, in traces: RunTraces) {
     if row.outcome != .injected { recordMiss(row) }
     traces.recorder.fault(row)
   }
 
-  /// Notes what became of a fault that does not last.
-  package mutating func note(
-    _ fault: Fault, _ target: String, _ resolved: String?, _ outcome: FaultOutcome, _ detail: String?, at now: Instant,
-    in traces: RunTraces
-  ) {
-    record(
-      FaultRow(
-        at: now, fault: fault.kind.rawValue, target: target, resolved: resolved, outcome: outcome, detail: detail),
-      in: traces)
-  }
-
-  /// Notes that a node that was to start again did not.
-  package mutating func noteRefusedRestart(of node: String, _ detail: String, at now: Instant, in traces: RunTraces) {
-    record(
-      FaultRow(
-        at: now, fault: Fault.Kind.restart.rawValue, target: node, resolved: node, outcome: .failed, detail: detail),
-      in: traces)
-  }
-
   /// Records a fault that lasts.
-  package mutating func begin(
-    _ fault: Fault, _ target: String, _ resolved: String, _ undoing: FaultInForce.Undoing, _ detail: String?,
-    at now: Instant, in traces: RunTraces
-  ) -> FaultInForce {
-    let id = traces.recorder.faultBegan(
-      FaultRow(
-        at: now, fault: fault.kind.rawValue, target: target, resolved: resolved, outcome: .injected, detail: detail))
-    let begun = FaultInForce(id: id, undoing: undoing, strike: counts.due)
-    inForce.append(begun)
+  mutating func begin(_ row: FaultRow, _ undo: ActiveFault.Undo, in traces: RunTraces) -> ActiveFault {
+    let begun = ActiveFault(id: traces.recorder.faultBegan(row), undo: undo, injection: due)
+    active.append(begun)
     return begun
   }
 
   /// Ends the record of a fault; false when something else has undone it before.
-  package mutating func end(_ fault: FaultInForce, at now: Instant, in traces: RunTraces) -> Bool {
-    guard let place = inForce.firstIndex(where: { $0.id == fault.id }) else { return false }
-    inForce.remove(at: place)
+  mutating func end(_ fault: ActiveFault, at now: Instant, in traces: RunTraces) -> Bool {
+    guard let place = active.firstIndex(where: { $0.id == fault.id }) else { return false }
+    active.remove(at: place)
     traces.recorder.faultEnded(fault.id, at: now)
     return true
   }
 
   /// Ends the records of faults that something else has undone.
-  package mutating func endAll(at now: Instant, in traces: RunTraces, where isUndone: (FaultInForce.Undoing) -> Bool) {
-    for fault in inForce where isUndone(fault.undoing) { _ = end(fault, at: now, in: traces) }
-  }
-
-  /// The link faults in force.
-  package var linkFaults: [LinkFaultID] {
-    inForce.compactMap { if case .restoreLinks(let id) = $0.undoing { id } else { nil } }
+  mutating func endAll(at now: Instant, in traces: RunTraces, where isUndone: (ActiveFault.Undo) -> Bool) {
+    for fault in active where isUndone(fault.undo) { _ = end(fault, at: now, in: traces) }
   }
 }
 
 // Faults that ask something of the group.
 extension FaultLog {
-  /// An effect was seen, whoever asked for it.
-  package mutating func seen(_ effect: ActionLog.Effect, at now: Instant, in traces: RunTraces) {
-    for fault in inForce {
-      guard case .change(let asked) = fault.undoing, asked.isMet(by: effect, at: now) else { continue }
-      if fulfilled.insert(fault.strike).inserted { counts.injected += 1 }
+  /// Ends the faults that await an effect, whatever caused it.
+  mutating func seen(_ effect: ActionLog.Effect, at now: Instant, in traces: RunTraces) {
+    for fault in active {
+      guard case .awaitChange(let asked) = fault.undo, asked.isMet(by: effect, at: now) else { continue }
+      injected.insert(fault.injection)
       _ = end(fault, at: now, in: traces)
     }
   }
 
-  /// An effect will not come about.
-  package mutating func failed(_ effect: ActionLog.Effect, _ why: String, at now: Instant, in traces: RunTraces) {
-    for fault in inForce {
-      guard case .change(effect) = fault.undoing else { continue }
+  /// Fails the faults that await an effect.
+  mutating func failed(_ effect: ActionLog.Effect, _ why: String, at now: Instant, in traces: RunTraces) {
+    for fault in active {
+      guard case .awaitChange(effect) = fault.undo else { continue }
       fail(fault, why, at: now, in: traces)
     }
   }
 
-  private mutating func fail(_ fault: FaultInForce, _ why: String, at now: Instant, in traces: RunTraces) {
-    inForce.removeAll { $0.id == fault.id }
+  private mutating func fail(_ fault: ActiveFault, _ why: String, at now: Instant, in traces: RunTraces) {
+    active.removeAll { $0.id == fault.id }
     traces.recorder.faultEnded(fault.id, at: now) { row in
       (row.until, row.outcome, row.detail) = (nil, .failed, why)
       recordMiss(row)
     }
   }
 
-  /// The run is over, and with it all that lasts.
-  package mutating func finish(at now: Instant, in traces: RunTraces) {
-    for fault in inForce {
-      if case .change = fault.undoing {
+  /// Ends all active faults at the end of the run.
+  mutating func finish(at now: Instant, in traces: RunTraces) {
+    for fault in active {
+      if case .awaitChange = fault.undo {
         fail(fault, "nothing had come of it at the end of the run", at: now, in: traces)
       } else {
         _ = end(fault, at: now, in: traces)
       }
-    }
-  }
-}
-
-extension FaultInForce.Undoing {
-  /// Whether the fault is one of the network, which healing it undoes.
-  package var isOfNetwork: Bool {
-    switch self {
-    case .heal, .restoreLinks: true
-    case .restart, .resume, .clock, .disk, .change: false
     }
   }
 }

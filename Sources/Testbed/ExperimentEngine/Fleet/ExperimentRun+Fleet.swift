@@ -201,23 +201,6 @@ extension ExperimentRun {
     }
   }
 
-  /// A fault revokes an instance.
-  func revoke(_ target: Target, notice span: TimeSpan, _ fault: Fault) {
-    let nodes = resolve(target, where: { $1.isUp })
-    guard !nodes.isEmpty else { return note(fault, "\(target)", nil, .skipped, "nothing to do it to") }
-    faults.counts.injected += 1
-    for node in nodes {
-      guard let place = fleet.place(of: node) else { continue }
-      note(fault, "\(target)", name([node]), .injected, span > .zero ? "with notice" : "without notice")
-      if span == .zero {
-        interrupt(place)
-      } else {
-        notice(place, kill: now + span)
-        timeline.add(.interrupt(instance: place), at: now + span)
-      }
-    }
-  }
-
   /// Ends an instance as its provider does.
   func interrupt(_ place: Int) {
     // After the end of the load nothing happens on the markets.

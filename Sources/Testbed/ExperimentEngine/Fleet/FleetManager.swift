@@ -72,7 +72,7 @@ package struct FleetManager {
   package var lostInEpoch = 0
   /// What instances cost that are over and billed for no longer.
   package var paid = Money.zero
-  /// When costs are to be held against the budget next.
+  /// The time of the next budget check.
   package var nextBudgetCheck = Instant.distantFuture
 
   package init(_ spec: ExperimentSpec) throws {

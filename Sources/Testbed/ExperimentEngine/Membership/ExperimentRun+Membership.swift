@@ -9,59 +9,12 @@ import RaftTraces
 
 /// Changes of the group that a spec or a policy asks for: each is a ``MembershipProcedure``.
 extension ExperimentRun {
-  /// A fault promotes the learners that a target stands for.
-  func promote(_ target: Target, _ fault: Fault) {
-    for node in resolve(target, for: fault, among: configuration.learners) {
-      begin(fault, "\(target)", name([node]), .change(.isVoter(node)))
-      changeMembership(of: .first, .promote(node), effect: .isVoter(node))
-    }
-  }
-
-  /// A fault removes the members that a target stands for.
-  func remove(_ target: Target, _ fault: Fault) {
-    for node in resolve(target, for: fault, among: configuration.members) {
-      begin(fault, "\(target)", name([node]), .change(remove(node, from: .first)))
-    }
-  }
-
-  private func resolve(_ target: Target, for fault: Fault, among eligible: [NodeID]) -> [NodeID] {
-    let nodes = resolve(target, where: { node, _ in eligible.contains(node) })
-    if nodes.isEmpty { note(fault, "\(target)", nil, .skipped, "nothing to do it to") }
-    return nodes
-  }
-
-  /// A fault transfers leadership; it is over when the target leads.
-  func transfer(to target: Target, _ fault: Fault) {
-    guard let leader = leader(of: .first) else { return note(fault, "\(target)", nil, .skipped, "nobody leads") }
-    let configuration = configuration
-    let nodes = resolve(target, where: { $1 == .running && $0 != leader && configuration.isVoter($0) })
-    guard let node = nodes.first else { return note(fault, "\(target)", nil, .skipped, "no voter to hand over to") }
-    let effect = transferLeadership(of: .first, from: leader, to: node)
-    let begun = begin(fault, "\(target)", name([node]), .change(effect), "from \(name([leader]))")
-    timeline.add(.undo(begun), at: now + plan.transferTimeout)
-  }
-
   /// Asks a leader to transfer leadership; returns what is seen when it has.
   func transferLeadership(of group: GroupID, from leader: NodeID, to node: NodeID) -> ActionLog.Effect {
     let effect = ActionLog.Effect.leads(node, by: now + plan.transferTimeout)
     world.send(.transferLeadership(to: node, effect: effect), to: leader)
     setHome(of: group, to: site(of: node))
     return effect
-  }
-
-  /// The fault at `index` of the spec adds a member.
-  func add(_ site: String, _ membership: Fault.Membership, on market: Purchase?, _ fault: Fault, _ index: Int) {
-    guard let planned = plan.nodes.first(where: { $0.origin == .added(byFault: index) }) else { return }
-    if let excess = excess(with: [newMember(plan.memberType, at: planned.site)]) {
-      return note(fault, site, nil, .failed, "\(excess)")
-    }
-    let placement = Placement(site: planned.site, instance: plan.memberType, market: market ?? plan.spec.group.market)
-    do {
-      let effect = try requestMember(
-        membership == .voter ? .voter : .learner, at: placement, in: .first, called: planned.name, by: "spec", "a fault"
-      )
-      begin(fault, site, planned.name, .change(effect), "as \(membership.rawValue)")
-    } catch { note(fault, site, nil, .failed, "\(error)") }
   }
 
   /// Starts to remove a member; returns what is seen when it is out.

@@ -21,7 +21,7 @@ package struct MembershipWatch {
     self.decidedBy = decidedBy
   }
 
-  /// Somebody was elected.
+  /// A leader was elected.
   package mutating func elected(_ node: NodeID, at time: Instant) {
     if leaders.count > 7 { leaders.removeFirst() }
     leaders.append((node, time))

@@ -98,8 +98,8 @@ extension SimulatedWorld {
   }
 
   private func set(_ fault: DiskFault, of node: NodeID, isInForce: Bool) {
-    switch fault {
-    case .slow(let delay): simulation.slowDisk(node, by: isInForce ? delay : .zero)
+    switch fault.problem {
+    case .slow: simulation.slowDisk(node, by: isInForce ? fault.delay : .zero)
     case .stall: simulation.stallDisk(node, isInForce)
     case .full: simulation.fillDisk(node, isInForce)
     case .tornTail: simulation.setDiskTail(node, isInForce ? .torn : .lost)

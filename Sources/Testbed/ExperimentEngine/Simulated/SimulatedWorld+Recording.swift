@@ -12,7 +12,7 @@ import RaftWorkload
 extension SimulatedWorld {
   func collect(through limit: Instant) throws -> [WorldEvent] {
     defer { events.removeAll(keepingCapacity: true) }
-    takeLeadership()
+    recordLeadershipChanges()
     for event in simulation.observations.events {
       guard case .configurationApplied(let configuration, let index) = event.event else { continue }
       let group = simulation.group(of: event.node)
@@ -24,7 +24,7 @@ extension SimulatedWorld {
           .configurationConfirmed(configuration, in: group, removed: removed, at: traces.clock.run(event.at)))
       }
     }
-    for groupChange in simulation.observations.groupChanges { note(groupChange) }
+    for groupChange in simulation.observations.groupChanges { recordGroupChange(groupChange) }
     for observation in simulation.observations.applied {
       let group = simulation.group(of: observation.node).place
       while lastAudited.count <= group { lastAudited.append(.zero) }
@@ -33,7 +33,7 @@ extension SimulatedWorld {
       audit.applied(
         client: observation.command.client, sequence: observation.command.sequence, at: observation.command.index)
     }
-    try takeCommands()
+    try recordCommands()
     // They are looked at where they are: to take them out would copy each.
     var seen = Observations()
     swap(&seen, &simulation.observations)
@@ -52,7 +52,7 @@ extension SimulatedWorld {
   }
 
   /// Takes the commands that ended, which need not be in order with anything else.
-  func takeCommands() throws {
+  func recordCommands() throws {
     var commands: ContiguousArray<CommandRecord> = []
     swap(&commands, &simulation.observations.commands)
     let (awaitsValues, isChecked) = (traces.awaitsValues, plan.spec.record.checks != .none)
@@ -77,7 +77,7 @@ extension SimulatedWorld {
   }
 
   /// Campaigns and changes of leadership, merged in the order of time; a campaign comes before what it leads to.
-  private func takeLeadership() {
+  private func recordLeadershipChanges() {
     var changes = simulation.observations.leadership[...]
     for event in simulation.observations.events {
       guard case .campaignStarted(let campaign, let term) = event.event else { continue }
@@ -91,7 +91,7 @@ extension SimulatedWorld {
 
   private func report(_ change: LeadershipChange) {
     let group = simulation.group(of: change.node)
-    traces.recorder.note(change, group: group.place)
+    traces.recorder.recordLeadership(change, group: group.place)
     if case .elected(let node, _, let at) = change {
       memberships[group.place].elected(node, at: at)
       events.append(.elected(node, in: group, at: traces.clock.run(at)))
@@ -99,7 +99,7 @@ extension SimulatedWorld {
   }
 
   /// A change of the groups was carried through.
-  private func note(_ groupChange: GroupChange) {
+  private func recordGroupChange(_ groupChange: GroupChange) {
     let group: GroupID
     switch groupChange.change {
     case .added(let added): return events.append(.groupAdded(added, at: traces.clock.run(groupChange.ended)))
@@ -142,7 +142,7 @@ extension ElectionTrigger {
 
 extension Recorder {
   /// Records what became of a group's leader.
-  package mutating func note(_ change: LeadershipChange, group: Int) {
+  package mutating func recordLeadership(_ change: LeadershipChange, group: Int) {
     switch change {
     case .lost(let node, let cause, let at):
       leaderLost(group: group, node: node, at: at, cause: ElectionTrigger(cause))

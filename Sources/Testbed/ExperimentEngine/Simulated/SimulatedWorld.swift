@@ -88,7 +88,7 @@ final class SimulatedWorld: WorldBackend {
     // First, since a window that it plans moves the other deadlines.
     let look = fastForward?.prepareStep(simulation, traces, nextCut: nextCut) ?? .distantFuture
     let next = max(simulation.now, min(look, traces.clock.simulated(limit), traffic.next, simulation.now + Self.slice))
-    while !simulation.run(until: next, orCommands: Self.commandsAtOnce) { try takeCommands() }
+    while !simulation.run(until: next, orCommands: Self.commandsAtOnce) { try recordCommands() }
     fastForward?.finishStep(&simulation)
   }
 

@@ -37,7 +37,7 @@ package struct TrafficSampler {
       // A machine that was down for the whole window has nothing to report.
       if change == MachineCounters(), !simulation.status(id).isUp { continue }
       seen.append((id, change))
-      committed.note(simulation.commitIndex(of: id), in: simulation.group(of: id))
+      committed.recordCommit(simulation.commitIndex(of: id), in: simulation.group(of: id))
     }
     for (id, change) in seen {
       let role: NodeRole =
@@ -76,7 +76,7 @@ package struct CommittedByGroup {
   /// Nothing is committed yet.
   package init() {}
 
-  package mutating func note(_ commit: LogIndex, in group: GroupID = .first) {
+  package mutating func recordCommit(_ commit: LogIndex, in group: GroupID = .first) {
     highest[group] = max(highest[group] ?? .zero, commit)
   }
 

@@ -126,17 +126,3 @@ package struct NodeState {
     self.failure = failure
   }
 }
-
-/// The state of a node's process.
-package enum ProcessStatus {
-  case starting
-  case running
-  case paused
-  /// It crashed and may restart.
-  case down
-  /// It ended permanently.
-  case over
-
-  /// Whether the process exists, running or paused.
-  package var isUp: Bool { self == .running || self == .paused }
-}

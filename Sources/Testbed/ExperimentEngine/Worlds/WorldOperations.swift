@@ -15,24 +15,6 @@ package struct NodeRequest {
   package var name: String?
 }
 
-/// What the engine does to one node.
-package enum NodeOperation {
-  /// Places the node in a zone, by the zone's index within its site, for ``WorldBackend/crossZoneBytes(at:)``.
-  case setZone(Int)
-  case crash
-  case restart
-  case pause
-  case resume
-  /// Tells the node that its instance ends soon.
-  case notice(timeLeft: TimeSpan)
-  /// Ends the node permanently.
-  case terminate
-  /// Only simulated machines have clock and disk faults; validation rejects them in other worlds.
-  case setClockError(partsPerMillion: Int64)
-  case beginDiskFault(DiskFault)
-  case endDiskFault(DiskFault)
-}
-
 /// What the engine asks of a group's leader.
 package enum LeaderCommand {
   case propose(ConfigurationChange, in: GroupID)

@@ -1,0 +1,49 @@
+import Raft
+import RaftBase
+
+/// What a fault can do to a run. The engine resolves targets, writes `faults.csv`, and undoes the fault after its span.
+package protocol FaultInjector {
+  /// Applies an operation to the nodes of a target that have a matching status. With `undo` the fault lasts.
+  func apply(
+    _ operation: NodeOperation, to target: Target, where matches: (ProcessStatus) -> Bool, undo: NodeOperation?)
+  func revoke(_ target: Target, notice: TimeSpan)
+  func partition(_ plan: PartitionPlan)
+  func changeLinks(_ patch: LinkPatch)
+  func healNetwork()
+  func transferLeadership(to target: Target)
+  func addMember(at site: String, as membership: Membership, on market: Purchase?)
+  func removeMember(_ target: Target)
+  func promoteLearner(_ target: Target)
+}
+
+/// What the engine does to one node.
+package enum NodeOperation {
+  /// Places the node in a zone, by the zone's index within its site, for counting cross-zone traffic.
+  case setZone(Int)
+  case crash
+  case restart
+  case pause
+  case resume
+  /// Tells the node that its instance ends soon.
+  case notice(timeLeft: TimeSpan)
+  /// Ends the node permanently.
+  case terminate
+  /// Only simulated machines have clock and disk faults; validation rejects them in other worlds.
+  case setClockError(partsPerMillion: Int64)
+  case beginDiskFault(DiskFault)
+  case endDiskFault(DiskFault)
+}
+
+/// The state of a node's process.
+package enum ProcessStatus {
+  case starting
+  case running
+  case paused
+  /// It crashed and may restart.
+  case down
+  /// It ended permanently.
+  case over
+
+  /// Whether the process exists, running or paused.
+  package var isUp: Bool { self == .running || self == .paused }
+}

@@ -1,0 +1,13 @@
+extension FaultType {
+  static let transfer = FaultType(
+    "transfer", .target, .group, "the leader transfers leadership to the target",
+    validate: { target, key, validation in
+      validation.checkTarget(target, key)
+      switch target {
+      case .node, .site, .follower: break
+      case .leader, .learner, .any, .secretary, .observer:
+        validation.reading.refuse(key, "found \(target), expected a voter to hand over to: a node, a site or follower")
+      }
+    },
+    inject: { target, _, injector in injector.transferLeadership(to: target) })
+}
