@@ -1,4 +1,5 @@
 import Raft
+import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
 import RaftWire

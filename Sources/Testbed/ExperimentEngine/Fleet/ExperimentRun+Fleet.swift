@@ -140,7 +140,7 @@ extension ExperimentRun {
 
   // MARK: Losing
 
-  private func notice(_ place: Int, kill: Instant) {
+  func notice(_ place: Int, kill: Instant) {
     if fleet.fleetInstances[place].revokedAt != kill { notifyPolicy(.notice, of: place) }
     fleet.fleetInstances[place].revokedAt = kill
     guard case .working(let node) = fleet.fleetInstances[place].state, status(of: node) != .starting else { return }
