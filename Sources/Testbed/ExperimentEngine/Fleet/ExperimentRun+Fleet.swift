@@ -140,7 +140,7 @@ extension ExperimentRun {
 
   // MARK: Losing
 
-  private func notice(_ place: Int, kill: Instant) {
+  func notice(_ place: Int, kill: Instant) {
     if fleet.fleetInstances[place].revokedAt != kill { notifyPolicy(.notice, of: place) }
     fleet.fleetInstances[place].revokedAt = kill
     guard case .working(let node) = fleet.fleetInstances[place].state, status(of: node) != .starting else { return }
@@ -198,23 +198,6 @@ extension ExperimentRun {
     case .running: role == .secretary ? "relaying" : "serving reads"
     case .paused: "standing still"
     case .starting, .down, .over: "nothing"
-    }
-  }
-
-  /// A fault revokes an instance.
-  func revoke(_ target: Target, notice span: TimeSpan, _ fault: Fault) {
-    let nodes = resolve(target, where: { $1.isUp })
-    guard !nodes.isEmpty else { return note(fault, "\(target)", nil, .skipped, "nothing to do it to") }
-    faults.counts.injected += 1
-    for node in nodes {
-      guard let place = fleet.place(of: node) else { continue }
-      note(fault, "\(target)", name([node]), .injected, span > .zero ? "with notice" : "without notice")
-      if span == .zero {
-        interrupt(place)
-      } else {
-        notice(place, kill: now + span)
-        timeline.add(.interrupt(instance: place), at: now + span)
-      }
     }
   }
 
