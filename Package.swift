@@ -108,17 +108,21 @@ let modules: [Target] = [
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("LinkPlans", in: .testbed, uses: ["Raft", "NodeConfig", "Base", "NetworkModel"], hasTests: false),
+  module("Records", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base"], hasTests: false),
   module(
-    "Workload", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel"], and: ["ProcessIntrinsics"]),
+    "Verification", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "Records"],
+    testsUse: ["NetworkModel", "Workload"]),
   module(
-    "Traces", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Workload"],
+    "Workload", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Records"],
+    and: ["ProcessIntrinsics"]),
+  module(
+    "Traces", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
     fixtures: ["Format1", "Format2"]),
   module(
     "Netns", in: .testbed, uses: ["Raft", "Wire", "Base", "NetworkModel", "Traces"], and: ["PacketIntrinsics", heaps]),
-  module("Verification", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Workload"]),
   module(
     "Simulation", in: .testbed,
-    uses: ["Raft", "Storage", "Replica", "KeyValue", "Base", "NetworkModel", "Workload", "Verification"],
+    uses: ["Raft", "Storage", "Replica", "KeyValue", "Base", "NetworkModel", "Verification", "Workload"],
     and: ["ProcessIntrinsics", deques, heaps]),
   module(
     "RaftTesting", in: .testbed,
@@ -132,7 +136,7 @@ let modules: [Target] = [
       "LinkPlans", "Workload",
     ], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
-    "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Traces", "Verification", "Experiment"],
+    "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
     testsUse: ["Workload"]),
   module(
     "NodeHarness", in: .testbed,
@@ -143,14 +147,14 @@ let modules: [Target] = [
   module(
     "ExperimentEngine", in: .testbed,
     uses: [
-      "Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Workload", "Traces", "Verification",
+      "Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Verification", "Workload", "Traces",
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
   module(
     "ProcessWorlds", in: .testbed,
     uses: [
       "Raft", "Replica", "Wire", "NodeConfig", "Runtime", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies",
-      "Workload", "Traces", "Netns", "Verification", "Simulation", "Experiment", "ExperimentEngine",
+      "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine",
     ], and: [heaps]),
 ].flatMap { $0 }
 
@@ -185,7 +189,7 @@ let package = Package(
       name: "eraft",
       dependencies: targets([
         "Raft", "Storage", "Replica", "Wire", "Runtime", "KeyValue", "Recovery", "Base", "NetworkModel", "Cloud",
-        "Policies", "Workload", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recomputation",
+        "Policies", "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "Recomputation",
         "ExperimentEngine", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
@@ -202,7 +206,7 @@ let package = Package(
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "Storage", "Wire", "KeyValue", "Base", "Workload", "Verification", "Experiment", "ExperimentEngine",
+        "Raft", "Storage", "Wire", "KeyValue", "Base", "Verification", "Workload", "Experiment", "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Testbed/Benchmarks",
       swiftSettings: settings

@@ -19,7 +19,7 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
   private var effects = ReplicaGroupEffects<State>()
 
   /// Takes over servers, one for each group from the second on, and starts the thread that writes their log.
-  init(_ replica: ReplicaHost<Service>, _ opened: OpenedLog, log: consuming SharedLog, servers: [ReplicaServer<State>]) {
+  init(_ replica: ReplicaHost<Service>, _ opened: sending OpenedLog, log: consuming SharedLog, servers: [ReplicaServer<State>]) {
     (self.replica, host) = (replica, replica.host)
     self.servers = ReplicaGroups(id: replica.host.introduction.node, log: log, servers: servers)
     let disk = OpenedLog.write(opened) { [host] report in

@@ -1,3 +1,4 @@
+import RaftKeyValue
 import RaftWire
 
 /// Finds the project's frames in one direction of a TCP connection.
