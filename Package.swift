@@ -105,12 +105,11 @@ let modules: [Target] = [
   module(
     "Simulation", in: .testbed,
     uses: ["Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Workload", "Verification"],
-    and: ["ProcessIntrinsics", deques, heaps]),
+    and: ["ProcessIntrinsics", deques]),
   module(
-    "RaftTesting", in: .testbed,
-    uses: [
-      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "NetworkModel", "Workload", "Simulation",
-    ]),
+    "Fuzzing", in: .testbed,
+    uses: ["Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Workload", "Verification", "Simulation"],
+    and: [heaps]),
   module(
     "Experiment", in: .testbed,
     uses: [
@@ -118,14 +117,27 @@ let modules: [Target] = [
     ], and: [yams], settings: unoptimised, fixtures: ["Released"]),
   module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "Experiment"], settings: unoptimised),
   module(
+    "TraceImport", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"],
+    and: ["COpenSSL"], settings: unoptimised),
+  module(
     "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Traces", "Verification", "Experiment"],
     testsUse: ["Workload"]),
+  module(
+    "RaftTesting", in: .testbed,
+    uses: [
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Replica", "Base", "NetworkModel", "Workload",
+      "Simulation", "Fuzzing",
+    ]),
   module(
     "ExperimentEngine", in: .testbed,
     uses: [
       "Raft", "KeyValue", "Replica", "Base", "NetworkModel", "Cloud", "Policies", "Workload", "Traces", "Verification",
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
+  module(
+    "Sweeps", in: .testbed,
+    uses: ["Raft", "Base", "Workload", "Traces", "Verification", "Simulation", "Experiment", "ExperimentEngine"],
+    settings: unoptimised),
   module(
     "ProcessWorlds", in: .testbed,
     uses: [
@@ -165,8 +177,8 @@ let package = Package(
       name: "eraft",
       dependencies: targets([
         "Raft", "Storage", "KeyValue", "Replica", "Base", "NetworkModel", "Wire", "Cloud", "Policies", "Workload",
-        "Runtime", "Traces", "Netns", "Verification", "Simulation", "Experiment", "Recovery", "Recomputation",
-        "ExperimentEngine", "ProcessWorlds",
+        "Runtime", "Traces", "Netns", "Verification", "Simulation", "Fuzzing", "Experiment", "Recovery", "TraceImport",
+        "Recomputation", "ExperimentEngine", "Sweeps", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
     ),

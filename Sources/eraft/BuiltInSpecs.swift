@@ -1,11 +1,14 @@
 import ArgumentParser
 import Foundation
 import RaftBase
+import RaftTraces
 
 /// The specs that come with the program, which are run by their names: `quickstart`, `E9`, `local/steady`.
 struct BuiltInSpecs {
   /// The directory with all of them; nil for a program that stands alone.
   var directory: String?
+
+  static var installed: BuiltInSpecs { beside(program: CurrentExecutable.link) }
 
   /// Those of the nearest directory above a program: `share/eraft/experiments` where it is installed, `experiments` in a
   /// checkout.

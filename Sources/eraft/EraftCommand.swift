@@ -14,7 +14,7 @@ struct EraftCommand: AsyncParsableCommand {
       Exit codes: 0 success; 1 a run failed or a check found a violation; 2 invalid command line or input, or a \
       check could not finish.
       """,
-    version: BuiltInSpecs.beside(program: "/proc/self/exe").version ?? Version.current,
+    version: BuiltInSpecs.installed.version ?? Version.current,
     subcommands: [
       InitCommand.self, RunCommand.self, SweepCommand.self, PlotCommand.self, ReportCommand.self, ExplainCommand.self,
       FuzzCommand.self, CheckCommand.self, InspectCommand.self,

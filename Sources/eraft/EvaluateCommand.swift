@@ -1,5 +1,7 @@
 import ArgumentParser
 import Foundation
+import RaftBase
+import RaftTraces
 
 /// `eraft evaluate`: has the analysis run policies and the baselines on the benchmark suite with this program.
 struct EvaluateCommand: ParsableCommand {
@@ -62,7 +64,7 @@ struct EvaluateCommand: ParsableCommand {
   var sbatch: [String] = []
 
   func run() throws {
-    let program = RunCommand.executable
+    let program = CurrentExecutable.path
     guard let suite = suite ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/suite" }) else {
       let error = "eraft: found no bundled suite above \(program); pass --suite DIR"
       return try CommandOutcome(errors: [error], code: .unusable).deliver()

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import RaftBase
 import RaftExperiment
+import RaftSweeps
 
 /// `eraft init [FILE]`: writes a study to start from.
 struct InitCommand: ParsableCommand {
@@ -28,7 +29,7 @@ struct InitCommand: ParsableCommand {
       try NewFile.write(Self.study, to: file)
       try Data((SpecSchema.json + "\n").utf8).write(to: URL(fileURLWithPath: String(schemaPath)), options: .atomic)
     } catch {
-      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .unusable)
+      return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .unusable)
     }
     let spec = ShellWord.quoted(file)
     return CommandOutcome(output: [

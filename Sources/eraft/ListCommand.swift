@@ -2,9 +2,9 @@ import ArgumentParser
 import Raft
 import RaftCloud
 import RaftExperiment
+import RaftFuzzing
 import RaftNetworkModel
 import RaftPolicies
-import RaftSimulation
 import RaftStorage
 import RaftTraces
 import RaftWorkload

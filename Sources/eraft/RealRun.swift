@@ -1,4 +1,5 @@
 import Foundation
+import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 import RaftNetns
@@ -34,7 +35,7 @@ enum RealRun {
     isInterrupted: () -> Bool, progress: (RunProgress) -> Void
   ) throws -> (outcome: RunOutcome, links: LinkFindings?) {
     let (outcome, links) = try ProcessRun.run(
-      spec, directory: directory, executable: RunCommand.executable, keepsFiles: keepsFiles, begins: begins,
+      spec, directory: directory, executable: CurrentExecutable.path, keepsFiles: keepsFiles, begins: begins,
       isInterrupted: isInterrupted, progress: progress)
     return (
       outcome,
@@ -49,6 +50,6 @@ enum RealRun {
     guard geteuid() != 0, getenv(mark) == nil else { return }
     setenv(mark, "1", 1)
     _ = replaceProcess(
-      with: NamespaceNetwork.rootless([RunCommand.executable] + CommandLine.arguments.dropFirst()))
+      with: NamespaceNetwork.rootless([CurrentExecutable.path] + CommandLine.arguments.dropFirst()))
   }
 }

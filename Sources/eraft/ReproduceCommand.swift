@@ -1,5 +1,7 @@
 import ArgumentParser
 import Foundation
+import RaftBase
+import RaftTraces
 
 /// `eraft reproduce [ID...]`: has the analysis run the paper's experiments with this program and evaluate them.
 struct ReproduceCommand: ParsableCommand {
@@ -42,7 +44,7 @@ struct ReproduceCommand: ParsableCommand {
   var check = false
 
   func run() throws {
-    let program = RunCommand.executable
+    let program = CurrentExecutable.path
     guard let specs = specs ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/iwqos19" }) else {
       let error = "eraft: found no bundled specs above \(program); pass --specs DIR"
       return try CommandOutcome(errors: [error], code: .unusable).deliver()

@@ -1,5 +1,7 @@
 import ArgumentParser
+import RaftBase
 import RaftRecomputation
+import RaftSweeps
 import RaftTraces
 import RaftVerification
 
@@ -17,7 +19,7 @@ struct RunCheck {
       return report(try Manifest(directory: directory), damage: try RunDirectory.verify(directory), progress)
     } catch {
       return CommandOutcome(
-        errors: ["\(directory): cannot check this run: \(Render.text(error))"], code: .unusable)
+        errors: ["\(directory): cannot check this run: \(ErrorText.message(error))"], code: .unusable)
     }
   }
 
@@ -99,7 +101,7 @@ struct RunCheck {
         outcome.errors.append("\(directory): \(name) is truncated: its last line is incomplete")
       }
     } catch {
-      outcome.errors.append("\(directory): the history cannot be read: \(Render.text(error))")
+      outcome.errors.append("\(directory): the history cannot be read: \(ErrorText.message(error))")
       return .unknown
     }
     var report = CheckReport()

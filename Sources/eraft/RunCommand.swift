@@ -2,8 +2,10 @@ import ArgumentParser
 import Dispatch
 import Foundation
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSweeps
 import RaftTraces
 import RaftVerification
 
@@ -69,7 +71,7 @@ struct RunCommand: ParsableCommand {
       directory = try out ?? ExperimentRun.defaultDirectory(loaded.spec)
       page = try listener.map { try RunPage(of: directory, on: $0) }
     } catch {
-      let problem = error as? CommandProblem ?? CommandProblem(text: "eraft: \(Render.text(error))")
+      let problem = error as? CommandProblem ?? CommandProblem(text: "eraft: \(ErrorText.message(error))")
       try CommandOutcome(errors: [problem.text], code: problem.code).deliver()
       return
     }
@@ -117,13 +119,8 @@ struct RunCommand: ParsableCommand {
     } catch {
       StandardError.write(progress.clear())
       let code: ExitCode = error is PolicyStartFailure ? .unusable : .violation
-      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: code)
+      return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: code)
     }
-  }
-
-  /// The path of this program, whatever it was called by.
-  static var executable: String {
-    (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? CommandLine.arguments[0]
   }
 
   private func describe(

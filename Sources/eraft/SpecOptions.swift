@@ -6,7 +6,7 @@ struct SpecOptions: ParsableArguments {
   @Argument(
     help: "A YAML file, or the name of a built-in spec such as quickstart.",
     completion: .file(extensions: ["yaml", "yml"]),
-    transform: { try BuiltInSpecs.beside(program: "/proc/self/exe").path(of: $0) })
+    transform: { try BuiltInSpecs.installed.path(of: $0) })
   var spec: String
 
   @OptionGroup var values: SpecValues

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import Raft
-import RaftSimulation
+import RaftFuzzing
 import Testing
 
 @testable import eraft

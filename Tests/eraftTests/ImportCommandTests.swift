@@ -8,6 +8,7 @@ import RaftNetworkModel
 import RaftWorkload
 import Testing
 
+@testable import RaftTraceImport
 @testable import eraft
 
 @Suite("Importing recorded traces")
@@ -54,7 +55,7 @@ struct ImportCommandTests {
     #expect(head.prefix(3) == ["# eraft trace: prices", "# source: a test", "# licence: CC0"])
     #expect(head.contains("# period: 2026-03-02T10:00:00Z to 2026-03-02T12:00:00Z"))
     let table = try rows(out).map { $0 + "\n" }.joined()
-    #expect(head.last == "# sha256 of the lines below: \(SHA256.hex(table.utf8))")
+    #expect(head.last == "# sha256 of the lines below: \(sha256Hex(Array(table.utf8)))")
     func spot(_ files: String) throws -> SpotPlan {
       let spec = try scratch.file(
         "spec.yaml",
@@ -234,17 +235,5 @@ struct ImportCommandTests {
       #expect(outcome.errors == [message])
     }
     #expect(!FileManager.default.fileExists(atPath: out))
-  }
-
-  @Test("Checksums are those of FIPS 180-4")
-  func checksums() {
-    #expect(SHA256.hex([]) == "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855")
-    #expect(SHA256.hex("abc".utf8) == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")
-    #expect(
-      SHA256.hex("abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq".utf8)
-        == "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1")
-    #expect(
-      SHA256.hex([UInt8](repeating: UInt8(ascii: "a"), count: 64))
-        == "ffe054fe7ae0cb6dc65c3af9b61d5209f439851db43d0ba5997337df154668eb")
   }
 }

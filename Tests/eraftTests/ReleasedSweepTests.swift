@@ -3,6 +3,7 @@ import Foundation
 import RaftExperiment
 import Testing
 
+@testable import RaftSweeps
 @testable import eraft
 
 /// The plan that 0.2.0 made of `Released/sweep.yaml`, with the first of its four tasks complete and the table that 0.2.0 gathered.

@@ -1,5 +1,7 @@
 import Foundation
 import Raft
+import RaftBase
+import RaftSweeps
 import RaftVerification
 import Testing
 
@@ -32,7 +34,7 @@ struct RenderTests {
     }
     #expect(error.map(Render.text) == "\(path): not a directory")
     #expect(error.map(Render.reason) == "not a directory")
-    #expect(Render.text(POSIXError(.ENOSPC)) == "no space left on device")
+    #expect(ErrorText.message(POSIXError(.ENOSPC)) == "no space left on device")
   }
 
   @Test("A table without rows is its headings")

@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperiment
+@testable import RaftSweeps
 @testable import eraft
 
 @Suite("Sweeps on the command line")
@@ -186,17 +187,5 @@ struct SweepCommandTests {
       plain.update(SweepProgress(ended: 4, total: 4, failed: 1, share: 1), wallSeconds: 6)
         == "100 %: 4 of 4 runs, 1 failed\n")
     #expect(plain.clear() == nil)
-  }
-
-  @Test("the page ends with what the table says; ERAFT_REWRITE=1 writes that anew")
-  func page() throws {
-    let page = Checkout.root.appendingPathComponent("docs/sweeps.md")
-    let text = try String(contentsOf: page, encoding: .utf8)
-    let start = try #require(text.range(of: SweepTable.heading)).lowerBound
-    if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" {
-      try (text[..<start] + SweepTable.reference).write(to: page, atomically: true, encoding: .utf8)
-    }
-    let again = try String(contentsOf: page, encoding: .utf8)
-    #expect(again[start...] == SweepTable.reference, "run the tests with ERAFT_REWRITE=1 to write the page anew")
   }
 }

@@ -4,6 +4,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperiment
+@testable import RaftSweeps
 @testable import eraft
 
 @Suite("Sweeps by tasks")
@@ -231,24 +232,6 @@ struct SweepPlanTests {
     #expect(SweepTaskRange.text([1, 2, 3, 7, 9, 10]) == "1-3,7,9-10")
     #expect(SweepTaskRange.text([]) == "")
     #expect(SweepTaskRange(argument: "7..12")?.numbers == 7...12)
-  }
-
-  @Test("An element of an array takes several tasks where there are too many")
-  func script() throws {
-    let elements = SlurmSubmission.divide([1, 2, 4, 5, 6, 9, 12], among: 3)
-    #expect(elements == [1...2, 4...5, 6...12])
-    let script = SlurmSubmission.script(program: "/bin/echo", directory: "/it's here", elements: elements)
-    for (element, tasks) in [("1", "1..2"), ("3", "6..12")] {
-      let process = Process()
-      let output = Pipe()
-      process.executableURL = URL(fileURLWithPath: "/bin/sh")
-      process.arguments = ["-c", script]
-      process.environment = ["SLURM_ARRAY_TASK_ID": element]
-      process.standardOutput = output
-      try process.run()
-      let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-      #expect(text == "sweep --plan /it's here --task \(tasks)\n")
-    }
   }
 
   /// Commands that answer as Slurm's do: elements run one after the other, and the first time element 3 is killed.

@@ -25,7 +25,7 @@ final class AdministrationQueue: Sendable {
   }
 
   /// The answers that have come by now.
-  func take() -> [(order: Int, answer: Answer)] {
+  func drain() -> [(order: Int, answer: Answer)] {
     answers.withLock { answers in
       defer { answers.removeAll() }
       return answers

@@ -27,7 +27,7 @@ struct ProcessGroup {
   }
 
   /// Takes note of a node's part in it.
-  mutating func note(_ role: Role, of node: NodeID, in term: Term) {
+  mutating func recordRole(_ role: Role, of node: NodeID, in term: Term) {
     if role == .leader {
       if term > leaderTerm { (leader, leaderTerm) = (node, term) }
     } else if node == leader, term >= leaderTerm {

@@ -76,7 +76,7 @@ extension ProcessWorld {
   /// Goes on with a move: takes answers, and sends what is to be asked next. Nobody delays that: it is no node's traffic.
   func moveKeys() {
     guard var current = move else { return }
-    for (node, reply) in moverReplies.take() { current.mover.receive(reply, from: node, at: now) }
+    for (node, reply) in moverReplies.drain() { current.mover.receive(reply, from: node, at: now) }
     if now >= current.mover.nextDeadline { current.mover.advance(to: now) }
     for send in current.mover.sends {
       let node = nodes[send.to.slot]
@@ -147,7 +147,7 @@ final class MoverReplies: Sendable {
   }
 
   /// The answers that have come by now.
-  func take() -> [(from: NodeID, reply: ClientReply)] {
+  func drain() -> [(from: NodeID, reply: ClientReply)] {
     replies.withLock { replies in
       defer { replies.removeAll() }
       return replies

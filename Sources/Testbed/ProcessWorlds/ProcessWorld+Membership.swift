@@ -72,7 +72,7 @@ extension ProcessWorld {
       nodes.append(
         ProcessNode(
           id: id, group: group, name: name, site: site, role: role, address: try testbed.settle(place), type: type))
-      merger.noteNode(in: group)
+      merger.registerNode(in: group)
     } catch {
       failures.append("\(name): \(error)")
       return nil

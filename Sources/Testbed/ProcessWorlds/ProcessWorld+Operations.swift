@@ -70,7 +70,7 @@ extension ProcessWorld {
     merger.set(id, running: false, cause: .crash, at: now)
     signal(SIGKILL, to: id)
     nodes[id.slot].status = status
-    noteLost(id)
+    handleNodeLost(id)
   }
 
   private func restart(_ id: NodeID) {

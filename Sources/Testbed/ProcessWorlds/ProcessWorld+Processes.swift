@@ -109,7 +109,7 @@ extension ProcessWorld {
 
   /// Waits for reports for a time at most, and takes those that came.
   func pump(for span: TimeSpan) {
-    failures += testbed.takeFailures()
+    failures += testbed.drainFailures()
     var descriptors: [pollfd] = []
     for node in nodes {
       if let output = node.child?.output {
@@ -128,7 +128,7 @@ extension ProcessWorld {
       guard let child = nodes[slot].child else { continue }
       let ahead = testbed.clock(of: .node(nodes[slot].id)).ahead
       for line in child.takeLines() { hear(line, of: slot, clockAhead: ahead) }
-      if child.output == nil, nodes[slot].child === child { noteEnd(of: slot) }
+      if child.output == nil, nodes[slot].child === child { handleExit(of: slot) }
     }
     for place in loads.indices {
       let clock = testbed.clock(of: .clients(loads[place].site))
@@ -150,15 +150,15 @@ extension ProcessWorld {
     guard let report = NodeReport(line: line, clockAhead: clockAhead) else { return }
     let id = nodes[slot].id
     switch report {
-    case .ready: noteReady(slot)
+    case .ready: handleReady(slot)
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
     case .failed(let reason): failures.append("\(nodes[slot].name): \(reason)")
-    case .role(let role, let term, _): memberGroups[nodes[slot].group.place].note(role, of: id, in: term)
+    case .role(let role, let term, _): memberGroups[nodes[slot].group.place].recordRole(role, of: id, in: term)
     case .configuration(let new, let index, _): configurationApplied(new, at: index, by: id)
-    case .notice(let timeLeft, let at): noteNotice(slot, timeLeft, at: .zero + (at - (origin ?? at)))
+    case .notice(let timeLeft, let at): handleRevocationNotice(slot, timeLeft, at: .zero + (at - (origin ?? at)))
     default: break
     }
-    merger.take(report, of: id, life: nodes[slot].lives)
+    merger.ingest(report, of: id, life: nodes[slot].lives)
   }
 
   private func hear(_ line: String, ofLoad place: Int, clock: HostClock) {
@@ -169,20 +169,20 @@ extension ProcessWorld {
     case .failed(let reason):
       loads[place].isDone = true
       failures.append("the load of \(plan.spec.sites[loads[place].site.slot]): \(reason)")
-    case .up: merger.noteUp(loads[place].site)
+    case .up: merger.markClientsUp(loads[place].site)
     case .command(var command):
       // The checker needs an interval that contains the true one.
       command.started = max(origin ?? .zero, clock.driverTimes(of: command.started + ahead).lowerBound)
       command.ended = max(command.started, command.ended, clock.driverTimes(of: command.ended + ahead).upperBound)
-      merger.take(command)
+      merger.ingest(command)
     case .operation(var record):
       // A new offset must not move an operation before the start of the run.
       let early = max(.zero, (origin ?? .zero) - record.intended)
       (record.intended, record.started, record.ended) = (
         record.intended + early, record.started + early, record.ended + early
       )
-      merger.take(record)
-    case .traffic(let links): merger.take(links, ofClientsAt: loads[place].site)
+      merger.ingest(record)
+    case .traffic(let links): merger.ingest(links, ofClientsAt: loads[place].site)
     case .told(let moment):
       // The offset follows the drift only here, and never so far that a later operation would end before an earlier `told`.
       let told = Instant.zero + (moment - (origin ?? moment))
@@ -196,7 +196,7 @@ extension ProcessWorld {
   }
 
   /// A node listens: it learns what of the network has changed.
-  private func noteReady(_ slot: Int) {
+  private func handleReady(_ slot: Int) {
     nodes[slot].status = .running
     nodes[slot].failure = nil
     merger.set(nodes[slot].id, running: true, cause: .crash, at: now)
@@ -213,13 +213,13 @@ extension ProcessWorld {
   }
 
   /// A node can no longer lead.
-  func noteLost(_ id: NodeID) {
+  func handleNodeLost(_ id: NodeID) {
     let group = nodes[id.slot].group.place
     if memberGroups[group].leader == id { memberGroups[group].leader = nil }
   }
 
   /// A node's machine is to go, by the word of its real provider.
-  private func noteNotice(_ slot: Int, _ timeLeft: TimeSpan, at moment: Instant) {
+  private func handleRevocationNotice(_ slot: Int, _ timeLeft: TimeSpan, at moment: Instant) {
     let (said, left) = (Self.seconds(moment - .zero), Self.seconds(timeLeft))
     notices.append("\(nodes[slot].name) was told after \(said) s that its machine goes in \(left) s")
     nodes[slot].isRevoked = true
@@ -229,7 +229,7 @@ extension ProcessWorld {
   private static func seconds(_ span: TimeSpan) -> String { String(format: "%.1f", span.seconds) }
 
   /// A process is gone; if nobody ended it, that is a failure.
-  private func noteEnd(of slot: Int) {
+  private func handleExit(of slot: Int) {
     let log = directory.tail(of: "node-\(nodes[slot].id.rawValue).log")
     nodes[slot].child?.end()
     nodes[slot].child = nil
@@ -238,7 +238,7 @@ extension ProcessWorld {
     if isOfFleet, nodes[slot].isRevoked || testbed.isLost(.node(id)) { return events.append(.machineLost(id)) }
     nodes[slot].status = .down
     merger.set(nodes[slot].id, running: false, cause: .crash, at: now)
-    noteLost(id)
+    handleNodeLost(id)
     if nodes[slot].isRevoked || testbed.isLost(.node(id)) { return }
     failures.append("\(nodes[slot].name) ended by itself: \(log)")
   }
@@ -261,8 +261,8 @@ extension ProcessWorld {
     }
   }
 
-  func takeAnswers() {
-    for (order, answer) in administration.take() { awaited.removeValue(forKey: order)?(self, answer) }
+  func dispatchAdminReplies() {
+    for (order, answer) in administration.drain() { awaited.removeValue(forKey: order)?(self, answer) }
   }
 
   /// Tells all nodes and clients how to reach a node.

@@ -102,7 +102,7 @@ final class ProcessWorld: WorldBackend {
     self.executable = executable
     memberGroups = [ProcessGroup(plan.configuration)]
     merger = ReportMerger(plan, network: network)
-    for _ in nodes { merger.noteNode(in: .first) }
+    for _ in nodes { merger.registerNode(in: .first) }
     merger.follow(plan.configuration, network: network)
     if spec.system == .multiRaft { divideKeys(among: spec.group.count) }
     merger.reportInitial(to: traces)
@@ -145,7 +145,7 @@ final class ProcessWorld: WorldBackend {
   func advance(to limit: Instant, nextCut: (Instant) -> Instant) {
     let longest = TimeSpan.milliseconds(move == nil ? 20 : 1)
     pump(for: max(.zero, min(limit, merger.nextSample, now + longest) - now))
-    takeAnswers()
+    dispatchAdminReplies()
     moveKeys()
   }
 

@@ -88,7 +88,7 @@ struct ReportMerger {
   }
 
   /// Notes to which group a new node belongs; nodes come in the order of their numbers.
-  mutating func noteNode(in group: GroupID) { groupOfNode.append(group) }
+  mutating func registerNode(in group: GroupID) { groupOfNode.append(group) }
 
   /// Reports the members that groups begin with.
   func reportInitial(to traces: RunTraces) { for group in groups { group.membership.reportInitial(to: traces) } }
@@ -107,7 +107,7 @@ struct ReportMerger {
   /// Whether the process of a site's clients runs.
   func isUp(_ site: SiteID) -> Bool { upSites.contains(site) }
   /// Notes that the process of a site's clients runs.
-  mutating func noteUp(_ site: SiteID) { upSites.insert(site) }
+  mutating func markClientsUp(_ site: SiteID) { upSites.insert(site) }
 
   /// The run counts from a moment of the machine's clock.
   mutating func begin(at origin: Instant) { self.origin = origin }
@@ -115,7 +115,7 @@ struct ReportMerger {
   // MARK: Taking
 
   /// Takes what a node's process reports, the `life`-th of the node.
-  mutating func take(_ report: NodeReport, of node: NodeID, life: UInt64) {
+  mutating func ingest(_ report: NodeReport, of node: NodeID, life: UInt64) {
     count += 1
     switch report {
     case .up: upNodes.insert(node)
@@ -123,14 +123,14 @@ struct ReportMerger {
       if groups[place(of: node)].effects.add(command, at: node) {
         audit.applied(client: command.client, sequence: command.sequence, at: command.index)
       }
-    case .sample(let sample): samples.take(sample, of: node, life: life)
+    case .sample(let sample): samples.ingest(sample, of: node, life: life)
     case .role(_, _, let at), .campaign(_, _, let at), .configuration(_, _, let at): add(at, .report(node, report))
     case .ready, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
     }
   }
 
   /// Takes an operation that ended.
-  mutating func take(_ record: OperationRecord) {
+  mutating func ingest(_ record: OperationRecord) {
     count += 1
     var record = record
     record.intended = time(record.intended)
@@ -141,10 +141,12 @@ struct ReportMerger {
   }
 
   /// Takes what the clients of a site sent to nodes and got from them so far.
-  mutating func take(_ links: [NodeSample.Link], ofClientsAt site: SiteID) { samples.take(links, ofClientsAt: site) }
+  mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
+    samples.ingest(links, ofClientsAt: site)
+  }
 
   /// Takes a command that ended.
-  mutating func take(_ command: CommandRecord) {
+  mutating func ingest(_ command: CommandRecord) {
     count += 1
     var command = command
     command.started = time(command.started)
@@ -190,10 +192,10 @@ struct ReportMerger {
       case .status(let node, let running, let cause):
         let group = place(of: node)
         let change = groups[group].watch.set(node, running: running, cause: cause, at: event.at)
-        changes += note(change, of: group, into: traces)
+        changes += recordLeadership(change, of: group, into: traces)
       case .network(let network):
         for group in groups.indices {
-          changes += note(groups[group].watch.set(network, at: event.at), of: group, into: traces)
+          changes += recordLeadership(groups[group].watch.set(network, at: event.at), of: group, into: traces)
         }
       case .group(let group, true, let reason):
         traces.recorder.groupBegan(group.place, at: event.at)
@@ -219,7 +221,7 @@ struct ReportMerger {
     let group = place(of: node)
     switch report {
     case .role(let role, let term, _):
-      return note(groups[group].watch.role(role, of: node, term: term, at: now), of: group, into: traces)
+      return recordLeadership(groups[group].watch.role(role, of: node, term: term, at: now), of: group, into: traces)
     case .campaign(let campaign, let term, _):
       groups[group].watch.campaign(campaign, term: term)
       traces.recorder.campaignStarted(group: group, node: node, term: term, at: now, campaign: campaign)
@@ -231,7 +233,7 @@ struct ReportMerger {
     return []
   }
 
-  private mutating func note(
+  private mutating func recordLeadership(
     _ changes: [LeadershipChange], of group: Int, into traces: RunTraces
   ) -> [LeadershipChange] {
     for change in changes {

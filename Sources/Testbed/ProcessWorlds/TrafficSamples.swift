@@ -58,12 +58,12 @@ struct TrafficSamples {
     isOpen = true
   }
 
-  mutating func take(_ sample: NodeSample, of node: NodeID, life: UInt64) {
+  mutating func ingest(_ sample: NodeSample, of node: NodeID, life: UInt64) {
     found[node] = Look(sample: sample, life: life)
   }
 
   /// Takes what the clients of a site sent to nodes and got from them since they began.
-  mutating func take(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
+  mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
     for link in links { clients[site, default: [:]][link.node] = link }
   }
 

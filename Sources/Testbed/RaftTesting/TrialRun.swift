@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import RaftBase
 import RaftSimulation
 import Synchronization
 

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftRuntime
+import RaftSweeps
 import RaftWire
 
 /// `eraft admin`: shows how the nodes of a real group stand, and changes who is in it.
@@ -41,7 +43,7 @@ struct AdminOptions: ParsableArguments {
     } catch let refusal as SpecRefusal {
       try CommandOutcome(errors: refusal.problems.map(\.description), code: .unusable).deliver()
     } catch {
-      try CommandOutcome(errors: ["\(config): \(Render.text(error))"], code: .unusable).deliver()
+      try CommandOutcome(errors: ["\(config): \(ErrorText.message(error))"], code: .unusable).deliver()
     }
     throw ExitCode.unusable
   }

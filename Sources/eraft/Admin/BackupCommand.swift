@@ -1,10 +1,12 @@
 import ArgumentParser
 import Foundation
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftReplica
 import RaftRuntime
 import RaftStorage
+import RaftSweeps
 import RaftWire
 import Synchronization
 
@@ -30,7 +32,7 @@ struct BackupCommand: GroupCommand {
     for source in try await sources(in: group) {
       let sink = try BackupSink(file, cluster: group.configuration.cluster)
       do {
-        let last = try await group.copyState(of: source, sink.take)
+        let last = try await group.copyState(of: source, sink.append)
         let bytes = try sink.finish()
         return CommandOutcome(
           output: [
@@ -41,7 +43,7 @@ struct BackupCommand: GroupCommand {
         sink.abandon()
         switch error {
         case let error as StorageError: throw CommandProblem(text: "\(file): \(error)")
-        case let refusal as AdminRefusal: reasons.append("node \(source.node.rawValue): \(Render.text(refusal))")
+        case let refusal as AdminRefusal: reasons.append("node \(source.node.rawValue): \(ErrorText.message(refusal))")
         default: reasons.append("node \(source.node.rawValue): \(error)")
         }
       }
@@ -91,7 +93,7 @@ private final class BackupSink: Sendable {
     }
   }
 
-  func take(_ part: StatePart) throws {
+  func append(_ part: StatePart) throws {
     try state.withLock { state in
       if state.writer == nil {
         state.writer = try BackupWriter(

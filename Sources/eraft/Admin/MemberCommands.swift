@@ -1,8 +1,10 @@
 import ArgumentParser
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftReplica
 import RaftRuntime
+import RaftSweeps
 import RaftWire
 
 /// `eraft admin add`: a new voter or learner.
@@ -118,7 +120,7 @@ extension GroupCommand {
 
 extension CommandOutcome {
   fileprivate init(_ result: AdministeredGroup.ChangeResult) {
-    self.init(output: ["configuration: \(Render.text(result.configuration))"])
+    self.init(output: ["configuration: \(ErrorText.message(result.configuration))"])
     if !result.isConfirmed {
       errors.append(
         "eraft: warning: no majority of these voters has confirmed the change; the group is down unless one is reachable"

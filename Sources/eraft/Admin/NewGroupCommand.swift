@@ -1,8 +1,10 @@
 import ArgumentParser
 import Foundation
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftKeyValue
+import RaftSweeps
 import RaftWire
 
 /// `eraft admin new`: configuration files for a group on this machine.
@@ -52,7 +54,7 @@ struct NewGroupCommand: ParsableCommand {
     } catch let problem as CommandProblem {
       return CommandOutcome(errors: [problem.text], code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["\(directory): \(Render.reason(error))"], code: .unusable)
+      return CommandOutcome(errors: ["\(directory): \(ErrorText.reason(error))"], code: .unusable)
     }
   }
 

@@ -6,6 +6,7 @@ import RaftExperiment
 import RaftRecovery
 import RaftRuntime
 import RaftStorage
+import RaftSweeps
 import RaftWire
 
 /// `eraft admin restore`: a new group that begins with a backup.
@@ -46,7 +47,7 @@ struct RestoreCommand: ParsableCommand {
       if case .refused = error { return CommandOutcome(errors: ["\(error)"], code: .violation) }
       return CommandOutcome(errors: ["\(error)"], code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["\(group.directory): \(Render.reason(error))"], code: .unusable)
+      return CommandOutcome(errors: ["\(group.directory): \(ErrorText.reason(error))"], code: .unusable)
     }
   }
 

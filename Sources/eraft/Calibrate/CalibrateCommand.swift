@@ -1,9 +1,11 @@
 import ArgumentParser
 import Foundation
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftNetworkModel
 import RaftRuntime
+import RaftSweeps
 
 /// `eraft calibrate`: measures the real server on this machine, for the simulation.
 struct CalibrateCommand: AsyncParsableCommand {
@@ -43,7 +45,7 @@ struct CalibrateCommand: AsyncParsableCommand {
       }
     } catch {
       try? FileManager.default.removeItem(atPath: directory)
-      try CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .violation).deliver()
+      try CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .violation).deliver()
       return
     }
     try? FileManager.default.removeItem(atPath: directory)

@@ -1,5 +1,7 @@
 import ArgumentParser
+import RaftBase
 import RaftNetns
+import RaftSweeps
 import RaftTraces
 
 /// `eraft capture messages RUN_DIR`: says what nodes and clients told each other on the wire.
@@ -27,7 +29,7 @@ struct CaptureMessagesCommand: ParsableCommand {
         output: [CaptureRendering.text(of: tally)], errors: CaptureRendering.remarks(on: tally),
         code: tally.lines.isEmpty ? .unusable : .success)
     } catch {
-      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .unusable)
+      return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .unusable)
     }
   }
 }

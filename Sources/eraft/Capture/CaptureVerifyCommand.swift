@@ -1,6 +1,8 @@
 import ArgumentParser
 import Raft
+import RaftBase
 import RaftNetns
+import RaftSweeps
 import RaftTraces
 
 /// `eraft capture verify RUN_DIR`: holds the links of a run to what the run says of them.
@@ -42,7 +44,7 @@ struct CaptureVerifyCommand: ParsableCommand {
       return CommandOutcome(
         output: [CaptureRendering.text(of: report)], errors: report.remarks.map { "\(directory): \($0)" }, code: code)
     } catch {
-      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .unusable)
+      return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .unusable)
     }
   }
 }

@@ -1,8 +1,10 @@
 import ArgumentParser
 import Foundation
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftRuntime
+import RaftSweeps
 
 /// `eraft certs`: makes the certificates of a cluster's nodes.
 struct CertsCommand: ParsableCommand {
@@ -71,7 +73,7 @@ struct CertsCommand: ParsableCommand {
     } catch let refusal as CertificateRefusal {
       return CommandOutcome(errors: ["\(refusal)"], code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["\(out): \(Render.reason(error))"], code: .unusable)
+      return CommandOutcome(errors: ["\(out): \(ErrorText.reason(error))"], code: .unusable)
     }
   }
 }

@@ -5,6 +5,7 @@ import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
+import RaftSweeps
 import RaftTraces
 
 /// `eraft explain RUN`: replays a simulated run and says why an operation or an election took as long as it did.
@@ -83,7 +84,7 @@ struct ExplainCommand: ParsableCommand {
         outcome.output += [Render.explanation(explanation), ""]
         // A read-only run directory does not spoil the explanation.
         do { try writeFiles(of: explanation, analysis, to: &outcome) } catch {
-          outcome.errors.append("eraft: \(Render.text(error))")
+          outcome.errors.append("eraft: \(ErrorText.message(error))")
           outcome.code = .unusable
         }
       }
@@ -91,7 +92,8 @@ struct ExplainCommand: ParsableCommand {
     } catch let refusal as SpecRefusal {
       return CommandOutcome(errors: refusal.problems.map(\.description), code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["eraft: cannot explain \(directory): \(Render.text(error))"], code: .unusable)
+      return CommandOutcome(
+        errors: ["eraft: cannot explain \(directory): \(ErrorText.message(error))"], code: .unusable)
     }
   }
 

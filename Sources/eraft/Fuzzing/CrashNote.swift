@@ -15,7 +15,7 @@ struct CrashNote {
 
   /// Notes that a thread begins a seed.
   func began(_ job: Int, _ seed: UInt64, profile: String, mutant: String?) {
-    CrashMemory.note(job, seed, " --profile \(profile)" + (mutant.map { " --mutant \($0)" } ?? ""))
+    CrashMemory.recordSeed(job, seed, " --profile \(profile)" + (mutant.map { " --mutant \($0)" } ?? ""))
   }
 
   /// Ends the watch.
@@ -48,7 +48,7 @@ private enum CrashMemory {
 
   static func unwatch(_ number: Int32) { sigaction(number, former + Int(number), nil) }
 
-  static func note(_ job: Int, _ seed: UInt64, _ text: String) {
+  static func recordSeed(_ job: Int, _ seed: UInt64, _ text: String) {
     guard job < count else { return }
     let place = words + job * wordsLength
     var length = 0

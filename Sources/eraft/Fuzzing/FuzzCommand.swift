@@ -3,8 +3,8 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftFuzzing
 import RaftNetworkModel
-import RaftSimulation
 
 /// `eraft fuzz`: runs seeds against the checkers, or known-bad variants against the seeds.
 struct FuzzCommand: ParsableCommand {

@@ -1,6 +1,6 @@
 import Foundation
 import Raft
-import RaftSimulation
+import RaftFuzzing
 
 /// The results of fuzzing as JSON objects.
 enum FuzzJSON {

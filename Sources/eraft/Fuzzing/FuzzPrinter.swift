@@ -2,7 +2,7 @@ import ArgumentParser
 import Dispatch
 import Foundation
 import Raft
-import RaftSimulation
+import RaftFuzzing
 import Synchronization
 
 /// Runs fuzzing campaigns with progress on standard error, and says what they came to.

@@ -1,6 +1,9 @@
 import ArgumentParser
 import Raft
+import RaftBase
+import RaftFuzzing
 import RaftSimulation
+import RaftSweeps
 
 /// What fuzzing came to, as text.
 enum FuzzRendering {
@@ -98,7 +101,7 @@ enum FuzzRendering {
       }
       return "\n" + story(of: result, command(for: outcome.seed, campaign))
     } catch {
-      return "\nseed \(outcome.seed) cannot be set up again: \(Render.text(error))"
+      return "\nseed \(outcome.seed) cannot be set up again: \(ErrorText.message(error))"
     }
   }
 

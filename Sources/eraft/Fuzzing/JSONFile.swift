@@ -1,4 +1,6 @@
 import Foundation
+import RaftBase
+import RaftSweeps
 
 /// A JSON file that a command writes as a whole or not at all.
 enum JSONFile {
@@ -23,7 +25,7 @@ enum JSONFile {
       try (data + Data("\n".utf8)).write(to: URL(fileURLWithPath: path), options: .atomic)
       return nil
     } catch {
-      return "\(path): cannot be written: \(Render.reason(error))"
+      return "\(path): cannot be written: \(ErrorText.reason(error))"
     }
   }
 }

@@ -30,7 +30,7 @@ final class KeyFill: Sendable {
     try await generator.run(clients, for: .zero, seed: 0) { handle in
       watch = interruption.watch(handle)
     } hear: { command in
-      self.note(KeyFilling.progress(of: command), after: (MonotonicClock.now - began).seconds)
+      self.reportProgress(KeyFilling.progress(of: command), after: (MonotonicClock.now - began).seconds)
     } observe: { record in
       if record.outcome != .ok { self.state.withLock { $0.hasFailed = true } }
     }
@@ -41,7 +41,7 @@ final class KeyFill: Sendable {
     }
   }
 
-  private func note(_ progress: (present: Int, written: Int), after seconds: Double) {
+  private func reportProgress(_ progress: (present: Int, written: Int), after seconds: Double) {
     state.withLock { state in
       state.present += progress.present
       state.written += progress.written

@@ -8,6 +8,7 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftProcessWorlds
 import RaftRuntime
+import RaftSweeps
 import RaftTraces
 import RaftWire
 import RaftWorkload
@@ -64,7 +65,7 @@ struct LoadCommand: AsyncParsableCommand {
     do {
       try node.checkIsolation()
     } catch {
-      try CommandOutcome(errors: ["\(config): \(Render.text(error))"], code: .unusable).deliver()
+      try CommandOutcome(errors: ["\(config): \(ErrorText.message(error))"], code: .unusable).deliver()
       return
     }
     let spec = loaded.spec

@@ -2,9 +2,11 @@ import ArgumentParser
 import Foundation
 import Logging
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftRuntime
 import RaftStorage
+import RaftSweeps
 
 /// `eraft node`: runs a node of a real group until it is told to stop.
 struct NodeCommand: AsyncParsableCommand {
@@ -69,7 +71,7 @@ struct NodeCommand: AsyncParsableCommand {
     } catch let refusal as NodeRefusal {
       try CommandOutcome(errors: ["\(config): \(refusal)"], code: .unusable).deliver()
     } catch {
-      try CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .violation).deliver()
+      try CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .violation).deliver()
     }
   }
 

@@ -1,4 +1,6 @@
 import Foundation
+import RaftBase
+import RaftTraces
 
 /// The package `eraft_analysis` as it is installed here: a command that runs it.
 struct Analysis: Hashable {
@@ -14,7 +16,7 @@ struct Analysis: Hashable {
 
   /// The one that this program finds from where it is and where it was called.
   static var installed: Analysis? {
-    let program = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().deletingLastPathComponent().path
+    let program = URL(fileURLWithPath: CurrentExecutable.path).deletingLastPathComponent().path
     // Where eraft is installed, its analysis lies beside it and need not be on the search path.
     let path = "\(program):\(ProcessInfo.processInfo.environment["PATH"] ?? "")"
     return find(from: [FileManager.default.currentDirectoryPath, program], path: path)

@@ -3,6 +3,8 @@ import Dispatch
 import Foundation
 import RaftBase
 import RaftExperiment
+import RaftSweeps
+import RaftTraces
 import RaftVerification
 import Synchronization
 
@@ -32,7 +34,7 @@ struct SweepCommand: ParsableCommand {
   @Argument(
     help: "A YAML file, or the name of a built-in spec such as E9.",
     completion: .file(extensions: ["yaml", "yml"]),
-    transform: { try BuiltInSpecs.beside(program: "/proc/self/exe").path(of: $0) })
+    transform: { try BuiltInSpecs.installed.path(of: $0) })
   var spec: String?
 
   @OptionGroup var values: SpecValues
@@ -98,14 +100,15 @@ struct SweepCommand: ParsableCommand {
     let line = Mutex(SweepLine(isTerminal: isatty(STDERR_FILENO) == 1))
     let outcome = outcome(
       isInterrupted: { interruption.wasAsked },
-      progress: { progress, seconds in say(line.withLock { $0.update(progress, wallSeconds: seconds) }) },
+      progress: { progress, seconds in StandardError.write(line.withLock { $0.update(progress, wallSeconds: seconds) })
+      },
       ask: { question in
-        say(line.withLock { $0.clear() })
+        StandardError.write(line.withLock { $0.clear() })
         guard isatty(STDIN_FILENO) == 1, isatty(STDERR_FILENO) == 1 else { return nil }
-        say(question)
+        StandardError.write(question)
         return readLine()
       })
-    say(line.withLock { $0.clear() })
+    StandardError.write(line.withLock { $0.clear() })
     try outcome.deliver()
   }
 
@@ -121,12 +124,8 @@ struct SweepCommand: ParsableCommand {
     do {
       var warnings: [String] = []
       let (sweep, directory): (SweepPlan, String)
-      if spec != nil {
-        let loaded: LoadedSweep
-        switch load() {
-        case .success(let sweep): loaded = sweep
-        case .failure(let refusal): return CommandOutcome(errors: refusal.lines, code: .unusable)
-        }
+      if let spec {
+        let loaded = try SweepPlan.load(spec: spec, overrides: values.all, seed: values.seed)
         directory = plan ?? out ?? "runs/\(loaded.runs[0].spec.name)-sweep"
         sweep = try SweepPlan.write(loaded, to: directory, fresh: fresh)
         warnings = loaded.warnings.map(\.description)
@@ -146,39 +145,16 @@ struct SweepCommand: ParsableCommand {
         }
       outcome.errors = warnings + outcome.errors
       return outcome
+    } catch let error as SpecRefusal {
+      return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     } catch let error as SweepRefusal {
-      return CommandOutcome(errors: ["eraft: \(error)"], code: .unusable)
+      return CommandOutcome(errors: [error.isAboutSpec ? "\(error)" : "eraft: \(error)"], code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["eraft: \(Render.text(error))"], code: .violation)
+      return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .violation)
     }
   }
 
   // MARK: Parts
-
-  /// Why a spec is no sweep that can be made.
-  private struct Refusal: Error { var lines: [String] }
-
-  private func load() -> Result<LoadedSweep, Refusal> {
-    let path = spec ?? ""
-    func refuse(_ line: String) -> Result<LoadedSweep, Refusal> { .failure(Refusal(lines: ["\(path): \(line)"])) }
-    do throws(SpecRefusal) {
-      let loaded = try SpecLoader.loadSweep(path: path, overrides: values.all, seed: values.seed)
-      guard let loaded else {
-        return refuse("sweep: found nothing, expected a mapping such as {seed: 1..5}; for one run use eraft run")
-      }
-      if let name = SweepTable.collision(in: loaded.axes) {
-        return refuse("sweep: found the name \(name), which is a column of sweep.csv, expected another")
-      }
-      if let real = loaded.runs.first(where: \.spec.world.isReal) {
-        return refuse(
-          "world: found \(real.spec.world.rawValue) in a sweep, expected simulated: runs side by side would disturb each other"
-        )
-      }
-      return .success(loaded)
-    } catch {
-      return .failure(Refusal(lines: error.problems.map(\.description)))
-    }
-  }
 
   private static func explanation(of plan: SweepPlan, in directory: String) -> String {
     let command = "eraft sweep --plan \(ShellWord.quoted(directory))"
@@ -206,8 +182,8 @@ struct SweepCommand: ParsableCommand {
     }
     let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
     // Others may be at work on a plan: whoever begins elsewhere meets them late.
-    let results = SweepExecution(plan: plan, directory: directory, jobs: jobs, beginsAnywhere: spec == nil)
-      .run(isInterrupted: isInterrupted, progress: progress)
+    let results = plan.execute(
+      in: directory, jobs: jobs, startsAtRandom: spec == nil, isInterrupted: isInterrupted, progress: progress)
     return try SweepReport.gather(plan, results, in: directory)
       .outcome(wallSeconds: seconds(), wasInterrupted: isInterrupted())
   }
@@ -237,36 +213,22 @@ struct SweepCommand: ParsableCommand {
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
     let submission = SlurmSubmission(
-      plan: plan, directory: directory, limit: jobs, options: sbatch, program: RunCommand.executable)
-    var (notes, errors) = ([String](), [String]())
-    var wasInterrupted = false
-    // A second command for the same sweep waits for the jobs of the first, and then submits what they left.
-    while !wasInterrupted, let (array, elements) = try submission.findOrSubmit() {
-      let watch = SlurmWatch(plan: plan, directory: directory, array: array)
-      wasInterrupted = watch.wait(isInterrupted: isInterrupted, progress: progress) == .interrupted
-      if wasInterrupted {
-        let answer = ask("Shall job \(array.job) go on without this command? [Y/n] ")
-        if answer?.lowercased().hasPrefix("n") == true {
-          try array.cancel()
-          notes.append("job \(array.job) was cancelled")
-        } else {
-          notes.append(
-            "job \(array.job) goes on; the same command waits for it again, and \(array.cancelCommand.joined(separator: " ")) ends it"
-          )
-        }
-      } else if let elements {
-        errors = submission.failures(of: array, elements: elements)
-        break
+      plan: plan, directory: directory, limit: jobs, options: sbatch, program: CurrentExecutable.path)
+    var notes: [String] = []
+    let (queued, errors) = try submission.run(isInterrupted: isInterrupted, progress: progress)
+    if let array = queued {
+      if ask("Keep job \(array.job) running? [Y/n] ")?.lowercased().hasPrefix("n") == true {
+        try array.cancel()
+        notes.append("job \(array.job) was cancelled")
+      } else {
+        let cancel = array.cancelCommand.joined(separator: " ")
+        notes.append("job \(array.job) goes on; the same command waits for it again, and \(cancel) ends it")
       }
     }
     var outcome = try SweepReport.gather(plan, plan.results(in: directory), in: directory)
-      .outcome(wallSeconds: seconds(), wasInterrupted: wasInterrupted)
+      .outcome(wallSeconds: seconds(), wasInterrupted: queued != nil)
     outcome.output += notes
     outcome.errors += errors
     return outcome
   }
-}
-
-private func say(_ text: String?) {
-  StandardError.write(text)
 }

@@ -1,3 +1,5 @@
+import RaftSweeps
+
 /// How far a sweep has come and when it will end, for standard error.
 struct SweepLine {
   private var line: StatusLine

@@ -1,5 +1,6 @@
 import ArgumentParser
 import RaftBase
+import RaftSweeps
 import RaftTraces
 import RaftVerification
 
@@ -9,11 +10,9 @@ struct SweepReport {
   let directory: String
   let results: [SweepResult]
 
-  /// Writes the table of the runs that are there, and removes what is of no more use once all are.
+  /// Writes `sweep.csv` and returns the report.
   static func gather(_ plan: SweepPlan, _ results: [SweepResult], in directory: String) throws -> SweepReport {
-    let rows = zip(plan.tasks, results).compactMap { task, result in result.row(of: task) }
-    try SweepTable(axes: plan.axes).write(rows, to: directory)
-    if results.allSatisfy(\.isComplete) { SweepPlan.tidy(directory) }
+    try plan.writeTable(results, in: directory)
     return SweepReport(plan: plan, directory: directory, results: results)
   }
 

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Foundation
 import Raft
+import RaftBase
 import RaftNetns
+import RaftTraces
 
 /// `eraft wan measure`: shows how exact the links are on this machine.
 struct WanMeasureCommand: ParsableCommand {
@@ -54,9 +56,8 @@ struct WanMeasureCommand: ParsableCommand {
     measurement.length = .seconds(Int64(seconds))
     measurement.delays = delays
     measurement.measuresLoss = loss
-    let program = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
     do {
-      let report = try measurement.run(command: [program ?? CommandLine.arguments[0], "wan"]) { step in
+      let report = try measurement.run(command: [CurrentExecutable.path, "wan"]) { step in
         try? FileHandle.standardError.write(contentsOf: Data("\(step)\n".utf8))
       }
       var errors: [String] = []

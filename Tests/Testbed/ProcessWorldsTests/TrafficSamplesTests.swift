@@ -28,7 +28,7 @@ import Testing
         }, at: Instant.zero + .seconds(Int64(second + 1)))
       for (number, sent) in answers.enumerated() {
         let node = NodeID(UInt32(number))
-        if let sent { samples.take(sample(of: node, sent: sent), of: node, life: 1) }
+        if let sent { samples.ingest(sample(of: node, sent: sent), of: node, life: 1) }
       }
       #expect(samples.isComplete == !answers.contains(nil))
       samples.write(into: traces)

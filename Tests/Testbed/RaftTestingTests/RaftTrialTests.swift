@@ -1,5 +1,5 @@
 import Raft
-import RaftSimulation
+import RaftFuzzing
 import Testing
 
 @testable import RaftTesting

@@ -23,7 +23,7 @@ import Testing
     var agrees = true
     for step in 0..<(2 * pending + 200) {
       guard let (time, slot) = queue.next(notAfter: .distantFuture) else { break }
-      let payload = queue.take(slot)
+      let payload = queue.remove(slot)
       let expected = reference.removeFirst()
       agrees = agrees && expected.time == time.nanoseconds && expected.number == payload
       if step < pending + 200 { add(&queue, after: time.nanoseconds) }
@@ -39,7 +39,7 @@ import Testing
     #expect(queue.next(notAfter: Instant(nanoseconds: 9)) == nil)
     let due = queue.next(notAfter: Instant(nanoseconds: 10))
     #expect(due?.time == Instant(nanoseconds: 10))
-    if let due { #expect(queue.take(due.slot) == 1) }
+    if let due { #expect(queue.remove(due.slot) == 1) }
     #expect(queue.next(notAfter: Instant(nanoseconds: 10)) == nil)
     #expect(queue.count == 1)
   }
@@ -52,7 +52,7 @@ import Testing
       let token = Token()
       seen = token
       for time in 0..<20 { queue.schedule(at: Instant(nanoseconds: Int64(time)), token) }
-      if let due = queue.next(notAfter: .distantFuture) { _ = queue.take(due.slot) }
+      if let due = queue.next(notAfter: .distantFuture) { _ = queue.remove(due.slot) }
     }
     #expect(seen == nil)
   }

@@ -26,7 +26,7 @@ final class CaptureProcess {
   }
 
   /// What went wrong since the last call.
-  func takeFailures() -> [String] {
+  func drainFailures() -> [String] {
     if !hasEnded {
       _ = child.takeLines()
       if child.output == nil {

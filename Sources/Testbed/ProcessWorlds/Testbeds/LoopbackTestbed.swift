@@ -42,7 +42,7 @@ final class LoopbackTestbed: Testbed {
 
   var switchOrders: [(at: Instant, order: String)] { [] }
 
-  func takeFailures() -> [String] { [] }
+  func drainFailures() -> [String] { [] }
 
   var remarks: [String] { [] }
 

@@ -148,7 +148,7 @@ final class NamespaceTestbed: Testbed {
 
   // MARK: The end
 
-  func takeFailures() -> [String] { (wan?.takeFailures() ?? []) + (capture?.takeFailures() ?? []) }
+  func drainFailures() -> [String] { (wan?.drainFailures() ?? []) + (capture?.drainFailures() ?? []) }
 
   var switchOrders: [(at: Instant, order: String)] { wan?.orders ?? [] }
 

@@ -45,7 +45,7 @@ final class RecordedSwitch {
   }
 
   /// What went wrong since the last call.
-  func takeFailures() -> [String] { hasEnded ? [] : process.takeFailures().map(\.description) }
+  func drainFailures() -> [String] { hasEnded ? [] : process.drainFailures().map(\.description) }
 
   /// Asks what went through, and ends it.
   func end() {

@@ -260,7 +260,7 @@ final class RemoteTestbed: Testbed {
   var switchOrders: [(at: Instant, order: String)] { [] }
 
   /// A machine that is lost ends no run, but that it cannot begin without it.
-  func takeFailures() -> [String] {
+  func drainFailures() -> [String] {
     var failures: [String] = []
     for (number, host) in hosts.enumerated() where losses[number] == nil {
       host.check()

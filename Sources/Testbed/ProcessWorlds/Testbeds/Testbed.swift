@@ -54,7 +54,7 @@ protocol Testbed: AnyObject {
   var switchOrders: [(at: Instant, order: String)] { get }
 
   /// What went wrong since the last call.
-  func takeFailures() -> [String]
+  func drainFailures() -> [String]
 
   /// What should be known of the links of the run beside its traces, a sentence each; complete once it is closed.
   var remarks: [String] { get }

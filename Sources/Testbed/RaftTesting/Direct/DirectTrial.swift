@@ -1,5 +1,5 @@
 import Raft
-import RaftSimulation
+import RaftFuzzing
 
 /// The checks of a state machine by itself over many seeds: each seed is a list of commands and queries.
 struct DirectTrial<Machine: StateMachine>: Sendable {
@@ -54,7 +54,7 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
       if order.differs { return order.explainsDifference ? .dependsOnHashOrder : .notDeterministic }
       guard difference.defect == .losesStateInSnapshot, let cut = difference.cut else { return difference.defect }
       var original = check.make()
-      for step in steps[..<cut] { _ = original.take(step) }
+      for step in steps[..<cut] { _ = original.execute(step) }
       let parts = Array(original.snapshot())
       let restored = HashOrder(make: { () -> Machine? in check.restored(from: parts) }, steps: steps[cut...])
       return restored.explainsDifference ? .dependsOnHashOrder : .losesStateInSnapshot
@@ -67,7 +67,7 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
   /// What the steps of a seed come to; another time must come to the same.
   func transcript(of seed: UInt64) -> Transcript {
     var machine = check.make()
-    return machine.take(steps(of: seed))
+    return machine.execute(steps(of: seed))
   }
 
   /// What a seed finds that was run before, when its copies agree with each other and not with the one of that time.

@@ -35,7 +35,7 @@ struct HashOrder<Machine: StateMachine> {
     var transcripts: [Transcript] = []
     for _ in 0..<HashOrder.copies {
       guard var machine = make() else { continue }
-      transcripts.append(machine.take(steps))
+      transcripts.append(machine.execute(steps))
       alive.append(machine)
     }
     return withExtendedLifetime(alive) { transcripts.isEmpty ? [Transcript()] : transcripts }
@@ -50,7 +50,7 @@ struct HashOrder<Machine: StateMachine> {
     // Room beforehand, so that nothing but the copies themselves is allocated on the way.
     var seen = [Int](repeating: 0, count: HashOrder.rounds)
     for round in 0..<HashOrder.rounds {
-      if var machine = make() { seen[round] = machine.take(steps).hashValue }
+      if var machine = make() { seen[round] = machine.execute(steps).hashValue }
       // Long enough for a clock of milliseconds to go on.
       usleep(100)
     }

@@ -25,7 +25,7 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
     var first = make()
     let untouched = first
     let snapshotBefore = Array(untouched.snapshot())
-    let expected = first.take(steps)
+    let expected = first.execute(steps)
     let snapshotAfter = Array(untouched.snapshot())
     if snapshotBefore != snapshotAfter {
       let isStable = Array(untouched.snapshot()) == snapshotAfter
@@ -36,14 +36,14 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
     var others: [Machine] = []
     for _ in 0..<copies {
       var other = make()
-      let found = other.take(steps)
+      let found = other.execute(steps)
       others.append(other)
       if found != expected { return difference(.notDeterministic, expected, found) }
     }
     if let found = modelDifference(steps, expected) { return found }
     for longest in [3, Int.max] {
       var other = make()
-      let found = other.take(steps, inBatchesOf: longest)
+      let found = other.execute(steps, inBatchesOf: longest)
       if found != expected {
         return repeated(steps, expected) ?? difference(.dependsOnBatches, expected, found)
       }
@@ -74,10 +74,10 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
   /// Restores a copy before a step, and lets it take the rest.
   private func snapshotDifference(_ steps: [Step], _ cut: Int, _ expected: Transcript) -> Difference? {
     var original = make()
-    for step in steps[..<cut] { _ = original.take(step) }
+    for step in steps[..<cut] { _ = original.execute(step) }
     let kept = original
     let parts = Array(kept.snapshot())
-    for step in steps[cut...] { _ = original.take(step) }
+    for step in steps[cut...] { _ = original.execute(step) }
     let partsAfter = Array(kept.snapshot())
     if partsAfter != parts {
       return Difference(
@@ -90,7 +90,7 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
       return Difference(
         defect: .refusesSnapshot, cut: cut, expected: "that \(ByteText.text(parts)) is restored", found: "\(error)")
     }
-    var found = copy.take(steps[cut...])
+    var found = copy.execute(steps[cut...])
     found.answers.insert(contentsOf: expected.answers[..<cut], at: 0)
     if found == expected { return nil }
     return repeated(steps, expected) ?? difference(.losesStateInSnapshot, expected, found, cut: cut)
@@ -100,7 +100,7 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
   /// and neither batches nor snapshots are to blame.
   private func repeated(_ steps: [Step], _ expected: Transcript) -> Difference? {
     var again = make()
-    let found = again.take(steps)
+    let found = again.execute(steps)
     return found == expected ? nil : difference(.notDeterministic, expected, found)
   }
 

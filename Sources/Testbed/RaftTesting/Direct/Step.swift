@@ -13,7 +13,7 @@ struct Transcript: Hashable, Sendable {
 }
 
 extension StateMachine {
-  mutating func take(_ step: Step) -> [UInt8] {
+  mutating func execute(_ step: Step) -> [UInt8] {
     switch step {
     case .command(let bytes): apply(bytes)
     case .query(let bytes): answer(bytes)
@@ -21,15 +21,15 @@ extension StateMachine {
   }
 
   /// Takes one step after the other.
-  mutating func take(_ steps: some Sequence<Step>) -> Transcript {
+  mutating func execute(_ steps: some Sequence<Step>) -> Transcript {
     var transcript = Transcript()
-    for step in steps { transcript.answers.append(take(step)) }
+    for step in steps { transcript.answers.append(execute(step)) }
     transcript.snapshot = Array(snapshot())
     return transcript
   }
 
   /// Takes the steps with their commands in batches, each as long as possible but no longer than `longest`.
-  mutating func take(_ steps: [Step], inBatchesOf longest: Int) -> Transcript {
+  mutating func execute(_ steps: [Step], inBatchesOf longest: Int) -> Transcript {
     var transcript = Transcript()
     var batch: [[UInt8]] = []
     for step in steps {

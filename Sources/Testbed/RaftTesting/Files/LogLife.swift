@@ -22,13 +22,13 @@ struct LogContent: Hashable {
     entries = recovered.state.entries
   }
 
-  mutating func take(_ write: Write) {
+  mutating func store(_ write: Write) {
     if let state = write.hardState { hardState = state }
     entries.removeSubrange((write.firstIndex.previous - snapshot.last.index)...)
     entries.append(contentsOf: write.entries)
   }
 
-  mutating func take(_ save: SnapshotSave) {
+  mutating func store(_ save: SnapshotSave) {
     entries.removeFirst(save.description.last.index - snapshot.last.index)
     snapshot = save.description
     state = try? save.bytes
@@ -87,12 +87,12 @@ struct LogLife<Files: LogFiles> {
     possible.append(written)
     if let saving {
       var saved = written
-      saved.take(saving)
+      saved.store(saving)
       possible.append(saved)
     }
     let flushed = try log.flush()
     if let saved = flushed.snapshot {
-      content.take(saved)
+      content.store(saved)
       saving = nil
     }
     possible = [content]
@@ -115,7 +115,7 @@ struct LogLife<Files: LogFiles> {
     let write = Write(
       sequence: WriteSequence(sequence), hardState: content.hardState, firstIndex: first, entries: entries[...])
     try log.append(write)
-    content.take(write)
+    content.store(write)
     possible.append(content)
   }
 

@@ -1,4 +1,5 @@
 import Raft
+import RaftFuzzing
 import RaftKeyValue
 import RaftReplica
 import RaftSimulation

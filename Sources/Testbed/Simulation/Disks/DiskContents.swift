@@ -3,18 +3,18 @@ import RaftReplica
 import RaftStorage
 
 /// What is on a disk's medium: what a start finds there.
-struct DiskContents: Sendable {
+package struct DiskContents: Sendable {
   /// Whose disk it is; nil when it was wiped.
   private(set) var identity: StorageIdentity?
-  var hardState: HardState
+  package var hardState: HardState
   var description: SnapshotDescription
   var snapshot: [UInt8]?
   /// Takes the place of `snapshot` when that was not encoded.
   var modelledSnapshot: SnapshotBytes?
   /// The index before the first stored entry: where entries are does not depend on what the snapshot's description says.
-  private(set) var base: LogIndex
+  package private(set) var base: LogIndex
   /// The entries after the snapshot.
-  var entries: ContiguousArray<Entry>
+  package var entries: ContiguousArray<Entry>
   /// The record at the very end that a loss of power cut off.
   var torn: TornRecord?
   /// The records that may be damaged; all others are intact by construction, and need no checksum.
@@ -39,7 +39,7 @@ struct DiskContents: Sendable {
   }
 
   /// A disk that was set up for a member.
-  init(_ state: DurableState, identity: StorageIdentity?) {
+  package init(_ state: DurableState, identity: StorageIdentity?) {
     self.identity = identity
     hardState = state.hardState
     description = state.snapshot
@@ -58,14 +58,14 @@ struct DiskContents: Sendable {
 
   /// Whether the entry at a position would survive a crash: it is stored, or covered by the stored snapshot. Of a damaged
   /// entry it can only be said that something was there.
-  func holds(_ position: LogPosition) -> Bool {
+  package func holds(_ position: LogPosition) -> Bool {
     guard position.index > base, !mayHaveHoles else { return true }
     if !suspects.isEmpty, suspects.contains(where: { $0.record == .entry(position.index) }) { return true }
     let place = position.index - base - 1
     return place < entries.count && entries[place].term == position.term
   }
 
-  mutating func store(_ request: SimulatedDisk.Request) {
+  package mutating func store(_ request: SimulatedDisk.Request) {
     switch request {
     case .write(let write):
       if let hardState = write.hardState { self.hardState = hardState }

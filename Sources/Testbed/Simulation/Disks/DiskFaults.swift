@@ -52,7 +52,7 @@ package struct DiskFaultCounts: Hashable, Sendable {
     ]
   }
 
-  mutating func note(_ point: DiskCrashPoint) {
+  mutating func countCrash(_ point: DiskCrashPoint) {
     switch point {
     case .beforeWrite: crashesBeforeWrite += 1
     case .afterWrite: crashesAfterWrite += 1

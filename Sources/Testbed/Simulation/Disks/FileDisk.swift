@@ -68,7 +68,7 @@ final class FileDisk {
     do throws(StorageError) {
       flushed = try log.flush()
     } catch {
-      noteReach(of: requests, beyond: contents)
+      recordUnreportedStates(of: requests, beyond: contents)
       throw error
     }
     contents.storeWrites(of: requests)
@@ -86,7 +86,9 @@ final class FileDisk {
   }
 
   /// Notes what may be found of a durable write that was cut short: all its writes, and then the snapshot that is next.
-  private func noteReach(of requests: ContiguousArray<SimulatedDisk.Request>, beyond contents: DiskContents) {
+  private func recordUnreportedStates(
+    of requests: ContiguousArray<SimulatedDisk.Request>, beyond contents: DiskContents
+  ) {
     var reached = contents
     reached.storeWrites(of: requests)
     unreported.append(reached)

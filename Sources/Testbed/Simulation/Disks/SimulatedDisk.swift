@@ -5,8 +5,8 @@ import RaftStorage
 /// A disk on which only completed writes survive a crash: a first-in-first-out queue with group commit.
 ///
 /// Everything that waits when a durable write starts becomes durable together when it ends.
-struct SimulatedDisk {
-  enum Request: Sendable {
+package struct SimulatedDisk {
+  package enum Request: Sendable {
     case write(Write)
     case snapshot(SnapshotSave)
 

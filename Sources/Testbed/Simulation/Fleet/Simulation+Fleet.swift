@@ -54,14 +54,14 @@ extension Simulation {
     guard isFleet(node), machines[node.slot].isUp, !machines[node.slot].isLeaving else { return false }
     machines[node.slot].isLeaving = true
     // One that stands still takes the notice when it goes on.
-    if machines[node.slot].status == .running, takeNotice(node.slot) { endTurn(node.slot) }
+    if machines[node.slot].status == .running, deliverRevocationNotice(node.slot) { endTurn(node.slot) }
     refreshFleet()
     return true
   }
 
   /// Makes a secretary that is to go retire; false for machines that need not be told.
   @discardableResult
-  mutating func takeNotice(_ slot: Int) -> Bool {
+  mutating func deliverRevocationNotice(_ slot: Int) -> Bool {
     guard machines[slot].isLeaving, case .secretary(let server) = machines[slot].process else { return false }
     server.pointee.retire(at: machines[slot].clock.local(now))
     return true

@@ -63,7 +63,7 @@ extension Simulation {
 
   // MARK: Events
 
-  mutating func takeAnswer(_ reply: ClientReply, from node: NodeID) {
+  mutating func receiveMoveReply(_ reply: ClientReply, from node: NodeID) {
     guard let endpoint = move?.endpoint, !isCut(machines[node.slot].endpoint, endpoint) else { return }
     move?.mover.receive(reply, from: node, at: now)
     drainMover()

@@ -93,7 +93,7 @@ struct NetworkCard {
 
   /// Remembers a message that leaves later than now.
   @inline(__always)
-  mutating func note(_ departure: Departure, at now: Instant) {
+  mutating func recordDeparture(_ departure: Departure, at now: Instant) {
     if departures.count == departures.capacity { forgetWhatLeft(by: now) }
     departures.append(departure)
   }

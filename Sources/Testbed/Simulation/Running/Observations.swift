@@ -125,7 +125,7 @@ package struct Observations: Sendable {
 extension ContiguousArray {
   /// Moves the elements of another array behind these: exchanges the two buffers when it can, and keeps both.
   @inline(__always)
-  mutating func takeAll(from other: inout ContiguousArray) {
+  mutating func moveAll(from other: inout ContiguousArray) {
     if isEmpty { return swap(&self, &other) }
     other.turnRound()
     while let element = other.popLast() { append(element) }

@@ -32,7 +32,7 @@ extension Simulation {
 
   /// Forgets what waits on a machine that goes down.
   private mutating func clearMachine(_ slot: Int) {
-    for arrival in machines[slot].inbox { _ = queue.take(Int(arrival.place)) }
+    for arrival in machines[slot].inbox { _ = queue.remove(Int(arrival.place)) }
     machines[slot].inbox.removeAll()
     machines[slot].isTurnScheduled = false
     machines[slot].turnSize = 0
@@ -102,7 +102,7 @@ extension Simulation {
       machines[slot].turnEnd = machines[slot].turnEnd + standstill
       queue.schedule(at: machines[slot].turnEnd, .cpu(slot, incarnation: machines[slot].incarnation))
     }
-    if isFleet(node) { takeNotice(slot) } else { tellRoom(slot) }
+    if isFleet(node) { deliverRevocationNotice(slot) } else { tellRoom(slot) }
     reviewLeader(of: machines[slot].group, after: .pause)
     serve(slot)
     return true

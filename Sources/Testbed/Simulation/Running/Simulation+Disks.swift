@@ -136,7 +136,7 @@ extension Simulation {
 
   @inline(never)
   private mutating func crashAtPoint(_ slot: Int) {
-    if let point = machines[slot].disk.crashPoint { diskFaultCounts.note(point) }
+    if let point = machines[slot].disk.crashPoint { diskFaultCounts.countCrash(point) }
     crash(machines[slot].id)
   }
 
@@ -165,14 +165,14 @@ extension Simulation {
     do throws(StorageRefusal) {
       if try readStorage(slot) { diskFaultCounts.tornRecordsDiscarded += 1 }
     } catch {
-      throw note(error)
+      throw recordRefusal(error)
     }
     return try startServer(
       slot, machine.pointee.disk.state, machine.pointee.disk.snapshotContent, at: local)
   }
 
   /// Counts why a start was refused, and makes a failure of it.
-  mutating func note(_ refusal: StorageRefusal) -> MachineFailure {
+  mutating func recordRefusal(_ refusal: StorageRefusal) -> MachineFailure {
     switch refusal {
     case .identityMissing: diskFaultCounts.wipedStartsRefused += 1
     case .recordDamaged, .fileDamaged: diskFaultCounts.corruptionsDetected += 1

@@ -66,7 +66,7 @@ extension Simulation {
         diskFaultCounts.unreadableStarts += 1
         throw .diskUnreadable
       }
-      throw note(refusal)
+      throw recordRefusal(refusal)
     }
     if let breach { haltOverStorage(slot, Simulation.durableIsFound, "on \(machine.pointee.id) \(breach)") }
     if recovered.discarded != nil { diskFaultCounts.tornRecordsDiscarded += 1 }

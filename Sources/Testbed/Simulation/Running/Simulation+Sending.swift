@@ -78,7 +78,7 @@ extension Simulation {
     machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
     machine.pointee.card.free = departure
     if departure > now {
-      machine.pointee.card.note(
+      machine.pointee.card.recordDeparture(
         NetworkCard.Departure(
           at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: to),
         at: now)
@@ -133,7 +133,7 @@ extension Simulation {
     for index in tcp.actions.indices {
       switch tcp.actions[index] {
       case .deliver(let token, let arrival): queue.schedule(held: token, at: arrival)
-      case .drop(let token): _ = queue.take(token)
+      case .drop(let token): _ = queue.remove(token)
       case .setTimer(let timer, let time): queue.schedule(at: time, .tcp(timer))
       }
     }

@@ -20,14 +20,14 @@ extension Simulation {
     if machine.pointee.times.hasInstantCPU, machine.pointee.cpuFree <= now, machine.pointee.inbox.isEmpty,
       !machine.pointee.isTurnScheduled, machine.pointee.status == .running, !machine.pointee.hasDiskNews
     {
-      takeIn(place, slot, waited: .zero, at: machine.pointee.clock.local(now))
+      dispatchArrival(place, slot, waited: .zero, at: machine.pointee.clock.local(now))
       endTurn(slot)
       return
     }
     guard machine.pointee.inbox.count < Simulation.inboxLimit else {
       machine.pointee.counters.overflowed += 1
       if isTracing { traceArrival(place, loss: .inboxFull) }
-      _ = queue.take(place)
+      _ = queue.remove(place)
       return
     }
     let arrival = Machine.Arrival(place: UInt32(truncatingIfNeeded: place), bytes: bytes, since: now)
@@ -43,7 +43,7 @@ extension Simulation {
 
   /// Gives what arrived to whatever runs on the machine.
   @inline(__always)
-  mutating func takeIn(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
+  mutating func dispatchArrival(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
     if isTracing { return deliverTraced(place, slot, waited: waited, at: local) }
     deliver(place, slot, waited: waited, at: local)
   }
@@ -51,7 +51,7 @@ extension Simulation {
   @inline(__always)
   mutating func deliver(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
     let process = machines[slot].process
-    switch queue.take(place) {
+    switch queue.remove(place) {
     case .deliver(let envelope, _, _): process.take(envelope, at: local)
     case .request(let request, _, let from, _, _):
       let address = ClientAddress(UInt64(from))
@@ -146,10 +146,10 @@ extension Simulation {
   /// Sends what clients want to send, notes what ended, and sets their timer. Their machines take no time.
   mutating func drainClients(_ slot: Int) {
     if !clients[slot].sends.isEmpty { sendRequests(slot) }
-    if !clients[slot].commands.isEmpty { observations.commands.takeAll(from: &clients[slot].commands) }
+    if !clients[slot].commands.isEmpty { observations.commands.moveAll(from: &clients[slot].commands) }
     if !clients[slot].records.isEmpty {
       if isTracing { traceOperations(of: slot) }
-      observations.records.takeAll(from: &clients[slot].records)
+      observations.records.moveAll(from: &clients[slot].records)
     }
     let deadline = clients[slot].nextDeadline
     guard deadline < clientArmed[slot] else { return }

@@ -32,7 +32,7 @@ extension Simulation {
         queue.schedule(at: end, .cpu(slot, incarnation: machine.pointee.incarnation))
         return
       }
-      takeTurn(slot)
+      runTurn(slot)
       if !machine.pointee.hasWork { return }
     }
   }
@@ -40,11 +40,11 @@ extension Simulation {
   /// The CPU has taken in what the turn began with.
   mutating func endScheduledTurn(_ slot: Int) {
     machines[slot].isTurnScheduled = false
-    takeTurn(slot)
+    runTurn(slot)
     if machines[slot].hasWork { serve(slot) }
   }
 
-  private mutating func takeTurn(_ slot: Int) {
+  private mutating func runTurn(_ slot: Int) {
     let machine = machines + slot
     let local = machine.pointee.clock.local(now)
     if machine.pointee.hasDiskNews, !tellDiskNews(slot) { return }
@@ -52,7 +52,7 @@ extension Simulation {
     machine.pointee.turnSize = 0
     while left > 0, let arrival = machine.pointee.inbox.popFirst() {
       left -= 1
-      takeIn(Int(arrival.place), slot, waited: now - max(arrival.since, machine.pointee.resumedAt), at: local)
+      dispatchArrival(Int(arrival.place), slot, waited: now - max(arrival.since, machine.pointee.resumedAt), at: local)
     }
     endTurn(slot)
   }
@@ -103,7 +103,7 @@ extension Simulation {
       if crashIfDoomed(slot) { return }
     }
     if machine.pointee.hasDiskNews, !machine.pointee.isTurnScheduled { serve(slot) }
-    noteState(of: slot)
+    fingerprintState(of: slot)
     armTimer(slot)
   }
 

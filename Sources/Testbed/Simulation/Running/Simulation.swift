@@ -373,46 +373,46 @@ package struct Simulation: ~Copyable {
   @inline(__always)
   private mutating func happen(_ place: Int) {
     if let arrival = queue.payload(place).pointee.arrival { return reach(arrival, place) }
-    switch queue.take(place) {
+    switch queue.remove(place) {
     case .deliver, .request, .order: break
     case .reply(let reply, let from, let to):
       let slot = Int(to)
-      note(3, slot)
+      fingerprintEvent(3, slot)
       let isLost = isCut(machines[from.slot].endpoint, clientEndpoints[slot])
       if isTracing { traceArrival(place, loss: isLost ? .partition : nil) }
       guard !isLost else { return }
       clients[slot].receive(reply, from: from, at: now)
       drainClients(slot)
     case .answer(let reply, let from):
-      note(10, from.slot)
-      takeAnswer(reply, from: from)
+      fingerprintEvent(10, from.slot)
+      receiveMoveReply(reply, from: from)
     case .mover(let version):
-      note(11, 0)
+      fingerprintEvent(11, 0)
       advanceMover(version)
     case .depart(let slot, let incarnation):
-      note(8, slot)
+      fingerprintEvent(8, slot)
       if machines[slot].incarnation == incarnation { depart(slot) }
     case .tcp(let timer):
-      note(12, 0)
+      fingerprintEvent(12, 0)
       tcp.fire(timer, at: now, over: &network)
       executeTCPActions()
     case .cpu(let slot, let incarnation):
-      note(4, slot)
+      fingerprintEvent(4, slot)
       // One that stood still ends its turn later.
       guard machines[slot].incarnation == incarnation, machines[slot].status == .running,
         machines[slot].isTurnScheduled, machines[slot].turnEnd == now
       else { return }
       endScheduledTurn(slot)
     case .timer(let slot, let incarnation):
-      note(5, slot)
+      fingerprintEvent(5, slot)
       if machines[slot].incarnation == incarnation { onTimer(slot) }
     case .disk(let slot, let incarnation):
-      note(6, slot)
+      fingerprintEvent(6, slot)
       // Nobody reads the disk of a machine that failed, so that nothing more need happen to it.
       guard machines[slot].incarnation == incarnation, machines[slot].isUp else { return }
       completeDisk(slot)
     case .clients(let slot):
-      note(7, slot)
+      fingerprintEvent(7, slot)
       guard clientArmed[slot] == now else { return }
       clientArmed[slot] = .distantFuture
       clients[slot].advance(to: now)
@@ -427,13 +427,13 @@ package struct Simulation: ~Copyable {
     let from: EndpointID?
     switch arrival.sender {
     case .node(let sender):
-      note(1, slot)
+      fingerprintEvent(1, slot)
       from = machines[sender.slot].endpoint
     case .clients(let sender):
-      note(2, slot)
+      fingerprintEvent(2, slot)
       from = clientEndpoints[sender]
     case .mover:
-      note(9, slot)
+      fingerprintEvent(9, slot)
       from = move?.endpoint
     }
     guard let from, machines[slot].incarnation == arrival.incarnation, machines[slot].isUp,
@@ -443,7 +443,7 @@ package struct Simulation: ~Copyable {
         let isSameProcess = machines[slot].incarnation == arrival.incarnation && machines[slot].isUp
         traceArrival(place, loss: isSameProcess ? .partition : .receiverDown)
       }
-      _ = queue.take(place)
+      _ = queue.remove(place)
       return
     }
     if isTracing { traceArrival(place) }
@@ -458,16 +458,16 @@ package struct Simulation: ~Copyable {
 
   /// Mixes what a server knows into the fingerprint.
   @inline(__always)
-  mutating func noteState(of slot: Int) {
+  mutating func fingerprintState(of slot: Int) {
     let node = machines + slot
     if node.pointee.process.isFleet { return }
-    note(
+    fingerprintEvent(
       node.pointee.process.server.node.term.rawValue << 8,
       slot ^ Int(node.pointee.process.server.node.commitIndex.rawValue) << 16)
   }
 
   @inline(__always)
-  private mutating func note(_ kind: UInt64, _ slot: Int) {
+  private mutating func fingerprintEvent(_ kind: UInt64, _ slot: Int) {
     let value = UInt64(bitPattern: now.nanoseconds) &* 31 &+ kind &* 0x9E37_79B9_7F4A_7C15 &+ UInt64(slot)
     fingerprint = (fingerprint ^ value) &* 0xBF58_476D_1CE4_E5B9
     fingerprint ^= fingerprint >> 29

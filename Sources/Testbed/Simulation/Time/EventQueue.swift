@@ -89,14 +89,14 @@ struct EventQueue<Payload>: ~Copyable {
   /// Adds an event; `time` must not be negative.
   @inline(__always)
   mutating func schedule(at time: Instant, _ payload: consuming Payload) {
-    let slot = takeSlot()
+    let slot = allocateSlot()
     slab.advanced(by: slot).initialize(to: payload)
     order(time.nanoseconds, slot)
   }
 
-  /// Stores a payload whose time is not known yet, and returns its slot for ``schedule(held:at:)`` or ``take(_:)``.
+  /// Stores a payload whose time is not known yet, and returns its slot for ``schedule(held:at:)`` or ``remove(_:)``.
   mutating func hold(_ payload: consuming Payload) -> Int {
-    let slot = takeSlot()
+    let slot = allocateSlot()
     slab.advanced(by: slot).initialize(to: payload)
     return slot
   }
@@ -138,7 +138,7 @@ struct EventQueue<Payload>: ~Copyable {
   // MARK: Taking
 
   /// Takes the earliest event out of the order if it is due at `limit` or before; its payload waits in the slab for
-  /// ``take(_:)``, which must follow sooner or later.
+  /// ``remove(_:)``, which must follow sooner or later.
   @inline(__always)
   mutating func next(notAfter limit: Instant) -> (time: Instant, slot: Int)? {
     if todayEnd == 0, busyWords != 0 { turnPage(notBeyond: limit) }
@@ -232,7 +232,7 @@ struct EventQueue<Payload>: ~Copyable {
 
   /// Moves a payload out of the slab and frees its slot.
   @inline(__always)
-  mutating func take(_ slot: Int) -> Payload {
+  mutating func remove(_ slot: Int) -> Payload {
     freeSlots[freeCount] = UInt32(truncatingIfNeeded: slot)
     freeCount += 1
     return slab.advanced(by: slot).move()
@@ -309,7 +309,7 @@ struct EventQueue<Payload>: ~Copyable {
   // MARK: Room
 
   @inline(__always)
-  private mutating func takeSlot() -> Int {
+  private mutating func allocateSlot() -> Int {
     if freeCount > 0 {
       freeCount -= 1
       return Int(freeSlots[freeCount])

@@ -1,3 +1,5 @@
+import RaftBase
+
 /// The bytes of a file as a stream: a window over the file that moves forward and grows only up to a limit.
 struct InputBytes: ~Copyable {
   /// The file's path.
@@ -12,12 +14,12 @@ struct InputBytes: ~Copyable {
   private(set) var isAtEnd = false
 
   /// The open file; nil when its bytes are all at hand.
-  private let descriptor: Int32?
+  private let file: OpenFile<TraceError>?
   private let limit: Int
 
   /// Opens a file; `limit` bounds the bytes that are held at once.
   init(path: String, limit: Int) throws(TraceError) {
-    descriptor = try POSIX.openForReading(path)
+    file = try OpenFile<TraceError>.open(path)
     self.path = path
     name = path.split(separator: "/").last.map(String.init) ?? path
     self.limit = limit
@@ -27,7 +29,7 @@ struct InputBytes: ~Copyable {
 
   /// Gives bytes that were made of a file.
   init(_ bytes: [UInt8], madeOf path: String, name: String, limit: Int) {
-    descriptor = nil
+    file = nil
     self.path = path
     self.name = name
     self.limit = limit
@@ -36,14 +38,12 @@ struct InputBytes: ~Copyable {
     isAtEnd = true
   }
 
-  deinit { if let descriptor { POSIX.closeQuietly(descriptor) } }
-
   /// Drops the first bytes at hand.
   mutating func consume(_ count: Int) { range = (range.lowerBound + count)..<range.upperBound }
 
   /// Gets more bytes behind those at hand; false when there are none or when the limit is reached.
   mutating func fill() throws(TraceError) -> Bool {
-    guard let descriptor, !isAtEnd, range.count <= limit else { return false }
+    guard let file, !isAtEnd, range.count <= limit else { return false }
     if range.lowerBound > 0 {
       let held = range.count
       bytes.withUnsafeMutableBytes { buffer in
@@ -55,11 +55,9 @@ struct InputBytes: ~Copyable {
       bytes.append(contentsOf: repeatElement(0, count: min(bytes.count, limit + 1 - bytes.count)))
     }
     let start = range.upperBound
-    let path = path
     let count = try bytes.withUnsafeMutableBufferPointer { (buffer) throws(TraceError) -> Int in
-      try POSIX.readSome(
-        into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(buffer)[start...]),
-        from: descriptor, path: path)
+      try file.readSome(
+        into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(buffer)[start...]))
     }
     isAtEnd = count == 0
     range = range.lowerBound..<(start + count)

@@ -1,3 +1,5 @@
+import RaftBase
+
 /// What a finished file holds.
 package struct FileDigest: Hashable, Sendable {
   /// Its name in the run directory.
@@ -26,26 +28,16 @@ final class OutputFile {
   /// How many rows were put into it.
   var rows = 0
 
-  private let path: String
-  private var descriptor: Int32
+  private let file: OpenFile<TraceError>
   private var crc = CRC32()
   private var bytes = 0
   private var failure: TraceError?
 
   /// Creates a file, which must not exist.
-  convenience init(path: String) throws(TraceError) {
-    self.init(descriptor: try POSIX.create(path), path: path)
-  }
+  init(path: String) throws(TraceError) { file = try .create(path) }
 
-  /// Writes to a file that is open already, and closes it at the end.
-  init(descriptor: Int32, path: String) {
-    self.path = path
-    self.descriptor = descriptor
-  }
-
-  deinit {
-    if descriptor >= 0 { POSIX.closeQuietly(descriptor) }
-  }
+  /// Takes ownership of an open file.
+  init(descriptor: Int32, path: String) { file = OpenFile(descriptor: descriptor, path: path) }
 
   /// Writes all the bytes gathered and empties the buffer, also on failure: what cannot be written is not kept.
   func write(_ output: inout OutputBytes) throws(TraceError) {
@@ -53,7 +45,7 @@ final class OutputFile {
     if let failure { throw failure }
     do {
       try output.withBytes { (block) throws(TraceError) in
-        try POSIX.writeAll(block, to: descriptor, path: path)
+        try file.writeAll(block)
         crc.update(block)
         bytes += block.count
       }
@@ -66,10 +58,8 @@ final class OutputFile {
   /// Closes the file.
   func close() throws(TraceError) -> FileDigest {
     if let failure { throw failure }
-    let open = descriptor
-    descriptor = -1
-    try POSIX.closeFile(open, path: path)
-    let name = path.split(separator: "/").last.map(String.init) ?? path
+    try file.close()
+    let name = file.path.split(separator: "/").last.map(String.init) ?? file.path
     return FileDigest(name: name, rows: rows, bytes: bytes, crc32: crc.hexadecimal)
   }
 }

@@ -1,57 +1,14 @@
+import Glibc
 import RaftBase
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+extension TraceError: FileFailure {}
 
-/// The few system calls that the files of a run need, with typed errors.
+/// System calls on the paths of a run directory, with typed errors.
 enum POSIX {
   /// The error of the system call that just failed.
   static func failure(_ operation: String, _ path: String) -> TraceError {
     .system(operation: operation, path: path, code: errno)
   }
-
-  /// Creates a file that must not exist yet and opens it for writing.
-  static func create(_ path: String) throws(TraceError) -> Int32 {
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
-    guard descriptor >= 0 else { throw failure("create", path) }
-    return descriptor
-  }
-
-  /// Opens a file or a directory for reading.
-  static func openForReading(_ path: String) throws(TraceError) -> Int32 {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw failure("open", path) }
-    return descriptor
-  }
-
-  /// Writes all the bytes.
-  static func writeAll(_ bytes: UnsafeRawBufferPointer, to descriptor: Int32, path: String) throws(TraceError) {
-    do { try Descriptor.writeAll(descriptor, bytes) } catch { throw failure(error, path) }
-  }
-
-  /// Reads at most as many bytes as fit; 0 at the end of the file.
-  static func readSome(
-    into bytes: UnsafeMutableRawBufferPointer, from descriptor: Int32, path: String
-  ) throws(TraceError) -> Int {
-    do { return try Descriptor.readSome(descriptor, into: bytes) } catch { throw failure(error, path) }
-  }
-
-  private static func failure(_ error: SystemError, _ path: String) -> TraceError {
-    .system(operation: error.subject, path: path, code: error.code)
-  }
-
-  /// Closes a file, reporting what a late write may have left to report.
-  static func closeFile(_ descriptor: Int32, path: String) throws(TraceError) {
-    guard close(descriptor) == 0 || errno == EINTR else { throw failure("close", path) }
-  }
-
-  /// Closes a file that only was read.
-  static func closeQuietly(_ descriptor: Int32) { _ = close(descriptor) }
 
   /// Creates a directory; false when something is already there.
   static func makeDirectory(_ path: String) throws(TraceError) -> Bool {
@@ -77,13 +34,6 @@ enum POSIX {
   static func isFile(_ path: String) -> Bool {
     var status = stat()
     return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-  }
-
-  /// Locks an open directory or file against other processes; false when another one has the lock.
-  static func lock(_ descriptor: Int32, path: String) throws(TraceError) -> Bool {
-    if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return true }
-    guard errno == EWOULDBLOCK else { throw failure("lock", path) }
-    return false
   }
 
   /// The names in a directory, without hidden ones; none if it cannot be read.

@@ -1,3 +1,5 @@
+import RaftBase
+
 /// What a run's bytes may depend on beside spec, seed and version: the machine and the compiler.
 package struct HostFacts: Hashable, Sendable {
   /// The operating system, such as `Linux`.
@@ -25,7 +27,7 @@ package struct HostFacts: Hashable, Sendable {
 
   /// From the ELF note `NT_GNU_BUILD_ID`, which follows the program headers: a checksum would have to read the whole program.
   private static let buildID: String? = {
-    guard var input = try? InputBytes(path: "/proc/self/exe", limit: 1 << 16), (try? input.fill()) == true else {
+    guard var input = try? InputBytes(path: CurrentExecutable.link, limit: 1 << 16), (try? input.fill()) == true else {
       return nil
     }
     let head = Array(input.bytes[input.range].prefix(4_096))

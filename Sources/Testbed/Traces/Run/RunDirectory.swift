@@ -1,3 +1,5 @@
+import RaftBase
+
 /// The directory that a run writes into: created or taken over at the start, locked until the end.
 ///
 /// A directory is a run directory when it is empty, new, or has a `manifest.json`. Taking one over removes the trace
@@ -7,7 +9,7 @@ package final class RunDirectory {
   /// The directory's path.
   package let path: String
   /// Held open for the lock on it.
-  private let descriptor: Int32
+  private let lock: OpenFile<TraceError>
   /// Directories made for this run, outermost first: removed again when the start fails.
   private var created: [String]
   private var written: [String] = []
@@ -38,12 +40,12 @@ package final class RunDirectory {
   package init(path: String, manifest: Manifest) throws(TraceError) {
     self.path = path
     var made: [String] = []
-    var open: Int32 = -1
+    let open: OpenFile<TraceError>
     var isRun = false
     do throws(TraceError) {
       try RunDirectory.makeDirectories(path, made: &made)
-      open = try POSIX.openForReading(path)
-      guard try POSIX.lock(open, path: path) else { throw TraceError.inUse(path: path) }
+      open = try OpenFile<TraceError>.open(path)
+      guard try open.tryLock() else { throw TraceError.inUse(path: path) }
       isRun = POSIX.isFile("\(path)/\(Manifest.fileName)")
       if !isRun {
         guard try POSIX.isEmptyDirectory(path) else { throw TraceError.notARunDirectory(path: path) }
@@ -52,11 +54,10 @@ package final class RunDirectory {
       for file in TraceFile.allCases { try POSIX.removeFile("\(path)/\(file.name)") }
       if isRun { try DerivedOutputs.remove(from: path) }
     } catch {
-      if open >= 0 { POSIX.closeQuietly(open) }
       RunDirectory.remove(directories: made, files: made.isEmpty ? [] : ["\(path)/\(Manifest.fileName)"])
       throw error
     }
-    descriptor = open
+    lock = open
     created = made
     tookOver = isRun
   }
@@ -64,20 +65,13 @@ package final class RunDirectory {
   /// Opens the directory of a run that ended, to add to it; throws ``TraceError/inUse(path:)`` while the run goes on.
   package init(ended path: String) throws(TraceError) {
     self.path = path
-    let open = try POSIX.openForReading(path)
-    do throws(TraceError) {
-      guard POSIX.isFile("\(path)/\(Manifest.fileName)") else { throw TraceError.notARunDirectory(path: path) }
-      guard try POSIX.lock(open, path: path) else { throw TraceError.inUse(path: path) }
-    } catch {
-      POSIX.closeQuietly(open)
-      throw error
-    }
-    descriptor = open
+    let open = try OpenFile<TraceError>.open(path)
+    guard POSIX.isFile("\(path)/\(Manifest.fileName)") else { throw TraceError.notARunDirectory(path: path) }
+    guard try open.tryLock() else { throw TraceError.inUse(path: path) }
+    lock = open
     created = []
     tookOver = true
   }
-
-  deinit { POSIX.closeQuietly(descriptor) }
 
   /// The path of a trace file, which is this run's from now on.
   func claim(_ file: TraceFile) -> String {
@@ -108,18 +102,12 @@ package final class RunDirectory {
     let target = "\(directory)/\(Manifest.fileName)"
     let temporary = "\(target).new"
     try POSIX.removeFile(temporary)
-    let descriptor = try POSIX.create(temporary)
+    let file = try OpenFile<TraceError>.create(temporary)
     do throws(TraceError) {
-      do throws(TraceError) {
-        let text = Array(manifest.json.utf8)
-        try text.withUnsafeBufferPointer { (bytes) throws(TraceError) in
-          try POSIX.writeAll(UnsafeRawBufferPointer(bytes), to: descriptor, path: temporary)
-        }
-      } catch {
-        POSIX.closeQuietly(descriptor)
-        throw error
+      try Array(manifest.json.utf8).withUnsafeBufferPointer { (bytes) throws(TraceError) in
+        try file.writeAll(UnsafeRawBufferPointer(bytes))
       }
-      try POSIX.closeFile(descriptor, path: temporary)
+      try file.close()
       try POSIX.move(temporary, to: target)
     } catch {
       try? POSIX.removeFile(temporary)

@@ -2,7 +2,7 @@ import RaftBase
 import RaftTraces
 
 /// What can go wrong with captures.
-package enum CaptureError: Error, Hashable, Sendable {
+package enum CaptureError: FileFailure, Hashable, Sendable {
   /// The system refused an operation on a file; `code` is the system's error number.
   case system(operation: String, path: String, code: Int32)
   /// libpcap refused to capture, in its own words.

@@ -1,3 +1,6 @@
+import RaftBase
+import RaftTraces
+
 /// Reads a capture file packet by packet, and believes no byte of it.
 ///
 /// Whatever the bytes are, it returns packets or throws, and holds one block of the file at a time. It reads both byte
@@ -7,7 +10,7 @@ final class CaptureReader {
   /// Whether the file ends within a record, or within its header; known once ``next()`` has returned nil.
   private(set) var isCutOff = false
 
-  private let file: FileDescriptor
+  private let file: OpenFile<CaptureError>
   private let name: String
   private let buffer = UnsafeMutableRawBufferPointer.allocate(
     byteCount: 2 * (CaptureFormat.longestPacket + CaptureFormat.recordHeaderSize), alignment: 16)
@@ -20,7 +23,7 @@ final class CaptureReader {
 
   /// Opens a file and checks its header.
   init(path: String) throws(CaptureError) {
-    file = try FileDescriptor(reading: path)
+    file = try .open(path)
     name = path.split(separator: "/").suffix(2).joined(separator: "/")
     guard try fill(CaptureFormat.headerSize) else {
       isCutOff = true

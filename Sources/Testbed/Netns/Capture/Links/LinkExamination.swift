@@ -68,12 +68,12 @@ struct LinkExamination {
     }
     let fate = fate(of: transit, passage, from: source, to: target)
     let isSettled = !timeline.isSettling(sites, at: transit.entry)
-    links[pair, default: LinkEvidence()].note(transit, passage, model)
+    links[pair, default: LinkEvidence()].recordEntered(transit, passage, model)
     switch (fate, transit.exit) {
     case (.isCut, .some): links[pair]?.leaks += 1
-    case (.passes, .none) where isSettled && passage.isOverflow == false: links[pair]?.noteMissing(model)
+    case (.passes, .none) where isSettled && passage.isOverflow == false: links[pair]?.recordMissing(model)
     case (.passes, .some(let exit)) where isSettled:
-      links[pair]?.notePassed(transit, exit: exit, passage, model)
+      links[pair]?.recordDelivered(transit, exit: exit, passage, model)
       if timeline.hasJitter(sites), !transit.isAmbiguous {
         jittered.append(
           Jittered(
@@ -137,7 +137,7 @@ struct LinkExamination {
 
 extension LinkEvidence {
   /// Notes a packet that entered.
-  fileprivate mutating func note(_ transit: Transit, _ passage: ModelledPassage, _ model: LinkModel) {
+  fileprivate mutating func recordEntered(_ transit: Transit, _ passage: ModelledPassage, _ model: LinkModel) {
     packets += 1
     models[Configured(delay: model.delay, bandwidth: model.bandwidth), default: 0] += 1
     guard let exit = transit.exit else {
@@ -156,14 +156,14 @@ extension LinkEvidence {
   }
 
   /// Notes a packet that the link lost, or that somebody else did.
-  fileprivate mutating func noteMissing(_ model: LinkModel) {
+  fileprivate mutating func recordMissing(_ model: LinkModel) {
     judged += 1
     missing += 1
     expectedMissing += model.loss
   }
 
   /// Notes a packet that came through and was to.
-  fileprivate mutating func notePassed(
+  fileprivate mutating func recordDelivered(
     _ transit: Transit, exit: Int64, _ passage: ModelledPassage, _ model: LinkModel
   ) {
     judged += 1

@@ -100,12 +100,13 @@ struct MessageReader {
     }
     for one in found {
       let (from, to) = (timeline.name(of: source, at: one.time), timeline.name(of: target, at: one.time))
-      let row = queue.append(note(one.header, one.frame, from: from, to: to, at: timeline.instant(of: one.time)))
+      let row = queue.append(
+        describeFrame(one.header, one.frame, from: from, to: to, at: timeline.instant(of: one.time)))
       if !conversation.expect(end: one.end, row: row) { queue.settle(row, arrived: nil) }
     }
   }
 
-  private mutating func note(
+  private mutating func describeFrame(
     _ header: FrameHeader, _ frame: Frame?, from: String, to: String, at time: Instant
   ) -> WireRow {
     if let frame { roles.learn(frame, group: header.group, from: from) } else { streams.undecodable += 1 }

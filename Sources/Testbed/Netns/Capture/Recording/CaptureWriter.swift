@@ -1,3 +1,6 @@
+import RaftBase
+import RaftTraces
+
 /// Writes packets into the files of a capture: each of bounded size, and the oldest removed when there are too many.
 ///
 /// A packet that leaves the switch was seen before, when it entered: only its headers are kept then.
@@ -12,7 +15,7 @@ final class CaptureWriter {
 
   private let directory: CaptureDirectory
   private let fileLimit: Int
-  private var output: FileDescriptor
+  private var output: OpenFile<CaptureError>
   private var buffer = BlockBuffer()
   /// The bytes and packets of the files that are there, the newest last.
   private var files: [(number: Int, bytes: Int, packets: Int)]
@@ -22,7 +25,7 @@ final class CaptureWriter {
     self.directory = directory
     fileLimit = max(limit, Self.smallestLimit) / Self.mostFiles
     try directory.prepare()
-    output = try FileDescriptor(creating: directory.file(1))
+    output = try .create(directory.file(1))
     files = [(1, 0, 0)]
     begin()
   }
@@ -65,7 +68,7 @@ final class CaptureWriter {
       report.bytes -= oldest.bytes
     }
     let number = files[files.count - 1].number + 1
-    output = try FileDescriptor(creating: directory.file(number))
+    output = try .create(directory.file(number))
     files.append((number, 0, 0))
     begin()
   }
@@ -81,7 +84,7 @@ final class CaptureWriter {
     try flush()
     report.dropped = dropped
     let text = Array("\(report.line)\n".utf8)
-    let file = try FileDescriptor(creating: directory.report)
+    let file = try OpenFile<CaptureError>.create(directory.report)
     try text.withUnsafeBufferPointer { (bytes) throws(CaptureError) in
       try file.writeAll(UnsafeRawBufferPointer(bytes))
     }

@@ -94,7 +94,7 @@ struct Forwarder: ~Copyable {
     guard work.pointee.failure == nil else { return 0 }
     let take: pcap_handler = { work, header, bytes in
       guard let work, let header, let bytes else { return }
-      UnsafeMutableRawPointer(work).assumingMemoryBound(to: Forwarder.self).pointee.take(header, bytes)
+      UnsafeMutableRawPointer(work).assumingMemoryBound(to: Forwarder.self).pointee.receivePacket(header, bytes)
     }
     let argument = UnsafeMutableRawPointer(work).assumingMemoryBound(to: UInt8.self)
     let taken = pcap_dispatch(work.pointee.receiver.handle, portion, take, argument)
@@ -106,19 +106,19 @@ struct Forwarder: ~Copyable {
   var isCarrying: Bool { area.nextDue != .distantFuture }
 
   /// Takes a packet from the kernel's memory, which it leaves when this returns.
-  private mutating func take(_ header: UnsafePointer<pcap_pkthdr>, _ bytes: UnsafePointer<UInt8>) {
+  private mutating func receivePacket(_ header: UnsafePointer<pcap_pkthdr>, _ bytes: UnsafePointer<UInt8>) {
     let packet = bytes + PacketReceiver.headerBytes
     let length = Int(header.pointee.caplen) - PacketReceiver.headerBytes
     // Hosts' addresses are 10.77.<number>; anything longer than a frame would be of a host that joins packets.
     guard length >= 20, header.pointee.caplen == header.pointee.len, length <= PacketPool.frameBytes - 14,
       packet[12] == 10, packet[13] == 77, packet[16] == 10, packet[17] == 77
     else { return odd &+= 1 }
-    guard let slot = pool.take() else { return crowded &+= 1 }
+    guard let slot = pool.allocate() else { return crowded &+= 1 }
     let from = Int(packet[14]) << 8 | Int(packet[15])
     let to = Int(packet[18]) << 8 | Int(packet[19])
     // With nanosecond precision the field for microseconds holds nanoseconds.
     let stamp = Int64(header.pointee.ts.tv_sec) &* 1_000_000_000 &+ Int64(header.pointee.ts.tv_usec)
-    switch area.take(packet: slot, from: from, to: to, bytes: length, at: clock.instant(ofTimeOfDay: stamp)) {
+    switch area.admit(packet: slot, from: from, to: to, bytes: length, at: clock.instant(ofTimeOfDay: stamp)) {
     case .due, .dueTwice:
       let frame = pool.frame(slot)
       // To the other host's card, from the sender's own, which tells captures who sent it.

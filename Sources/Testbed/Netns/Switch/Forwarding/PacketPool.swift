@@ -33,7 +33,7 @@ struct PacketPool: ~Copyable {
 
   /// A free slot, or nil when all are in use.
   @inline(__always)
-  mutating func take() -> UInt32? {
+  mutating func allocate() -> UInt32? {
     guard freeCount > 0 else { return nil }
     freeCount -= 1
     return free[freeCount]

@@ -30,23 +30,23 @@ extension LinkModel {
   /// Sets one value; false when there is no such key or value.
   private mutating func set(_ key: Substring, to value: Substring) -> Bool {
     switch key {
-    case "delay": Self.take(CommandWords.span(value), into: &delay)
-    case "jitter": Self.take(Jitter(word: value), into: &jitter)
-    case "loss": Self.take(CommandWords.decimal(value), into: &loss)
-    case "duplication": Self.take(CommandWords.decimal(value), into: &duplication)
-    case "bandwidth" where value == "unlimited": Self.take(.some(nil), into: &bandwidth)
+    case "delay": Self.assign(CommandWords.span(value), into: &delay)
+    case "jitter": Self.assign(Jitter(word: value), into: &jitter)
+    case "loss": Self.assign(CommandWords.decimal(value), into: &loss)
+    case "duplication": Self.assign(CommandWords.decimal(value), into: &duplication)
+    case "bandwidth" where value == "unlimited": Self.assign(.some(nil), into: &bandwidth)
     case "bandwidth":
-      Self.take(
+      Self.assign(
         CommandWords.number(value, as: UInt64.self).map { .some(Bandwidth(bitsPerSecond: $0)) }, into: &bandwidth)
-    case "queue": Self.take(CommandWords.number(value, as: Int.self), into: &queueLimit)
-    case "order": Self.take(Ordering(rawValue: String(value)), into: &ordering)
-    case "routes" where value == "none": Self.take(.some(nil), into: &routes)
-    case "routes": Self.take(RouteClasses(word: value).map { .some($0) }, into: &routes)
+    case "queue": Self.assign(CommandWords.number(value, as: Int.self), into: &queueLimit)
+    case "order": Self.assign(Ordering(rawValue: String(value)), into: &ordering)
+    case "routes" where value == "none": Self.assign(.some(nil), into: &routes)
+    case "routes": Self.assign(RouteClasses(word: value).map { .some($0) }, into: &routes)
     default: false
     }
   }
 
-  private static func take<Value>(_ read: Value?, into place: inout Value) -> Bool {
+  private static func assign<Value>(_ read: Value?, into place: inout Value) -> Bool {
     guard let read else { return false }
     place = read
     return true

@@ -66,7 +66,7 @@ package final class SwitchProcess {
   }
 
   /// What went wrong since the last report was read, without waiting; that it ended is told once.
-  package func takeFailures() -> [Failure] {
+  package func drainFailures() -> [Failure] {
     listen()
     defer { unread = [] }
     var failures = unread.compactMap { if case .refused(let reason) = $0 { Failure.refused(reason) } else { nil } }

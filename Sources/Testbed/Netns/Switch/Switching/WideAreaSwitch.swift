@@ -52,7 +52,7 @@ package struct WideAreaSwitch: Sendable {
   /// Takes a packet that one host sent to another; when it is due, ``release(by:at:)`` gives its number back.
   ///
   /// The calls for one link are to be made in the order of time.
-  package mutating func take(packet: UInt32, from: Int, to: Int, bytes: Int, at now: Instant) -> PacketFate {
+  package mutating func admit(packet: UInt32, from: Int, to: Int, bytes: Int, at now: Instant) -> PacketFate {
     let (source, target) = (hosts.place(of: from), hosts.place(of: to))
     guard isForwarding, source >= 0, target >= 0, source != target else {
       totals.strange &+= 1

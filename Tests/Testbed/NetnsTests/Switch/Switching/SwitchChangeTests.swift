@@ -96,7 +96,7 @@ struct SwitchChangeTests {
       try area.follow(
         .host(SwitchHost(number: number, endpoint: EndpointID(0), site: site, name: "a")), at: .zero)
     }
-    let fate = area.take(packet: 1, from: 1, to: 2, bytes: 1, at: .zero)
+    let fate = area.admit(packet: 1, from: 1, to: 2, bytes: 1, at: .zero)
     #expect(fate == .strange)
     #expect(throws: OrderRefusal.missingLink(from: SiteID(1), to: SiteID(2))) { try area.follow(.go, at: .zero) }
     for (from, to) in [(1, 2), (2, 1)] as [(UInt16, UInt16)] {

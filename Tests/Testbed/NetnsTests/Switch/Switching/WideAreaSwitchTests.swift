@@ -31,7 +31,7 @@ final class TestedSwitch {
   @discardableResult
   func send(_ from: Int, _ to: Int, bytes: Int = 100, at now: Instant) -> PacketFate {
     packets += 1
-    return area.take(packet: packets, from: from, to: to, bytes: bytes, at: now)
+    return area.admit(packet: packets, from: from, to: to, bytes: bytes, at: now)
   }
 
   /// All packets that are due by then, in the order in which they leave.

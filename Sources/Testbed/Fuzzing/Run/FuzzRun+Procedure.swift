@@ -1,0 +1,108 @@
+import Raft
+import RaftSimulation
+
+/// The membership procedures of a run, one at a time.
+struct ManagedMembership {
+  var procedure: MembershipProcedure?
+  var queue: [MembershipGoal] = []
+  /// Skips the procedure's quorum check, to show that the liveness property notices.
+  var isForced = false
+
+  var isIdle: Bool { procedure == nil && queue.isEmpty }
+}
+
+/// An operator who asks for any change without looking at the group's health, and believes every result.
+///
+/// Unlike ``changeMembership(_:)``, nothing here checks that a majority remains. The group must still recover after the faults.
+extension FuzzRun {
+  /// Whether the membership changes through the procedure only.
+  var isManaged: Bool { plan.faults.contains { $0.kind == .manage } }
+
+  /// Queues a random goal; what it is in words, or nil when there is none.
+  mutating func requestChange(_ random: inout RandomSource) -> String? {
+    let configuration = simulation.configuration(of: GroupID.first)
+    // More would only wait until the faults are over.
+    guard managed.queue.count < 2, !configuration.voters.isEmpty else { return nil }
+    func pick(_ nodes: [NodeID]) -> NodeID { nodes[Int(random.next(below: UInt64(nodes.count)))] }
+    let (voter, member) = (pick(configuration.voters), pick(configuration.members))
+    let learner = configuration.learners.isEmpty ? nil : pick(configuration.learners)
+    let site = simulation.site(of: member)
+    let goal: MembershipGoal? =
+      switch random.next(below: 8) {
+      case 0: addMachine(at: site).map { .addLearner($0) }
+      case 1: addMachine(at: site).map { .addVoter($0) }
+      case 2, 3: learner.map { .promote($0) } ?? addMachine(at: site).map { .addVoter($0) }
+      case 4: .demote(voter)
+      case 5, 6: .remove(member)
+      default: addMachine(at: site).map { .replace(voter, with: $0) }
+      }
+    guard let goal else { return nil }
+    request(goal)
+    return "the operator asks to \(goal.words)"
+  }
+
+  mutating func request(_ goal: MembershipGoal) {
+    if managed.isIdle { schedule.add(.stepProcedure, at: simulation.now) }
+    managed.queue.append(goal)
+  }
+
+  mutating func stepProcedure() {
+    let raft = plan.setup.raft
+    var procedure =
+      managed.procedure.take()
+      ?? MembershipProcedure(
+        managed.queue.removeFirst(), settings: raft, timeout: raft.electionTimeout.upperBound * 8,
+        isForced: managed.isForced, at: simulation.now)
+    let view = leader.flatMap { simulation.view(from: $0) }
+    let step = procedure.nextStep(view, at: simulation.now)
+    managed.procedure = procedure
+    switch step {
+    case .wait: break
+    case .propose(let change): _ = propose(change, to: view!.leader)
+    case .transferLeadership(let node):
+      let isBegun = (try? simulation.transferLeadership(from: view!.leader, to: node)) != nil
+      coverage.count(isBegun ? .transfersBegun : .transfersRefused)
+    case .done:
+      managed.procedure = nil
+      timeline?.log("done: \(procedure.goal.words)", simulation)
+      relyOn(procedure.goal, view!)
+    case .failed(let failure):
+      managed.procedure = nil
+      timeline?.log("cannot \(procedure.goal.words): \(failure)", simulation)
+      if let rollback = procedure.rollback { managed.queue.insert(rollback, at: 0) }
+    }
+    if !managed.isIdle { schedule.add(.stepProcedure, at: simulation.now + raft.heartbeatInterval / 2) }
+  }
+
+  /// Does at once what a change that is done allows: the removed machine goes, and every other time the leader's too, if the
+  /// new voters can spare it.
+  private mutating func relyOn(_ goal: MembershipGoal, _ view: GroupView) {
+    if case .replace = goal { coverage.count(.membersReplaced) }
+    if let removed = goal.removed { terminate(removed) }
+    var random = RandomSource(seed: plan.seed, stream: 0x10_5E00 + view.lastIndex.rawValue)
+    guard simulation.now < plan.calm, random.nextBool(probability: 0.5),
+      view.configuration.isQuorum(where: { !isDoomed[$0.slot] && $0 != view.leader })
+    else { return }
+    terminate(view.leader)
+  }
+
+  private mutating func terminate(_ node: NodeID) {
+    simulation.terminate(node)
+    isDoomed[node.slot] = true
+    timeline?.log("\(node) is terminated", simulation)
+  }
+}
+
+extension MembershipGoal {
+  /// The goal as the timeline tells it.
+  var words: String {
+    switch self {
+    case .addLearner(let node): "add \(node) as a learner"
+    case .addVoter(let node): "add \(node) as a voter"
+    case .promote(let node): "promote \(node)"
+    case .demote(let node): "demote \(node)"
+    case .remove(let node): "remove \(node)"
+    case .replace(let old, let new): "replace \(old) with \(new)"
+    }
+  }
+}

@@ -1,0 +1,196 @@
+import Raft
+import RaftKeyValue
+import RaftNetworkModel
+import RaftReplica
+import RaftSimulation
+
+/// The second phase: faults stop, and the group must recover within a bound.
+extension FuzzRun {
+  /// Stops all faults and waits until the group has recovered.
+  mutating func recover() {
+    let absent = stopFaults()
+    let slice = plan.setup.raft.electionTimeout.lowerBound / 2
+    var deadline = plan.deadline
+    var heldUp: [NodeID] = []
+    while failure == nil, !hasRecovered {
+      if simulation.now >= deadline {
+        guard heldUp.isEmpty else { return failToRecover(FuzzFailure.Check.liveness) }
+        heldUp = holdUpDisrupters()
+        guard !heldUp.isEmpty else { return failToRecover(FuzzFailure.Check.liveness) }
+        deadline = simulation.now + plan.recoveryTime
+      }
+      probe()
+      advance(to: simulation.now + slice)
+      stopFormerMembers()
+    }
+    guard failure == nil else { return }
+    for node in heldUp { simulation.resume(node) }
+    if let absent { restart(absent) }
+    simulation.stopClients()
+    stopFormerMembers()
+    // A member that lags far behind, over a slow link and through a small window, may take its time as long as it moves.
+    var progress = slowestMembers
+    while failure == nil, !simulation.clientsAreDrained || !hasConverged {
+      guard simulation.now < deadline else { return failToRecover(FuzzFailure.Check.catchingUp) }
+      advance(to: simulation.now + slice)
+      stopFormerMembers()
+      if slowestMembers > progress {
+        progress = slowestMembers
+        deadline = max(deadline, simulation.now + plan.recoveryTime)
+      }
+    }
+    if failure == nil { coverage.count(.recoveries) }
+  }
+
+  /// Switches off the machines that the group has removed, as an operator does: without leader stickiness a removed
+  /// server that does not know of its removal campaigns for ever (thesis, 4.2.3).
+  private mutating func stopFormerMembers() {
+    // The procedure says itself when a machine may go.
+    guard managed.isIdle else { return }
+    for group in simulation.groupIDs { stopFormerMembers(of: group) }
+  }
+
+  private mutating func stopFormerMembers(of group: GroupID) {
+    // While a change is under way somebody may be about to be added again.
+    guard let leader = leader(of: group), !simulation.hasPendingConfiguration(leader) else { return }
+    // Nobody is given a place any more that it might be switched off in.
+    schedule.endReplacements()
+    let configuration = simulation.configuration(of: leader)
+    for slot in 0..<simulation.machineCount where simulation.group(of: NodeID(UInt32(slot))) == group {
+      let node = NodeID(UInt32(slot))
+      guard !configuration.members.contains(node), !simulation.configuration(of: node).voters.isEmpty else { continue }
+      // A leader that was removed stays until those who remain know of it: without it they may need its vote for ever.
+      guard simulation.role(of: node) != .leader else { continue }
+      if simulation.crash(node) { timeline?.log("\(node), which was removed, is switched off", simulation) }
+    }
+  }
+
+  /// Holds up those who campaign though a change that is under way removes them, and says who they are.
+  ///
+  /// Without pre-vote and without leader stickiness nothing keeps them from ending every leadership before the change is
+  /// committed, where timeouts are short beside the delays (thesis, 4.2.3). They cannot be switched off yet: if the change
+  /// comes to nothing, they are members.
+  private mutating func holdUpDisrupters() -> [NodeID] {
+    guard !plan.setup.raft.usesPreVote, !plan.setup.raft.checksQuorum else { return [] }
+    let running = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }.filter { simulation.status($0) == .running }
+    let newest = running.max { simulation.lastPosition(of: $0) < simulation.lastPosition(of: $1) }
+    guard let newest else { return [] }
+    let members = simulation.configuration(of: newest).members
+    let disrupters = running.filter { node in
+      // Who has not campaigned since the faults stopped has nothing to do with it.
+      !members.contains(node) && campaigns[node.slot].map { $0.at >= plan.calm } ?? false
+    }
+    for node in disrupters where simulation.pause(node) {
+      coverage.count(.disruptersHeldUp)
+      timeline?.log("\(node), which a change removes, is held up", simulation)
+    }
+    return disrupters
+  }
+
+  /// How far the members that run have come which are furthest behind: the lowest index that one of a leader's configuration has
+  /// applied, of all groups together; nothing for those that nobody leads.
+  private var slowestMembers: UInt64 {
+    simulation.groupIDs.reduce(0) { sum, group in
+      guard let leader = leader(of: group) else { return sum }
+      let members = simulation.configuration(of: leader).members.filter {
+        $0.slot < simulation.machineCount && simulation.status($0) == .running
+      }
+      return sum + (members.map { simulation.appliedIndex(of: $0).rawValue }.min() ?? 0)
+    }
+  }
+
+  /// Ends all faults; in every third plan but for one machine, which stays down until the others have recovered: a
+  /// majority is to be enough. Returns that machine.
+  private mutating func stopFaults() -> NodeID? {
+    schedule.endFaults()
+    for slot in 0..<simulation.machineCount {
+      let node = NodeID(UInt32(slot))
+      simulation.repairDisk(node)
+      simulation.resume(node)
+      // A fault that was armed and did not fire never will.
+      if simulation.status(node) == .running, !simulation.hasFailedWrite(node) { isDoomed[slot] = false }
+    }
+    for node in simulation.fleet { simulation.resume(node) }
+    simulation.healAll()
+    for effect in [LinkEffect.restore, .setLoss(0), .setDuplication(0)] {
+      _ = try? simulation.apply(LinkChange(.all, effect))
+    }
+    // Retransmissions of lost segments hold connections up for long; new connections know nothing of them.
+    simulation.resetConnections()
+    let absent = plan.seed % 3 == 0 ? absentee() : nil
+    if let absent { simulation.crash(absent) }
+    for slot in 0..<simulation.machineCount where NodeID(UInt32(slot)) != absent { restart(NodeID(UInt32(slot))) }
+    timeline?.log("faults stop; the group has until \(plan.deadline) to recover", simulation)
+    observe()
+    return absent
+  }
+
+  /// A machine that the group can do without for a while, when there is one.
+  private mutating func absentee() -> NodeID? {
+    var random = RandomSource(seed: plan.seed, stream: 0xAB5E17)
+    let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
+      .filter { simulation.status($0) != .failed && !isWiped[$0.slot] && mayLose($0) }
+    guard !candidates.isEmpty else { return nil }
+    coverage.count(.recoveriesWithoutOne)
+    return candidates[Int(random.next(below: UInt64(candidates.count)))]
+  }
+
+  /// Who writes once the faults have stopped: nobody among the clients, whose way to the leader is not what is judged.
+  static var prober: ClientID { ClientID(.max) }
+
+  /// Hands the leader of each group a write, on a key that no client reads.
+  private mutating func probe() {
+    for group in simulation.groupIDs where !probedGroups.contains(group) {
+      guard let leader = leader(of: group), let key = probedKey(of: group) else { continue }
+      // Above every number of a client, so that no expired session stands in its way. Clients whose sessions expired behind a
+      // probe go on above that, in other groups, too.
+      probes = max(probes, 1 << 40) + (simulation.groupIDs.count == 1 ? 1 : 1 << 32)
+      simulation.submit(
+        ClientRequest(
+          client: FuzzRun.prober, sequence: SequenceNumber(probes), operation: .put(key, [1]),
+          consistency: .linearizable),
+        to: leader)
+    }
+  }
+
+  /// A key that a group has; nil when that is none of a thousand.
+  private func probedKey(of group: GroupID) -> Key? {
+    if simulation.groupIDs.count == 1 { return Key(Array("probe".utf8)) }
+    return (0..<1_000).lazy.map { Key(Array("probe\($0)".utf8)) }.first { simulation.router.group(of: $0) == group }
+  }
+
+  /// Whether every group has elected a leader, and applied a write that began after the faults stopped.
+  private var hasRecovered: Bool {
+    !simulation.isRegrouping
+      && simulation.groupIDs.allSatisfy { leader(of: $0) != nil && probedGroups.contains($0) }
+  }
+
+  private var hasConverged: Bool { managed.isIdle && simulation.groupIDs.allSatisfy { hasConverged($0) } }
+
+  /// Whether every member of a group that can be there has applied its leader's whole log, and no change is under way.
+  private func hasConverged(_ group: GroupID) -> Bool {
+    guard let leader = leader(of: group) else { return false }
+    let end = simulation.lastPosition(of: leader)
+    let configuration = simulation.configuration(of: leader)
+    if configuration.isJoint && configuration.leavesAutomatically { return false }
+    return simulation.appliedIndex(of: leader) == end.index && observersHaveApplied(end.index)
+      && configuration.members.allSatisfy { member in
+        guard member.slot < simulation.machineCount else { return false }
+        return simulation.status(member) == .failed
+          || (simulation.status(member) == .running && simulation.appliedIndex(of: member) == end.index
+            && simulation.configuration(of: member) == configuration)
+      }
+  }
+
+  private mutating func failToRecover(_ property: String) {
+    var details = [
+      "the faults stopped at \(plan.calm), and by \(simulation.now) "
+        + (hasRecovered ? "not every member was up to date" : "a group had applied no write that began since")
+    ]
+    for slot in 0..<simulation.machineCount { details.append(simulation.describe(NodeID(UInt32(slot)))) }
+    for node in simulation.fleet { details.append(simulation.describe(node)) }
+    if let goal = managed.procedure?.goal { details.append("the membership procedure has not ended: \(goal.words)") }
+    fail(
+      isManaged && property == FuzzFailure.Check.liveness ? FuzzFailure.Check.managedLiveness : property, details)
+  }
+}

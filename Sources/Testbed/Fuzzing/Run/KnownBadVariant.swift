@@ -1,0 +1,120 @@
+import Raft
+import RaftReplica
+import RaftSimulation
+import RaftStorage
+
+/// A known-bad variant of the system, which the checkers must find: of the protocol, of how hosts treat
+/// their disks, or of how the log treats its files.
+package struct KnownBadVariant: Sendable, Hashable {
+  enum Mechanism: Sendable, Hashable {
+    case core(Mutant)
+    case disk(DiskDefect)
+    case files(StorageDefect)
+    case manyGroups(MultiGroupMutant)
+  }
+
+  let place: Mechanism
+  /// The name that people use.
+  package let name: String
+  /// What it does wrong, in a few words.
+  package let summary: String
+
+  /// What its seeds draw from: everything, or what the variant shows under.
+  package let profile: FuzzProfile
+
+  private init(_ mutant: Mutant) {
+    profile =
+      switch mutant.concern {
+      case .everything: .standard
+      case .membership: .membership
+      case .reads: .reads
+      case .fleet: .elastic
+      }
+    place = .core(mutant)
+    name = mutant.rawValue
+    summary = mutant.summary
+  }
+
+  private init(_ defect: DiskDefect, _ name: String, _ summary: String) {
+    profile = .disk
+    place = .disk(defect)
+    self.name = name
+    self.summary = summary
+  }
+
+  private init(files defect: StorageDefect, _ name: String, _ summary: String) {
+    profile = .storage
+    place = .files(defect)
+    self.name = name
+    self.summary = summary
+  }
+
+  private init(manyGroups mutant: MultiGroupMutant) {
+    profile = .manyGroups
+    place = .manyGroups(mutant)
+    name = mutant.rawValue
+    summary = mutant.summary
+  }
+
+  /// All variants, in the order in which they are listed; none of the protocol where it was built without them.
+  package static let all: [KnownBadVariant] = core + disks + files + manyGroups
+
+  /// The variants of the protocol; none where it was built without them.
+  package static var core: [KnownBadVariant] {
+    #if Mutants
+      Mutant.allCases.map { KnownBadVariant($0) }
+    #else
+      []
+    #endif
+  }
+
+  private static var manyGroups: [KnownBadVariant] {
+    #if Mutants
+      MultiGroupMutant.allCases.map { KnownBadVariant(manyGroups: $0) }
+    #else
+      []
+    #endif
+  }
+
+  /// The mutant of the many-groups mode that this is; nil for others.
+  var multiGroupMutant: MultiGroupMutant? { if case .manyGroups(let mutant) = place { mutant } else { nil } }
+
+  private static let disks = [
+    KnownBadVariant(.ignoresChecksums, "checksums-ignored", "damaged records are used as they are"),
+    KnownBadVariant(.dropsDamage, "damage-dropped", "a damaged record and all later ones are silently dropped"),
+    KnownBadVariant(.ignoresWriteFailures, "write-failure-ignored", "a failed fsync is reported as successful"),
+    KnownBadVariant(.reusesIdentity, "wiped-node-returns", "a node that lost its disk returns under its old identity"),
+  ]
+
+  private static let files = [
+    KnownBadVariant(
+      files: .acknowledgesBeforeSync, "storage-acknowledges-before-sync",
+      "the log acknowledges writes before fsync"),
+    KnownBadVariant(
+      files: .neverSynchronizesDirectory, "storage-skips-directory-sync", "the directory is never fsynced"),
+    KnownBadVariant(
+      files: .leavesSnapshotUnsynchronized, "storage-deletes-segment-before-snapshot-is-durable",
+      "log segments are deleted before the snapshot that covers them is durable"),
+    KnownBadVariant(
+      files: .retriesFailedSync, "storage-retries-failed-sync",
+      "a failed fsync is retried and the retry is trusted"),
+    KnownBadVariant(
+      files: .ignoresChecksums, "storage-checksums-ignored", "damaged sectors of the log are used as they are"),
+    KnownBadVariant(
+      files: .truncatesAtDamage, "storage-truncates-damaged-middle", "the log is truncated at a damaged sector"),
+  ]
+
+  /// The variant with a name; nil when there is none.
+  package static func named(_ name: String) -> KnownBadVariant? { all.first { $0.name == name } }
+
+  func prepare(_ setup: inout SimulationSetup) {
+    #if Mutants
+      if case .core(let mutant) = place { setup.mutant = mutant }
+    #endif
+    if case .files(let defect) = place { setup.storageDefect = defect }
+  }
+
+  func prepare(_ simulation: inout Simulation) {
+    if case .disk(let defect) = place { simulation.diskDefect = defect }
+  }
+}

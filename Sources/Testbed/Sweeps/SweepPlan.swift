@@ -1,0 +1,240 @@
+import Foundation
+import RaftBase
+import RaftExperiment
+import RaftTraces
+
+/// What a sweep is to do, as its directory says: numbered tasks, each with a spec of its own.
+///
+/// Whoever carries out a task needs the directory and nothing else, so tasks may run in any order, on any machine that
+/// sees the directory, and more than once.
+package struct SweepPlan: Hashable, Sendable {
+  /// The file's name.
+  package static let fileName = "plan.json"
+  /// Beside the plan: the specs of the tasks.
+  static let specs = "tasks"
+  /// Beside the plan, until all tasks are complete: runs under way, what killed ones left, and why runs could not be made.
+  static let unfinished = "unfinished"
+  private static let format: UInt64 = 1
+
+  /// The spec's name.
+  package var name: String
+  /// The checksum of the program that made the plan: others may come to other figures.
+  var program: String
+  /// The names of the axes.
+  package var axes: [String]
+  /// The tasks, in the order of the combinations.
+  package var tasks: [SweepTask]
+
+  /// The plan of a sweep that this program is to make; `specs` are the texts of its runs' specs.
+  private init(_ sweep: LoadedSweep, specs: [String]) throws {
+    name = sweep.runs[0].spec.name
+    program = try Self.ownProgram.get()
+    axes = sweep.axes.map(\.name)
+    let names = SweepNaming.names(of: sweep)
+    var policies = PolicyInputs()
+    tasks = sweep.runs.indices.map { place in
+      let run = sweep.runs[place]
+      return SweepTask(
+        number: run.number, run: names[place], values: run.choices.map(\.label), seed: run.spec.seed,
+        checksum: Self.checksum(specs[place] + Self.policyFiles(of: run.spec, &policies)))
+    }
+  }
+
+  /// The checksum of this program.
+  static let ownProgram = Result {
+    var sum = CRC32()
+    try Data(contentsOf: URL(fileURLWithPath: CurrentExecutable.link), options: .alwaysMapped).withUnsafeBytes {
+      sum.update($0)
+    }
+    return sum.hexadecimal
+  }
+
+  private static func checksum(_ text: String) -> String {
+    var sum = CRC32()
+    sum.update(Array(text.utf8))
+    return sum.hexadecimal
+  }
+
+  private static func policyFiles(of spec: ExperimentSpec, _ policies: inout PolicyInputs) -> String {
+    guard case .external(let command, _, _) = spec.policy.choice else { return "" }
+    return policies.fingerprint(of: command)
+  }
+
+  /// Loads a spec and checks that it can be swept. Throws ``SweepRefusal`` or a `SpecRefusal`.
+  package static func load(spec path: String, overrides: [String], seed: UInt64?) throws -> LoadedSweep {
+    func invalid(_ problem: String) -> SweepRefusal { SweepRefusal("\(path): \(problem)", isAboutSpec: true) }
+    guard let loaded = try SpecLoader.loadSweep(path: path, overrides: overrides, seed: seed) else {
+      throw invalid("sweep: found nothing, expected a mapping such as {seed: 1..5}; for one run use eraft run")
+    }
+    if let name = SweepTable.collision(in: loaded.axes) {
+      throw invalid("sweep: found the name \(name), which is a column of sweep.csv, expected another")
+    }
+    if let world = loaded.runs.map(\.spec.world).first(where: \.isReal) {
+      throw invalid(
+        "world: found \(world.rawValue) in a sweep, expected simulated: concurrent runs would disturb each other")
+    }
+    return loaded
+  }
+
+  // MARK: The directory
+
+  /// Writes the plan of a sweep, so that whatever an earlier one of the same specs and program completed is kept.
+  ///
+  /// The table of an earlier sweep is removed: it would not tell of this one. With `fresh` nothing is kept.
+  package static func write(_ sweep: LoadedSweep, to directory: String, fresh: Bool = false) throws -> SweepPlan {
+    let texts = sweep.runs.map(\.spec.canonicalYAML)
+    let plan = try SweepPlan(sweep, specs: texts)
+    let files = FileManager.default
+    let specs = "\(directory)/\(Self.specs)"
+    try files.createDirectory(atPath: specs, withIntermediateDirectories: true)
+    let table = "\(directory)/\(SweepTable.fileName)"
+    if files.fileExists(atPath: table) { try files.removeItem(atPath: table) }
+    let old = try? SweepPlan(directory: directory)
+    try plan.renameRuns(in: directory, specs: texts, after: old)
+    if fresh {
+      // What makes a run one of this sweep; the run itself is replaced when it is made.
+      for task in plan.tasks { try? files.removeItem(atPath: "\(directory)/\(task.run)/\(SweepMeasures.fileName)") }
+    }
+    // The specs come first: whoever sees the plan finds them.
+    for (task, text) in zip(plan.tasks, texts) where old != plan || !task.hasSpec(in: directory) {
+      try Data(text.utf8).write(to: URL(fileURLWithPath: task.spec(in: directory)), options: .atomic)
+    }
+    if old != plan {
+      try Data(plan.json.utf8).write(to: URL(fileURLWithPath: "\(directory)/\(fileName)"), options: .atomic)
+      let current = Set(plan.tasks.map { "\($0.run).yaml" })
+      for name in try files.contentsOfDirectory(atPath: specs) where name.hasSuffix(".yaml") && !current.contains(name)
+      {
+        try? files.removeItem(atPath: "\(specs)/\(name)")
+      }
+    }
+    return plan
+  }
+
+  /// Refuses to make runs that would not be those of the plan.
+  package func refuseOtherProgram(in directory: String) throws {
+    guard program != (try Self.ownProgram.get()) else { return }
+    throw SweepRefusal(
+      "\(directory)/\(Self.fileName): found the plan of another build of eraft, expected one of this; eraft sweep SPEC --plan \(ShellWord.quoted(directory)) rewrites it"
+    )
+  }
+
+  /// What became of each task so far, in their order.
+  package func results(in directory: String) -> [SweepResult] {
+    let present = Set((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? [])
+    return tasks.map { $0.result(of: self, in: directory, isPresent: present.contains($0.run)) }
+  }
+
+  /// Writes `sweep.csv`. Once all tasks are complete, also removes what unfinished runs left behind.
+  package func writeTable(_ results: [SweepResult], in directory: String) throws {
+    try SweepTable(axes: axes).write(zip(tasks, results).compactMap { $1.row(of: $0) }, to: directory)
+    if results.allSatisfy(\.isComplete) {
+      try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.unfinished)")
+    }
+  }
+
+  // MARK: The file
+
+  private var json: String {
+    var json = JSONWriter(isSpaced: true)
+    json.object(lined: true) { json in
+      json.integer("format", Self.format)
+      json.string("name", name)
+      json.string("program", program)
+      json.array("axes", axes) { $0.string(nil, $1) }
+      json.array("tasks", lined: true, tasks) { json, task in
+        json.object { json in
+          json.integer("number", task.number)
+          json.string("run", task.run)
+          json.array("values", task.values) { $0.string(nil, $1) }
+          json.integer("seed", task.seed)
+          json.string("crc32", task.checksum)
+        }
+      }
+    }
+    return String(decoding: json.bytes, as: UTF8.self) + "\n"
+  }
+
+  /// Reads the plan in a directory.
+  package init(directory: String) throws {
+    let path = "\(directory)/\(Self.fileName)"
+    let bytes: [UInt8]
+    do {
+      bytes = Array(try Data(contentsOf: URL(fileURLWithPath: path)))
+    } catch {
+      throw SweepRefusal(
+        "\(path): found no plan, expected one that eraft sweep SPEC --plan \(ShellWord.quoted(directory)) wrote")
+    }
+    do {
+      try self.init(json: bytes[...])
+    } catch {
+      throw SweepRefusal("\(path): \(error)")
+    }
+  }
+
+  private init(json bytes: ArraySlice<UInt8>) throws(UserFileError) {
+    var (name, program) = (String?.none, String?.none)
+    var (axes, tasks) = ([String](), [SweepTask]())
+    var reader = JSONReader(strict: bytes)
+    try reader.object { reader, key throws(UserFileError) in
+      switch key {
+      case "format":
+        guard try reader.unsigned() == Self.format else { throw reader.error(expected: "format \(Self.format)") }
+      case "name": name = try reader.string()
+      case "program": program = try reader.string()
+      case "axes": axes = try reader.strings()
+      case "tasks":
+        try reader.array { reader throws(UserFileError) in tasks.append(try SweepTask(from: &reader)) }
+      default: throw reader.error(expected: "a member of plans")
+      }
+    }
+    try reader.end()
+    guard let name, let program, !tasks.isEmpty, tasks.map(\.number) == Array(1...tasks.count),
+      tasks.allSatisfy({ $0.values.count == axes.count })
+    else { throw reader.error(expected: "name, program, and tasks from 1 on with a value for each axis") }
+    (self.name, self.program, self.axes, self.tasks) = (name, program, axes, tasks)
+  }
+}
+
+/// What keeps a sweep from being planned, or a task from being carried out, in one line.
+package struct SweepRefusal: Error, CustomStringConvertible {
+  package let description: String
+  /// Whether the message starts with the path of the spec, like other spec errors.
+  package let isAboutSpec: Bool
+
+  package init(_ description: String, isAboutSpec: Bool = false) {
+    (self.description, self.isAboutSpec) = (description, isAboutSpec)
+  }
+}
+
+extension JSONReader {
+  /// Reads a list of strings.
+  fileprivate mutating func strings() throws(UserFileError) -> [String] {
+    var list: [String] = []
+    try array { reader throws(UserFileError) in list.append(try reader.string()) }
+    return list
+  }
+}
+
+extension SweepTask {
+  /// Reads a member of the plan's list.
+  fileprivate init(from reader: inout JSONReader) throws(UserFileError) {
+    var (number, seed) = (Int?.none, UInt64?.none)
+    var (run, checksum) = (String?.none, String?.none)
+    var values: [String] = []
+    try reader.object { reader, key throws(UserFileError) in
+      switch key {
+      case "number": number = try reader.count()
+      case "run": run = try reader.string()
+      case "values": values = try reader.strings()
+      case "seed": seed = try reader.unsigned()
+      case "crc32": checksum = try reader.string()
+      default: throw reader.error(expected: "a member of tasks")
+      }
+    }
+    // The name becomes a path.
+    guard let number, let run, !run.isEmpty, !run.contains("/"), run.first != ".", let seed, let checksum else {
+      throw reader.error(expected: "number, run, values, seed and crc32")
+    }
+    self.init(number: number, run: run, values: values, seed: seed, checksum: checksum)
+  }
+}

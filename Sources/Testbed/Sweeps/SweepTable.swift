@@ -1,0 +1,205 @@
+import Foundation
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftTraces
+import RaftVerification
+
+/// `sweep.csv`: one row per run, in the order of the runs.
+///
+/// The one place where its columns are named: what writes them also documents them.
+package struct SweepTable {
+  /// The file's name.
+  package static let fileName = "sweep.csv"
+
+  /// A run that has a row.
+  struct Row {
+    /// The run's directory, below that of the sweep.
+    var run: String
+    /// Its values, one per axis.
+    var values: [String]
+    /// What it came to; nil when it could not be made.
+    var measures: SweepMeasures?
+  }
+
+  /// A column after the values: what it is, and how it is written; an empty text means none.
+  struct Metric: Sendable {
+    var column: Column
+    var text: @Sendable (SweepMeasures) -> String
+  }
+
+  /// The column before the values.
+  static let run = Column("run", .text, "the run directory, relative to this file")
+  /// The word in the column `verdict` for a run that could not be made.
+  package static let error = "error"
+
+  /// The columns after the values.
+  static let metrics: [Metric] =
+    [
+      Metric(
+        column: Column("measured_s", .seconds, optional: true, "duration of the load after the warm-up")
+      ) {
+        fixed($0.summary.measured, decimals: 6)
+      },
+      count("operations", "operations scheduled to start after the warm-up") { $0.summary.total?.offered ?? 0 },
+      count("ok", "operations that succeeded") { $0.summary.total?.ok ?? 0 },
+      count("failed", "operations that certainly had no effect") { $0.summary.total?.failed ?? 0 },
+      count("unknown", "operations with an unknown outcome") { $0.summary.total?.unknown ?? 0 },
+      rate("goodput_per_s", "operations per second that succeeded within the SLO") {
+        measures in measures.summary.total.flatMap { measures.summary.goodput(of: $0) }
+      },
+      milliseconds("read_p50_ms", "median read latency; empty without reads, or if mixed with scans") {
+        $0.reads?.p50
+      },
+      milliseconds("read_p95_ms", "p95 read latency") { $0.reads?.p95 },
+      milliseconds("read_p99_ms", "p99 read latency") { $0.reads?.p99 },
+      milliseconds("write_p50_ms", "median write latency; empty with several kinds of write") {
+        $0.writes?.p50
+      },
+      milliseconds("write_p95_ms", "p95 write latency") { $0.writes?.p95 },
+      milliseconds("write_p99_ms", "p99 write latency") { $0.writes?.p99 },
+      count("elections", "elections won in the whole run, including each group's first") {
+        $0.summary.elections
+      },
+      milliseconds("leaderless_ms", "time without a leader after the warm-up, summed over groups") {
+        $0.summary.leaderless
+      },
+      count("outages", "rows of `outages.csv`") { $0.outages },
+      milliseconds("unavailable_ms", "time after the warm-up with a read or write outage in any group") {
+        $0.summary.unavailable
+      },
+      rate("leader_egress_bytes_per_s", "bytes sent by leaders per second of leadership after the warm-up") {
+        $0.leaderEgress
+      },
+      Metric(column: Column("revocations", .count, optional: true, "spot instances revoked")) {
+        String($0.revocations)
+      },
+      Metric(
+        column: Column("cost_usd", .usd, optional: true, "cost of instances and data transfer; empty if not billed")
+      ) {
+        $0.cost.map { FixedDecimals.text($0, decimals: 9) } ?? ""
+      },
+      Metric(
+        column: Column(
+          "verdict", .word(["pass", "fail", "unknown", error]),
+          "result of the run's checks; `error` if it could not run")
+      ) {
+        $0.verdict.rawValue
+      },
+      Metric(
+        column: Column(
+          "remarks", .text, optional: true,
+          "caveats about the run's results, separated by `; `")
+      ) {
+        $0.remarks.joined(separator: "; ")
+      },
+      Metric(column: Column("within_slo_ratio", .ratio, optional: true, "fraction of `operations` within the SLO")) {
+        $0.summary.withinSLO.map { FixedDecimals.text($0.millionths, decimals: 6) } ?? ""
+      },
+      Metric(column: Column("simulated_s", .seconds, optional: true, "sampled runs only: time simulated")) {
+        $0.summary.sampling.map { fixed($0.simulated, decimals: 6) } ?? ""
+      },
+    ] + standardErrors
+
+  private static let standardErrors = EstimatedMetric.allCases.filter { ![.p50, .p95, .p99].contains($0) }.map {
+    metric in
+    let meaning = "sampled runs only: standard error of `\(metric.rawValue)`"
+    return Metric(column: Column("\(metric.rawValue)_se", .decimal, optional: true, meaning)) {
+      $0.summary.sampling?.standardErrors[metric].map { FixedDecimals.text($0, decimals: 6) } ?? ""
+    }
+  }
+
+  private let axes: [String]
+
+  /// Makes the table of a sweep over axes of these names, none of which is a column of its own.
+  init(axes: [String]) { self.axes = axes }
+
+  /// The first name of an axis that the table needs for a column; nil when there is none.
+  static func collision(in axes: [SweepAxis]) -> String? {
+    let columns = [run.name] + metrics.map(\.column.name)
+    return axes.map(\.name).first(where: columns.contains)
+  }
+
+  /// The table as text.
+  func text(_ rows: [Row]) -> String {
+    let header = [Self.run.name] + axes + Self.metrics.map(\.column.name)
+    let lines = rows.map { row in
+      let cells =
+        row.measures.map { measures in Self.metrics.map { $0.text(measures) } }
+        ?? Self.metrics.map { $0.column.name == "verdict" ? Self.error : "" }
+      return [row.run] + row.values + cells
+    }
+    return ([header] + lines).map { $0.map(Self.quoted).joined(separator: ",") + "\n" }.joined()
+  }
+
+  /// Writes the table in one step, and removes the report and the figures of another one.
+  func write(_ rows: [Row], to directory: String) throws {
+    let (table, path) = (Data(text(rows).utf8), "\(directory)/\(Self.fileName)")
+    if FileManager.default.contents(atPath: path) != table { try DerivedOutputs.remove(from: directory) }
+    try table.write(to: URL(fileURLWithPath: path), options: .atomic)
+  }
+
+  // MARK: Fields
+
+  /// A field as RFC 4180 has it, which no spreadsheet runs as a formula.
+  private static func quoted(_ text: String) -> String {
+    let text = FormulaEscape.isNeeded(text.utf8) ? "'" + text : text
+    guard text.contains(where: { $0 == "," || $0 == "\"" || $0.isNewline }) else { return text }
+    return "\"\(text.replacing("\"", with: "\"\""))\""
+  }
+
+  private static func count(_ name: String, _ meaning: String, _ value: @escaping @Sendable (SweepMeasures) -> Int)
+    -> Metric
+  {
+    Metric(column: Column(name, .count, optional: true, meaning)) { String(value($0)) }
+  }
+
+  private static func rate(_ name: String, _ meaning: String, _ value: @escaping @Sendable (SweepMeasures) -> Rate?)
+    -> Metric
+  {
+    Metric(column: Column(name, .rate, optional: true, meaning)) { measures in
+      value(measures).map { FixedDecimals.text($0.thousandths, decimals: 3) } ?? ""
+    }
+  }
+
+  private static func milliseconds(
+    _ name: String, _ meaning: String, _ value: @escaping @Sendable (SweepMeasures) -> TimeSpan?
+  ) -> Metric {
+    Metric(column: Column(name, .milliseconds, optional: true, meaning)) { measures in
+      value(measures).map { fixed($0, decimals: 3) } ?? ""
+    }
+  }
+
+  /// A span in whole microseconds, halves upwards, as the traces have it; `decimals` says where the point stands.
+  private static func fixed(_ span: TimeSpan, decimals: Int) -> String {
+    FixedDecimals.text((span.nanoseconds + 500) / 1_000, decimals: decimals)
+  }
+}
+
+extension SweepTable {
+  /// The heading under which the page on sweeps has the reference, which ends it.
+  static let heading = "## The table\n"
+
+  /// The reference of the file as Markdown.
+  static var reference: String {
+    var lines = [
+      "\(heading)",
+      "`\(fileName)` is CSV (RFC 4180, UTF-8, header line, LF) with one row per completed or failed run. Rows are in the order",
+      "of the combinations, with the last axis varying fastest, and do not depend on where or in which order the runs executed.",
+      "A field is empty if it has no value; `run` and `verdict` always have one.",
+      "", "| column | type | meaning |", "| --- | --- | --- |", line(run),
+      "| one per axis of the sweep | text | the value, or the name of the case |",
+    ]
+    lines += metrics.map { line($0.column) }
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  private static func line(_ column: Column) -> String {
+    let type =
+      switch column.type {
+      case .word(let words): words.map { "`\($0)`" }.joined(separator: ", ")
+      default: column.type.expectation
+      }
+    return "| `\(column.name)` | \(type) | \(column.meaning) |"
+  }
+}

@@ -1,0 +1,93 @@
+import RaftBase
+import RaftNetworkModel
+
+/// What `eraft import` makes of files, each for a key of specs.
+package enum TraceKind: String, CaseIterable, Sendable {
+  case prices, revocations, load, latencies
+
+  /// Where a spec names such a file.
+  package func use(of path: String) -> String {
+    switch self {
+    case .prices: "spot: {price: {model: recorded, file: \(path)}}"
+    case .revocations: "spot: {revocation: {model: trace, replays: availability, file: \(path)}}"
+    case .load: "workload: [{trace: \(path)}]"
+    case .latencies: "links: {matrix: \(path)}"
+    }
+  }
+
+  /// Names of columns and keys that only files of this kind have, in small letters and digits.
+  private var signs: Set<String> {
+    switch self {
+    case .prices:
+      [
+        "usdperhour", "usdperh", "spotprice", "spotpriceusd", "spotpricehistory", "describespotpricehistory",
+        "retailprice", "pricinginfo",
+      ]
+    case .revocations: ["gapseconds", "count", "instances", "nodes"]
+    case .load:
+      [
+        "ratepers", "ratepersecond", "requests", "requestcount", "requestspers", "requestspersecond", "opspers", "rps",
+        "qps",
+      ]
+    case .latencies:
+      ["rttms", "roundtripms", "roundtriptimems", "pingms", "onewayms", "onewaydelayms", "onewaylatencyms"]
+    }
+  }
+
+  /// Names that suggest this kind where no file's signs are found.
+  private var hints: Set<String> {
+    switch self {
+    case .prices: ["price", "priceusd", "priceperhour", "hourlyprice", "priceusdperhour"]
+    case .revocations: []
+    case .load: ["rate", "requestrate", "reqpers", "throughput"]
+    case .latencies: ["latencyms", "delayms", "avgrttms", "rttavgms", "rtt", "roundtrip", "ping", "latency", "delay"]
+    }
+  }
+
+  /// The kinds that a file may be of by the names at its head; none when it has no names.
+  static func recognized(in text: String) -> [TraceKind] {
+    let isJSON = text.first { !$0.isWhitespace }.map { "{[".contains($0) } ?? false
+    let lines = text.split(separator: "\n").lazy.filter { !$0.hasPrefix("#") }
+    // Keys of JSON stand anywhere, and all in one line at times; names of columns stand at the top.
+    let head = isJSON ? String(text.prefix(20_000) + text.suffix(1_000)) : lines.prefix(12).joined(separator: "\n")
+    let names = Set(head.split { isJSON ? $0 == "\"" : ",;|\t\n:".contains($0) }.map(folded))
+    let kinds = allCases.filter { !$0.signs.isDisjoint(with: names) }
+    if kinds.isEmpty, !isJSON {
+      let words = names.union(head.split(whereSeparator: \.isWhitespace).map(folded))
+      return allCases.filter { !$0.hints.union($0.signs).isDisjoint(with: words) }
+    }
+    // Price lists count their items.
+    return isJSON && kinds.contains(.prices) ? [.prices] : kinds
+  }
+
+  /// Detects the kind of the sources; throws unless it is unambiguous and the same for all.
+  package static func detect(in sources: [TraceImport.Source]) throws -> TraceKind {
+    let all = allCases.map(\.rawValue).joined(separator: ", ")
+    var found: TraceKind?
+    for source in sources {
+      let text: UserText
+      do throws(UserFileError) {
+        text = try UserText(source.bytes)
+      } catch {
+        throw ImportProblem(text: "\(source.path): \(error)")
+      }
+      let kinds = SquareTable(text) != nil ? [.latencies] : recognized(in: text.string)
+      guard kinds.count == 1 else {
+        let names = kinds.map(\.rawValue).joined(separator: " or ")
+        throw ImportProblem(
+          text: "\(source.path): found \(kinds.isEmpty ? "nothing that says what it holds" : "what may be \(names)"), "
+            + "expected --kind with one of \(all)")
+      }
+      guard found ?? kinds[0] == kinds[0] else {
+        throw ImportProblem(
+          text: "\(source.path): found \(kinds[0].rawValue), expected \(found!.rawValue) as before it")
+      }
+      found = kinds[0]
+    }
+    return found!
+  }
+
+  private static func folded(_ name: Substring) -> String {
+    name.lowercased().replacing("/", with: "per").filter { $0.isLetter || $0.isNumber }
+  }
+}

@@ -1,0 +1,31 @@
+import COpenSSL
+
+/// A trace as a file that can be shared: a head of comments, the names of the columns, and the rows.
+package struct TraceText {
+  /// What stands in the head, name by name.
+  var head: [(name: String, text: String)] = []
+  var columns: [String]
+  package var rows: [[String]]
+
+  /// The file. Its head ends with the checksum of the lines below it.
+  package var text: String {
+    let table = ([columns] + rows).map { $0.map(Self.field).joined(separator: ",") + "\n" }.joined()
+    let lines = head + [("sha256 of the lines below", sha256Hex(Array(table.utf8)))]
+    return lines.map { "# \($0.name): \(Self.line($0.text))\n" }.joined() + table
+  }
+
+  /// A field, in quotes where it needs them.
+  private static func field(_ text: String) -> String {
+    text.contains { ",;\"\n#".contains($0) } ? "\"\(text.replacing("\"", with: "\"\""))\"" : text
+  }
+
+  private static func line(_ text: String) -> String { text.split(whereSeparator: \.isNewline).joined(separator: " ") }
+}
+
+/// The SHA-256 digest in hexadecimal, as `sha256sum` prints it.
+func sha256Hex(_ bytes: [UInt8]) -> String {
+  var digest = [UInt8](repeating: 0, count: 32)
+  let status = EVP_Digest(bytes, bytes.count, &digest, nil, EVP_sha256(), nil)
+  precondition(status == 1, "OpenSSL does not provide SHA-256")
+  return digest.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+}

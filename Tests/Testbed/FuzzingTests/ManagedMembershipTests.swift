@@ -1,0 +1,39 @@
+import Raft
+import Testing
+
+@testable import RaftFuzzing
+@testable import RaftSimulation
+
+@Suite("Groups that are managed through the membership procedure")
+struct ManagedMembershipTests {
+  /// Three voters, of which n2 is lost permanently just before the operator asks to remove n1.
+  @Test("The liveness property fails if the procedure skips its quorum check", arguments: [false, true])
+  func liveness(isForced: Bool) throws {
+    let plans = try (1...50 as ClosedRange<UInt64>).map { try FuzzPlan.draw(seed: $0, profile: .managed) }
+    var plan = try #require(
+      plans.first { $0.setup.configuration.members.count == 3 && $0.setup.configuration.learners.isEmpty })
+    // A pause so that the run is not vacuous, and a request that never comes due so that it is a managed one.
+    let timeout = plan.setup.raft.electionTimeout.upperBound
+    plan.faults = [
+      PlannedFault(number: 0, at: .zero + timeout, span: .milliseconds(1), kind: .pause),
+      PlannedFault(number: 1, at: plan.calm + timeout, span: timeout, kind: .manage),
+    ]
+    var run = try FuzzRun.make(plan)
+    run.managed.isForced = isForced
+    run.advance(to: .zero + timeout * 5)
+    run.simulation.terminate(NodeID(2))
+    run.isDoomed[2] = true
+    run.request(.remove(NodeID(1)))
+    let failure = run.execute().failure
+    #expect(failure?.property == (isForced ? FuzzFailure.Check.managedLiveness : nil))
+  }
+
+  @Test("The profile changes the membership and replaces voters")
+  func coverage() {
+    let report = FuzzCampaign(seeds: 1...16, profile: .managed, jobs: 2).run()
+    #expect(report.failures.isEmpty)
+    for item in [.plainConfigurationsApplied, .jointConfigurationsApplied, .membersReplaced] as [Coverage.Item] {
+      #expect(report.coverage.runs(reaching: item) > 0, "\(item)")
+    }
+  }
+}
