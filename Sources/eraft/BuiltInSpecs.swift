@@ -44,7 +44,7 @@ struct BuiltInSpecs {
   func path(of text: String) throws(ValidationError) -> String {
     var isDirectory: ObjCBool = false
     let exists = FileManager.default.fileExists(atPath: text, isDirectory: &isDirectory)
-    // What has an extension or starts somewhere is a path, and whoever reads it says what is wrong with it.
+    // Text with an extension or a leading slash is a path; the loader reports any problem with it.
     if exists && !isDirectory.boolValue || text.contains(".") || text.hasPrefix("/") { return text }
     let names = names
     let meant = names.contains(text) ? [text] : names.filter { $0.hasSuffix("/\(text)") }

@@ -3,8 +3,8 @@ import RaftExperimentEngine
 
 /// The command line: `eraft validate`, `eraft list` and so on.
 ///
-/// Exit codes are one contract for all commands: 0 when all is well, 1 when a run failed or a check found a violation,
-/// 2 when the command line or the input is of no use or a check could not finish.
+/// All commands share their exit codes: 0 success; 1 a run failed or a check found a violation; 2 invalid command line or
+/// input, or a check could not finish.
 @main
 struct EraftCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -56,6 +56,6 @@ struct EraftCommand: AsyncParsableCommand {
 extension ExitCode {
   /// A run failed, or a check found a violation.
   static let violation = ExitCode(1)
-  /// The command line or the input is of no use, or a check could not finish.
+  /// The command line or input is invalid, or a check could not finish.
   static let unusable = ExitCode(2)
 }

@@ -29,7 +29,7 @@ struct PaperExperiment {
   var id: String
   /// What it asks.
   var question: String
-  /// The figure or the words that it is held against.
+  /// The figure or claim that it is compared with.
   var published: String
   /// The experiment whose runs it is read from, when it is another one.
   var shares: String?

@@ -32,8 +32,8 @@ struct RenderTests {
     let error = #expect(throws: CocoaError.self) {
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     }
-    #expect(error.map(Render.text) == "\(path): not a directory")
-    #expect(error.map(Render.reason) == "not a directory")
+    #expect(error.map(ErrorText.message) == "\(path): not a directory")
+    #expect(error.map(ErrorText.reason) == "not a directory")
     #expect(ErrorText.message(POSIXError(.ENOSPC)) == "no space left on device")
   }
 

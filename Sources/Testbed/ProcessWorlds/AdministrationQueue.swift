@@ -11,7 +11,7 @@ final class AdministrationQueue: Sendable {
 
   private let answers = Mutex<[(order: Int, answer: Answer)]>([])
 
-  /// Has somebody send an order; its answer will bear the number.
+  /// Sends an admin request; its reply is tagged with the number.
   func send(_ order: AdminOrder, to address: NetworkAddress, by administrator: Administrator, number: Int) {
     Task.detached { [self] in
       let answer: Answer

@@ -60,7 +60,7 @@ final class KeyLoading {
         case .command, .operation, .traffic, .told, .stalled, nil: break
         }
       }
-      if load.output == nil { throw RunRefusal("whoever writes the keys ended before its time") }
+      if load.output == nil { throw RunRefusal("the key loader exited early") }
       try listen(until: deadline, "no more keys were written", unless: isInterrupted)
     }
   }

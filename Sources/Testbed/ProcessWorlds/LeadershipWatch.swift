@@ -95,7 +95,7 @@ struct LeadershipWatch {
     }
   }
 
-  /// Whoever came after the last change of the network is cut off from nobody.
+  /// A node that was added after the last network change is not partitioned.
   private func isCut(from: NodeID, to: NodeID) -> Bool {
     let (from, to) = (endpoint(from), endpoint(to))
     return max(from, to).slot < network.sites.count && network.isBlocked(from: from, to: to)

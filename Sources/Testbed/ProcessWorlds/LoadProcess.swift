@@ -20,7 +20,7 @@ package enum LoadProcess {
       throw RunRefusal("the spec has no clients at \(site)")
     }
     route(&clients, plan, configuration)
-    // Whoever wrote the keys had clients of these names, none of which did more than one command for each key.
+    // The key loader used these client IDs, each for at most one command per key.
     clients.continueSessions(above: SequenceNumber(UInt64(plan.keys.count)))
     await load(spec, site, configuration).run(clients)
   }

@@ -73,7 +73,7 @@ extension ProcessWorld {
     move = ProcessKeyMove(mover: mover, change: change)
   }
 
-  /// Goes on with a move: takes answers, and sends what is to be asked next. Nobody delays that: it is no node's traffic.
+  /// Advances a key move: handles replies and sends the next requests. They are not node traffic, so they are not delayed.
   func moveKeys() {
     guard var current = move else { return }
     for (node, reply) in moverReplies.drain() { current.mover.receive(reply, from: node, at: now) }
@@ -134,11 +134,11 @@ extension KeyRouter {
   }
 }
 
-/// What groups answered to whoever moves keys, until the run looks for it.
+/// Replies to the key mover, buffered until the run polls.
 final class MoverReplies: Sendable {
   private let replies = Mutex<[(from: NodeID, reply: ClientReply)]>([])
 
-  /// Has somebody ask a node. One that does not answer is as good as silent.
+  /// Sends a request to a node. A failure counts as no reply.
   func ask(_ request: ShardRequest, of node: NodeID, at address: NetworkAddress, by administrator: Administrator) {
     Task.detached { [self] in
       guard let reply = try? await administrator.ask(request, of: address) else { return }

@@ -218,7 +218,7 @@ extension ProcessWorld {
     if memberGroups[group].leader == id { memberGroups[group].leader = nil }
   }
 
-  /// A node's machine is to go, by the word of its real provider.
+  /// Handles a revocation notice from the node's real provider.
   private func handleRevocationNotice(_ slot: Int, _ timeLeft: TimeSpan, at moment: Instant) {
     let (said, left) = (Self.seconds(moment - .zero), Self.seconds(timeLeft))
     notices.append("\(nodes[slot].name) was told after \(said) s that its machine goes in \(left) s")
@@ -228,7 +228,7 @@ extension ProcessWorld {
 
   private static func seconds(_ span: TimeSpan) -> String { String(format: "%.1f", span.seconds) }
 
-  /// A process is gone; if nobody ended it, that is a failure.
+  /// Handles a process exit; an unrequested exit is a failure.
   private func handleExit(of slot: Int) {
     let log = directory.tail(of: "node-\(nodes[slot].id.rawValue).log")
     nodes[slot].child?.end()

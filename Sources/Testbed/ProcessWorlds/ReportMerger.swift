@@ -87,13 +87,13 @@ struct ReportMerger {
         watch: LeadershipWatch(configuration, network: network) { plan.endpoint(ofProcess: $0) }))
   }
 
-  /// Notes to which group a new node belongs; nodes come in the order of their numbers.
+  /// Registers a new node's group; nodes are registered in ID order.
   mutating func registerNode(in group: GroupID) { groupOfNode.append(group) }
 
   /// Reports the members that groups begin with.
   func reportInitial(to traces: RunTraces) { for group in groups { group.membership.reportInitial(to: traces) } }
 
-  /// Notes that a group came or went.
+  /// Records that a group came or went.
   mutating func set(_ group: GroupID, isThere: Bool, reason: String = "", at now: Instant) {
     insert(ReportedEvent(at: now, what: .group(group, isThere: isThere, reason: reason)))
   }
@@ -106,7 +106,7 @@ struct ReportMerger {
   func isUp(_ node: NodeID) -> Bool { upNodes.contains(node) }
   /// Whether the process of a site's clients runs.
   func isUp(_ site: SiteID) -> Bool { upSites.contains(site) }
-  /// Notes that the process of a site's clients runs.
+  /// Records that a site's client process is running.
   mutating func markClientsUp(_ site: SiteID) { upSites.insert(site) }
 
   /// The run counts from a moment of the machine's clock.
@@ -114,7 +114,7 @@ struct ReportMerger {
 
   // MARK: Taking
 
-  /// Takes what a node's process reports, the `life`-th of the node.
+  /// Adds a report from the node's `life`-th process.
   mutating func ingest(_ report: NodeReport, of node: NodeID, life: UInt64) {
     count += 1
     switch report {
@@ -129,7 +129,7 @@ struct ReportMerger {
     }
   }
 
-  /// Takes an operation that ended.
+  /// Adds a completed operation.
   mutating func ingest(_ record: OperationRecord) {
     count += 1
     var record = record
@@ -140,12 +140,12 @@ struct ReportMerger {
     insert(ReportedEvent(at: record.ended, what: .record(record)))
   }
 
-  /// Takes what the clients of a site sent to nodes and got from them so far.
+  /// Adds the cumulative traffic between a site's clients and the nodes.
   mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
     samples.ingest(links, ofClientsAt: site)
   }
 
-  /// Takes a command that ended.
+  /// Adds a completed command.
   mutating func ingest(_ command: CommandRecord) {
     count += 1
     var command = command
@@ -154,12 +154,12 @@ struct ReportMerger {
     insert(ReportedEvent(at: command.ended, what: .command(command)))
   }
 
-  /// Notes what the driver did to a node's process.
+  /// Records what the driver did to a node's process.
   mutating func set(_ node: NodeID, running: Bool, cause: LeaderLoss, at now: Instant) {
     insert(ReportedEvent(at: now, what: .status(node, running: running, cause: cause)))
   }
 
-  /// Notes what the driver did to the network.
+  /// Records what the driver did to the network.
   mutating func set(_ network: Network, at now: Instant) { insert(ReportedEvent(at: now, what: .network(network))) }
 
   private func time(_ instant: Instant) -> Instant { .zero + (instant - origin) }
@@ -245,8 +245,8 @@ struct ReportMerger {
 
   // MARK: Samples
 
-  /// When nodes are to be looked at next: not while some have yet to answer, as on a busy machine, since what they did would
-  /// count for the next window; but one that stands still is waited for no longer than a window.
+  /// When to sample the nodes next. Waits for outstanding replies, whose work would otherwise count in the next window, but for
+  /// at most one window, in case a node is paused.
   var nextSample: Instant { samples.isComplete ? nextWindow : nextWindow + plan.spec.record.windows }
 
   /// A look at these nodes begins.

@@ -97,7 +97,7 @@ struct TrafficSamples {
     }
   }
 
-  /// What a node did in the window. Its process may have used several processors, and the card of this machine may be
+  /// What a node did in the window. Its process may have used several CPUs, and the card of this machine may be
   /// faster than the spec's: neither works for longer than the window.
   private mutating func counters(_ sample: NodeSample, of subject: Subject) -> MachineCounters {
     var counters = MachineCounters()

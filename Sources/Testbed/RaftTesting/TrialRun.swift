@@ -11,7 +11,7 @@ final class TrialRun<Machine: StateMachine>: Sendable {
   private let state = Mutex(State())
 
   private struct State {
-    /// The next seed that nobody has taken; nil when all are.
+    /// The next unclaimed seed; nil when none is left.
     var next: UInt64?
     var failure: TrialFailure?
     var summary = TrialSummary()

@@ -5,12 +5,11 @@ import RaftTraces
 import RaftVerification
 import RaftWorkload
 
-/// What a run of a sweep came to, as its directory says.
+/// The results of a run, read from its directory.
 package struct SweepMeasures: Sendable {
-  /// The file in a run's directory that says whose run it is, and what its traces come to beside the manifest's summary.
+  /// The file in a run directory with the task's identity and the totals that the manifest lacks.
   static let fileName = "task.json"
 
-  /// The table at the run's end.
   package var summary: Summary
   /// Latencies of reads; nil when there were none, or reads of several kinds, whose percentiles do not add up.
   package var reads: LatencyWindowRow.Percentiles?
@@ -18,18 +17,17 @@ package struct SweepMeasures: Sendable {
   package var writes: LatencyWindowRow.Percentiles?
   /// Rows of `outages.csv`.
   var outages: Int
-  /// Instances that providers took back.
+  /// The number of revoked instances.
   var revocations: Int
   /// The bill, data included, in billionths of a US dollar; nil when the run was not billed.
   var cost: Int64?
   /// What leaders sent per second of leadership after the warm-up, in bytes; nil when there was none.
   var leaderEgress: Rate?
-  /// What the checks said.
   package var verdict: Verdict
-  /// What should be known beside that, a sentence each.
+  /// Caveats about the results, a sentence each.
   package var remarks: [String]
 
-  /// What the run in a directory came to; nil when there is none, or none of the task with this identity.
+  /// Nil unless the directory holds a run of the task with this identity.
   init?(run directory: String, identity: String) {
     guard let data = FileManager.default.contents(atPath: "\(directory)/\(Self.fileName)"),
       let totals = try? Totals(json: Array(data)), totals.identity == identity,
@@ -53,7 +51,7 @@ package struct SweepMeasures: Sendable {
 
   // MARK: The file
 
-  /// Writes what the manifest of a run does not say.
+  /// Writes `task.json`.
   static func write(_ totals: RunTotals, identity: String, to directory: String) throws {
     var json = JSONWriter(isSpaced: true)
     json.object { json in
@@ -66,7 +64,7 @@ package struct SweepMeasures: Sendable {
     try Data(json.bytes + Array("\n".utf8)).write(to: URL(fileURLWithPath: "\(directory)/\(fileName)"))
   }
 
-  /// The same, read again.
+  /// The content of `task.json`.
   private struct Totals {
     var identity = ""
     var (outages, revocations, cost) = (0, 0, Int64(0))

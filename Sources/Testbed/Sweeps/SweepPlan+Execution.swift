@@ -1,19 +1,18 @@
 import RaftSimulation
 import Synchronization
 
-/// How far a sweep has come.
+/// The progress of a sweep.
 package struct SweepProgress: Hashable, Sendable {
   /// Runs that have ended.
   package var ended: Int
-  /// All runs.
   package var total: Int
   /// Runs that failed or broke a check.
   package var failed: Int
-  /// How much of the runs has been made, as a share of one; all runs count the same.
+  /// The fraction of the work that is done; all runs have equal weight.
   package var share: Double
-  /// How much of them had been made when this began.
+  /// The fraction that was already done at the start.
   package var kept = 0.0
-  /// What else is to be known, such as how many jobs wait.
+  /// Extra status, such as the number of pending jobs.
   package var remark: String?
 }
 
@@ -21,7 +20,7 @@ extension SweepPlan {
   private struct State {
     var next = 0
     var results: [SweepResult]
-    /// How far the runs under way have come, by worker, as shares of one.
+    /// The progress of each worker's run, from 0 to 1.
     var running: [Int: Double] = [:]
     /// Runs that were complete at the start, that have ended, and that failed or broke a check.
     var (kept, ended, failed): (Int, Int, Int)
@@ -44,7 +43,7 @@ extension SweepPlan {
     in directory: String, jobs: Int, startsAtRandom: Bool, isInterrupted: @escaping @Sendable () -> Bool,
     progress: @escaping @Sendable (SweepProgress) -> Void
   ) -> [SweepResult] {
-    // What failed is tried again.
+    // Failed tasks are retried.
     let present = results(in: directory).map { $0.isComplete ? $0 : .missing }
     var open = present.indices.filter { !present[$0].isComplete }
     if startsAtRandom, let first = open.indices.randomElement() { open = Array(open[first...] + open[..<first]) }

@@ -3,29 +3,26 @@ import RaftBase
 import RaftExperiment
 import RaftTraces
 
-/// What a sweep is to do, as its directory says: numbered tasks, each with a spec of its own.
+/// A sweep as stored in its directory: numbered tasks, each with its own spec.
 ///
-/// Whoever carries out a task needs the directory and nothing else, so tasks may run in any order, on any machine that
-/// sees the directory, and more than once.
+/// A task needs only the directory, so tasks can run in any order, on any machine that shares it, and more than once.
 package struct SweepPlan: Hashable, Sendable {
-  /// The file's name.
   package static let fileName = "plan.json"
-  /// Beside the plan: the specs of the tasks.
+  /// The subdirectory with the specs of the tasks.
   static let specs = "tasks"
-  /// Beside the plan, until all tasks are complete: runs under way, what killed ones left, and why runs could not be made.
+  /// The subdirectory for runs in progress, leftovers of killed runs, and error messages.
   static let unfinished = "unfinished"
   private static let format: UInt64 = 1
 
   /// The spec's name.
   package var name: String
-  /// The checksum of the program that made the plan: others may come to other figures.
+  /// The checksum of the binary that wrote the plan; another build may produce other results.
   var program: String
-  /// The names of the axes.
   package var axes: [String]
   /// The tasks, in the order of the combinations.
   package var tasks: [SweepTask]
 
-  /// The plan of a sweep that this program is to make; `specs` are the texts of its runs' specs.
+  /// `specs` are the canonical YAML texts of the runs.
   private init(_ sweep: LoadedSweep, specs: [String]) throws {
     name = sweep.runs[0].spec.name
     program = try Self.ownProgram.get()
@@ -78,9 +75,9 @@ package struct SweepPlan: Hashable, Sendable {
 
   // MARK: The directory
 
-  /// Writes the plan of a sweep, so that whatever an earlier one of the same specs and program completed is kept.
+  /// Writes the plan, keeping the completed runs of an earlier plan with the same specs and binary.
   ///
-  /// The table of an earlier sweep is removed: it would not tell of this one. With `fresh` nothing is kept.
+  /// Removes the old table. With `fresh`, all runs are repeated.
   package static func write(_ sweep: LoadedSweep, to directory: String, fresh: Bool = false) throws -> SweepPlan {
     let texts = sweep.runs.map(\.spec.canonicalYAML)
     let plan = try SweepPlan(sweep, specs: texts)
@@ -92,10 +89,10 @@ package struct SweepPlan: Hashable, Sendable {
     let old = try? SweepPlan(directory: directory)
     try plan.renameRuns(in: directory, specs: texts, after: old)
     if fresh {
-      // What makes a run one of this sweep; the run itself is replaced when it is made.
+      // Only the marker is removed; the run is replaced when its task executes.
       for task in plan.tasks { try? files.removeItem(atPath: "\(directory)/\(task.run)/\(SweepMeasures.fileName)") }
     }
-    // The specs come first: whoever sees the plan finds them.
+    // Write the specs first, so that a reader of the plan always finds them.
     for (task, text) in zip(plan.tasks, texts) where old != plan || !task.hasSpec(in: directory) {
       try Data(text.utf8).write(to: URL(fileURLWithPath: task.spec(in: directory)), options: .atomic)
     }
@@ -110,7 +107,7 @@ package struct SweepPlan: Hashable, Sendable {
     return plan
   }
 
-  /// Refuses to make runs that would not be those of the plan.
+  /// Throws if another build wrote the plan.
   package func refuseOtherProgram(in directory: String) throws {
     guard program != (try Self.ownProgram.get()) else { return }
     throw SweepRefusal(
@@ -118,7 +115,7 @@ package struct SweepPlan: Hashable, Sendable {
     )
   }
 
-  /// What became of each task so far, in their order.
+  /// The current result of each task, in order.
   package func results(in directory: String) -> [SweepResult] {
     let present = Set((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? [])
     return tasks.map { $0.result(of: self, in: directory, isPresent: present.contains($0.run)) }
@@ -195,7 +192,7 @@ package struct SweepPlan: Hashable, Sendable {
   }
 }
 
-/// What keeps a sweep from being planned, or a task from being carried out, in one line.
+/// Why a sweep cannot be planned or executed, in one line.
 package struct SweepRefusal: Error, CustomStringConvertible {
   package let description: String
   /// Whether the message starts with the path of the spec, like other spec errors.
@@ -207,7 +204,6 @@ package struct SweepRefusal: Error, CustomStringConvertible {
 }
 
 extension JSONReader {
-  /// Reads a list of strings.
   fileprivate mutating func strings() throws(UserFileError) -> [String] {
     var list: [String] = []
     try array { reader throws(UserFileError) in list.append(try reader.string()) }

@@ -7,9 +7,8 @@ import RaftVerification
 
 /// `sweep.csv`: one row per run, in the order of the runs.
 ///
-/// The one place where its columns are named: what writes them also documents them.
+/// Each column is declared once, for both the file and its reference.
 package struct SweepTable {
-  /// The file's name.
   package static let fileName = "sweep.csv"
 
   /// A run that has a row.
@@ -18,11 +17,11 @@ package struct SweepTable {
     var run: String
     /// Its values, one per axis.
     var values: [String]
-    /// What it came to; nil when it could not be made.
+    /// Nil if the run could not execute.
     var measures: SweepMeasures?
   }
 
-  /// A column after the values: what it is, and how it is written; an empty text means none.
+  /// A result column and its formatter; an empty string means no value.
   struct Metric: Sendable {
     var column: Column
     var text: @Sendable (SweepMeasures) -> String
@@ -30,7 +29,7 @@ package struct SweepTable {
 
   /// The column before the values.
   static let run = Column("run", .text, "the run directory, relative to this file")
-  /// The word in the column `verdict` for a run that could not be made.
+  /// The `verdict` of a run that could not execute.
   package static let error = "error"
 
   /// The columns after the values.
@@ -111,7 +110,6 @@ package struct SweepTable {
 
   private let axes: [String]
 
-  /// Makes the table of a sweep over axes of these names, none of which is a column of its own.
   init(axes: [String]) { self.axes = axes }
 
   /// The first name of an axis that the table needs for a column; nil when there is none.
@@ -120,7 +118,6 @@ package struct SweepTable {
     return axes.map(\.name).first(where: columns.contains)
   }
 
-  /// The table as text.
   func text(_ rows: [Row]) -> String {
     let header = [Self.run.name] + axes + Self.metrics.map(\.column.name)
     let lines = rows.map { row in
@@ -132,7 +129,7 @@ package struct SweepTable {
     return ([header] + lines).map { $0.map(Self.quoted).joined(separator: ",") + "\n" }.joined()
   }
 
-  /// Writes the table in one step, and removes the report and the figures of another one.
+  /// Writes the table atomically. If it changed, removes the outdated report and plots.
   func write(_ rows: [Row], to directory: String) throws {
     let (table, path) = (Data(text(rows).utf8), "\(directory)/\(Self.fileName)")
     if FileManager.default.contents(atPath: path) != table { try DerivedOutputs.remove(from: directory) }
@@ -141,7 +138,7 @@ package struct SweepTable {
 
   // MARK: Fields
 
-  /// A field as RFC 4180 has it, which no spreadsheet runs as a formula.
+  /// Quotes a field by RFC 4180, and escapes spreadsheet formulas.
   private static func quoted(_ text: String) -> String {
     let text = FormulaEscape.isNeeded(text.utf8) ? "'" + text : text
     guard text.contains(where: { $0 == "," || $0 == "\"" || $0.isNewline }) else { return text }
@@ -170,14 +167,14 @@ package struct SweepTable {
     }
   }
 
-  /// A span in whole microseconds, halves upwards, as the traces have it; `decimals` says where the point stands.
+  /// Rounds half up to microseconds, as the traces do; `decimals` selects the unit.
   private static func fixed(_ span: TimeSpan, decimals: Int) -> String {
     FixedDecimals.text((span.nanoseconds + 500) / 1_000, decimals: decimals)
   }
 }
 
 extension SweepTable {
-  /// The heading under which the page on sweeps has the reference, which ends it.
+  /// The heading of the reference, which is the last section of `docs/sweeps.md`.
   static let heading = "## The table\n"
 
   /// The reference of the file as Markdown.

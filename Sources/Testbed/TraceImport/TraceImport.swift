@@ -12,9 +12,8 @@ package struct ImportProblem: Error {
   package init(text: String) { self.text = text }
 }
 
-/// Makes a trace of files that somebody recorded.
+/// Converts third-party recordings to a trace file.
 package struct TraceImport {
-  /// A file that was read.
   package struct Source {
     let path: String
     let bytes: [UInt8]
@@ -25,17 +24,17 @@ package struct TraceImport {
     var name: String { path.split(separator: "/").last.map(String.init) ?? path }
   }
 
-  /// Which of the prices are taken; all when nothing is said.
+  /// Filters for prices; an empty set selects all.
   package var instances: Set<String> = []
   package var products: Set<String> = []
   package var zones: Set<String> = []
   /// The unit of times without a header.
   package var unit: TraceReplay.TimeUnit?
-  /// The part of the time that is taken.
+  /// The time range to import.
   package var from: String?
   package var to: String?
 
-  /// What was found that its owner should know.
+  /// Warnings for the user.
   package private(set) var remarks: [String] = []
 
   package init() {}
@@ -192,7 +191,7 @@ package struct TraceImport {
   }
 }
 
-// Parts of the time.
+// Time ranges.
 extension TraceImport {
   /// A series between `from` and `to`, and where it ends when that is known.
   private func cut<Value>(

@@ -1,7 +1,7 @@
 import RaftBase
 import RaftNetworkModel
 
-/// What `eraft import` makes of files, each for a key of specs.
+/// The kinds of trace that `eraft import` writes, each for one spec key.
 package enum TraceKind: String, CaseIterable, Sendable {
   case prices, revocations, load, latencies
 
@@ -15,7 +15,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
     }
   }
 
-  /// Names of columns and keys that only files of this kind have, in small letters and digits.
+  /// Column names and keys that are unique to this kind, lowercased and without punctuation.
   private var signs: Set<String> {
     switch self {
     case .prices:
@@ -48,7 +48,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
   static func recognized(in text: String) -> [TraceKind] {
     let isJSON = text.first { !$0.isWhitespace }.map { "{[".contains($0) } ?? false
     let lines = text.split(separator: "\n").lazy.filter { !$0.hasPrefix("#") }
-    // Keys of JSON stand anywhere, and all in one line at times; names of columns stand at the top.
+    // JSON keys can be anywhere, even all on one line; column names are at the top.
     let head = isJSON ? String(text.prefix(20_000) + text.suffix(1_000)) : lines.prefix(12).joined(separator: "\n")
     let names = Set(head.split { isJSON ? $0 == "\"" : ",;|\t\n:".contains($0) }.map(folded))
     let kinds = allCases.filter { !$0.signs.isDisjoint(with: names) }

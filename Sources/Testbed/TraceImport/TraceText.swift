@@ -1,8 +1,7 @@
 import COpenSSL
 
-/// A trace as a file that can be shared: a head of comments, the names of the columns, and the rows.
+/// A trace file: a header of comments, the column names, and the rows.
 package struct TraceText {
-  /// What stands in the head, name by name.
   var head: [(name: String, text: String)] = []
   var columns: [String]
   package var rows: [[String]]

@@ -14,8 +14,8 @@ struct AdminCommand: AsyncParsableCommand {
     discussion: """
       --config names the configuration of any node of the group: from it come the cluster and the nodes that are asked \
       first. Those that answer tell of the others, so that members are found that joined later or moved. With TLS, \
-      admin.pem and admin.key are looked for beside the node's certificate and key. Exit codes: 0 done; 1 refused or not \
-      done in time; 2 the command line or the file is of no use, or no node answers.
+      admin.pem and admin.key are read from the directory of the node's certificate. Exit codes: 0 success; 1 rejected or \
+      timed out; 2 invalid command line or file, or no node responds.
       """,
     subcommands: [
       NewGroupCommand.self, StatusCommand.self, AddCommand.self, PromoteCommand.self, RemoveCommand.self,

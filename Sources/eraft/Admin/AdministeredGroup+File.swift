@@ -3,8 +3,7 @@ import RaftExperiment
 import RaftRuntime
 
 extension AdministeredGroup {
-  /// The group that a node's file describes. With TLS, the administrator's files are those that `eraft certs` writes beside
-  /// the node's.
+  /// The group that a node file describes. With TLS, uses the admin credentials that `eraft certs` writes next to the node's.
   convenience init(_ configuration: NodeConfiguration, file: String) throws {
     func beside(_ path: String, _ name: String) -> String {
       URL(fileURLWithPath: path).deletingLastPathComponent().appendingPathComponent(name).path

@@ -1,3 +1,4 @@
+import RaftSweeps
 import ArgumentParser
 import Foundation
 import Raft
@@ -6,7 +7,6 @@ import RaftExperiment
 import RaftReplica
 import RaftRuntime
 import RaftStorage
-import RaftSweeps
 import RaftWire
 import Synchronization
 

@@ -4,7 +4,6 @@ import RaftBase
 import RaftExperiment
 import RaftReplica
 import RaftRuntime
-import RaftSweeps
 import RaftWire
 
 /// `eraft admin add`: a new voter or learner.
@@ -14,7 +13,7 @@ struct AddCommand: GroupCommand {
     abstract: "Add a member: as a learner first, and as a voter once it has caught up.",
     discussion: """
       The node must be running, with a configuration in whose `nodes` it does not stand itself: it joins with nothing. \
-      It may take its time as long as it gets on. One that stands still for 30 s is taken out again, and so it is on Ctrl-C.
+      Catch-up has no overall time limit. The node is removed if it makes no progress for 30 s, or on Ctrl-C.
       """)
 
   @OptionGroup var options: AdminOptions
@@ -100,7 +99,7 @@ struct TransferCommand: GroupCommand {
 }
 
 extension GroupCommand {
-  /// Does something that Ctrl-C cancels, so that it ends in good order.
+  /// Runs an operation that Ctrl-C cancels cleanly.
   fileprivate func stoppable<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws
     -> Value
   {
@@ -120,7 +119,7 @@ extension GroupCommand {
 
 extension CommandOutcome {
   fileprivate init(_ result: AdministeredGroup.ChangeResult) {
-    self.init(output: ["configuration: \(ErrorText.message(result.configuration))"])
+    self.init(output: ["configuration: \(Render.text(result.configuration))"])
     if !result.isConfirmed {
       errors.append(
         "eraft: warning: no majority of these voters has confirmed the change; the group is down unless one is reachable"

@@ -110,7 +110,7 @@ struct NewGroupCommand: ParsableCommand {
     configuration.group.relay.timeout = .milliseconds(3 * heartbeat)
     // Less than a round trip on loopback: one client's reads, one after the other, never wait for it.
     configuration.group.raft.readBatchInterval = .microseconds(50)
-    // More than a commit takes within a site: there one batch is under way at a time.
+    // Longer than a commit within a site, where only one batch is in flight at a time.
     configuration.group.raft.writeBatchInterval = .milliseconds(2)
     // A quarter of it is more than a commit takes there, too.
     configuration.group.raft.thriftInterval = .milliseconds(10)

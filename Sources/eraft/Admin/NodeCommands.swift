@@ -69,7 +69,7 @@ struct NoticeCommand: GroupCommand {
   }
 }
 
-/// `eraft admin stop`: a node ends in good order.
+/// `eraft admin stop`: shuts a node down gracefully.
 struct StopCommand: GroupCommand {
   static let configuration = CommandConfiguration(commandName: "stop", abstract: "Stop a node gracefully.")
 

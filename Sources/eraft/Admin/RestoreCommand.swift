@@ -51,7 +51,7 @@ struct RestoreCommand: ParsableCommand {
     }
   }
 
-  /// Makes the group in a directory beside the one that is wanted, which gets its name last.
+  /// Builds the group in a sibling directory, and renames that last.
   private func make(_ nodes: [NodeConfiguration], from backup: BackupReader<DiskFiles>) throws {
     let target = URL(fileURLWithPath: group.directory).standardizedFileURL
     let (files, parent) = (FileManager.default, target.deletingLastPathComponent().path)

@@ -36,7 +36,7 @@ struct CaptureRecordCommand: ParsableCommand {
 
   /// Waits a few milliseconds; whether the recorder is to end.
   ///
-  /// The kernel's ring holds what comes meanwhile, and the nodes have the processor.
+  /// The kernel's ring buffers packets meanwhile, which leaves the CPU to the nodes.
   private static func rests(_ interruption: Interruption) -> Bool {
     var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
     if poll(&input, 1, 5) > 0 {

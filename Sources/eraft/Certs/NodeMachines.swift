@@ -8,7 +8,7 @@ struct NodeMachines {
 
   /// Reads the files.
   ///
-  /// Throws ``SpecRefusal`` with what is wrong with the first that is of no use.
+  /// Throws ``SpecRefusal`` for the first invalid file.
   init(files paths: [String]) throws {
     files = try paths.map { ($0, try NodeFile.load(path: $0)) }
   }

@@ -1,7 +1,7 @@
 import Foundation
 
-/// Says which seeds were under way when the process dies of a trap: a precondition of the core that a seed breaks is a
-/// finding, and must not go without its seed.
+/// Prints the seeds that were running when the process traps: a failed precondition is a finding, and needs its seed to be
+/// reproduced.
 ///
 /// There is one note in a process at a time. What the signal handler reads is plain memory that it may read at any time.
 struct CrashNote {
@@ -13,7 +13,7 @@ struct CrashNote {
     for number in Self.signals { CrashMemory.watch(number) }
   }
 
-  /// Notes that a thread begins a seed.
+  /// Records that a thread begins a seed.
   func began(_ job: Int, _ seed: UInt64, profile: String, mutant: String?) {
     CrashMemory.recordSeed(job, seed, " --profile \(profile)" + (mutant.map { " --mutant \($0)" } ?? ""))
   }

@@ -6,7 +6,7 @@ import RaftExperiment
 import RaftFuzzing
 import RaftNetworkModel
 
-/// `eraft fuzz`: runs seeds against the checkers, or known-bad variants against the seeds.
+/// `eraft fuzz`: runs seeds against the checkers, or mutants against the seeds.
 struct FuzzCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "fuzz",

@@ -21,7 +21,7 @@ enum FuzzJSON {
     return object
   }
 
-  /// The trials of the known-bad variants.
+  /// The trials of the mutants.
   static func trials(_ result: MutantTrials.Result, seconds: Double) -> [String: Any] {
     [
       "seconds": seconds, "complete": result.isComplete,

@@ -18,7 +18,7 @@ struct FuzzPrinter {
 
   // MARK: Campaigns
 
-  /// Runs a campaign, for so long at most.
+  /// Runs a campaign, up to a time limit.
   func run(_ campaign: FuzzCampaign, for limit: TimeSpan?) -> CommandOutcome {
     if let problem = JSONFile.problem(writing: json) { return CommandOutcome(errors: [problem], code: .unusable) }
     let interruption = Interruption()
@@ -50,7 +50,7 @@ struct FuzzPrinter {
 
   // MARK: Mutants
 
-  /// Runs every known-bad variant, and the correct build on the same seeds.
+  /// Runs every mutant, and the correct build on the same seeds.
   func runMutants(starts: Int, most: Int, jobs: Int) -> CommandOutcome {
     if let problem = JSONFile.problem(writing: json) { return CommandOutcome(errors: [problem], code: .unusable) }
     let interruption = Interruption()

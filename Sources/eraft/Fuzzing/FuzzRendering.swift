@@ -18,9 +18,9 @@ enum FuzzRendering {
   enum End: String {
     /// All seeds were run, or the time was up.
     case done
-    /// Somebody asked it to end.
+    /// It was interrupted.
     case interrupted
-    /// So many seeds had failed that no more were begun.
+    /// It reached the limit of failed seeds.
     case tooManyFailures = "too-many-failures"
   }
 

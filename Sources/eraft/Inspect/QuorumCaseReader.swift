@@ -17,7 +17,7 @@ struct QuorumInputProblem: Error, CustomStringConvertible {
   }
 }
 
-/// Reads quorums strictly: a key or an id that is there twice, or that nobody asked for, is an error.
+/// Parses quorums strictly: a duplicate or unknown key or ID is an error.
 struct QuorumCaseReader {
   /// The file's name, for messages.
   let source: String

@@ -28,7 +28,7 @@ final class LoadSummary: Sendable {
     state = Mutex(State(end: duration))
   }
 
-  /// Notes that the load was stopped before its time.
+  /// Records that the load was stopped before its time.
   func stopped(after span: TimeSpan) { state.withLock { $0.end = min($0.end, span) } }
 
   /// Counts an operation.

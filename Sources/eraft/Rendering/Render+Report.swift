@@ -11,11 +11,10 @@ extension Render {
     return ([checks(report)] + remarks + [verdict(report.verdict)]).joined(separator: "\n")
   }
 
-  /// What makes a run's figures say less than they seem to, a line each: it stands beside every verdict on the run.
+  /// The caveats of a run, one per line, printed with every verdict.
   static func remarks(_ remarks: [String]) -> [String] { remarks.map { "remark: \($0)" } }
 
-  /// What the manifest of a run says beside its verdict, a line each: the remarks, and which figures follow older
-  /// definitions than those of this program.
+  /// The manifest's remarks, and the metrics whose definitions are older than this program's, one per line.
   static func remarks(on manifest: Manifest) -> [String] {
     let older = manifest.format.olderFigures
     let heading =

@@ -6,7 +6,7 @@ import RaftTraces
 extension Render {
   /// The table at a run's end: operations, goodput and latencies per operation and site, then elections and outages.
   ///
-  /// Operations that nobody asked for have no line; the last line is that of all operations, asked for or not.
+  /// Omits operations that were never issued. The last line is always the total.
   static func summary(_ summary: Summary) -> String {
     [operations(summary), incidents(summary)].joined(separator: "\n\n")
   }

@@ -10,7 +10,7 @@ struct StatusLine {
   private var last: Double?
   private var isShown = false
 
-  /// Makes a line whose updates are at least so many seconds of wall time apart.
+  /// Limits updates to one per interval of wall-clock time.
   init(isTerminal: Bool, terminalPeriod: Double = 0.1, plainPeriod: Double = 5) {
     self.isTerminal = isTerminal
     period = isTerminal ? terminalPeriod : plainPeriod

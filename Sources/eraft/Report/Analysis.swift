@@ -17,7 +17,7 @@ struct Analysis: Hashable {
   /// The one that this program finds from where it is and where it was called.
   static var installed: Analysis? {
     let program = URL(fileURLWithPath: CurrentExecutable.path).deletingLastPathComponent().path
-    // Where eraft is installed, its analysis lies beside it and need not be on the search path.
+    // An installed eraft has its analysis in the same directory, which may not be on the PATH.
     let path = "\(program):\(ProcessInfo.processInfo.environment["PATH"] ?? "")"
     return find(from: [FileManager.default.currentDirectoryPath, program], path: path)
   }
@@ -31,7 +31,7 @@ struct Analysis: Hashable {
       var folder = URL(fileURLWithPath: place, isDirectory: true).standardizedFileURL
       while true {
         let python = folder.appendingPathComponent(".venv/bin/python").path
-        // Whoever has an environment of his own in the same place need not have the analysis in it.
+        // An unrelated `.venv` may not contain the analysis package.
         let stamp = folder.appendingPathComponent("analysis/eraft_analysis/__main__.py").path
         if isProgram(python), FileManager.default.fileExists(atPath: stamp) {
           return Analysis(command: [python, "-m", "eraft_analysis"])

@@ -1,7 +1,7 @@
 import Foundation
 import RaftBase
 
-/// A socket that listens on loopback, at a port that is free: browsers can come before anybody serves them.
+/// A listening socket on a free loopback port, so that browsers can connect before the server starts.
 ///
 /// It stays with this process when that goes on as another program, and then still listens in the network in which it was made.
 struct LoopbackListener {

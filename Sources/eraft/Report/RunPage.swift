@@ -9,7 +9,7 @@ final class RunPage {
   private static let pause = TimeSpan.seconds(1)
   /// How long the analysis may take to start, and to let go of its readers at the end.
   private static let timeout = TimeSpan.seconds(90)
-  /// For how many seconds a finished page waits for its first reader where nobody can press Ctrl-C.
+  /// How many seconds a finished page waits for its first reader when there is no terminal.
   private static let stay = 10
 
   /// Where browsers find it.
@@ -51,8 +51,8 @@ final class RunPage {
 
   /// Ends the page of a run that is over, once its readers have seen the end.
   ///
-  /// On a terminal it stays until Ctrl-C, elsewhere until somebody has seen it whole or nobody came. After an interruption it waits
-  /// for those alone who have it open.
+  /// On a terminal, serves until Ctrl-C; otherwise until a reader has loaded the page or the wait times out. After an
+  /// interruption, waits only for connected readers.
   func end(isInterrupted: () -> Bool) {
     guard traces != nil else { return server.end() }
     if isInterrupted() {

@@ -112,8 +112,8 @@ struct SweepCommand: ParsableCommand {
     try outcome.deliver()
   }
 
-  /// Does everything; `progress` is told how far the sweep has come and how many seconds it took, from any thread, and `ask`
-  /// puts a question to the user, if there is one.
+  /// Runs the command. `progress` receives the progress and elapsed seconds, on any thread. `ask` prompts the user, if there is
+  /// a terminal.
   func outcome(
     isInterrupted: @escaping @Sendable () -> Bool = { false },
     progress: @escaping @Sendable (SweepProgress, Double) -> Void = { _, _ in },
@@ -167,7 +167,7 @@ struct SweepCommand: ParsableCommand {
       """
   }
 
-  /// Makes the tasks that were asked for, or all, on this machine.
+  /// Executes the selected tasks, or all, on this machine.
   private func make(
     _ plan: SweepPlan, in directory: String, _ isInterrupted: @escaping @Sendable () -> Bool,
     _ progress: @escaping @Sendable (SweepProgress) -> Void, _ seconds: () -> Double
@@ -181,7 +181,7 @@ struct SweepCommand: ParsableCommand {
         plan.tasks[task.numbers.lowerBound - 1..<task.numbers.upperBound], of: plan, in: directory, isInterrupted)
     }
     let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
-    // Others may be at work on a plan: whoever begins elsewhere meets them late.
+    // Other processes may be executing the same plan; a random start reduces duplicate work.
     let results = plan.execute(
       in: directory, jobs: jobs, startsAtRandom: spec == nil, isInterrupted: isInterrupted, progress: progress)
     return try SweepReport.gather(plan, results, in: directory)
@@ -206,7 +206,7 @@ struct SweepCommand: ParsableCommand {
     return outcome
   }
 
-  /// Has Slurm make what is missing.
+  /// Runs the missing tasks on Slurm.
   private func submit(
     _ plan: SweepPlan, in directory: String, _ isInterrupted: () -> Bool, _ progress: (SweepProgress) -> Void,
     _ seconds: () -> Double, _ ask: (String) -> String?

@@ -4,7 +4,7 @@ import RaftSweeps
 import RaftTraces
 import RaftVerification
 
-/// What a sweep came to, for people.
+/// The summary that `eraft sweep` prints.
 struct SweepReport {
   let plan: SweepPlan
   let directory: String
@@ -16,7 +16,7 @@ struct SweepReport {
     return SweepReport(plan: plan, directory: directory, results: results)
   }
 
-  /// The table of runs, what went wrong, and the exit code; `wallSeconds` is how long it took, where somebody waited.
+  /// The table of runs, errors and exit code. `wallSeconds` is the elapsed time, if the command waited for the runs.
   func outcome(wallSeconds: Double? = nil, wasInterrupted: Bool = false) -> CommandOutcome {
     var outcome = CommandOutcome(output: [table])
     let complete = results.count(where: \.isComplete)
@@ -45,7 +45,7 @@ struct SweepReport {
     return outcome
   }
 
-  /// What a process exits with whose runs came to this.
+  /// The exit code for these results.
   static func code(_ results: [SweepResult]) -> ExitCode {
     if results.contains(where: { $0.isBad || $0.isMissing }) { return .violation }
     let isUndecided = results.contains {

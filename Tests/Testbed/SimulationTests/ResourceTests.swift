@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftNetworkModel
 import RaftReplica
 import RaftWorkload

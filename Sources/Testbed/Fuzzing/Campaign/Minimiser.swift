@@ -129,7 +129,7 @@ private struct Simplification: Sendable {
       plan.setup.raft.maximumBytesPerMessage = 1 << 20
       plan.setup.raft.maximumInflightMessages = 256
     },
-    Simplification(words: "a processor that takes no time") { plan in
+    Simplification(words: "zero CPU time") { plan in
       plan.changeMachines {
         $0.cpuPerTurn = .zero
         $0.cpuPerMessage = .zero

@@ -2,7 +2,7 @@ import RaftBase
 import RaftSimulation
 import Synchronization
 
-/// How soon the checkers find a known-bad variant: seeds are run from several starts until one fails.
+/// How soon the checkers find a mutant: seeds are run from several starts until one fails.
 package struct MutantTrial: Sendable {
   /// The variant.
   package var variant: KnownBadVariant
@@ -133,7 +133,7 @@ package struct MutantTrials: Sendable {
       found = Mutex(Array(repeating: nil, count: starts))
     }
 
-    /// The next start that nobody has taken.
+    /// The next unclaimed start.
     func next() -> Int? {
       cursor.withLock { cursor in
         guard cursor < starts else { return nil }

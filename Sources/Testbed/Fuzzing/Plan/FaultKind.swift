@@ -6,25 +6,25 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case crashAtWrite = "crash-at-write"
   /// A machine loses power in the middle of a durable write, in some operation of the files of its disk.
   case crashInsideWrite = "crash-inside-write"
-  /// A durable write fails: the node stops for good.
+  /// A durable write fails: the node stops permanently.
   case failWrite = "fail-write"
   /// Something on a disk is damaged: the next start is refused.
   case corrupt
   /// A disk loses everything: the node must not return, and is replaced by a new one.
   case wipe
-  /// A machine stands still.
+  /// A machine is paused.
   case pause
   /// A machine's clock runs fast or slow.
   case skewClock = "skew-clock"
   /// Durable writes take longer.
   case slowDisk = "slow-disk"
-  /// Durable writes stand still.
+  /// Durable writes stall.
   case stallDisk = "stall-disk"
   /// A disk has only a reserve left.
   case fillDisk = "fill-disk"
   /// The nodes fall into groups that do not hear each other.
   case split
-  /// One node hears nobody and is heard by nobody.
+  /// One node is isolated in both directions.
   case isolate
   /// Some nodes are not heard by others, which they hear.
   case oneWay = "one-way"
@@ -32,7 +32,7 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case bridge
   /// Sites are cut off from each other, clients included.
   case cutSites = "cut-sites"
-  /// The leader stands still, is cut off from the other nodes meanwhile, and goes on behind the cut.
+  /// The leader is paused, partitioned from the other nodes, and resumed behind the partition.
   case strandLeader = "strand-leader"
   /// The leader hands over and hears the other nodes no more from then on, while they and clients hear it.
   case deafenAfterTransfer = "deafen-after-transfer"
@@ -50,7 +50,7 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case revoke
   /// A machine of the fleet is told that it will be revoked, and then is.
   case revokeWithNotice = "revoke-with-notice"
-  /// A machine of the fleet stands still, and goes on with what it had.
+  /// A fleet machine is paused and resumes with its state.
   case pauseFleet = "pause-fleet"
   /// A machine of the fleet loses its links to some members, or to all.
   case cutOffFleet = "cut-off-fleet"

@@ -10,7 +10,7 @@ package struct FuzzProfile: Sendable, Hashable {
   package var weights: [Weight]
   /// How likely a seed's leaders serve reads by lease.
   package var leases = 0.3
-  /// How likely links lose, repeat or reorder messages beside what faults add.
+  /// The baseline probability that links lose, duplicate or reorder messages.
   package var noise = 0.6
   /// How likely a kind of fault is part of a seed (swarm testing: what a seed leaves out makes the rest go deeper).
   package var presence = 0.5
@@ -23,7 +23,7 @@ package struct FuzzProfile: Sendable, Hashable {
   /// Whether the real log runs on the members' disks.
   package var hasFiles: Bool { weights.contains { $0.kind.concernsFiles } }
 
-  /// A kind of fault and how often it is drawn beside the others.
+  /// A fault kind and its relative weight.
   package struct Weight: Sendable, Hashable {
     /// The kind.
     package var kind: FaultKind
@@ -118,7 +118,7 @@ package struct FuzzProfile: Sendable, Hashable {
   /// Secretaries and observers among everything else.
   package static let elastic: FuzzProfile = {
     var profile = FuzzProfile(
-      "elastic", "everything, with secretaries and observers that come, go, stand still and lose their links",
+      "elastic", "everything, with secretaries and observers that join, leave, pause and lose their links",
       FaultKind.allCases.filter { !$0.isSpecial || $0.concernsFleet }.map { ($0, $0.usualWeight) })
     profile.presence = 0.6
     return profile
@@ -150,8 +150,8 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// For a state machine of somebody else's: what makes members start again, lag and take snapshots. Not among ``all``, since it
-  /// looks for nothing in the protocol that the others do not.
+  /// For a user's state machine: faults that make members restart, lag and take snapshots. Not in ``all``, because it adds no
+  /// protocol coverage.
   package static let stateMachines: FuzzProfile = {
     var profile = FuzzProfile(
       "state-machines", "crashes, torn writes, slow disks, partitions and transfers around a state machine",

@@ -132,7 +132,7 @@ struct PlanDrawing {
     settings.readBatchInterval = chance(0.5) ? .zero : .milliseconds(Int64(number(1...5)))
     // Not drawn, so that the rest of a seed's plan stays what it is.
     if settings.readBatchInterval >= .milliseconds(4) { settings.writeBatchInterval = settings.readBatchInterval }
-    // Long beside the pauses between the clients' operations, or nobody would ever be left out.
+    // Long compared with the gaps between client operations; otherwise no node would ever be left out.
     if settings.readBatchInterval >= .milliseconds(3), settings.readBatchInterval != .milliseconds(5) {
       settings.thriftInterval = settings.heartbeatInterval
     }

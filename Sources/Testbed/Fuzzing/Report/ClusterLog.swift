@@ -23,7 +23,7 @@ package struct ClusterLog: Sendable, Hashable {
 
   /// What the letters mean.
   package static let legend =
-    "L leader  C candidate  P pre-candidate  F follower  z stands still  x down  ! failed for good; term.commit index"
+    "L leader  C candidate  P pre-candidate  F follower  z paused  x down  ! failed permanently; term.commit index"
 
   mutating func append(_ line: Line) { lines.append(line) }
 
@@ -97,7 +97,7 @@ extension Event {
     case .transferAborted(let node): "gives up the transfer to \(node)"
     case .snapshotStarted(let node, let last): "gives \(node) a snapshot up to \(last)"
     case .snapshotInstalled(let last): "installed a snapshot up to \(last)"
-    case .stopped(let fault): "stops for good: \(fault)"
+    case .stopped(let fault): "stops permanently: \(fault)"
     }
   }
 }

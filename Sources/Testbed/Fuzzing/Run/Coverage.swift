@@ -45,7 +45,7 @@ package struct Coverage: Sendable, Hashable {
   /// In how many runs something was reached.
   package func runs(reaching item: Item) -> Int { runs[item.rawValue] }
 
-  /// Notes that one run reached something.
+  /// Records that one run reached something.
   mutating func count(_ item: Item, _ times: Int = 1) {
     guard times > 0 else { return }
     counts[item.rawValue] += times
@@ -76,7 +76,7 @@ extension Coverage.Item {
     return result
   }
 
-  /// A loss of power in an operation of a disk's files.
+  /// A power loss in an operation of a disk's files.
   init(crashIn operation: FileOperation) {
     self =
       switch operation {

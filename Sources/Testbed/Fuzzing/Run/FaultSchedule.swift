@@ -13,7 +13,7 @@ struct FaultSchedule {
     case disarmAndRestart(NodeID)
     /// Make a machine that has started crash soon again, inside a durable write, and start it later.
     case crashAgain(NodeID, operation: Int, TimeSpan)
-    /// Let a machine that stands still go on.
+    /// Resume a paused machine.
     case resume(NodeID)
     /// Cut a node off from the other nodes, but not from clients, for a while.
     case cutOff(NodeID, TimeSpan)

@@ -18,7 +18,7 @@ package struct FuzzFailure: Sendable, Hashable {
 }
 
 extension FuzzFailure {
-  /// The checks beside the invariants, by the names that failures bear.
+  /// The names of the checks other than the invariants.
   package enum Check {
     static let linearizability = "linearizability"
     /// Nothing acknowledged is lost, and nothing takes effect twice.

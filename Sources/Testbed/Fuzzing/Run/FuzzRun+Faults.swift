@@ -51,7 +51,7 @@ extension FuzzRun {
       guard simulation.pause(node) else { return nil }
       coverage.count(.pauses)
       schedule.add(.resume(node), at: simulation.now + fault.span)
-      return "\(node) stands still for \(fault.span)"
+      return "\(node) is paused for \(fault.span)"
     case .skewClock:
       let error = Int64(1 + random.next(below: UInt64(plan.clockError))) * (random.nextBool(probability: 0.5) ? 1 : -1)
       guard isMember(node), simulation.status(node) == .running else { return nil }
@@ -70,7 +70,7 @@ extension FuzzRun {
       simulation.stallDisk(node, true)
       coverage.count(.disksStalled)
       schedule.add(.restoreDisk(node), at: simulation.now + fault.span)
-      return "the disk of \(node) stands still for \(fault.span)"
+      return "the disk of \(node) stalls for \(fault.span)"
     case .fillDisk:
       guard isMember(node), simulation.status(node) == .running else { return nil }
       simulation.fillDisk(node, true)
@@ -126,7 +126,7 @@ extension FuzzRun {
     simulation.crash(node)
     coverage.count(.crashes)
     schedule.add(.restart(node), at: simulation.now + span)
-    return "\(node) crashes for \(span), writes under way are \(tail)"
+    return "\(node) crashes for \(span), writes in flight are \(tail)"
   }
 
   private mutating func crashAtWrite(_ node: NodeID, for span: TimeSpan, _ random: inout RandomSource) -> String? {
@@ -136,7 +136,7 @@ extension FuzzRun {
     return "\(node) is to crash \(point.words), until \(simulation.now + span)"
   }
 
-  /// Often in the write under way or the next one, else where a segment or a snapshot may come or go.
+  /// Often in the write in flight or the next one, else where a segment or a snapshot may come or go.
   private mutating func crashInsideWrite(_ node: NodeID, for span: TimeSpan, _ random: inout RandomSource) -> String? {
     let operation = Int(random.next(below: random.nextBool(probability: 0.5) ? 8 : 48))
     guard simulation.crashInsideDiskWrite(node, operation: operation) else { return nil }
@@ -210,7 +210,7 @@ extension FuzzRun {
     return "\(node) crashes and loses its disk"
   }
 
-  /// Makes room for what is known of each machine.
+  /// Grows the per-machine arrays.
   mutating func trackNewMachines() {
     while isDoomed.count < simulation.machineCount {
       isDoomed.append(false)
@@ -309,7 +309,7 @@ extension FuzzRun {
     let pause = random.next(in: timeout...(timeout * 4))
     schedule.add(.cutOff(leader, span + pause), at: simulation.now + random.next(in: .zero...(timeout / 2)))
     schedule.add(.resume(leader), at: simulation.now + pause)
-    return "\(leader) stands still for \(pause), and is cut off before it goes on"
+    return "\(leader) is paused for \(pause), and partitioned before it resumes"
   }
 
   private mutating func disturbLinks(for span: TimeSpan, _ random: inout RandomSource) -> String? {
@@ -328,7 +328,7 @@ extension FuzzRun {
 
   // MARK: Leadership
 
-  /// Mostly another voter of the leader's configuration, now and then nobody in particular.
+  /// Usually another voter of the leader's configuration, sometimes no specific node.
   private func successor(_ random: inout RandomSource) -> NodeID? {
     guard let leader, random.nextBool(probability: 0.9) else { return nil }
     let others = simulation.configuration(of: leader).voters.filter { $0 != leader }

@@ -29,7 +29,7 @@ extension FuzzRun {
       guard simulation.pause(node) else { return nil }
       coverage.count(.fleetPaused)
       schedule.add(.resume(node), at: simulation.now + fault.span)
-      return "\(what) \(node) stands still for \(fault.span)"
+      return "\(what) \(node) is paused for \(fault.span)"
     case .cutOffFleet: return cutOffFleet(node, what, for: fault.span, &random)
     default: return nil
     }

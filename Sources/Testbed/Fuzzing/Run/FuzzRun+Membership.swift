@@ -81,7 +81,7 @@ extension FuzzRun {
   }
 
   /// Whether the group can go on if this machine never returns: a majority of every configuration that any node acts
-  /// under stays, and no change is under way that might make another majority necessary.
+  /// under stays, and no change is in progress that might make another majority necessary.
   func mayLose(_ node: NodeID) -> Bool {
     guard !isDoomed[node.slot] else { return false }
     for slot in 0..<simulation.machineCount {

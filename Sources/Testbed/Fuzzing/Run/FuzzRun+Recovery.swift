@@ -51,7 +51,7 @@ extension FuzzRun {
   }
 
   private mutating func stopFormerMembers(of group: GroupID) {
-    // While a change is under way somebody may be about to be added again.
+    // During a change, a node may be about to be added again.
     guard let leader = leader(of: group), !simulation.hasPendingConfiguration(leader) else { return }
     // Nobody is given a place any more that it might be switched off in.
     schedule.endReplacements()
@@ -65,7 +65,7 @@ extension FuzzRun {
     }
   }
 
-  /// Holds up those who campaign though a change that is under way removes them, and says who they are.
+  /// Holds up those who campaign though a change that is in progress removes them, and says who they are.
   ///
   /// Without pre-vote and without leader stickiness nothing keeps them from ending every leadership before the change is
   /// committed, where timeouts are short beside the delays (thesis, 4.2.3). They cannot be switched off yet: if the change
@@ -135,7 +135,7 @@ extension FuzzRun {
     return candidates[Int(random.next(below: UInt64(candidates.count)))]
   }
 
-  /// Who writes once the faults have stopped: nobody among the clients, whose way to the leader is not what is judged.
+  /// Writes once the faults have stopped. It bypasses the clients, whose routing is not under test.
   static var prober: ClientID { ClientID(.max) }
 
   /// Hands the leader of each group a write, on a key that no client reads.
@@ -167,7 +167,7 @@ extension FuzzRun {
 
   private var hasConverged: Bool { managed.isIdle && simulation.groupIDs.allSatisfy { hasConverged($0) } }
 
-  /// Whether every member of a group that can be there has applied its leader's whole log, and no change is under way.
+  /// Whether every member of a group that can be there has applied its leader's whole log, and no change is in progress.
   private func hasConverged(_ group: GroupID) -> Bool {
     guard let leader = leader(of: group) else { return false }
     let end = simulation.lastPosition(of: leader)

@@ -15,9 +15,9 @@ package struct FuzzRun: ~Copyable {
   var schedule = FaultSchedule()
   var coverage = Coverage()
   var failure: FuzzFailure?
-  /// How many faults took effect, beside faults of disks that were armed.
+  /// The number of faults that took effect, excluding armed disk faults.
   var fired = 0
-  /// By slot: whether the machine is lost for good, or will be when an armed fault fires.
+  /// By slot: whether the machine is lost permanently, or will be when an armed fault fires.
   var isDoomed: [Bool]
   /// By slot: whether the machine's disk lost everything.
   var isWiped: [Bool]
@@ -118,14 +118,14 @@ package struct FuzzRun: ~Copyable {
     observe()
   }
 
-  /// Notes the first broken property.
+  /// Records the first violated property.
   mutating func fail(_ property: String, _ details: [String], at instant: Instant? = nil) {
     guard failure == nil else { return }
     failure = FuzzFailure(property: property, details: details, at: instant ?? simulation.now)
   }
 }
 
-/// What a run came to.
+/// The result of a run.
 package struct FuzzOutcome: Sendable {
   /// The plan's seed.
   package var seed: UInt64

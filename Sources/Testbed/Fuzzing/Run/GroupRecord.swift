@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftReplica
 import RaftWorkload
 
-/// What a run leaves for a check of its owner's, once everybody is up to date.
+/// The input of a caller's own check, collected once all members have caught up.
 package struct GroupRecord: Sendable {
   /// What clients asked and were told, in the order in which they were.
   package var commands: ContiguousArray<CommandRecord> = []

@@ -3,8 +3,7 @@ import RaftReplica
 import RaftSimulation
 import RaftStorage
 
-/// A known-bad variant of the system, which the checkers must find: of the protocol, of how hosts treat
-/// their disks, or of how the log treats its files.
+/// A mutant that the checkers must detect: of the protocol, of a host's disk handling, or of the write-ahead log.
 package struct KnownBadVariant: Sendable, Hashable {
   enum Mechanism: Sendable, Hashable {
     case core(Mutant)

@@ -5,9 +5,9 @@ import RaftBase
 
 /// Looks after a run's processes on a machine that its driver reaches over ssh.
 ///
-/// Orders come on standard input, a line each, and each has one line as its answer. When the input ends, or nothing comes for
-/// ``silence``, the driver or the way to it is gone: all processes of the run are killed then, and its directory is removed.
-/// Every process stands in a directory of its own below that of the run, with its number in the file `pid`.
+/// Reads one command per line from standard input, and replies with one line. At EOF, or after ``silence`` without input, the
+/// driver is considered lost: all processes of the run are killed and its directory is removed. Each process runs in its own
+/// subdirectory, with its PID in the file `pid`.
 package final class HostAttendant {
   /// How long a driver may say nothing.
   static let silence = TimeSpan.seconds(30)
@@ -85,7 +85,7 @@ package final class HostAttendant {
       return reach(words[1], port: port, count: count)
     default: break
     }
-    return "failed found the order \(words.first ?? ""), which nobody knows"
+    return "failed unknown command \(words.first ?? "")"
   }
 
   /// Accepts and closes connections from now on, so that others can test the route to this machine.
@@ -134,10 +134,10 @@ package final class HostAttendant {
 
   // MARK: Processes
 
-  /// The number of the process that stands in a directory; nil when none does.
+  /// The PID of the process that runs in a directory, if any.
   private func process(in place: String) -> pid_t? { Self.process(in: "\(directory)/\(place)", called: "pid") }
 
-  /// The process that a file names, if it still stands in the file's directory: numbers are given out again.
+  /// The process in a PID file, if its working directory is still that file's: PIDs are reused.
   private static func process(in directory: String, called name: String) -> pid_t? {
     guard let text = try? String(contentsOfFile: "\(directory)/\(name)", encoding: .utf8),
       let number = pid_t(text.trimmingCharacters(in: .whitespacesAndNewlines)), number > 1,
@@ -147,7 +147,7 @@ package final class HostAttendant {
     return number
   }
 
-  /// Kills what stands in a directory, and waits until it is gone; false when it is not, after a time.
+  /// Kills the process in a directory and waits for its exit; false on timeout.
   private func end(_ place: String) -> Bool {
     let deadline = MonotonicClock.now + .seconds(10)
     while let process = process(in: place) {

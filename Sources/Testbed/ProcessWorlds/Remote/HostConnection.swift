@@ -38,7 +38,7 @@ final class HostConnection {
   private var base: (path: String, freeBytes: Int)?
   /// Which C library the program uses there, as ``HostScript/start`` wants it.
   private var libc = ""
-  /// How many answers are on their way that nobody waits for.
+  /// The number of replies in flight that will be discarded.
   private var owed = 0
   /// The connections beside the attendant's, and the sessions on all of them.
   private var further: [PipedProcess] = []

@@ -5,7 +5,7 @@ import RaftExperimentEngine
 import RaftNetworkModel
 import RaftRuntime
 
-/// All processes stand side by side on loopback, and whoever sends delays what it sends.
+/// All processes share loopback, and each sender delays its own messages.
 final class LoopbackTestbed: Testbed {
   private var ports = PortPool()
   private let administrator: Administrator

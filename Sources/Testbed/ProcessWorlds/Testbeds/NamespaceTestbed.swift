@@ -6,8 +6,8 @@ import RaftNetns
 import RaftNetworkModel
 import RaftRuntime
 
-/// Every node and the clients of every site stand in a network namespace of their own, with the system's real TCP, and a
-/// switch between them delays their packets.
+/// Each node, and each site's clients, run in their own network namespace with the kernel's TCP. A switch between them delays
+/// packets.
 final class NamespaceTestbed: Testbed {
   /// Where nodes listen; nobody else is in their namespaces.
   private static let port: UInt16 = 7_000

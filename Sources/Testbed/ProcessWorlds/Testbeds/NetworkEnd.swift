@@ -17,7 +17,7 @@ struct LinkKey: Hashable {
   var to: NetworkEnd
 }
 
-/// Somebody who is to get a place in the network.
+/// A node or client process that needs a network address.
 struct NewEndpoint {
   var end: NetworkEnd
   /// What people call it.

@@ -37,7 +37,7 @@ final class RecordedSwitch {
     scheduling = try process.go()
   }
 
-  /// Notes that the run counts from now.
+  /// Records that the run counts from now.
   func setOrigin() {
     let timeOfDay = MonotonicClock.timeOfDay
     origin = MonotonicClock.now

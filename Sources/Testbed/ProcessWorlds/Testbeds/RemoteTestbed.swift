@@ -52,7 +52,7 @@ final class RemoteTestbed: Testbed {
     init(from: String, to: String) { (self.from, self.to) = (min(from, to), max(from, to)) }
   }
 
-  /// Where somebody stands.
+  /// Where an endpoint runs.
   private struct Place {
     var host: Int
     /// The directory below that of the run.
@@ -145,7 +145,7 @@ final class RemoteTestbed: Testbed {
     return place.address
   }
 
-  /// The machine at somebody's site that takes such guests and has the fewest.
+  /// The least loaded host at an endpoint's site that accepts its kind.
   private func host(for endpoint: NewEndpoint) throws -> Int {
     let fit = hosts.indices.filter { number in
       let machine = hosts[number].machine

@@ -7,7 +7,7 @@ import RaftRuntime
 
 /// Where the processes of a run stand, and what lies between them.
 protocol Testbed: AnyObject {
-  /// Whether whoever sends delays what it sends, as the links of the spec would; otherwise the testbed delays it.
+  /// Whether senders emulate the spec's link delays; otherwise the testbed does.
   var sendersDelay: Bool { get }
 
   /// Whether all processes see the files of the run, and the loopback of the first.
@@ -16,7 +16,7 @@ protocol Testbed: AnyObject {
   /// The TCP congestion control that the testbed set; nil if it sets none.
   var congestion: CongestionControl? { get }
 
-  /// Finds a place for somebody who is new; nodes listen there.
+  /// Allocates an address for a new endpoint; nodes listen on it.
   func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress
 
   /// Makes the way between those who are there, with the links as they are now; `directory` is that of the run, and
@@ -26,16 +26,16 @@ protocol Testbed: AnyObject {
   /// Says in a node's file how it is to use the network.
   func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan)
 
-  /// Starts a program where somebody stands.
+  /// Starts a program on an endpoint's host.
   func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess
 
-  /// Sends a signal to a process that was started for somebody.
+  /// Sends a signal to an endpoint's process.
   func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd)
 
-  /// What is known by now of the clock that somebody's process reads.
+  /// The current estimate of the clock on an endpoint's host.
   func clock(of end: NetworkEnd) -> HostClock
 
-  /// Whether the machine on which somebody stands is lost, which is no fault of the process that ended with it.
+  /// Whether an endpoint's host is lost, in which case the exit of its process is not a failure.
   func isLost(_ end: NetworkEnd) -> Bool
 
   /// Who gives orders to a node.
@@ -56,7 +56,7 @@ protocol Testbed: AnyObject {
   /// What went wrong since the last call.
   func drainFailures() -> [String]
 
-  /// What should be known of the links of the run beside its traces, a sentence each; complete once it is closed.
+  /// Caveats about the links, a sentence each; complete after closing.
   var remarks: [String] { get }
 
   /// Gives back all that was made, once those who stood there have ended.

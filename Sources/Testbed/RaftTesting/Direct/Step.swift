@@ -20,7 +20,7 @@ extension StateMachine {
     }
   }
 
-  /// Takes one step after the other.
+  /// Executes the steps one by one.
   mutating func execute(_ steps: some Sequence<Step>) -> Transcript {
     var transcript = Transcript()
     for step in steps { transcript.answers.append(execute(step)) }
@@ -28,7 +28,7 @@ extension StateMachine {
     return transcript
   }
 
-  /// Takes the steps with their commands in batches, each as long as possible but no longer than `longest`.
+  /// Executes the steps with their commands in batches of at most `longest`.
   mutating func execute(_ steps: [Step], inBatchesOf longest: Int) -> Transcript {
     var transcript = Transcript()
     var batch: [[UInt8]] = []

@@ -39,7 +39,7 @@ struct LogContent: Hashable {
   }
 }
 
-/// A member that writes its log at random, and knows what a start may find after a loss of power.
+/// A member that writes its log at random, and knows what a start may find after a power loss.
 struct LogLife<Files: LogFiles> {
   private let log: WriteAheadLog<ForeignFiles<Files>>
   private var content: LogContent

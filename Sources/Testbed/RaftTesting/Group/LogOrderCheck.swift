@@ -67,7 +67,7 @@ struct LogOrderCheck {
     var least: Int
   }
 
-  /// The queries by their start, so that whoever ended before another one began comes first.
+  /// The queries by start time, so that one that ended before another began comes first.
   private func waitingQueries() -> [Waiting] {
     let ends = commands.enumerated().compactMap { place, command in command.ended.map { (at: $0, count: place + 1) } }
       .sorted { $0.at < $1.at }

@@ -127,7 +127,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
   }
 
   private func connectToNobody(_ emptyAddress: String) async throws(StreamDefect) {
-    // Behind a proxy somebody answers for nobody, and then closes the stream.
+    // A proxy accepts the connection even without a backend, and then closes it.
     let end = await CallEnd.of(
       {
         let stream = try await transport.connect(to: emptyAddress)

@@ -15,7 +15,7 @@ package struct DiskContents: Sendable {
   package private(set) var base: LogIndex
   /// The entries after the snapshot.
   package var entries: ContiguousArray<Entry>
-  /// The record at the very end that a loss of power cut off.
+  /// The record at the very end that a power loss cut off.
   var torn: TornRecord?
   /// The records that may be damaged; all others are intact by construction, and need no checksum.
   var suspects: [Suspect] = []

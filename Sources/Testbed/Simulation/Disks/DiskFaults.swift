@@ -1,4 +1,4 @@
-/// What happens to writes that were under way when a machine crashed.
+/// What happens to writes that were in flight when a machine crashed.
 package enum DiskTail: Hashable, Sendable {
   /// None of them survives.
   case lost
@@ -20,9 +20,9 @@ package enum DiskCrashPoint: Hashable, Sendable, CaseIterable {
 package struct DiskFaultCounts: Hashable, Sendable {
   /// Durable writes that failed.
   package internal(set) var writesFailed = 0
-  /// Crashes that tore a write that was under way.
+  /// Crashes that tore a write that was in flight.
   package internal(set) var tornTails = 0
-  /// Crashes that lost writes that were under way, and tore none.
+  /// Crashes that lost writes that were in flight, and tore none.
   package internal(set) var lostTails = 0
   /// Bits that were flipped.
   package internal(set) var corruptions = 0
@@ -61,7 +61,7 @@ package struct DiskFaultCounts: Hashable, Sendable {
   }
 }
 
-/// A way for hosts to treat their disks wrongly: known-bad variants, only there to show that checkers find them.
+/// A way for hosts to treat their disks wrongly: mutants, only there to show that checkers find them.
 package enum DiskDefect: Hashable, Sendable, CaseIterable {
   /// Recovery does not look at checksums: what is damaged is used.
   case ignoresChecksums

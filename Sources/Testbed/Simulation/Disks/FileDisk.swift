@@ -4,8 +4,8 @@ import RaftStorage
 
 /// A disk of files: the real write-ahead log, on files in memory that lose power.
 ///
-/// The records of a ``SimulatedDisk`` stand beside it and say what the files must hold: what was reported durable, or as
-/// much more as a durable write that was cut short may have got to.
+/// The records of a ``SimulatedDisk`` are the reference model: the files must hold what was reported durable, plus at most an
+/// interrupted write.
 ///
 /// It is an object so that disks of records, of which there may be thousands, stay small.
 final class FileDisk {
@@ -16,7 +16,7 @@ final class FileDisk {
   /// The log while the machine is up, and the files while it is down.
   private var log: Log?
   private var resting: DefectiveFiles
-  /// What a start may find beside what was reported durable, in the order in which it came about.
+  /// The states, other than the one reported durable, that recovery may find, oldest first.
   private(set) var unreported: [DiskContents] = []
   /// Snapshots that the log has taken and that are not durable yet.
   private var staged: [SnapshotSave] = []
@@ -85,7 +85,7 @@ final class FileDisk {
     return flushed
   }
 
-  /// Notes what may be found of a durable write that was cut short: all its writes, and then the snapshot that is next.
+  /// Records what recovery may find after an interrupted fsync: all its writes, and then the next snapshot.
   private func recordUnreportedStates(
     of requests: ContiguousArray<SimulatedDisk.Request>, beyond contents: DiskContents
   ) {

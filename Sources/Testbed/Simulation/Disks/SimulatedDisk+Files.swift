@@ -11,7 +11,7 @@ extension SimulatedDisk {
     case failed(StorageError)
   }
 
-  /// Carries the durable write that is under way out on the files.
+  /// Executes the in-flight durable write on the files.
   mutating func write(
     on files: FileDisk, _ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>,
     _ counts: inout StorageCounts
@@ -44,7 +44,7 @@ extension SimulatedDisk {
       files.disarm()
       files.base.powerFailsAt = files.base.operations + Int(random.next(below: 12))
       var (sequence, saves) = (WriteSequence(0), ContiguousArray<SnapshotSave>())
-      // All of it may be on the medium by then, and nobody knows.
+      // The whole write may have reached the medium without being acknowledged.
       if case .durable = write(on: files, &sequence, &saves, &counts) { tail = nil }
     }
     files.losePower(&random)

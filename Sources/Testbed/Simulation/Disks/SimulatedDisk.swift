@@ -39,11 +39,11 @@ package struct SimulatedDisk {
   var failsNextWrite = false
   /// Where the machine crashes.
   var crashPoint: DiskCrashPoint?
-  /// What the next crash does to writes under way.
+  /// What the next crash does to writes in flight.
   var nextTail = DiskTail.lost
   /// Whether a durable write failed: none succeeds after it, or it might stand behind a hole.
   var hasFailed = false
-  /// Time spent on durable writes, all of the last one included, and from when until when that one is under way.
+  /// The total time of durable writes, including all of the last one, and that one's start and end.
   private var booked = TimeSpan.zero
   private var workStart = Instant.zero
   private var workEnd = Instant.zero
@@ -57,7 +57,7 @@ package struct SimulatedDisk {
   /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
   private var background: SnapshotSave?
   private var backgroundEnd = Instant.distantFuture
-  /// Whether no durable write is under way.
+  /// Whether no durable write is in flight.
   private(set) var isIdle = true
 
   init(_ state: DurableState, identity: StorageIdentity, files: FileDisk? = nil) {
@@ -101,13 +101,13 @@ package struct SimulatedDisk {
   /// For how long the disk has worked by a moment.
   func busy(by now: Instant) -> TimeSpan { workEnd > now ? booked - (workEnd - max(workStart, now)) : booked }
 
-  /// The durable write that is under way ends here.
+  /// The durable write that is in flight ends here.
   mutating func stopWork(at now: Instant) {
     booked = busy(by: now)
     workEnd = min(workEnd, now)
   }
 
-  /// Takes the end of the durable write: notes the highest sequence number and the snapshots that are durable now.
+  /// Completes the durable write, and returns the highest sequence number and the snapshots that are now durable.
   mutating func complete(_ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>) {
     for request in underWay {
       contents.store(request)
@@ -119,7 +119,7 @@ package struct SimulatedDisk {
     endUnderWay()
   }
 
-  /// The durable write that was under way has ended; `isStaging` says whether a snapshot needs more of them.
+  /// The durable write that was in flight has ended; `isStaging` says whether a snapshot needs more of them.
   mutating func endUnderWay(isStaging: Bool = false) {
     underWay.removeAll(keepingCapacity: true)
     isIdle = true
@@ -151,7 +151,7 @@ package struct SimulatedDisk {
     Int(random.next(below: UInt64(underWay.count + 1)))
   }
 
-  /// The machine loses power; what that did to writes that were under way, if any were.
+  /// The machine loses power; what that did to writes that were in flight, if any were.
   mutating func crash(_ random: inout RandomSource, _ counts: inout StorageCounts) -> DiskTail? {
     if let files { crash(files, &random, &counts) } else { crash(&random) }
   }

@@ -14,7 +14,7 @@ package enum FleetMachineStatus: Hashable, Sendable {
   case working
   /// It knows that it is to go, and still works.
   case leaving
-  /// It stands still.
+  /// It is paused.
   case paused
   /// It is gone; another may take its place, under its number and with nothing of its memory.
   case gone

@@ -53,7 +53,7 @@ extension Simulation {
   package mutating func noticeRevocation(_ node: NodeID) -> Bool {
     guard isFleet(node), machines[node.slot].isUp, !machines[node.slot].isLeaving else { return false }
     machines[node.slot].isLeaving = true
-    // One that stands still takes the notice when it goes on.
+    // A paused machine handles the notice when it resumes.
     if machines[node.slot].status == .running, deliverRevocationNotice(node.slot) { endTurn(node.slot) }
     refreshFleet()
     return true
@@ -154,7 +154,7 @@ extension Simulation {
 
   // MARK: Who knows whom
 
-  /// The machines of the first group's members that have not failed for good.
+  /// The machines of the first group's members that have not failed permanently.
   var members: [NodeID] { groups[GroupID.first.slot].members.filter { machines[$0.slot].status != .failed } }
 
   /// Whom observers may ask for a feed: secretaries, then members.
@@ -186,7 +186,7 @@ extension Simulation {
     from == to ? .zero : setup.links[from, to].delay
   }
 
-  /// Tells everybody of changes of the fleet and of the machines of members, as their operator does.
+  /// Broadcasts changes of the fleet and of members' machines, as an operator would.
   mutating func refreshFleet() {
     guard fleetCount > 0 else { return }
     let contacts = members

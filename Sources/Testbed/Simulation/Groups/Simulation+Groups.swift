@@ -55,8 +55,8 @@ extension Simulation {
     return true
   }
 
-  /// Hands leadership of a group to its first running voter at a site; false when there is none, when nobody leads, or
-  /// when the leader is there already or hands over already. The leader gives up when the voter cannot take over soon.
+  /// Transfers a group's leadership to its first running voter at a site. Returns false if there is no such voter or no leader,
+  /// or the leader is already there or transferring. The transfer can time out.
   @discardableResult
   package mutating func moveLeadership(of group: GroupID, to site: SiteID) -> Bool {
     guard let leader = leader(of: group), machines[leader.slot].site != site else { return false }
@@ -67,7 +67,7 @@ extension Simulation {
     return (try? transferLeadership(from: leader, to: target)) != nil
   }
 
-  /// Ends a group's machines for good; false when it is gone already, or while keys are routed or moved to it:
+  /// Ends a group's machines permanently; false when it is gone already, or while keys are routed or moved to it:
   /// ``scaleIn(_:from:)`` moves them first. The first group cannot be removed: fleets serve it, and clients begin with it.
   @discardableResult
   package mutating func removeGroup(_ group: GroupID) -> Bool {

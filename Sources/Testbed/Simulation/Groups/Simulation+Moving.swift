@@ -19,7 +19,7 @@ extension Simulation {
   /// - Parameters:
   ///   - nodes: The voters' machines, at least one.
   ///   - site: Where the group is to be led from, and where whoever moves the keys works.
-  /// - Returns: The group's number; nil while an earlier change is under way.
+  /// - Returns: The group's number; nil while an earlier change is in progress.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func scaleOut(_ nodes: [SimulationSetup.Node], ledFrom site: SiteID) throws -> GroupID? {
     guard move == nil else { return nil }
@@ -33,7 +33,7 @@ extension Simulation {
   /// - Parameters:
   ///   - group: The group, which is not the first one.
   ///   - site: Where whoever moves the keys works.
-  /// - Returns: Whether it began: not while an earlier change is under way, nor for a group that has no keys.
+  /// - Returns: Whether it began: not while an earlier change is in progress, nor for a group that has no keys.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func scaleIn(_ group: GroupID, from site: SiteID) throws(NetworkError) -> Bool {
     guard move == nil, group != .first, let next = router.removing(group) else { return false }

@@ -9,11 +9,11 @@ import RaftStorage
 package enum MachineStatus: Hashable, Sendable {
   /// It works.
   case running
-  /// It stands still; what arrives waits.
+  /// It is paused; incoming messages queue.
   case paused
   /// It crashed and can be started again.
   case down
-  /// It stopped for good: its server or its disk reported a fault, see ``Simulation/failure(_:)``.
+  /// It stopped permanently: its server or its disk reported a fault, see ``Simulation/failure(_:)``.
   case failed
 }
 
@@ -59,7 +59,7 @@ struct Machine {
   var isDoomed = false
   /// Until when the CPU is taken. What it has to do by then follows without a gap.
   var cpuFree = Instant.zero
-  /// Since when the machine stands still, and what its CPU had to do then.
+  /// When the machine was paused, and the CPU work that remained.
   var pausedAt = Instant.zero
   var cpuLeft = TimeSpan.zero
   /// When its last pause ended. Waiting during a pause is not overload.
@@ -148,7 +148,7 @@ struct Machine {
     cpuFree = min(cpuFree, now)
   }
 
-  /// The CPU goes on where it stopped; for how long it stood still.
+  /// Resumes the CPU, and returns the length of the pause.
   mutating func continueCPU(at now: Instant) -> TimeSpan {
     counters.cpuBusy = counters.cpuBusy + cpuLeft
     cpuFree = now + cpuLeft

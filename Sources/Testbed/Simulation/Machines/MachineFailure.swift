@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftReplica
 import RaftStorage
 
-/// Why a machine failed for good.
+/// Why a machine failed permanently.
 package enum MachineFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// A durable write failed: what is on the disk is not known any more.
   case durableWriteFailed

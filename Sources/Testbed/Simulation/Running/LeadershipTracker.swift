@@ -11,7 +11,7 @@ package struct LeadershipTracker: Sendable {
   /// The last term in which a node campaigned because the leader had told it to.
   private var transferTerm: Term?
 
-  /// Nobody has led yet.
+  /// There has been no leader yet.
   package init() {}
 
   /// Why a leader gave up in a term: one that hands over gives up in the very term in which the other one campaigns.
@@ -27,7 +27,7 @@ package struct LeadershipTracker: Sendable {
   package mutating func elected(_ node: NodeID, _ term: Term, at now: Instant) -> [LeadershipChange] {
     guard term > self.term else { return [] }
     var changes: [LeadershipChange] = []
-    // Somebody else was elected although nothing was wrong with the old leader as far as anyone could see.
+    // Another node was elected although the old leader had no visible fault.
     if let old = leader, !isLost, old != node {
       changes.append(.lost(old, cause: causeOfStepDown(in: term), at: now))
     }

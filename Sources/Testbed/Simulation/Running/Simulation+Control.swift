@@ -76,7 +76,7 @@ extension Simulation {
     return true
   }
 
-  /// The machine stands still until ``resume(_:)``; what arrives waits.
+  /// Pauses the machine until ``resume(_:)``; incoming messages queue.
   @discardableResult
   package mutating func pause(_ node: NodeID) -> Bool {
     guard exists(node), machines[node.slot].status == .running else { return false }
@@ -90,7 +90,7 @@ extension Simulation {
     return true
   }
 
-  /// A machine that stood still goes on with what waits.
+  /// Resumes a paused machine.
   @discardableResult
   package mutating func resume(_ node: NodeID) -> Bool {
     let slot = node.slot

@@ -24,21 +24,21 @@ extension Simulation {
     endTurn(node.slot)
   }
 
-  /// Tells a server whether its disk has room; a machine that stands still hears of it when it goes on.
+  /// Tells a server whether its disk has free space; a paused machine learns it on resuming.
   mutating func tellRoom(_ slot: Int) {
     let machine = machines + slot
     machine.pointee.process.server.setStorageNearlyFull(
       machine.pointee.disk.isNearlyFull, at: machine.pointee.clock.local(now))
   }
 
-  /// Decides what the next crash does to writes under way.
+  /// Decides what the next crash does to writes in flight.
   package mutating func setDiskTail(_ node: NodeID, _ tail: DiskTail) { machines[node.slot].disk.nextTail = tail }
 
   /// Makes the next start find the disk unreadable.
   package mutating func failNextRead(_ node: NodeID) { machines[node.slot].disk.failsNextRead = true }
 
   /// Makes the durable write that ends next fail: a random prefix of its records is on the medium, and the machine fails
-  /// for good.
+  /// permanently.
   package mutating func failNextWrite(_ node: NodeID) { machines[node.slot].disk.failsNextWrite = true }
 
   /// Flips one bit of something that the disk holds, which shows at the next start, unless it is overwritten before;

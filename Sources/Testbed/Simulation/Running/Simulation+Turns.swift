@@ -171,7 +171,7 @@ extension Simulation {
     if machines[slot].process.deadline > machines[slot].clock.local(now) {
       armTimer(slot)
     } else if !machines[slot].isTurnScheduled {
-      // A turn that is under way ends with the deadline, and sets the timer.
+      // A turn that is in progress ends with the deadline, and sets the timer.
       serve(slot)
     }
   }

@@ -53,7 +53,7 @@ package struct SimulationSetup: Sendable {
   package var expectedEvents = 4_096
 
   #if Mutants
-    /// The known-bad variant that every server plays; none but under the fuzzer.
+    /// The mutant that every server runs; only the fuzzer sets it.
     package var mutant: Mutant?
   #endif
 
@@ -340,7 +340,7 @@ package struct Simulation: ~Copyable {
     return false
   }
 
-  /// Stops clients from beginning anything new; what is under way ends.
+  /// Stops clients from starting operations; those in flight complete.
   package mutating func stopClients() {
     for slot in clients.indices {
       clients[slot].stop(at: now)
@@ -348,7 +348,7 @@ package struct Simulation: ~Copyable {
     }
   }
 
-  /// Ends all clients at once: what is under way ends without an answer.
+  /// Stops all clients immediately; operations in flight get no reply.
   package mutating func abandonClients() {
     for slot in clients.indices {
       clients[slot].abandon(at: now)
@@ -398,7 +398,7 @@ package struct Simulation: ~Copyable {
       executeTCPActions()
     case .cpu(let slot, let incarnation):
       fingerprintEvent(4, slot)
-      // One that stood still ends its turn later.
+      // A machine that was paused ends its turn later.
       guard machines[slot].incarnation == incarnation, machines[slot].status == .running,
         machines[slot].isTurnScheduled, machines[slot].turnEnd == now
       else { return }
@@ -408,7 +408,7 @@ package struct Simulation: ~Copyable {
       if machines[slot].incarnation == incarnation { onTimer(slot) }
     case .disk(let slot, let incarnation):
       fingerprintEvent(6, slot)
-      // Nobody reads the disk of a machine that failed, so that nothing more need happen to it.
+      // The disk of a failed machine is never read again.
       guard machines[slot].incarnation == incarnation, machines[slot].isUp else { return }
       completeDisk(slot)
     case .clients(let slot):

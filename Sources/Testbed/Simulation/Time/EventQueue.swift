@@ -184,7 +184,7 @@ struct EventQueue<Payload>: ~Copyable {
     days[place] = Self.none
     busyDays[place >> 6] &= ~(1 << UInt64(place & 63))
     if busyDays[place >> 6] == 0 { busyWords &= ~(1 << UInt64(place >> 6)) }
-    // What was scheduled long ago has left the processor's cache.
+    // Events that were scheduled long ago are no longer in the CPU cache.
     prefetchEvent(days[(place + 2) & (Self.dayCount - 1)])
     prefetchEvent(days[(place + 1) & (Self.dayCount - 1)])
     while slot != Self.none {
@@ -215,7 +215,7 @@ struct EventQueue<Payload>: ~Copyable {
     return (time, Self.slot(of: first))
   }
 
-  /// The slot of an event that is likely to be next, for whoever wants to fetch ahead what it concerns.
+  /// The slot of the likely next event, for prefetching.
   @inline(__always)
   var upcoming: Int? {
     if todayEnd > 0 { return Self.slot(of: today[todayEnd - 1]) }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Waits for a job array, and tells how far the sweep has come.
+/// Waits for a job array, and reports the progress of the sweep.
 struct SlurmWatch {
   let plan: SweepPlan
   let directory: String
@@ -14,7 +14,7 @@ struct SlurmWatch {
     let kept = results.count(where: \.isComplete)
     var period = 0.5
     while true {
-      // The queue first: what is complete when it is empty stays so.
+      // Query the queue first: once it is empty, the results are final.
       let queue = Result { try array.queue() }
       update(&results)
       let (count, ended) = (Double(plan.tasks.count), results.count { !$0.isMissing })
@@ -32,7 +32,7 @@ struct SlurmWatch {
     }
   }
 
-  /// Looks for what has come: whatever is complete stays so, and is not read again.
+  /// Reads new results. Complete runs are not read again.
   private func update(_ results: inout [SweepResult]) {
     let present = Set((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? [])
     for (place, task) in plan.tasks.enumerated() where !results[place].isComplete {

@@ -4,7 +4,7 @@
   import Musl
 #endif
 
-/// How likely it is that chance alone gives so many losses.
+/// The probability of this many losses by chance.
 enum Binomial {
   /// The probability that what is found is chance, below which it is not taken for that: one in a million, since a run
   /// has hundreds of links and must not fail by accident.

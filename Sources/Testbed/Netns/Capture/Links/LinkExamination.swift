@@ -41,7 +41,7 @@ struct LinkExamination {
     case passes
     /// It is dropped because the hosts are cut off from each other.
     case isCut
-    /// Nobody can say, because something changes just then.
+    /// Unknown, because the link changes at that moment.
     case isOpen
   }
 
@@ -136,7 +136,7 @@ struct LinkExamination {
 }
 
 extension LinkEvidence {
-  /// Notes a packet that entered.
+  /// Records a packet that entered.
   fileprivate mutating func recordEntered(_ transit: Transit, _ passage: ModelledPassage, _ model: LinkModel) {
     packets += 1
     models[Configured(delay: model.delay, bandwidth: model.bandwidth), default: 0] += 1
@@ -155,14 +155,14 @@ extension LinkEvidence {
     passage.travel = lastDue - transit.entry
   }
 
-  /// Notes a packet that the link lost, or that somebody else did.
+  /// Records a packet that was lost, on the link or elsewhere.
   fileprivate mutating func recordMissing(_ model: LinkModel) {
     judged += 1
     missing += 1
     expectedMissing += model.loss
   }
 
-  /// Notes a packet that came through and was to.
+  /// Records a packet that was delivered as expected.
   fileprivate mutating func recordDelivered(
     _ transit: Transit, exit: Int64, _ passage: ModelledPassage, _ model: LinkModel
   ) {

@@ -35,7 +35,7 @@ struct FrameStream: ~Copyable {
   /// Begins with the connection, or somewhere in it.
   init(fromBeginning: Bool) { condition = fromBeginning ? .beginning : .lost }
 
-  /// Notes that bytes are missing.
+  /// Records that bytes are missing.
   mutating func skip(_ count: Int64) {
     skippedBytes += count
     if condition == .following || condition == .beginning { lose() }

@@ -57,7 +57,7 @@ struct MessageReader {
 
   private mutating func send(_ packet: CapturedPacket, _ headers: PacketHeaders, _ tcp: TCPHeader, _ key: Key) {
     if tcp.isFirst {
-      // A greeting that is sent again begins nothing new.
+      // A retransmitted handshake does not start a new connection.
       guard conversations[key]?.assembly.end != Int64(tcp.sequence &+ 1) else { return }
       end(key)
       conversations[key] = TCPStream(beginning: tcp.sequence)

@@ -2,7 +2,7 @@
 package struct MessageTally: Hashable, Sendable {
   /// What senders in one role sent of one type of frame.
   package struct Line: Hashable, Sendable {
-    /// The senders' role, such as `leader`, `secretary` or `client`; `unknown` when no greeting told it.
+    /// The senders' role, such as `leader`, `secretary` or `client`; `unknown` when no handshake told it.
     package var role: String
     /// The type of frame, such as `append-entries`.
     package var message: String

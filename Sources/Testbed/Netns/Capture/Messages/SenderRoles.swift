@@ -1,7 +1,7 @@
 import Raft
 import RaftWire
 
-/// Who plays which part, as greetings and messages tell.
+/// The role of each sender, inferred from handshakes and messages.
 struct SenderRoles {
   /// The part that a host's process was started in, by the host's name.
   private var started: [String: String] = [:]

@@ -62,7 +62,7 @@ struct StreamAssembly {
     }
   }
 
-  /// Notes that the receiver has everything before a sequence number: what was not seen of that will not come.
+  /// Records that the receiver has everything before a sequence number: what was not seen of that will not come.
   mutating func acknowledge(_ sequence: UInt32, _ take: (Piece) -> Void) {
     guard let place = end else { return }
     let acknowledged = StreamOffset.near(place, sequence)

@@ -19,14 +19,14 @@ final class TCPStream {
     }
   }
 
-  /// Notes a frame that ends at a place in the stream; false when it arrived before anyone knew of it.
+  /// Records a frame that ends at a place in the stream; false when it arrived before anyone knew of it.
   func expect(end: Int64, row: Int) -> Bool {
     if let arrived = arrivals?.end, arrived >= end { return false }
     waiting.append((end, row))
     return true
   }
 
-  /// Notes that a segment reached the receiver's host, and calls `arrived` with the rows whose frames are whole there.
+  /// Records that a segment reached the receiver's host, and calls `arrived` with the rows whose frames are whole there.
   func arrive(_ sequence: UInt32, length: Int, _ arrived: (Int) -> Void) {
     guard length > 0 else { return }
     let start = StreamOffset.near(arrivals?.end ?? assembly.end ?? Int64(sequence), sequence)
@@ -35,7 +35,7 @@ final class TCPStream {
     settle(arrived)
   }
 
-  /// Notes that the receiver acknowledged all before a place: what was not seen to arrive did, at a time unknown.
+  /// Records that the receiver acknowledged all before a place: what was not seen to arrive did, at a time unknown.
   func acknowledge(_ sequence: UInt32, _ arrived: (Int) -> Void) {
     guard let end = arrivals?.end else { return }
     arrivals?.advance(to: StreamOffset.near(end, sequence))

@@ -20,7 +20,7 @@ struct WireRowQueue {
     return first + rows.count - 1
   }
 
-  /// Notes when a frame arrived, or that nobody will know.
+  /// Records when a frame arrived, or that this is unknown.
   mutating func settle(_ number: Int, arrived: Instant?) {
     guard number >= first + taken else { return }
     rows[number - first].row.arrived = arrived

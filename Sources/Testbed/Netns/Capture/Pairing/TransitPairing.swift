@@ -19,7 +19,7 @@ struct TransitPairing {
   private var latest: [UInt64: Int] = [:]
   /// Where several with one fingerprint are on their way: all of them, the oldest first.
   private var crowds: [UInt64: [Int]] = [:]
-  /// Exits whose entry may stand behind them: the kernel writes the two down on two processors.
+  /// Exits that may precede their entry in the capture, because the kernel records the two on different CPUs.
   private var early: [UInt64: Int64] = [:]
   private var pruningSize = 1 << 18
 
@@ -51,7 +51,7 @@ struct TransitPairing {
     if let exit = early.removeValue(forKey: fingerprint), abs(exit - transit.entry) < Self.disorder {
       strays -= 1
       transits[index].exit = max(exit, transit.entry)
-      // The kernel stamps a packet late now and then; then it came through, and nobody knows how long it took.
+      // The kernel occasionally timestamps a packet late; it was delivered, but its delay is unknown.
       transits[index].isAmbiguous = exit < transit.entry
     } else if let other = latest[fingerprint], isUnderWay(other, at: transit.entry) {
       transits[other].isAmbiguous = true

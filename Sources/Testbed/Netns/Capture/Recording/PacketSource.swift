@@ -56,7 +56,7 @@ final class PacketSource {
       bytes: UnsafeRawBufferPointer(start: data, count: Int(header.caplen)))
   }
 
-  /// How many packets the kernel dropped because nobody took them in time.
+  /// The number of packets that the kernel dropped because they were not read in time.
   func dropped() throws(CaptureError) -> Int {
     var statistics = pcap_stat()
     guard pcap_stats(handle, &statistics) == 0 else { throw refusal }

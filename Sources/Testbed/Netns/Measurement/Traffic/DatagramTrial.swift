@@ -6,7 +6,7 @@ import Synchronization
 
 /// Sends datagrams at a steady rate and says how long each took from the sender's call to the other kernel.
 ///
-/// The receiving kernel stamps them, so that it does not matter when somebody comes to read them.
+/// The receiving kernel timestamps them, so it does not matter when they are read.
 final class DatagramTrial {
   /// The size of a datagram without headers.
   private static let bytes = 64
@@ -29,8 +29,8 @@ final class DatagramTrial {
 
   /// Sends `count` datagrams, each between the pair of hosts that `route` names, and waits for them until none can come.
   ///
-  /// A punctual sender has the real-time class where that is allowed, so that nobody comes between its look at the clock and
-  /// its call; the kernel holds up all threads of that class when they leave others too little time, so it is for low rates.
+  /// A punctual sender uses real-time scheduling if permitted, so that it is not preempted between reading the clock and
+  /// sending. The kernel throttles busy real-time threads, so this is only for low rates.
   ///
   /// The times are in the order of sending; nil is a datagram that did not arrive within `timeout` after the last one left.
   func run(

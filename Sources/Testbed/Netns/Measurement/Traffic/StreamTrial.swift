@@ -41,7 +41,7 @@ enum StreamTrial {
     }
     let seconds =
       Double((clock.now - began).components.attoseconds) / 1e18 + Double((clock.now - began).components.seconds)
-    // With data unread the other end is told that nobody will read it.
+    // Closing with unread data resets the connection.
     close(server)
     shutdown(source, Int32(SHUT_RDWR))
     sender.join()

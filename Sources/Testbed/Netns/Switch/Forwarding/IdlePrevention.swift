@@ -3,13 +3,11 @@ import PacketIntrinsics
 import RaftBase
 import Synchronization
 
-/// Threads that keep the processors from falling asleep, one each, whenever nobody else has work for them.
+/// One lowest-priority spinning thread per CPU, which keeps it from idling.
 ///
-/// A processor of a virtual machine that has nothing to do is given back to the host, and on a busy host it takes up to
-/// milliseconds until it is there again: on one, 22 % of the packets of a small group were more than 400 us late without these
-/// threads, and 1 % with them. On another day the same machine gave its processors back at once, and stopped those that had
-/// used up their share of a tenth of a second: 0.0 % without them, and 1.5 % with them. So they watch only when told to.
-/// Any other thread goes before them.
+/// An idle vCPU is returned to the host, and a busy host can take milliseconds to reschedule it. On one host, 22 % of a small
+/// group's packets were over 400 us late without these threads, and 1 % with them. On another day the same host rescheduled
+/// immediately but throttled busy vCPUs: 0.0 % without them, 1.5 % with them. So they spin only when enabled.
 final class IdlePrevention: Sendable {
   /// How often threads that do not watch look whether they should.
   private static let nap: Int64 = 10_000_000
@@ -25,7 +23,7 @@ final class IdlePrevention: Sendable {
     threads.withLock { $0 = started }
   }
 
-  /// Says whether the threads are to keep the processors awake from now on.
+  /// Says whether the threads are to keep the CPUs awake from now on.
   func watch(_ isNeeded: Bool) { self.isNeeded.store(isNeeded, ordering: .relaxed) }
 
   /// Ends the threads.

@@ -1,6 +1,6 @@
 import Raft
 
-/// Decides, by how late threads wake up, whether the processors are to be kept awake.
+/// Decides, by how late threads wake up, whether the CPUs are to be kept awake.
 struct IdlePreventionDecision {
   /// A thread is late when it wakes so long after its time, and too many are when they are so many of a thousand.
   private static let lateness = TimeSpan.microseconds(200)
@@ -10,7 +10,7 @@ struct IdlePreventionDecision {
   private static let firstTerm = TimeSpan.seconds(1)
   private static let longestTerm = TimeSpan.seconds(80)
 
-  /// Whether the processors are to be kept awake now.
+  /// Whether the CPUs are to be kept awake now.
   private(set) var isWatching = false
   private var windowEnd: Instant
   private var wakings = 0
@@ -24,7 +24,7 @@ struct IdlePreventionDecision {
   /// Begins without a watch.
   init(at now: Instant) { windowEnd = now + Self.window }
 
-  /// Notes that a thread woke up so long after its time.
+  /// Records that a thread woke up so long after its time.
   mutating func woke(late delay: TimeSpan, at now: Instant) {
     wakings += 1
     if delay > Self.lateness { late += 1 }

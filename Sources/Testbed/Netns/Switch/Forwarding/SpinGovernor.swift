@@ -31,7 +31,7 @@ struct SpinGovernor {
 
   /// How long before a packet is due a sleep has to end that would begin now.
   ///
-  /// The longer a thread slept, the later it wakes and the slower it is at first, since others have used the processor's
+  /// The longer a thread slept, the later it wakes and the slower it is at first, since others have used the CPU's
   /// caches: 90 % of sleeps of 0.1, 0.3, 1, 10 and 50 ms ended within 14, 19, 29, 55 and 190 us of their time on a busy machine.
   static func watch(beforeDue span: TimeSpan) -> TimeSpan {
     switch span.nanoseconds {

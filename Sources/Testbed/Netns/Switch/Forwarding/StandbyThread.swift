@@ -2,17 +2,16 @@ import PacketIntrinsics
 import Raft
 import RaftBase
 
-/// A second thread, on another processor, that does the work of the first one when that is not woken in time.
+/// A thread on another CPU that takes over when the forwarding thread wakes late.
 ///
-/// A thread of the real-time class, too, has to wait for a kernel that is at something long on its processor, and for
-/// the host of a virtual machine that stopped this one processor.
+/// Even a real-time thread waits for long kernel work on its CPU, and for a hypervisor that descheduled that CPU.
 enum StandbyThread {
   /// How long the first thread may be held up before it is noticed, and how often an idle switch is looked after.
   private static let interval = TimeSpan.microseconds(200)
   private static let idleInterval = TimeSpan.milliseconds(2)
 
   /// Stands by in this thread until the mailbox is closed, or not at all where that would help nobody; says whether the
-  /// processors must be kept from idling.
+  /// CPUs must be kept from idling.
   static func run(_ work: UnsafeMutablePointer<Forwarder>, _ lock: ForwardingLock, _ idlePrevention: IdlePrevention) {
     guard RealTimeScheduling.makeRealTime() == .realTime, thread_keeps_to(1) == 0 else { return }
     let mailbox = work.pointee.mailbox

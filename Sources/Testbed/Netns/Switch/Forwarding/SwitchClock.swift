@@ -3,8 +3,8 @@ import RaftBase
 
 /// What the kernel's packet timestamps are in monotonic time.
 ///
-/// The kernel stamps packets with the time of day, which somebody may set while packets are on their way. Both clocks run at
-/// one speed, so that their distance changes only then.
+/// The kernel timestamps packets with the wall clock, which can be stepped while they are in flight. Both clocks run at the
+/// same rate, so their offset changes only then.
 struct SwitchClock {
   /// The time of day less the monotonic time.
   private var distance: Int64 = 0
