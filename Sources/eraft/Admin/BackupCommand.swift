@@ -1,4 +1,3 @@
-import RaftSweeps
 import ArgumentParser
 import Foundation
 import Raft
@@ -7,6 +6,7 @@ import RaftExperiment
 import RaftReplica
 import RaftRuntime
 import RaftStorage
+import RaftSweeps
 import RaftWire
 import Synchronization
 
