@@ -1,11 +1,14 @@
 import ArgumentParser
 import Foundation
 import RaftBase
+import RaftTraces
 
 /// The specs that come with the program, which are run by their names: `quickstart`, `E9`, `local/steady`.
 struct BuiltInSpecs {
   /// The directory with all of them; nil for a program that stands alone.
   var directory: String?
+
+  static var installed: BuiltInSpecs { beside(program: CurrentExecutable.link) }
 
   /// Those of the nearest directory above a program: `share/eraft/experiments` where it is installed, `experiments` in a
   /// checkout.
@@ -41,7 +44,7 @@ struct BuiltInSpecs {
   func path(of text: String) throws(ValidationError) -> String {
     var isDirectory: ObjCBool = false
     let exists = FileManager.default.fileExists(atPath: text, isDirectory: &isDirectory)
-    // What has an extension or starts somewhere is a path, and whoever reads it says what is wrong with it.
+    // Text with an extension or a leading slash is a path; the loader reports any problem with it.
     if exists && !isDirectory.boolValue || text.contains(".") || text.hasPrefix("/") { return text }
     let names = names
     let meant = names.contains(text) ? [text] : names.filter { $0.hasSuffix("/\(text)") }

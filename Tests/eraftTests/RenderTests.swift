@@ -1,5 +1,7 @@
 import Foundation
 import Raft
+import RaftBase
+import RaftSweeps
 import RaftVerification
 import Testing
 
@@ -30,9 +32,9 @@ struct RenderTests {
     let error = #expect(throws: CocoaError.self) {
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     }
-    #expect(error.map(Render.text) == "\(path): not a directory")
-    #expect(error.map(Render.reason) == "not a directory")
-    #expect(Render.text(POSIXError(.ENOSPC)) == "no space left on device")
+    #expect(error.map(ErrorText.message) == "\(path): not a directory")
+    #expect(error.map(ErrorText.reason) == "not a directory")
+    #expect(ErrorText.message(POSIXError(.ENOSPC)) == "no space left on device")
   }
 
   @Test("A table without rows is its headings")

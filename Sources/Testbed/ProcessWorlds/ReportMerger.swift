@@ -87,13 +87,13 @@ struct ReportMerger {
         watch: LeadershipWatch(configuration, network: network) { plan.endpoint(ofProcess: $0) }))
   }
 
-  /// Notes to which group a new node belongs; nodes come in the order of their numbers.
-  mutating func noteNode(in group: GroupID) { groupOfNode.append(group) }
+  /// Registers a new node's group; nodes are registered in ID order.
+  mutating func registerNode(in group: GroupID) { groupOfNode.append(group) }
 
   /// Reports the members that groups begin with.
   func reportInitial(to traces: RunTraces) { for group in groups { group.membership.reportInitial(to: traces) } }
 
-  /// Notes that a group came or went.
+  /// Records that a group came or went.
   mutating func set(_ group: GroupID, isThere: Bool, reason: String = "", at now: Instant) {
     insert(ReportedEvent(at: now, what: .group(group, isThere: isThere, reason: reason)))
   }
@@ -106,16 +106,16 @@ struct ReportMerger {
   func isUp(_ node: NodeID) -> Bool { upNodes.contains(node) }
   /// Whether the process of a site's clients runs.
   func isUp(_ site: SiteID) -> Bool { upSites.contains(site) }
-  /// Notes that the process of a site's clients runs.
-  mutating func noteUp(_ site: SiteID) { upSites.insert(site) }
+  /// Records that a site's client process is running.
+  mutating func markClientsUp(_ site: SiteID) { upSites.insert(site) }
 
   /// The run counts from a moment of the machine's clock.
   mutating func begin(at origin: Instant) { self.origin = origin }
 
   // MARK: Taking
 
-  /// Takes what a node's process reports, the `life`-th of the node.
-  mutating func take(_ report: NodeReport, of node: NodeID, life: UInt64) {
+  /// Adds a report from the node's `life`-th process.
+  mutating func ingest(_ report: NodeReport, of node: NodeID, life: UInt64) {
     count += 1
     switch report {
     case .up: upNodes.insert(node)
@@ -123,14 +123,14 @@ struct ReportMerger {
       if groups[place(of: node)].effects.add(command, at: node) {
         audit.applied(client: command.client, sequence: command.sequence, at: command.index)
       }
-    case .sample(let sample): samples.take(sample, of: node, life: life)
+    case .sample(let sample): samples.ingest(sample, of: node, life: life)
     case .role(_, _, let at), .campaign(_, _, let at), .configuration(_, _, let at): add(at, .report(node, report))
     case .ready, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
     }
   }
 
-  /// Takes an operation that ended.
-  mutating func take(_ record: OperationRecord) {
+  /// Adds a completed operation.
+  mutating func ingest(_ record: OperationRecord) {
     count += 1
     var record = record
     record.intended = time(record.intended)
@@ -140,11 +140,13 @@ struct ReportMerger {
     insert(ReportedEvent(at: record.ended, what: .record(record)))
   }
 
-  /// Takes what the clients of a site sent to nodes and got from them so far.
-  mutating func take(_ links: [NodeSample.Link], ofClientsAt site: SiteID) { samples.take(links, ofClientsAt: site) }
+  /// Adds the cumulative traffic between a site's clients and the nodes.
+  mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
+    samples.ingest(links, ofClientsAt: site)
+  }
 
-  /// Takes a command that ended.
-  mutating func take(_ command: CommandRecord) {
+  /// Adds a completed command.
+  mutating func ingest(_ command: CommandRecord) {
     count += 1
     var command = command
     command.started = time(command.started)
@@ -152,12 +154,12 @@ struct ReportMerger {
     insert(ReportedEvent(at: command.ended, what: .command(command)))
   }
 
-  /// Notes what the driver did to a node's process.
+  /// Records what the driver did to a node's process.
   mutating func set(_ node: NodeID, running: Bool, cause: LeaderLoss, at now: Instant) {
     insert(ReportedEvent(at: now, what: .status(node, running: running, cause: cause)))
   }
 
-  /// Notes what the driver did to the network.
+  /// Records what the driver did to the network.
   mutating func set(_ network: Network, at now: Instant) { insert(ReportedEvent(at: now, what: .network(network))) }
 
   private func time(_ instant: Instant) -> Instant { .zero + (instant - origin) }
@@ -190,10 +192,10 @@ struct ReportMerger {
       case .status(let node, let running, let cause):
         let group = place(of: node)
         let change = groups[group].watch.set(node, running: running, cause: cause, at: event.at)
-        changes += note(change, of: group, into: traces)
+        changes += recordLeadership(change, of: group, into: traces)
       case .network(let network):
         for group in groups.indices {
-          changes += note(groups[group].watch.set(network, at: event.at), of: group, into: traces)
+          changes += recordLeadership(groups[group].watch.set(network, at: event.at), of: group, into: traces)
         }
       case .group(let group, true, let reason):
         traces.recorder.groupBegan(group.place, at: event.at)
@@ -219,7 +221,7 @@ struct ReportMerger {
     let group = place(of: node)
     switch report {
     case .role(let role, let term, _):
-      return note(groups[group].watch.role(role, of: node, term: term, at: now), of: group, into: traces)
+      return recordLeadership(groups[group].watch.role(role, of: node, term: term, at: now), of: group, into: traces)
     case .campaign(let campaign, let term, _):
       groups[group].watch.campaign(campaign, term: term)
       traces.recorder.campaignStarted(group: group, node: node, term: term, at: now, campaign: campaign)
@@ -231,7 +233,7 @@ struct ReportMerger {
     return []
   }
 
-  private mutating func note(
+  private mutating func recordLeadership(
     _ changes: [LeadershipChange], of group: Int, into traces: RunTraces
   ) -> [LeadershipChange] {
     for change in changes {
@@ -243,8 +245,8 @@ struct ReportMerger {
 
   // MARK: Samples
 
-  /// When nodes are to be looked at next: not while some have yet to answer, as on a busy machine, since what they did would
-  /// count for the next window; but one that stands still is waited for no longer than a window.
+  /// When to sample the nodes next. Waits for outstanding replies, whose work would otherwise count in the next window, but for
+  /// at most one window, in case a node is paused.
   var nextSample: Instant { samples.isComplete ? nextWindow : nextWindow + plan.spec.record.windows }
 
   /// A look at these nodes begins.

@@ -6,6 +6,7 @@ import RaftExperiment
 import RaftRecovery
 import RaftRuntime
 import RaftStorage
+import RaftSweeps
 import RaftWire
 
 /// `eraft admin restore`: a new group that begins with a backup.
@@ -46,11 +47,11 @@ struct RestoreCommand: ParsableCommand {
       if case .refused = error { return CommandOutcome(errors: ["\(error)"], code: .violation) }
       return CommandOutcome(errors: ["\(error)"], code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["\(group.directory): \(Render.reason(error))"], code: .unusable)
+      return CommandOutcome(errors: ["\(group.directory): \(ErrorText.reason(error))"], code: .unusable)
     }
   }
 
-  /// Makes the group in a directory beside the one that is wanted, which gets its name last.
+  /// Builds the group in a sibling directory, and renames that last.
   private func make(_ nodes: [NodeConfiguration], from backup: BackupReader<DiskFiles>) throws {
     let target = URL(fileURLWithPath: group.directory).standardizedFileURL
     let (files, parent) = (FileManager.default, target.deletingLastPathComponent().path)

@@ -3,10 +3,10 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftFuzzing
 import RaftNetworkModel
-import RaftSimulation
 
-/// `eraft fuzz`: runs seeds against the checkers, or known-bad variants against the seeds.
+/// `eraft fuzz`: runs seeds against the checkers, or mutants against the seeds.
 struct FuzzCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "fuzz",

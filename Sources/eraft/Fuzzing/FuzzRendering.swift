@@ -1,6 +1,9 @@
 import ArgumentParser
 import Raft
+import RaftBase
+import RaftFuzzing
 import RaftSimulation
+import RaftSweeps
 
 /// What fuzzing came to, as text.
 enum FuzzRendering {
@@ -15,9 +18,9 @@ enum FuzzRendering {
   enum End: String {
     /// All seeds were run, or the time was up.
     case done
-    /// Somebody asked it to end.
+    /// It was interrupted.
     case interrupted
-    /// So many seeds had failed that no more were begun.
+    /// It reached the limit of failed seeds.
     case tooManyFailures = "too-many-failures"
   }
 
@@ -98,7 +101,7 @@ enum FuzzRendering {
       }
       return "\n" + story(of: result, command(for: outcome.seed, campaign))
     } catch {
-      return "\nseed \(outcome.seed) cannot be set up again: \(Render.text(error))"
+      return "\nseed \(outcome.seed) cannot be set up again: \(ErrorText.message(error))"
     }
   }
 

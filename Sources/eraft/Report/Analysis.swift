@@ -1,4 +1,6 @@
 import Foundation
+import RaftBase
+import RaftTraces
 
 /// The package `eraft_analysis` as it is installed here: a command that runs it.
 struct Analysis: Hashable {
@@ -14,8 +16,8 @@ struct Analysis: Hashable {
 
   /// The one that this program finds from where it is and where it was called.
   static var installed: Analysis? {
-    let program = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().deletingLastPathComponent().path
-    // Where eraft is installed, its analysis lies beside it and need not be on the search path.
+    let program = URL(fileURLWithPath: CurrentExecutable.path).deletingLastPathComponent().path
+    // An installed eraft has its analysis in the same directory, which may not be on the PATH.
     let path = "\(program):\(ProcessInfo.processInfo.environment["PATH"] ?? "")"
     return find(from: [FileManager.default.currentDirectoryPath, program], path: path)
   }
@@ -29,7 +31,7 @@ struct Analysis: Hashable {
       var folder = URL(fileURLWithPath: place, isDirectory: true).standardizedFileURL
       while true {
         let python = folder.appendingPathComponent(".venv/bin/python").path
-        // Whoever has an environment of his own in the same place need not have the analysis in it.
+        // An unrelated `.venv` may not contain the analysis package.
         let stamp = folder.appendingPathComponent("analysis/eraft_analysis/__main__.py").path
         if isProgram(python), FileManager.default.fileExists(atPath: stamp) {
           return Analysis(command: [python, "-m", "eraft_analysis"])

@@ -37,7 +37,7 @@ final class RecordedSwitch {
     scheduling = try process.go()
   }
 
-  /// Notes that the run counts from now.
+  /// Records that the run counts from now.
   func setOrigin() {
     let timeOfDay = MonotonicClock.timeOfDay
     origin = MonotonicClock.now
@@ -45,7 +45,7 @@ final class RecordedSwitch {
   }
 
   /// What went wrong since the last call.
-  func takeFailures() -> [String] { hasEnded ? [] : process.takeFailures().map(\.description) }
+  func drainFailures() -> [String] { hasEnded ? [] : process.drainFailures().map(\.description) }
 
   /// Asks what went through, and ends it.
   func end() {

@@ -32,7 +32,7 @@ extension Simulation {
 
   /// Forgets what waits on a machine that goes down.
   private mutating func clearMachine(_ slot: Int) {
-    for arrival in machines[slot].inbox { _ = queue.take(Int(arrival.place)) }
+    for arrival in machines[slot].inbox { _ = queue.remove(Int(arrival.place)) }
     machines[slot].inbox.removeAll()
     machines[slot].isTurnScheduled = false
     machines[slot].turnSize = 0
@@ -76,7 +76,7 @@ extension Simulation {
     return true
   }
 
-  /// The machine stands still until ``resume(_:)``; what arrives waits.
+  /// Pauses the machine until ``resume(_:)``; incoming messages queue.
   @discardableResult
   package mutating func pause(_ node: NodeID) -> Bool {
     guard exists(node), machines[node.slot].status == .running else { return false }
@@ -90,7 +90,7 @@ extension Simulation {
     return true
   }
 
-  /// A machine that stood still goes on with what waits.
+  /// Resumes a paused machine.
   @discardableResult
   package mutating func resume(_ node: NodeID) -> Bool {
     let slot = node.slot
@@ -102,7 +102,7 @@ extension Simulation {
       machines[slot].turnEnd = machines[slot].turnEnd + standstill
       queue.schedule(at: machines[slot].turnEnd, .cpu(slot, incarnation: machines[slot].incarnation))
     }
-    if isFleet(node) { takeNotice(slot) } else { tellRoom(slot) }
+    if isFleet(node) { deliverRevocationNotice(slot) } else { tellRoom(slot) }
     reviewLeader(of: machines[slot].group, after: .pause)
     serve(slot)
     return true

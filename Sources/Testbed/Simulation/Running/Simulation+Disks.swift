@@ -24,21 +24,21 @@ extension Simulation {
     endTurn(node.slot)
   }
 
-  /// Tells a server whether its disk has room; a machine that stands still hears of it when it goes on.
+  /// Tells a server whether its disk has free space; a paused machine learns it on resuming.
   mutating func tellRoom(_ slot: Int) {
     let machine = machines + slot
     machine.pointee.process.server.setStorageNearlyFull(
       machine.pointee.disk.isNearlyFull, at: machine.pointee.clock.local(now))
   }
 
-  /// Decides what the next crash does to writes under way.
+  /// Decides what the next crash does to writes in flight.
   package mutating func setDiskTail(_ node: NodeID, _ tail: DiskTail) { machines[node.slot].disk.nextTail = tail }
 
   /// Makes the next start find the disk unreadable.
   package mutating func failNextRead(_ node: NodeID) { machines[node.slot].disk.failsNextRead = true }
 
   /// Makes the durable write that ends next fail: a random prefix of its records is on the medium, and the machine fails
-  /// for good.
+  /// permanently.
   package mutating func failNextWrite(_ node: NodeID) { machines[node.slot].disk.failsNextWrite = true }
 
   /// Flips one bit of something that the disk holds, which shows at the next start, unless it is overwritten before;
@@ -136,7 +136,7 @@ extension Simulation {
 
   @inline(never)
   private mutating func crashAtPoint(_ slot: Int) {
-    if let point = machines[slot].disk.crashPoint { diskFaultCounts.note(point) }
+    if let point = machines[slot].disk.crashPoint { diskFaultCounts.countCrash(point) }
     crash(machines[slot].id)
   }
 
@@ -165,14 +165,14 @@ extension Simulation {
     do throws(StorageRefusal) {
       if try readStorage(slot) { diskFaultCounts.tornRecordsDiscarded += 1 }
     } catch {
-      throw note(error)
+      throw recordRefusal(error)
     }
     return try startServer(
       slot, machine.pointee.disk.state, machine.pointee.disk.snapshotContent, at: local)
   }
 
   /// Counts why a start was refused, and makes a failure of it.
-  mutating func note(_ refusal: StorageRefusal) -> MachineFailure {
+  mutating func recordRefusal(_ refusal: StorageRefusal) -> MachineFailure {
     switch refusal {
     case .identityMissing: diskFaultCounts.wipedStartsRefused += 1
     case .recordDamaged, .fileDamaged: diskFaultCounts.corruptionsDetected += 1

@@ -89,14 +89,14 @@ struct EventQueue<Payload>: ~Copyable {
   /// Adds an event; `time` must not be negative.
   @inline(__always)
   mutating func schedule(at time: Instant, _ payload: consuming Payload) {
-    let slot = takeSlot()
+    let slot = allocateSlot()
     slab.advanced(by: slot).initialize(to: payload)
     order(time.nanoseconds, slot)
   }
 
-  /// Stores a payload whose time is not known yet, and returns its slot for ``schedule(held:at:)`` or ``take(_:)``.
+  /// Stores a payload whose time is not known yet, and returns its slot for ``schedule(held:at:)`` or ``remove(_:)``.
   mutating func hold(_ payload: consuming Payload) -> Int {
-    let slot = takeSlot()
+    let slot = allocateSlot()
     slab.advanced(by: slot).initialize(to: payload)
     return slot
   }
@@ -138,7 +138,7 @@ struct EventQueue<Payload>: ~Copyable {
   // MARK: Taking
 
   /// Takes the earliest event out of the order if it is due at `limit` or before; its payload waits in the slab for
-  /// ``take(_:)``, which must follow sooner or later.
+  /// ``remove(_:)``, which must follow sooner or later.
   @inline(__always)
   mutating func next(notAfter limit: Instant) -> (time: Instant, slot: Int)? {
     if todayEnd == 0, busyWords != 0 { turnPage(notBeyond: limit) }
@@ -184,7 +184,7 @@ struct EventQueue<Payload>: ~Copyable {
     days[place] = Self.none
     busyDays[place >> 6] &= ~(1 << UInt64(place & 63))
     if busyDays[place >> 6] == 0 { busyWords &= ~(1 << UInt64(place >> 6)) }
-    // What was scheduled long ago has left the processor's cache.
+    // Events that were scheduled long ago are no longer in the CPU cache.
     prefetchEvent(days[(place + 2) & (Self.dayCount - 1)])
     prefetchEvent(days[(place + 1) & (Self.dayCount - 1)])
     while slot != Self.none {
@@ -215,7 +215,7 @@ struct EventQueue<Payload>: ~Copyable {
     return (time, Self.slot(of: first))
   }
 
-  /// The slot of an event that is likely to be next, for whoever wants to fetch ahead what it concerns.
+  /// The slot of the likely next event, for prefetching.
   @inline(__always)
   var upcoming: Int? {
     if todayEnd > 0 { return Self.slot(of: today[todayEnd - 1]) }
@@ -232,7 +232,7 @@ struct EventQueue<Payload>: ~Copyable {
 
   /// Moves a payload out of the slab and frees its slot.
   @inline(__always)
-  mutating func take(_ slot: Int) -> Payload {
+  mutating func remove(_ slot: Int) -> Payload {
     freeSlots[freeCount] = UInt32(truncatingIfNeeded: slot)
     freeCount += 1
     return slab.advanced(by: slot).move()
@@ -309,7 +309,7 @@ struct EventQueue<Payload>: ~Copyable {
   // MARK: Room
 
   @inline(__always)
-  private mutating func takeSlot() -> Int {
+  private mutating func allocateSlot() -> Int {
     if freeCount > 0 {
       freeCount -= 1
       return Int(freeSlots[freeCount])

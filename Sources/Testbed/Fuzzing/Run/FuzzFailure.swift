@@ -1,0 +1,38 @@
+import Raft
+
+/// A property that a run broke.
+package struct FuzzFailure: Sendable, Hashable {
+  /// Which property; the name of an invariant, or of a check at the end.
+  package var property: String
+  /// What was seen, a line of text each.
+  package var details: [String]
+  /// When it was seen, in virtual time.
+  package var at: Instant
+
+  /// Makes a failure.
+  package init(property: String, details: [String], at: Instant = .zero) {
+    self.property = property
+    self.details = details
+    self.at = at
+  }
+}
+
+extension FuzzFailure {
+  /// The names of the checks other than the invariants.
+  package enum Check {
+    static let linearizability = "linearizability"
+    /// Nothing acknowledged is lost, and nothing takes effect twice.
+    package static let durability = "durability of acknowledged writes"
+    /// Members that applied the same commands hold the same state.
+    package static let digests = "equal replicas"
+    static let liveness = "liveness after the faults"
+    /// The same where nothing but the membership procedure kept changes from costing the quorum.
+    static let managedLiveness = "liveness of a managed group"
+    static let catchingUp = "members catch up after the faults"
+    static let nodeFault = "no node stops without a fault of its disk"
+    static let recovery = "a sound disk is recovered from"
+    static let damage = "damage is refused"
+    static let identity = "a wiped node does not return"
+    static let vacuity = "faults fire"
+  }
+}

@@ -1,0 +1,139 @@
+import Foundation
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftTraces
+import RaftVerification
+
+/// One run of a sweep.
+///
+/// The run is written to a temporary directory and renamed when complete. Readers therefore never see a partial run, executing
+/// a task twice is harmless, and a killed task blocks nothing.
+package struct SweepTask: Hashable, Sendable {
+  /// Its index among the combinations, from 1.
+  package var number: Int
+  /// The name of the run's directory.
+  package var run: String
+  /// The values of the run, one per axis.
+  package var values: [String]
+  var seed: UInt64
+  /// The checksum of its spec.
+  var checksum: String
+
+  func spec(in directory: String) -> String { "\(directory)/\(SweepPlan.specs)/\(run).yaml" }
+
+  func hasSpec(in directory: String) -> Bool { FileManager.default.fileExists(atPath: spec(in: directory)) }
+
+  private func reasonPath(in directory: String) -> String { "\(directory)/\(SweepPlan.unfinished)/\(run).error" }
+
+  /// Distinguishes its results from those of another spec or binary.
+  func identity(in plan: SweepPlan) -> String { "\(checksum)-\(plan.program)" }
+
+  /// Its current result; `isPresent` says whether its directory exists.
+  func result(of plan: SweepPlan, in directory: String, isPresent: Bool = true) -> SweepResult {
+    if isPresent, let measures = SweepMeasures(run: "\(directory)/\(run)", identity: identity(in: plan)) {
+      return .complete(measures)
+    }
+    guard let data = FileManager.default.contents(atPath: reasonPath(in: directory)) else { return .missing }
+    let parts = String(decoding: data, as: UTF8.self).split(separator: "\n", maxSplits: 1)
+    guard parts.count == 2, parts[0] == identity(in: plan) else { return .missing }
+    return .failed(reason: String(parts[1].reversed().drop(while: \.isWhitespace).reversed()))
+  }
+
+  /// Executes the task unless it is complete. `passed` receives the progress, from 0 to 1.
+  package func make(
+    of plan: SweepPlan, in directory: String, isInterrupted: () -> Bool, passed: (_ share: Double) -> Void
+  ) -> SweepResult {
+    if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
+    let own = unfinishedPath(in: directory)
+    defer { try? FileManager.default.removeItem(atPath: own) }
+    do {
+      try FileManager.default.createDirectory(
+        atPath: "\(directory)/\(SweepPlan.unfinished)", withIntermediateDirectories: true)
+      try refuseForeignDirectory("\(directory)/\(run)")
+      let text = try String(contentsOfFile: spec(in: directory), encoding: .utf8)
+      let run = try ExperimentRun(SpecLoader.parse(text, source: spec(in: directory)).spec, directory: own)
+      let outcome = try run.run(
+        isInterrupted: isInterrupted, progress: { passed($0.total > .zero ? $0.done.seconds / $0.total.seconds : 1) })
+      guard outcome.isComplete || outcome.report.verdict == .fail else { return .missing }
+      try SweepMeasures.write(outcome.totals, identity: identity(in: plan), to: own)
+      try publish(own, of: plan, in: directory)
+      try? FileManager.default.removeItem(atPath: reasonPath(in: directory))
+      return result(of: plan, in: directory)
+    } catch {
+      // Another process may have completed the task and removed the temporary directory.
+      if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
+      let reason = (error as? SpecRefusal).map { $0.problems.map(\.description).joined(separator: "; ") }
+      let text = reason ?? ErrorText.message(error)
+      try? Data("\(identity(in: plan))\n\(text)\n".utf8)
+        .write(to: URL(fileURLWithPath: reasonPath(in: directory)), options: .atomic)
+      return .failed(reason: text)
+    }
+  }
+
+  /// This process's temporary directory for the run.
+  func unfinishedPath(in directory: String) -> String {
+    "\(directory)/\(SweepPlan.unfinished)/\(run).\(Self.host)-\(getpid())"
+  }
+
+  /// Distinguishes processes with the same PID on different hosts.
+  private static let host: String = {
+    var name = [CChar](repeating: 0, count: 256)
+    gethostname(&name, name.count - 1)
+    return String(decoding: name.prefix { $0 != 0 && $0 != 0x2F }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }()
+
+  /// Only run directories may be replaced.
+  private func refuseForeignDirectory(_ path: String) throws {
+    guard let content = try? FileManager.default.contentsOfDirectory(atPath: path) else { return }
+    guard content.isEmpty || content.contains(Manifest.fileName) else { throw TraceError.notARunDirectory(path: path) }
+  }
+
+  /// Renames a complete run to its final name.
+  private func publish(_ own: String, of plan: SweepPlan, in directory: String) throws {
+    let target = "\(directory)/\(run)"
+    while rename(own, target) != 0 {
+      let code = errno
+      guard code == ENOTEMPTY || code == EEXIST else { throw SystemError(target, code) }
+      // Another process finished first, with the same bytes.
+      if case .complete = result(of: plan, in: directory) { return }
+      // Move the outdated run away atomically, so that no reader sees half of it.
+      let old = "\(own).old"
+      // A killed process with the same PID may have left one, as happens in containers.
+      try? FileManager.default.removeItem(atPath: old)
+      guard rename(target, old) == 0 || errno == ENOENT else { throw SystemError(target) }
+      try? FileManager.default.removeItem(atPath: old)
+    }
+  }
+}
+
+/// The state of a task.
+package enum SweepResult: Sendable {
+  case complete(SweepMeasures)
+  case failed(reason: String)
+  /// The run has not started or was interrupted.
+  case missing
+
+  package var isComplete: Bool { if case .complete = self { true } else { false } }
+
+  package var isMissing: Bool { if case .missing = self { true } else { false } }
+
+  /// Whether the run could not execute or failed a check.
+  package var isBad: Bool {
+    switch self {
+    case .complete(let measures): measures.verdict == .fail
+    case .failed: true
+    case .missing: false
+    }
+  }
+
+  /// Its row in `sweep.csv`; a missing run has none.
+  func row(of task: SweepTask) -> SweepTable.Row? {
+    switch self {
+    case .complete(let measures): SweepTable.Row(run: task.run, values: task.values, measures: measures)
+    case .failed: SweepTable.Row(run: task.run, values: task.values, measures: nil)
+    case .missing: nil
+    }
+  }
+}
