@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes the API reference of the library products, a site of static pages, with what the toolchain of Swift has for that.
+# Writes the API reference of the library products as a static site, with the Swift toolchain's own tools.
 #
 # usage: scripts/api-reference.sh BUILD FOLDER    BUILD is where a build left its modules, such as .build/release
 set -euo pipefail
@@ -10,7 +10,7 @@ folder=$2
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Modules in C are found by their maps: a build writes those that packages lack.
+# C modules are found through their module maps; the build generates those that packages lack.
 c_options=()
 for map in Sources/*/module.modulemap "$build"/*.build/module.modulemap \
   "$build"/../../checkouts/*/Sources/*/include/module.modulemap; do

@@ -3,14 +3,14 @@
 #
 #   check-model.sh                the models must hold                             (about a minute)
 #   check-model.sh --deep         the same in larger bounds                        (about a quarter of an hour)
-#   check-model.sh --mutants      every known-bad variant of them must be caught   (about a minute)
-#   check-model.sh --trail NAME   shows the shortest run that goes wrong in a known-bad variant
+#   check-model.sh --mutants      every mutant must be caught                      (about a minute)
+#   check-model.sh --trail NAME   shows the shortest counterexample of a mutant
 #
-# After --models (the default), --deep or --mutants a text selects the searches whose line holds it.
+# After --models (the default), --deep or --mutants a string selects the searches whose line contains it.
 #
-# MODEL_DEPTH and MODEL_MEMORY (in megabytes) limit a search: a search that meets a limit is incomplete and fails.
-# Exit codes: 0 all is well; 1 a model is violated, a search is incomplete, or a known-bad variant is not caught;
-# 2 spin or gcc is missing, or the command line is of no use.
+# MODEL_DEPTH and MODEL_MEMORY (in megabytes) limit a search: a search that reaches a limit is incomplete and fails.
+# Exit codes: 0 success; 1 a model is violated, a search is incomplete, or a mutant is not caught;
+# 2 spin or gcc is missing, or the command line is invalid.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -82,7 +82,7 @@ require() {
     || fail "$1 is missing. On Debian and Ubuntu run: sudo apt-get update && sudo apt-get install -y spin gcc"
 }
 
-# The lines of a list that hold a text.
+# The lines of a list that contain a string.
 lines() { sed '/^$/d' <<<"$1" | grep -F -e "${2:-}" || fail "no search matches '${2:-}'"; }
 
 # Translates a model with its bounds and switches, compiles it with the given options and searches it: the report goes
@@ -94,9 +94,9 @@ search() {
   read -ra compiler_options <<<"$5"
   rm -f ./*
   cp "$models"/*.pml .
-  spin -a "${defines[@]/#/-D}" "$model.pml" >translation || fail "spin does not take $model.pml: $(<translation)"
-  # Nothing is reduced by order: every rule touches shared state. States are stored as they are, which takes a tenth more memory
-  # and a quarter less time than packed. Warnings would be about spin's code.
+  spin -a "${defines[@]/#/-D}" "$model.pml" >translation || fail "spin rejects $model.pml: $(<translation)"
+  # No partial-order reduction: every rule touches shared state. States are stored uncompressed, which takes a tenth more memory
+  # and a quarter less time. Warnings would be about spin's code.
   gcc "$optimise" -w -DSAFETY -DNOREDUCE -DNOCOMP -DMEMLIM="${memory_limit:-$memory}" "${compiler_options[@]}" -o pan pan.c
   ./pan -n -m"$depth_limit" -w24 >report 2>&1 || true
 }
@@ -108,7 +108,7 @@ reported() {
   echo "${value:-?}"
 }
 
-# Says how a search ended: holds, violated, or why it is incomplete.
+# Prints how a search ended: holds, violated, or why it is incomplete.
 outcome() {
   if grep -q 'assertion violated' report; then
     echo violated
@@ -123,7 +123,7 @@ outcome() {
   fi
 }
 
-# Replays the path that a search has left, without the state at its end.
+# Replays the trail of a search, without the final state.
 replay() {
   local model=$1
   local -a defines
@@ -132,7 +132,7 @@ replay() {
   spin -t "${defines[@]/#/-D}" "$model.pml" | sed '/^spin: trail ends/q'
 }
 
-# The property that a replayed path violates: the comment beside the assertion.
+# The property that a replayed trail violates: the comment next to the assertion.
 violated_property() {
   local model=$1 line
   line=$(replay "$model" "$2" | sed -n "s/^spin: $model.pml:\([0-9]*\), Error: assertion violated.*/\1/p")
@@ -189,7 +189,7 @@ check_mutants() {
     printf "$row" "$switch" "$model" "$defines" "$steps" "$(seconds_since "$start")" "$result"
   done
   if ((failures > 0)); then
-    echo "check-model: $failures of the known-bad variants were not caught" >&2
+    echo "check-model: $failures of the mutants were not caught" >&2
     return 1
   fi
 }

@@ -1,7 +1,6 @@
-"""Finds links of Markdown pages that lead nowhere: to a file or a heading that is not there.
+"""Finds broken links in Markdown pages: those to a missing file or heading.
 
-`check_links.py FILE...` prints a line for each, and ends with code 1 when there is one. Addresses on the web are left
-alone.
+`check_links.py FILE...` prints a line for each, and exits with code 1 if there is one. Web URLs are not checked.
 """
 
 import re
@@ -14,13 +13,13 @@ HEADING = re.compile(r"^#+ (.*)$", re.MULTILINE)
 
 
 def anchors(page: Path) -> set[str]:
-    """The names by which the headings of a page can be linked to."""
+    """The anchors of a page's headings."""
     titles = HEADING.findall(FENCE.sub("", page.read_text(encoding="utf-8")))
     return {re.sub(r"[^\w\- ]", "", title.lower()).strip().replace(" ", "-") for title in titles}
 
 
 def dead_links(page: Path) -> list[str]:
-    """What the links of a page say that lead nowhere."""
+    """The targets of a page's broken links."""
     dead = []
     for target in LINK.findall(FENCE.sub("", page.read_text(encoding="utf-8"))):
         if re.match(r"\w+:", target):
@@ -34,7 +33,7 @@ def dead_links(page: Path) -> list[str]:
 
 def main(pages: list[str]) -> int:
     """Checks pages, and returns the exit code."""
-    found = [f"{name}: nothing is at {target}" for name in pages for target in dead_links(Path(name))]
+    found = [f"{name}: broken link to {target}" for name in pages for target in dead_links(Path(name))]
     print("\n".join(found), end="\n" if found else "")
     return 1 if found else 0
 

@@ -1,6 +1,6 @@
-"""Runs the benchmarks of this checkout and those of a commit, or of etcd's core, in turns, and prints ratios.
+"""Runs the benchmarks of this checkout and those of a commit, or of etcd's core, interleaved, and prints ratios.
 
-The other side is built below .build-against/. Exit code 2: the commit is unknown, or a program failed.
+The other side is built under .build-against/. Exit code 2: the commit is unknown, or a program failed.
 """
 
 import argparse
@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parent.parent
 PROGRAM = ".build/release/eraft-bench"
 
 #: By name and unit.
-Figures = dict[tuple[str, str], float]
+Results = dict[tuple[str, str], float]
 
 
 def built(revision: str) -> Path:
@@ -33,7 +33,7 @@ def built(revision: str) -> Path:
 
 
 def built_etcd() -> Path:
-    """The core's benchmarks for the raft of etcd, as Debian packs it."""
+    """The core's benchmarks for etcd's raft, as Debian packages it."""
     subprocess.check_call([ROOT / "scripts/setup-system.sh", "etcd-core"])
     program = ROOT / ".build-against" / "etcd-core"
     environment = os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
@@ -41,7 +41,7 @@ def built_etcd() -> Path:
     return program
 
 
-def measure(program: Path, options: list[str]) -> Figures:
+def measure(program: Path, options: list[str]) -> Results:
     """One round of one side."""
     with tempfile.TemporaryDirectory() as directory:
         output = Path(directory) / "bench.json"
@@ -49,12 +49,12 @@ def measure(program: Path, options: list[str]) -> Figures:
         return {(row["name"], row["unit"]): row["value"] for row in json.loads(output.read_text())}
 
 
-def table(revision: str, rounds: list[tuple[Figures, Figures]]) -> str:
-    """What both sides measure. Ratios are taken within a round, since the machine's pace changes between rounds."""
+def table(revision: str, rounds: list[tuple[Results, Results]]) -> str:
+    """What both sides measure. Ratios are taken within a round, since the machine's speed varies between rounds."""
     lines = [f"{'':36}{revision:>14}{'checkout':>14}  {'ratio (range)':24}unit"]
     for key in (key for key in rounds[0][1] if key in rounds[0][0]):
         name, unit = key
-        medians = [median(figures[key] for figures in side) for side in zip(*rounds, strict=True)]
+        medians = [median(results[key] for results in side) for side in zip(*rounds, strict=True)]
         values = "".join(f"{value:14,.{0 if value >= 100 else 2}f}" for value in medians)
         ratios = [ours[key] / theirs[key] for theirs, ours in rounds if theirs[key]]
         ratio = f"{median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})" if ratios else "-"
@@ -67,7 +67,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("revision", help="the commit to compare with, or etcd")
     parser.add_argument("--rounds", type=int, default=5, help="how often each side is measured (default: 5)")
-    parser.add_argument("--only", help="measure only what has a name that begins with this")
+    parser.add_argument("--only", help="measure only benchmarks with this name prefix")
     arguments = parser.parse_args()
     if arguments.rounds < 1:
         parser.error(f"--rounds: found {arguments.rounds}, expected a whole number from 1")

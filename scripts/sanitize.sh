@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs the Swift tests under the address sanitizer and under the thread sanitizer, each in a build folder of its own; what
-# stands on the command line goes to `swift test`. A sanitizer that the toolchain does not have is left out, and said so.
+# Runs the Swift tests under AddressSanitizer and ThreadSanitizer, each in its own build directory. Arguments go to
+# `swift test`. A sanitizer that the toolchain lacks is skipped with a message.
 # On two cores it takes about five minutes to build and ten to test.
 #
-# Leaks are not looked for: Swift keeps the case of an enum in spare bits of the pointer that it carries, so that the leak
-# checker takes what only such a pointer holds for lost; and XCTest leaves its suites behind in every run.
+# Leak detection is off: Swift stores an enum's case in spare bits of its payload pointer, so LeakSanitizer reports memory
+# that only such a pointer references; and XCTest leaks its suites in every run.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -29,7 +29,7 @@ status=0
 tested=0
 for sanitizer in address thread; do
   if ! works "$sanitizer"; then
-    say "This toolchain has no $sanitizer sanitizer: left out"
+    say "This toolchain has no $sanitizer sanitizer: skipped"
     continue
   fi
   tested=1
@@ -40,7 +40,7 @@ for sanitizer in address thread; do
   fi
   # A report does not always make the process fail.
   if grep -Eq 'WARNING: ThreadSanitizer|ERROR: AddressSanitizer|Swift access race' "$log"; then
-    printf 'sanitize: the %s sanitizer reported something\n' "$sanitizer" >&2
+    printf 'sanitize: the %s sanitizer reported an error\n' "$sanitizer" >&2
     status=1
   fi
   rm -f "$log"

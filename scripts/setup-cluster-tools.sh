@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Unpacks what Tests/Testbed/Clusters needs into .build-clusters: Debian's sshd, tcsh, Slurm and MUNGE and, if micromamba is installed,
+# Unpacks what Tests/EndToEnd needs into .build-clusters: Debian's sshd, tcsh, Slurm and MUNGE and, if micromamba is installed,
 # conda-forge's glibc 2.34. Nothing is installed, so the machine gets no service, host key or configuration.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Makes .venv from the pinned requirements, with the analysis package importable in it. Does nothing when it is up to
+# Creates .venv from the pinned requirements, with the analysis package importable in it. Does nothing when it is up to
 # date. PYTHON names the interpreter, and later runs keep it.
-# `setup-python.sh clients` makes .build/clients instead, with the clients of Redis that scripts/check-clients drives.
+# `setup-python.sh clients` creates .build/clients instead, with the Redis clients for scripts/check-clients.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -45,7 +45,7 @@ find_python() {
   fail "Python 3.11 or later is needed; install it, or name one with PYTHON=/path/to/python3"
 }
 
-# What the environment depends on: another value means that it must be made again.
+# A checksum of the environment's inputs; if it changes, the environment is recreated.
 fingerprint() {
   {
     cat "$requirements" "${BASH_SOURCE[0]}"
@@ -54,21 +54,21 @@ fingerprint() {
   } | cksum
 }
 
-# Makes the environment with the first of three ways that this interpreter has.
+# Creates the environment with the first of venv, virtualenv and pip that this interpreter has.
 create() {
   local python=$1
   rm -rf "$venv"
   if "$python" -c 'import ensurepip, venv' 2>/dev/null; then
-    say "making $place with venv"
+    say "creating $place with venv"
     "$python" -m venv "$venv"
     install_into_environment
   elif "$python" -c 'import virtualenv' 2>/dev/null; then
-    say "making $place with virtualenv, since venv is not complete here"
+    say "creating $place with virtualenv, since venv is incomplete"
     "$python" -m virtualenv --quiet "$venv"
     install_into_environment
   elif "$python" -c 'import pip' 2>/dev/null; then
-    say "making $place with pip alone, since venv is not complete here"
-    install_beside "$python"
+    say "creating $place with pip alone, since venv is incomplete"
+    install_without_environment "$python"
   else
     fail "$python has neither venv with ensurepip, nor virtualenv, nor pip; on Debian and Ubuntu run: sudo apt-get install -y python3-venv"
   fi
@@ -82,8 +82,8 @@ install_into_environment() {
   printf '%s\n' "$root/analysis" >"$packages/eraft_analysis.pth"
 }
 
-# Without an environment of its own: the packages in a folder, and a `python` that looks there.
-install_beside() {
+# Installs the packages into a directory, with a `python` wrapper that puts it on PYTHONPATH.
+install_without_environment() {
   local python=$1
   mkdir -p "$venv/bin"
   say "installing the pinned packages"

@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# Sees to it that the commands eraft is built and tested with are there: a Swift toolchain, Python, make, git
-# and openssl.
-# As root on a system with apt it installs what is missing; otherwise it says what to run. Says nothing when all is there.
+# Ensures that the tools for building and testing eraft are installed: a Swift toolchain, Python, make, git and openssl.
+# As root on a system with apt it installs what is missing; otherwise it prints the command to run. Silent if nothing is missing.
 #
-# With an argument it sees to what one purpose needs, and only that: `lint` (what checks the scripts), `model` (checking the
-# models), `rocksdb` (a build with the trait RocksDB), `clients` (those that scripts/check-clients drives), `browser` (without
-# one the tests of reports in a browser are skipped), `package` (installing and packaging), `etcd-core` (the peer of the
-# core's benchmarks).
+# An argument selects only the tools for one purpose: `lint` (shellcheck), `model` (model checking), `rocksdb` (a build with
+# the trait RocksDB), `clients` (scripts/check-clients), `browser` (the browser tests of reports, which are skipped without
+# one), `package` (installing and packaging), `etcd-core` (the baseline of the core's benchmarks).
 set -euo pipefail
 
 # The manifests of swift-log, swift-metrics and swift-service-lifecycle need this version.
@@ -35,28 +33,28 @@ missing_packages() {
   elif ! python3 -c 'import ensurepip, venv' 2>/dev/null \
     && ! python3 -c 'import virtualenv' 2>/dev/null \
     && ! python3 -c 'import pip' 2>/dev/null; then
-    # Any of the three is enough for setup-python.sh; this is the one that a distribution has for sure.
+    # Any of the three is enough for setup-python.sh; this is the one that every distribution has.
     printf '%s\n' python3-venv
   fi
 }
 
-# The same of what the models need. Without its recommendations gcc comes without the headers of the C library.
+# For model checking. Without its recommended packages, gcc lacks the C library's headers.
 missing_model_packages() {
   has spin || printf '%s\n' spin
   has gcc || printf '%s\n' gcc libc6-dev
 }
 
-# The same of what checks the scripts.
+# For linting the scripts.
 missing_lint_packages() {
   has shellcheck || printf '%s\n' shellcheck
 }
 
-# The same of what stores in RocksDB need.
+# For the RocksDB store.
 missing_rocksdb_packages() {
   [[ -e /usr/include/rocksdb/c.h || -e /usr/local/include/rocksdb/c.h ]] || printf '%s\n' librocksdb-dev
 }
 
-# The same of the clients; redis-tools has the program of the server, too.
+# For the Redis clients; redis-tools also contains the server's executable.
 missing_client_packages() {
   has redis-benchmark || printf '%s\n' redis-tools
   has nc || printf '%s\n' netcat-openbsd
@@ -64,18 +62,18 @@ missing_client_packages() {
   has openssl || printf '%s\n' openssl
 }
 
-# The same of a browser.
+# For the browser tests.
 missing_browser_packages() {
   has chromium || has chromium-browser || has google-chrome || printf '%s\n' chromium
 }
 
-# The same of installing and packaging.
+# For installing and packaging.
 missing_package_packages() {
   has patchelf || printf '%s\n' patchelf
   has strip || printf '%s\n' binutils
 }
 
-# The same of the peer of the core's benchmarks.
+# For the baseline of the core's benchmarks.
 missing_etcd_core_packages() {
   has go || printf '%s\n' golang-go
   [[ -d /usr/share/gocode/src/go.etcd.io/etcd/raft ]] || printf '%s\n' golang-etcd-server-dev
@@ -96,13 +94,13 @@ install_packages() {
 
 check_swift() {
   if ! has swift; then
-    fail "there is no Swift toolchain. Install Swift ${swift_major}.${swift_minor} or later as https://www.swift.org/install tells, and put its bin directory on PATH."
+    fail "there is no Swift toolchain. Install Swift ${swift_major}.${swift_minor} or later from https://www.swift.org/install, and put its bin directory on PATH."
   fi
   local version
   version=$(swift --version 2>/dev/null | sed -n 's/.*Swift version \([0-9][0-9]*\.[0-9][0-9]*\).*/\1/p' | head -n 1)
   local major=${version%%.*} minor=${version#*.}
   if [[ -z $version ]]; then
-    fail "'swift --version' names no version."
+    fail "'swift --version' printed no version."
   fi
   if ((major < swift_major || (major == swift_major && minor < swift_minor))); then
     fail "Swift ${version} is too old: ${swift_major}.${swift_minor} or later is needed."

@@ -1,9 +1,9 @@
-"""Holds what customers of the example `bank` were told against a model of it that was written by itself.
+"""Checks the history of the example `bank` against an independent model.
 
     check_transfers.py DIRECTORY
 
-DIRECTORY/customers-N has what the customers of node N asked and were told, DIRECTORY/state-N the transfers that its
-state has in the end. Exit codes: 0 all holds; 1 it does not.
+DIRECTORY/customers-N has the requests and replies of node N's clients, and DIRECTORY/state-N the transfers in its
+final state. Exit codes: 0 every check passed; 1 a check failed.
 """
 
 import sys
@@ -13,7 +13,7 @@ from typing import NamedTuple, NoReturn
 
 
 class Transfer(NamedTuple):
-    """What moves money: each has a name of its own."""
+    """A transfer, with a unique name."""
 
     name: str
     source: int
@@ -22,14 +22,14 @@ class Transfer(NamedTuple):
 
 
 class Bank:
-    """What the accounts should have."""
+    """The expected balances."""
 
     def __init__(self) -> None:
         """Begins with 100 in each account."""
         self.balances = [100] * 8
 
     def apply(self, transfer: Transfer) -> int:
-        """Moves the money if there is enough, and answers what is left."""
+        """Moves the money if there is enough, and returns the remaining balance."""
         if transfer.amount <= self.balances[transfer.source]:
             self.balances[transfer.source] -= transfer.amount
             self.balances[transfer.target] += transfer.amount
@@ -37,7 +37,7 @@ class Bank:
 
 
 class Read(NamedTuple):
-    """What somebody saw: the balances after so many transfers."""
+    """The result of a read: the balances after this many transfers."""
 
     began: int
     ended: int
@@ -74,14 +74,14 @@ def final_state(directory: Path) -> list[Transfer]:
 
 
 def main() -> None:
-    """Reads what there is, and checks it."""
+    """Reads the history and checks it."""
     directory = Path(sys.argv[1])
     asked: dict[str, tuple[int, Transfer]] = {}
     told: dict[str, tuple[int, int, int]] = {}
     never: list[str] = []
     reads: list[Read] = []
     for path in sorted(directory.glob("customers-*")):
-        # A line without an end was cut off by a kill.
+        # A line without a newline was cut off by a kill.
         for line in path.read_text().splitlines(keepends=True):
             words = line.split()
             if not line.endswith("\n"):
@@ -101,7 +101,7 @@ def main() -> None:
         fail("a transfer took effect twice")
     lost = [name for name in told if name not in places]
     if lost:
-        fail(f"{len(lost)} transfers were answered and are lost, such as {lost[0]}")
+        fail(f"{len(lost)} transfers were acknowledged and are lost, such as {lost[0]}")
     for name in never:
         if name in places:
             fail(f"{name} took effect, and its customer was told that it did not")
@@ -112,7 +112,7 @@ def main() -> None:
     latest = 0
     for place, entry in enumerate(state, 1):
         if entry.name not in asked or asked[entry.name][1] != entry:
-            fail(f"{entry} took effect, and nobody asked for it so")
+            fail(f"{entry} took effect, but was never requested")
         left = bank.apply(entry)
         balances.append(list(bank.balances))
         if entry.name in told:
@@ -136,14 +136,14 @@ def main() -> None:
             read.transfers < known[bisect_left(ends, (read.began, 0))]
             or read.transfers < seen[bisect_left(read_ends, read.began)]
         ):
-            fail(f"{read} misses what was answered before it began")
+            fail(f"{read} misses an operation that returned before it began")
         if read.transfers > 0 and asked[state[read.transfers - 1].name][0] > read.ended:
-            fail(f"{read} has what was asked for later")
+            fail(f"{read} includes a transfer requested later")
 
     open_ends = len(asked) - len(told) - len(never)
     print(
         f"{len(told)} transfers and {len(reads)} reads were answered, and agree with the model; of {open_ends} "
-        f"transfers without an answer {len(state) - len(told)} took effect, each once"
+        f"transfers without a reply {len(state) - len(told)} took effect, each once"
     )
 
 

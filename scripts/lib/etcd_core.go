@@ -1,8 +1,8 @@
 // The work of eraft-bench's core.steps.N and core.single.N, done by RawNode of etcd's raft, for compare_benchmarks.py.
 //
-// One thread passes messages through a queue; disks finish at once; the leader acts on all answers to a wave together; logs are
-// cut at 1,024 entries. Time is the whole process's, so that the collector of garbage counts. Etcd tells a commit index in messages
-// of their own, so that a batch takes twice as many as in eraft: equal messages/s are half as many commands.
+// One thread passes messages through a queue; disk writes complete immediately; the leader handles all replies to a round together;
+// logs are compacted at 1,024 entries. CPU time is the whole process's, to include the garbage collector. etcd sends the commit index
+// in separate messages, so a batch needs twice as many as in eraft: equal messages/s are half as many commands.
 package main
 
 import (
@@ -98,7 +98,7 @@ func (c *cluster) endTurn(id uint64) {
 	}
 }
 
-// settle ends the leader's turn, and delivers until nobody has anything to say.
+// settle ends the leader's turn, and delivers until no messages are left.
 func (c *cluster) settle() {
 	for c.endTurn(leaderID); len(c.inFlight) > 0; c.endTurn(leaderID) {
 		c.old, c.inFlight = c.inFlight, c.old[:0]
@@ -112,7 +112,7 @@ func (c *cluster) settle() {
 	}
 }
 
-// replicate proposes batches until so many messages are taken in; how many there were in a second of processor time.
+// replicate proposes batches until this many messages are handled, and returns messages per CPU second.
 func (c *cluster) replicate(batch, messages int) float64 {
 	command, taken, began := make([]byte, commandBytes), c.taken, processorTime()
 	for c.taken < taken+messages {

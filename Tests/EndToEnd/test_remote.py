@@ -11,7 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from lab import ERAFT, LIBRARIES, TOOLS, wait_until
+from harness.lab import TOOLS, unpack_tools
+from harness.processes import ERAFT, wait_until
+from harness.servers import prepare_ssh, start_sshd
 
 #: Most tests share it, so that the program is copied once.
 DIRECTORY = '~/my  dir/it\'s $(touch X) "q" 100% a\\b:c!'
@@ -39,14 +41,9 @@ class Hosts:
         self.home.mkdir()
         (self.home / ".bashrc").write_text('echo "Welcome"; echo "up 3 days"; printf "no newline"\n')
         users = {"plain": "/bin/sh", "noisy": "/bin/bash", "tcsh": TOOLS / "bin/tcsh"}
-        lab.extend(
-            "/etc/passwd",
-            "sshd:x:60000:65534::/run/sshd:/bin/false\n"
-            + "".join(f"{user}:*:0:0::{self.home}:{shell}\n" for user, shell in users.items()),
-        )
+        unpack_tools()
+        prepare_ssh(lab, "".join(f"{user}:*:0:0::{self.home}:{shell}\n" for user, shell in users.items()))
         lab.extend("/etc/hosts", "\n127.0.0.2 four.test\n::1 six.test\n")
-        lab.run("mkdir", "-m", "755", "/run/sshd")
-        lab.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "key")
         self.config.write_text(
             f"IdentityFile {lab.directory}/key\nIdentitiesOnly yes\nUserKnownHostsFile /dev/null\n"
             "StrictHostKeyChecking no\nKexAlgorithms curve25519-sha256\n"
@@ -56,12 +53,9 @@ class Hosts:
     def server(self, *settings, jump=None, wrapper=()):
         """Start an sshd and return its alias."""
         port = next(self._numbers)
-        key, log = self.lab.directory / "key", self.lab.directory / f"sshd-{port}.log"
-        own = [f"ListenAddress 127.0.0.1:{port}", f"HostKey {key}", f"AuthorizedKeysFile {key}.pub", "PidFile none"]
-        options = [f"-o{setting}" for setting in (*own, "StrictModes no", *settings)]
-        command = [*wrapper, TOOLS / "usr/sbin/sshd", "-D", "-e", "-f", os.devnull, *options]
-        self.last_server = self.lab.start(*command, env={"LD_LIBRARY_PATH": str(LIBRARIES)}, log=log)
-        wait_until(lambda: "listening" in log.read_text())
+        self.last_server = start_sshd(
+            self.lab, str(port), f"ListenAddress 127.0.0.1:{port}", *settings, wrapper=wrapper
+        )
         with self.config.open("a") as file:
             file.write(f"Host h{port}\nHostName 127.0.0.1\nPort {port}\nUser plain\nProxyJump {jump or 'none'}\n")
         return f"h{port}"

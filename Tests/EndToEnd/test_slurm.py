@@ -1,12 +1,12 @@
 """Sweeps on a real Slurm. Wrappers around its commands stand in for what needs an accounting database."""
 
-import os
 import re
-import socket
 
 import pytest
 
-from lab import ERAFT, LIBRARIES, TOOLS, wait_until, write_script
+from harness.lab import write_script
+from harness.processes import ERAFT, wait_until
+from harness.servers import SLURM_BIN, start_slurm
 
 SPEC = """
 name: demo
@@ -17,53 +17,15 @@ group: {voters: {us-east-1: 1}}
 workload: [{rate: 10/s, keys: {count: 10}}]
 sweep: {seed: 1..4}
 """
-BIN = TOOLS / "usr/bin"
 
 
 @pytest.fixture(scope="module", autouse=True)
 def slurm(lab):
     """One node, and arrays of at most three elements."""
-    here, host = lab.directory, socket.gethostname().split(".")[0]
-    (here / "sweep.yaml").write_text(SPEC)
-    (here / "munge.key").write_bytes(os.urandom(128))
-    (here / "slurm.conf").write_text(f"""
-ClusterName=lab
-SlurmctldHost={host}(127.0.0.1)
-SlurmctldPort=23100
-SlurmdPort=23101
-AuthInfo=socket=/run/munge.socket
-PluginDir={LIBRARIES}/slurm-wlm
-StateSaveLocation=/run/state
-SlurmdSpoolDir=/run/spool
-SlurmctldPidFile=/run/slurmctld.pid
-SlurmdPidFile=/run/slurmd.pid
-ProctrackType=proctrack/linuxproc
-SelectType=select/cons_tres
-SelectTypeParameters=CR_CPU
-SchedulerParameters=batch_sched_delay=0,sched_interval=1,max_array_tasks=3
-SlurmdParameters=config_overrides
-MessageTimeout=60
-MailProg=/bin/true
-NodeName=lab NodeHostname={host} NodeAddr=127.0.0.1 CPUs=3
-PartitionName=first Nodes=lab Default=YES
-PartitionName=second Nodes=lab
-""")
-    lab.environment |= {
-        "SLURM_CONF": f"{here}/slurm.conf",
-        "LD_LIBRARY_PATH": f"{LIBRARIES}:{LIBRARIES}/slurm-wlm",
-        "PATH": f"{here}/wrappers:{BIN}:{os.environ['PATH']}",
-    }
-    # Slurm resolves no IPv4 address on a machine that has only loopback.
-    lab.run("sh", "-c", "ip link add v0 type veth && ip address add 192.0.2.1/24 dev v0 && ip link set v0 up")
-    lab.run("mkdir", "/run/state", "/run/spool")
-    files = [f"--key-file={here}/munge.key", "--socket=/run/munge.socket"]
-    files += [f"--{kind}-file=/run/munge.{kind}" for kind in ("log", "pid", "seed")]
-    daemons = TOOLS / "usr/sbin"
-    lab.start(daemons / "munged", "--foreground", "--force", *files, log="munged.log")
-    wait_until(lambda: "munge.socket" in lab.run("ls", "/run").split())
-    lab.start(daemons / "slurmctld-wlm", "-D", log="slurmctld.log")
-    lab.start(daemons / "slurmd-wlm", "-D", "-N", "lab", "-d", daemons / "slurmstepd-wlm", log="slurmd.log")
-    wait_until(lambda: "idle" in lab.run("sinfo", "--noheader", "--format=%t", code=None).split())
+    (lab.directory / "sweep.yaml").write_text(SPEC)
+    scheduler = "SchedulerParameters=batch_sched_delay=0,sched_interval=1,max_array_tasks=3"
+    start_slurm(lab, port=23100, cpus=3, settings=f"{scheduler}\nPartitionName=second Nodes=lab")
+    lab.environment["PATH"] = f"{lab.directory}/wrappers:{lab.environment['PATH']}"
 
 
 class Sweep:
@@ -82,7 +44,7 @@ class Sweep:
             self.lab.directory / "wrappers" / name,
             f'echo "{name} $*" >>{self.calls}\ncall=$*\n'
             'for word; do shift; [ "$word" = --clusters=other ] || set -- "$@" "$word"; done\n'
-            + script.replace("real", f'{BIN}/{name} "$@"'),
+            + script.replace("real", f'{SLURM_BIN}/{name} "$@"'),
         )
 
     def called(self, name):
@@ -99,8 +61,8 @@ class Sweep:
     def release_when_watched(self, *processes):
         """Release the held jobs once the commands have seen them, and expect these to complete the sweep."""
         wait_until(lambda: len(self.called("squeue")) >= 3 * len(processes) or processes[0].poll() is not None)
-        for job in set(self.lab.run(BIN / "squeue", "--noheader", "--format=%F").split()):
-            self.lab.run(BIN / "scontrol", "release", job)
+        for job in set(self.lab.run(SLURM_BIN / "squeue", "--noheader", "--format=%F").split()):
+            self.lab.run(SLURM_BIN / "scontrol", "release", job)
         for process in processes:
             assert "4 of 4 runs complete" in self.lab.finish(process)
 
@@ -108,7 +70,7 @@ class Sweep:
 @pytest.fixture
 def sweep(lab, tmp_path):
     yield Sweep(lab, tmp_path / "out")
-    lab.run(BIN / "scancel", "--user=root")
+    lab.run(SLURM_BIN / "scancel", "--user=root")
 
 
 def test_a_banner_and_max_array_tasks(sweep):
