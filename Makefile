@@ -5,10 +5,10 @@ SHELL := bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 
-# The seed of `make run`, and what else `eraft run` is told, such as ARGS="--set duration=90s".
+# The seed of `make run`, and more options for `eraft run`, such as ARGS="--set duration=90s".
 SEED ?= 1
 ARGS ?=
-# The run directory that `make plots` draws, the formats it writes, and more options of its command line.
+# The run directory that `make plots` plots, the formats it writes, and more options for it.
 RUN ?= runs/quickstart-simulated-$(SEED)
 LOCAL_RUN ?= runs/quickstart-local-$(SEED)
 NETNS_RUN ?= runs/netns-elastic-netns-$(SEED)
@@ -24,38 +24,50 @@ AGAINST ?=
 # Tests that run real processes, or packets between network namespaces, in real time.
 REAL_TIME_TESTS := ^(RuntimeTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld|NamespaceWorld|RemoteWorld|RecoveryCommand)Tests|NetnsTests\.(DatagramTrial|NamespaceNetwork|Recording|RunningSwitch)Tests)[./]
 
-# Where `make install` puts eraft: below PREFIX, and all of that below DESTDIR.
+# Where `make install` puts eraft: under DESTDIR followed by PREFIX.
 PREFIX ?= /usr/local
 DESTDIR ?=
 
 # The package traits that everything is built with, such as TRAITS=default,RocksDB.
 TRAITS ?= default
 
-# One build serves program, benchmarks and tests: hence the flag by which tests look into modules.
+# One build serves program, benchmarks and tests: hence -enable-testing, for `@testable import`.
 # Use more jobs than CPU cores: otherwise NIO's modules, which build serially, are left to the end while a core is idle.
-SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing --jobs $(shell echo $$(($$(nproc) + 2)))
-# The option keeps `swift test` from adding that flag once more, with which all would be built again.
+SWIFT_JOBS := $(shell echo $$(($$(nproc) + 2)))
+SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing --jobs $(SWIFT_JOBS)
+# The option keeps `swift test` from adding that flag a second time, which would rebuild everything.
 SWIFT_TEST := swift test $(SWIFT_FLAGS) --disable-testable-imports
 
-# More options of `swift test`, such as SWIFT_TEST_ARGS="--filter RaftTests".
+# Packages have no mutants, so they need a build of their own. Mutants is the only default trait.
+PACKAGE_BUILD := .build-package
+PACKAGE_ERAFT := $(PACKAGE_BUILD)/release/eraft
+comma := ,
+PACKAGE_TRAITS := $(subst $() ,$(comma),$(filter-out default Mutants,$(subst $(comma), ,$(TRAITS))))
+PACKAGE_FLAGS := -c release $(if $(PACKAGE_TRAITS),--traits $(PACKAGE_TRAITS),--disable-default-traits) \
+  --scratch-path $(PACKAGE_BUILD) --jobs $(SWIFT_JOBS)
+
+# More options for `swift test`, such as SWIFT_TEST_ARGS="--filter RaftTests".
 SWIFT_TEST_ARGS ?=
 # Options for pytest, which runs on all CPU cores.
 PYTEST_ARGS ?= -q --numprocesses auto
 
 ERAFT := .build/release/eraft
-# PYTHON is the user's: scripts/setup-python.sh makes the environment from that interpreter.
+# ERAFT if it was given on the command line; otherwise empty.
+GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
+# The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift
 PYTHON_SCRIPTS := scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/validate_links.py packaging/manual.py
-# Whatever bash or sh is to run.
-SHELL_SOURCES := $(shell grep -lE '^\#!.*sh$$' scripts/* packaging/* .ci/run 2>/dev/null) $(wildcard scripts/lib/*.bash)
+END_TO_END := Tests/EndToEnd
+# Every bash or sh script. The links to scripts/lib/launch are not followed.
+SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci/run 2>/dev/null)
 
 say = @printf '\n== %s\n' "$(1)"
 
-.PHONY: help ready run netns plots reproduce policies check clients build test test-swift test-python test-clusters bench fuzz mutants model sanitize lint docs clean system python install uninstall package
+.PHONY: help ready run netns plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint docs clean system python install uninstall package
 
 help: ## List the targets.
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 run: ready ## Run experiments/quickstart.yaml (SEED=1) simulated and with real processes, and plot both.
 	$(call say,Simulating experiments/quickstart.yaml with seed $(SEED))
@@ -91,11 +103,11 @@ policies: ready ## Score the built-in policies on the benchmark suite (ARGS="--q
 	$(call say,Evaluating policies on experiments/suite)
 	@$(ERAFT) evaluate --out runs/policies $(ARGS)
 
-check: build ## Run a short spec of every kind, and recompute its metrics from the raw traces.
-	$(call say,Checking the files of short runs)
+check: ready ## Run a short spec of every kind, and recompute its metrics from the raw traces.
+	$(call say,Checking the traces of short runs)
 	@scripts/check-traces
 
-clients: build ## Test redis-cli, redis-benchmark, redis-py and others against real nodes, and compare with Redis.
+clients: ready ## Test redis-cli, redis-benchmark, redis-py and others against real nodes, and compare with Redis.
 	@scripts/setup-system.sh clients
 	@scripts/setup-python.sh clients
 	$(call say,Testing Redis clients)
@@ -108,19 +120,25 @@ build: system ## Build the release binary, .build/release/eraft
 	$(call say,Building $(ERAFT))
 	@swift build $(SWIFT_FLAGS) --product eraft
 
-# What was built and made before is taken as it is, so that root needs no Swift to install it.
-install: $(if $(wildcard $(ERAFT)),,build) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Install eraft under PREFIX=/usr/local, with its manual, the experiments and the analysis.
+build-package: system ## Build the binary without mutants that packages contain, .build-package/release/eraft
+	$(call say,Building $(PACKAGE_ERAFT))
+	@swift build $(PACKAGE_FLAGS) --product eraft
+	@touch $(PACKAGE_BUILD)/built
+
+# An existing build is installed as it is, so that root needs no Swift: that of build-package, unless `make build` linked a newer one.
+install: $(if $(GIVEN_ERAFT)$(wildcard $(ERAFT) $(PACKAGE_BUILD)/built),,build-package) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Install eraft under PREFIX=/usr/local, with its manual, the experiments and the analysis.
 	@scripts/setup-system.sh package
 	$(call say,Installing under $(DESTDIR)$(PREFIX))
-	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' ERAFT='$(ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/install.sh
+	@program='$(GIVEN_ERAFT)'; if [[ '$(ERAFT)' -nt $(PACKAGE_BUILD)/built ]]; then program='$(ERAFT)'; fi; \
+	  PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' ERAFT="$$program" PYTHON='$(VENV_PYTHON)' packaging/install.sh
 
 uninstall: ## Remove the files that `make install` installed under the same PREFIX.
 	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' packaging/install.sh --remove
 
-package: $(if $(filter command,$(origin ERAFT)),,build) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Build a Debian package and a tarball in dist/ (ERAFT=... packages that binary).
+package: $(if $(GIVEN_ERAFT),,build-package) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Build a Debian package and a tarball in dist/, without mutants (ERAFT=... packages that binary).
 	@scripts/setup-system.sh package
-	$(call say,Packaging $(ERAFT))
-	@ERAFT='$(ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/package.sh
+	$(call say,Packaging $(or $(GIVEN_ERAFT),$(PACKAGE_ERAFT)))
+	@ERAFT='$(GIVEN_ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/package.sh
 
 test: test-swift test-python test-clusters ## Run all tests, Swift and Python.
 
@@ -134,11 +152,13 @@ test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 test-python: python ## Run only the Python tests.
 	$(call say,Testing the analysis)
 	@cd analysis && ../$(VENV_PYTHON) -m pytest $(PYTEST_ARGS)
+	$(call say,Testing the harness of the end-to-end tests)
+	@$(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_harness.py
 
 test-clusters: build python ## Test the remote world and sweeps against a private sshd and Slurm (needs root).
 	$(call say,Testing with sshd and Slurm)
 	@if ((EUID == 0)) && command -v apt-get >/dev/null; then \
-	  scripts/setup-cluster-tools.sh; $(VENV_PYTHON) -m pytest -q Tests/Testbed/Clusters; \
+	  scripts/setup-cluster-tools.sh; $(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_remote.py $(END_TO_END)/test_slurm.py; \
 	else echo 'skipped: needs root and apt'; fi
 
 bench: system ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
@@ -186,8 +206,9 @@ lint: python ## Check the format and the style of all sources.
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/KeyValueService/RedisClients
-	@$(VENV_PYTHON) -m ruff check Tests/Testbed/Clusters
-	@$(VENV_PYTHON) -m ruff format --check Tests/Testbed/Clusters
+	@$(VENV_PYTHON) -m ruff check $(END_TO_END)
+	@$(VENV_PYTHON) -m ruff format --check $(END_TO_END)
+	@cd $(END_TO_END) && ../../$(VENV_PYTHON) -m mypy --strict launch.py harness
 	$(call say,Checking the links between pages)
 	@$(VENV_PYTHON) scripts/check_links.py $$(git ls-files '*.md')
 	$(call say,Checking shell scripts)

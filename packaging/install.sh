@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Installs eraft below DESTDIR and PREFIX: the program with the libraries that it needs of Swift, its manual, completions, the
-# experiments, the analysis with its packages, and a unit for systemd. `install.sh --remove` takes all of it away again.
-# ERAFT is the program, PYTHON an interpreter with pip, for whose version the analysis is installed.
+# Installs eraft under DESTDIR and PREFIX: the executable with the Swift runtime libraries, man pages, completions, the
+# experiments, the analysis with its packages, and a systemd unit. `install.sh --remove` uninstalls all of it.
+# ERAFT names the executable; the default is that of `make build-package`, which must have no mutants.
+# PYTHON names an interpreter with pip; the analysis is installed for its version.
 set -euo pipefail
 umask 022
 
@@ -11,7 +12,7 @@ prefix=${prefix%/}
 readonly checkout prefix root=${DESTDIR:-}$prefix
 readonly lib=$root/lib/eraft share=$root/share/eraft manual=$root/share/man/man1
 readonly bash_completions=$root/share/bash-completion/completions fish_completions=$root/share/fish/vendor_completions.d
-# Debian's zsh looks below /usr in a directory of its own.
+# Debian's zsh uses a different directory under /usr.
 if [[ $prefix == /usr ]]; then zsh_completions=$root/share/zsh/vendor-completions; else zsh_completions=$root/share/zsh/site-functions; fi
 readonly zsh_completions
 
@@ -20,7 +21,7 @@ fail() {
   exit 2
 }
 
-# What an installation has; directories of others stay.
+# Removes the installed files, but not the directories shared with other software.
 remove() {
   rm -rf "$lib" "$share"
   rm -f "$root/bin/eraft" "$root/bin/eraft-analysis" "$manual"/eraft.1.gz "$manual"/eraft-*.1.gz \
@@ -28,7 +29,7 @@ remove() {
     "$root/lib/systemd/system/eraft@.service" "$root/lib/sysusers.d/eraft.conf" "$root/lib/tmpfiles.d/eraft.conf"
 }
 
-# The program and, beside it, the shared libraries of Swift's runtime, which it then looks for nowhere else.
+# The executable and the Swift runtime's shared libraries, in one directory, which becomes its only rpath.
 install_program() {
   local runtime
   mkdir -p "$lib" "$root/bin"
@@ -39,7 +40,7 @@ install_program() {
     ldd "$program" | awk -v place="$runtime/" 'index($3, place) == 1 { print $3 }' | xargs install -m 644 -t "$lib"
     install -D -m 644 -t "$share/licenses/swift" "$runtime/../../../share/swift/LICENSE.txt"
   fi
-  # shellcheck disable=SC2016  # The linker reads it.
+  # shellcheck disable=SC2016  # The dynamic linker expands it.
   patchelf --force-rpath --set-rpath '$ORIGIN' "$lib/eraft"
   chmod 755 "$lib/eraft"
   ln -sfn ../lib/eraft/eraft "$root/bin/eraft"
@@ -55,7 +56,7 @@ find_dependencies() {
     fi
   done
   swift package --package-path "$checkout" resolve >&2 \
-    || fail "the licences of the Swift packages are in .build/checkouts, which is missing; make build makes it"
+    || fail "the licences of the Swift packages are in .build/checkouts, which is missing; run make build"
   printf '%s\n' "$checkout/.build/checkouts"
 }
 
@@ -78,15 +79,15 @@ install_manual() {
   "$program" --generate-completion-script fish >"$fish_completions/eraft.fish"
 }
 
-# Copies what the repository has of a directory, and nothing else that lies there.
+# Copies only the files of a directory that git tracks.
 copy() {
   local from=$1 name=$2 to=$3
   mkdir -p "$to"
   git -C "$checkout/$from" ls-files -z -- "$name" | tar -C "$checkout/$from" --null -T - -c | tar -C "$to" -x --no-same-owner
 }
 
-# Takes away what the analysis never reads: tests and examples of its packages, their libraries' symbols, and of Bokeh all but the
-# scripts that reports embed, with the packages that only Bokeh imports.
+# Removes what the analysis never reads: its packages' tests, examples and symbols, all of Bokeh except the scripts that
+# reports embed, and the packages that only Bokeh imports.
 slim() {
   local packages=$1 package
   find "$packages" -depth -type d \( -name tests -o -name test -o -name sample_data \) -exec rm -r {} \;
@@ -94,7 +95,7 @@ slim() {
   find "$packages/bokeh" -type f ! -path '*/static/js/bokeh.min.js' ! -path '*/static/js/bokeh-api.min.js' \
     ! -path "$packages/bokeh/__init__.py" ! -name LICENSE.txt -delete
   find "$packages" -type d -empty -delete
-  # Packages that bring libraries of others had their paths changed, and strip would misplace what is in those files.
+  # Wheels that bundle libraries have patched rpaths, and strip would corrupt those files.
   for package in "$packages"/*/; do
     [[ $package == *.libs/ || -d ${package%/}.libs || $package == */PIL/ ]] \
       || find "$package" -type f -name '*.so' -exec strip --strip-unneeded {} +
@@ -110,7 +111,7 @@ print(*tomllib.load(open(sys.argv[1], "rb"))["project"]["dependencies"], sep="\n
   "$python" -m pip install --disable-pip-version-check --no-input --quiet --root-user-action ignore --no-warn-conflicts \
     --only-binary :all: --no-compile --target "$lib/python" \
     --constraint "$checkout/analysis/requirements.txt" "${dependencies[@]}"
-  # Commands of those packages, and notes of pip's on where and how they were installed.
+  # The packages' entry points, and pip's records of where and how it installed them.
   rm -rf "$lib/python/bin" "$lib/python"/*.dist-info/{RECORD,INSTALLER,REQUESTED,direct_url.json}
   slim "$lib/python"
   copy analysis eraft_analysis "$lib/python"
@@ -133,10 +134,15 @@ if [[ ${1:-} == --remove ]]; then
   exit
 fi
 
-program=$(realpath "${ERAFT:-$checkout/.build/release/eraft}")
+program=$(realpath -m "${ERAFT:-$checkout/.build-package/release/eraft}")
 python=${PYTHON:-python3}
 readonly program python
-[[ -x $program ]] || fail "$program: no program; make build makes it"
+[[ -x $program ]] || fail "cannot find $program; run make build-package"
+node_help=$("$program" node --help-hidden) || fail "cannot run $program"
+if [[ $node_help == *--mutant* ]]; then
+  [[ -n ${ERAFT:-} ]] || fail "$program was built with mutants; run make build-package, or name it with ERAFT= to use it anyway"
+  echo "install: warning: $program accepts \`node --mutant\`, which loses data; make build-package builds one that does not" >&2
+fi
 for command in patchelf strip git; do
   command -v "$command" >/dev/null || fail "$command is missing; scripts/setup-system.sh package installs it"
 done
@@ -144,7 +150,7 @@ done
 dependencies_path=$(find_dependencies)
 readonly dependencies_path
 
-# The date of the manual.
+# The date in the man pages.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$checkout" log -1 --format=%ct)}
 export SOURCE_DATE_EPOCH
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes man pages from what a program tells of its command line: `eraft --experimental-dump-help | manual.py DIR`.
+"""Writes man pages from a program's dump of its command line: `eraft --experimental-dump-help | manual.py DIR`.
 
 Each command gets a page, with its subcommands as sections; the date is SOURCE_DATE_EPOCH.
 """
@@ -17,7 +17,7 @@ Node = dict[str, Any]
 
 
 def escape(text: str) -> str:
-    """Text that troff prints as it is, with what stood between backticks in bold."""
+    """Text that troff prints as it is, with text between backticks in bold."""
     text = text.replace("\\", "\\e").replace("-", "\\-")
     text = re.sub(r"`([^`]*)`", r"\\fB\1\\fP", text)
     return "\n".join("\\&" + line if line.startswith((".", "'")) else line for line in text.split("\n"))
@@ -48,12 +48,12 @@ def brief(argument: Node) -> str:
 
 
 def shown(nodes: list[Node]) -> list[Node]:
-    """Those that are meant to be seen."""
+    """The nodes that are not hidden."""
     return [node for node in nodes if node["shouldDisplay"]]
 
 
 def usage(command: Node, name: str) -> str:
-    """How a command is written."""
+    """The synopsis of a command."""
     arguments = [brief(node) for node in shown(command.get("arguments", [])) if node["valueName"] != "help"]
     if any(sub["commandName"] != "help" for sub in command.get("subcommands", [])):
         arguments.insert(0, "\\fIcommand\\fP")
@@ -61,7 +61,7 @@ def usage(command: Node, name: str) -> str:
 
 
 def options(command: Node) -> Iterator[str]:
-    """What the arguments of a command mean."""
+    """The descriptions of a command's arguments."""
     for argument in shown(command.get("arguments", [])):
         text = escape(argument.get("abstract", ""))
         if values := argument.get("allValues"):

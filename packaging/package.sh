@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes a Debian package and a tarball of eraft in OUT (dist/ by default). The same commit, program and
-# version of Python give the same bytes; for the tarball the libraries of the system must be the same, too, since it has some.
+# Builds a Debian package and a tarball of eraft in OUT (default: dist/); ERAFT and PYTHON are as for install.sh. The output is
+# reproducible given the same commit, executable and Python version, and for the tarball the same system libraries.
 set -euo pipefail
 umask 022
 
@@ -18,19 +18,19 @@ trap 'rm -rf "$work"' EXIT
 
 say() { printf 'package: %s\n' "$*"; }
 
-# Gives everything below a directory the time of the commit.
+# Sets the modification time of everything under a directory to the commit's.
 date_all() { find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +; }
 
-# The newest version of the C library that a program or library below a directory asks for.
+# The newest glibc version that an executable or library under a directory requires.
 c_library() {
   find "$1" -type f \( -name '*.so*' -o -name eraft \) -exec objdump -p {} + 2>/dev/null \
     | grep -o 'GLIBC_[0-9.]*' | sort -uV | tail -n 1 | cut -d _ -f 2
 }
 
-# The Debian package that has a library.
+# The Debian package that owns a library.
 owner() { dpkg -S "*/$1" 2>/dev/null | head -n 1 | cut -d : -f 1; }
 
-# The Debian packages, the C library's aside, of what the program below a directory asks for, and the libraries beside it.
+# The Debian packages, except libc6, that the executable and the bundled libraries in a directory depend on.
 library_packages() {
   local name
   objdump -p "$1/eraft" "$1"/*.so | awk '$1 == "NEEDED" { print $2 }' | sort -u | while read -r name; do
@@ -56,7 +56,7 @@ Section: science
 Priority: optional
 Description: Raft for groups that span continents, and a testbed for it
  Runs experiments with replicated groups, simulated or with real processes,
- checks what their clients saw, and draws figures; runs nodes of real groups.
+ checks their client histories, and plots the results; runs nodes of real groups.
 CONTROL
   sed "s/@PYTHON@/$python/" "$checkout/packaging/postinst" >"$tree/DEBIAN/postinst"
   cp "$checkout/packaging/prerm" "$tree/DEBIAN/prerm"
@@ -67,8 +67,8 @@ CONTROL
   say "$file"
 }
 
-# The tarball runs where it is unpacked, without root: libraries that a small system lacks are in it, too. OpenSSL is not, so
-# that the system's security updates reach it.
+# The tarball runs where it is unpacked, without root: it bundles the libraries that a minimal system lacks. OpenSSL is
+# excluded, so that the system's security updates apply.
 make_tarball() {
   local name library package file
   name=eraft-$version-linux-$(uname -m)
@@ -93,5 +93,5 @@ make_tarball() {
 
 mkdir -p "$out"
 PREFIX=/usr DESTDIR=$tree "$checkout/packaging/install.sh" >/dev/null
-if command -v dpkg-deb >/dev/null; then make_deb; else say "no dpkg-deb here: no Debian package"; fi
+if command -v dpkg-deb >/dev/null; then make_deb; else say "dpkg-deb is missing: skipping the Debian package"; fi
 make_tarball

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the version of what is installed or packed from this checkout: that of the program, and the commit with its time, as in
+# Prints the version of an installation or package from this checkout: the program's version, the commit time and the commit, as in
 # 0.1.0+20261224.133728.a7b4353. Later commits have later versions.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
