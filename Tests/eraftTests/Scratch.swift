@@ -2,7 +2,6 @@ import Foundation
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftTraces
 import RaftWorkload
 

@@ -1,7 +1,7 @@
 import Foundation
 import Raft
 import RaftNodeFiles
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 import RaftWire
 

@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import RaftExperiment
 import RaftExperimentEngine
 import RaftRuntime

@@ -1,3 +1,4 @@
+import RaftNodeHarness
 import Glibc
 import Raft
 import RaftBase

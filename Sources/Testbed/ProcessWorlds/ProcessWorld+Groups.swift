@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import Raft
 import RaftBase
 import RaftCloud
@@ -6,7 +7,6 @@ import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
 import RaftPolicies
-import RaftReplica
 import RaftRuntime
 import RaftTraces
 import RaftWire

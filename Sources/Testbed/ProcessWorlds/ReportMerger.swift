@@ -1,3 +1,4 @@
+import RaftNodeHarness
 import HeapModule
 import Raft
 import RaftBase
@@ -5,7 +6,6 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftRuntime
 import RaftSimulation
 import RaftTraces

@@ -1,3 +1,4 @@
+import RaftNodeHarness
 import Raft
 import RaftBase
 import RaftExperimentEngine

@@ -1,7 +1,6 @@
 import Raft
 import RaftBase
 import RaftKeyValue
-import RaftReplica
 
 /// One finished command as its client knows it: the request and its outcome.
 ///

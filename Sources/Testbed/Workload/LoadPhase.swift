@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 
 /// One phase of a workload: what clients do from one moment to the next phase.
 package struct LoadPhase: Hashable, Sendable {

@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import ArgumentParser
 import Raft
 import RaftBase

@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import Foundation
 import RaftExperiment
 import RaftRuntime

@@ -1,9 +1,10 @@
+import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftRuntime
 import RaftStorage
 import RaftSweeps

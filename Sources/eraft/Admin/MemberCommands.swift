@@ -1,8 +1,9 @@
+import RaftKeyValueNode
 import ArgumentParser
 import Raft
 import RaftBase
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftRuntime
 import RaftWire
 

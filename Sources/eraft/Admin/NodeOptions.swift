@@ -1,7 +1,8 @@
+import RaftKeyValueNode
 import ArgumentParser
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftRuntime
 import RaftWire
 

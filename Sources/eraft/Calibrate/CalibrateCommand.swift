@@ -1,3 +1,4 @@
+import RaftNodeHarness
 import ArgumentParser
 import Foundation
 import Raft

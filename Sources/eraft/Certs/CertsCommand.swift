@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Raft

@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import Raft
 import RaftExperiment
 import RaftRuntime

@@ -1,3 +1,4 @@
+import RaftNodeHarness
 import Foundation
 import Raft
 import RaftBase

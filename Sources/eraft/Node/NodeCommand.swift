@@ -1,3 +1,5 @@
+import RaftNodeHarness
+import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Logging

@@ -1,6 +1,7 @@
 import Raft
 import Testing
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 /// An argument that stops a replica stops all of them, and again whenever they start: it is in their log.

@@ -1,6 +1,7 @@
 import Raft
 import Testing
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 /// Remembers all commands, and counts how often it was called.

@@ -1,6 +1,7 @@
 import Raft
 import Testing
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 /// Keys against plain arrays, on both sides of the length up to which they lie in the value itself.

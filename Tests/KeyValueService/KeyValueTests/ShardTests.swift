@@ -1,6 +1,7 @@
 import Raft
 import Testing
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 @Suite("Sharding: the store's side of moving keys") struct ShardTests {

@@ -1,6 +1,7 @@
 import Raft
 import Testing
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 @Suite struct SnapshotSizeTests {

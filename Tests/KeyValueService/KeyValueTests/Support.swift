@@ -1,5 +1,6 @@
 import Raft
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 /// A store with a log position that counts itself up.

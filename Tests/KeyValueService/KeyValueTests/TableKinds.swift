@@ -1,5 +1,6 @@
 import Foundation
 
+@testable import RaftReplica
 @testable import RaftKeyValue
 
 extension TableKind {

@@ -52,18 +52,6 @@ struct CostTests {
     return (MonotonicClock.ofProcess - before).seconds * 1e6 / Double(CostTests.clients * CostTests.writesPerClient)
   }
 
-  private func startKeys(in directory: String, _ settings: Settings, _ log: Logger) async throws -> RunningNode {
-    let address = NetworkAddress(host: "127.0.0.1", port: try TestReplicas.freePort())
-    var configuration = NodeConfiguration()
-    (configuration.cluster, configuration.node, configuration.listen) = (ClusterID(high: 1, low: 2), 1, address)
-    configuration.data = directory
-    configuration.nodes = [KnownNode(node: 1, address: address)]
-    configuration.group.snapshotEvery = 0
-    // How writes are batched decides more of their cost than anything that is compared here.
-    configuration.group.raft = settings
-    return try await RunningNode.start(configuration, creates: true, log: log)
-  }
-
   @Test("Processor time of a write through the library, and of one to the key-value store, in turns on a log each")
   func cost() async throws {
     let directory = NSTemporaryDirectory() + "eraft-cost-\(UUID().uuidString)"
@@ -77,33 +65,15 @@ struct CostTests {
     let replica = Replica(Count(), configuration, log: log)
     let run = Task { try await replica.run() }
     _ = try await replica.submit([], within: .seconds(60))
-    let keys = try await startKeys(in: "\(directory)/keys", configuration.settings, log)
 
-    var costs: (service: [Double], keys: [Double]) = ([], [])
-    for round in 0..<CostTests.rounds {
-      costs.service.append(
-        try await measure { _, _ in _ = try await replica.submit(CostTests.command, within: .seconds(60)) })
-      costs.keys.append(
-        try await measure { client, number in
-          let request = ClientRequest(
-            client: ClientID(UInt64(client)), sequence: SequenceNumber(UInt64(round * 1_000 + number)),
-            operation: .put(CostTests.key, CostTests.value), consistency: .linearizable)
-          // Until the node leads it does nothing.
-          while true {
-            if case .answered(.done) = await keys.execute(request, within: .seconds(60)) { return }
-            try await Task.sleep(for: .milliseconds(1))
-          }
-        })
+    var costs: [Double] = []
+    for _ in 0..<CostTests.rounds {
+      costs.append(try await measure { _, _ in _ = try await replica.submit(CostTests.command, within: .seconds(60)) })
     }
     run.cancel()
     _ = await run.result
-    await keys.stop()
-    func middle(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
-    let ratios = zip(costs.service, costs.keys).map(/)
-    print(
-      String(
-        format: "a write takes %.1f us through the library and %.1f us to the keys, ratio %.2f (medians of %d rounds)",
-        middle(costs.service), middle(costs.keys), middle(ratios), CostTests.rounds))
-    #expect(costs.service.allSatisfy { $0 > 0 })
+    let median = costs.sorted()[costs.count / 2]
+    print(String(format: "a write takes %.1f us of CPU time (median of %d rounds)", median, CostTests.rounds))
+    #expect(costs.allSatisfy { $0 > 0 })
   }
 }

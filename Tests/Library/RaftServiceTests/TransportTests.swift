@@ -4,6 +4,7 @@ import RaftRuntime
 import RaftTesting
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftService
 
 private let patient = Duration.seconds(60)

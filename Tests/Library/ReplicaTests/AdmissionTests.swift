@@ -1,7 +1,7 @@
 import Raft
-import RaftKeyValue
 import Testing
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 @Suite("Admission of writes") struct AdmissionTests {

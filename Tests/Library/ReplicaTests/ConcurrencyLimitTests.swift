@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import RaftReplica
+@testable import RaftKeyValue
 
 @Suite("Concurrency limit") struct ConcurrencyLimitTests {
   /// A first-in, first-out bottleneck behind a path, with constant arrivals. What exceeds the limit is rejected.

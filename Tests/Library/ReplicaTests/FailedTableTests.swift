@@ -1,7 +1,6 @@
 #if RocksDB
   import Foundation
-  import RaftKeyValue
-  import Raft
+    import Raft
   import Testing
 
   @testable import RaftReplica

@@ -1,8 +1,8 @@
 import Raft
-import RaftKeyValue
 import RaftStorage
 import Testing
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 @Suite("States that leave the group") struct FrozenStateCopyTests {

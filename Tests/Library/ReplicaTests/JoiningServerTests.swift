@@ -1,8 +1,8 @@
 import Raft
-import RaftKeyValue
 import RaftStorage
 import Testing
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 @Suite struct JoiningServerTests {

@@ -1,7 +1,7 @@
 import Raft
-import RaftKeyValue
 import Testing
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 @Suite("A group whose keys move") struct ShardingTests {

@@ -1,9 +1,9 @@
 import Foundation
 import Raft
-import RaftKeyValue
 import RaftStorage
 import Testing
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 @Suite("Snapshots through the server") struct ServerSnapshotTests {

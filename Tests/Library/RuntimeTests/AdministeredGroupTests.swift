@@ -1,9 +1,10 @@
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// What an administrator can do who has the file of one node, which knows only those that were there from the start.

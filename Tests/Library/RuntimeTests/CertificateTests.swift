@@ -2,6 +2,7 @@ import Foundation
 import RaftExperiment
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// Certificates, as strict clients look at them.

@@ -1,7 +1,6 @@
 import Raft
 import RaftExperiment
 import RaftKeyValue
-import RaftReplica
 import RaftWire
 import Testing
 
@@ -9,12 +8,12 @@ import Testing
 
 /// Where answers go, and what was passed on.
 struct ClientBookkeepingTests {
-  private func begin(_ client: UInt64, _ node: NodeID, _ forwarding: inout Forwarding) -> SequenceNumber {
+  private func begin(_ client: UInt64, _ node: NodeID, _ forwarding: inout Forwarding<Store>) -> SequenceNumber {
     let request = ClientRequest(sessionless: .delete(Key("k")), consistency: .linearizable)
     return forwarding.begin(request, for: ClientAddress(client), to: node, at: .zero)
   }
 
-  private func end(_ number: SequenceNumber, _ node: NodeID, _ forwarding: inout Forwarding) -> ClientAddress? {
+  private func end(_ number: SequenceNumber, _ node: NodeID, _ forwarding: inout Forwarding<Store>) -> ClientAddress? {
     forwarding.end(reply(.sessionless, number), by: node)?.client
   }
 
@@ -23,9 +22,9 @@ struct ClientBookkeepingTests {
   }
 
   @Test func anAnswerForAnEarlierLifeOrOfAnotherNodeFitsNothing() {
-    var earlier = Forwarding(start: 1)
+    var earlier = Forwarding<Store>(start: 1)
     let old = begin(1, NodeID(1), &earlier)
-    var now = Forwarding(start: 2)
+    var now = Forwarding<Store>(start: 2)
     let new = begin(2, NodeID(1), &now)
     #expect(old != new)
     #expect(end(old, NodeID(1), &now) == nil)
@@ -34,7 +33,7 @@ struct ClientBookkeepingTests {
   }
 
   @Test func requestsThatWerePassedOnEndOnceAndInAnyOrder() {
-    var forwarding = Forwarding(start: 5)
+    var forwarding = Forwarding<Store>(start: 5)
     let clients = (0..<3).map { ClientAddress(UInt64($0)) }
     let numbers = clients.indices.map { begin(UInt64($0), NodeID(1), &forwarding) }
     #expect(Set(numbers).count == 3)
@@ -48,19 +47,19 @@ struct ClientBookkeepingTests {
   }
 
   @Test func requestsToANodeThatIsLostEndUnknownAndOthersGoOn() {
-    var forwarding = Forwarding(start: 5)
+    var forwarding = Forwarding<Store>(start: 5)
     let lost = begin(1, NodeID(1), &forwarding)
     let kept = begin(2, NodeID(2), &forwarding)
     let toLost = forwarding.giveUp { node, _ in node == NodeID(1) }
     #expect(toLost.map(\.client) == [ClientAddress(1)])
     #expect(end(lost, NodeID(1), &forwarding) == nil)
-    let late = forwarding.giveUp { _, deadline in deadline <= .zero + Forwarding.timeout }
+    let late = forwarding.giveUp { _, deadline in deadline <= .zero + Forwarding<Store>.timeout }
     #expect(late.map(\.client) == [ClientAddress(2)])
     #expect(end(kept, NodeID(2), &forwarding) == nil)
   }
 
   @Test func requestsOfSessionsTravelUnderTheirOwnNumbersAndARepeatedOneReplacesTheFirst() {
-    var forwarding = Forwarding(start: 5)
+    var forwarding = Forwarding<Store>(start: 5)
     let request = ClientRequest(
       client: ClientID(7), sequence: SequenceNumber(3), operation: .delete(Key("k")), consistency: .linearizable)
     #expect(forwarding.begin(request, for: ClientAddress(1), to: NodeID(1), at: .zero) == SequenceNumber(3))
@@ -75,18 +74,6 @@ struct ClientBookkeepingTests {
     _ = forwarding.begin(request, for: ClientAddress(1), to: NodeID(1), at: .zero)
     #expect(forwarding.giveUp { _, _ in true }.count == 1)
     #expect(forwarding.end(answer, by: NodeID(1)) == nil && forwarding.waiting == 0)
-  }
-
-  @Test("Requests that were answered leave nothing behind, however long they might have waited")
-  func deadlinesOfAnsweredRequests() {
-    var requests = LocalRequests()
-    let waiting = requests.begin(LocalRequest(due: .zero + .seconds(1)), until: .zero + .seconds(1))
-    let hours = Instant.zero + .seconds(36_000)
-    for _ in 0..<10_000 { requests.end(requests.begin(LocalRequest(due: hours), until: hours), .late) }
-    #expect(requests.deadlineCount < 2_000)
-    #expect(requests.expire(at: .zero) == .zero + .seconds(1))
-    requests.end(waiting, .late)
-    #expect(requests.expire(at: .zero) == .distantFuture)
   }
 
   @Test func pausesGrowToACapAndEndWithASuccess() {

@@ -6,6 +6,7 @@ import RaftExperiment
 import RaftWire
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// Two processes on copies of one data directory: the group lets one of them take part.
@@ -130,7 +131,7 @@ import Testing
     let group = try await TestGroup.voters(1)
     let id = try await group.leader()
     let node = try #require(group.nodes[id])
-    node.host.loop.execute { node.host.fail("\(fault)", after: fault) }
+    node.host.loop.execute { node.host.storage.fail("\(fault)", after: fault) }
     let end = await node.waitForEnd()
     #expect((end == .failed("\(fault)")) != isPermanent)
     await group.stop(id)

@@ -1,6 +1,7 @@
 import Raft
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// The costs that explain measured work.

@@ -2,10 +2,10 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// What driven processes report is read back as it was.

@@ -1,7 +1,7 @@
 import Foundation
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Testing
 

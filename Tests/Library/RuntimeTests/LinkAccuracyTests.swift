@@ -62,7 +62,7 @@ import Testing
     for peer in peers {
       guard let link = host.peers[peer] else { continue }
       link.counters.roundTrip = nil
-      host.writeDirectly(to: link) { $0.writeFrame(.ping(Ping(sentAt: MonotonicClock.now))) }
+      host.peers.writeDirectly(to: link) { $0.writeFrame(.ping(Ping(sentAt: MonotonicClock.now))) }
     }
   }
 

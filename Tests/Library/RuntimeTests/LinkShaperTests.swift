@@ -4,6 +4,7 @@ import RaftNetworkModel
 import RaftWire
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// The links that a sender emulates.

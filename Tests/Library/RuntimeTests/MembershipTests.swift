@@ -1,6 +1,6 @@
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Testing
 

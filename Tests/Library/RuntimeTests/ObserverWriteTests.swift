@@ -2,7 +2,6 @@ import NIOCore
 import Raft
 import RaftExperiment
 import RaftKeyValue
-import RaftReplica
 import RaftWire
 import Testing
 

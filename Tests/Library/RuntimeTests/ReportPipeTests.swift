@@ -3,11 +3,11 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 import Synchronization
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// A driver that does not read must not block the process that reports, and loses nothing.

@@ -4,10 +4,11 @@ import NIOCore
 import NIOPosix
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// Who may speak with a node.

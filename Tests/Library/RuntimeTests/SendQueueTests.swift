@@ -2,7 +2,7 @@ import Foundation
 import NIOCore
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Testing
 
@@ -105,14 +105,14 @@ import Testing
       return try await host.loop.submit { host.peers[NodeID(2)]?.isUp == true }.get()
     }
     try await host.loop.submit {
-      for number in 1...count { host.send(Self.entries(1 << 18, round: UInt64(number))) }
-      host.scheduleTurn()
+      for number in 1...count { host.peers.send(Self.entries(1 << 18, round: UInt64(number))) }
+      host.turns.schedule()
     }.get()
     // The system has taken what it takes.
     try await Task.sleep(for: .milliseconds(300))
     try await host.loop.submit {
-      host.send(Self.beat(1_000))
-      host.scheduleTurn()
+      host.peers.send(Self.beat(1_000))
+      host.turns.schedule()
     }.get()
     try await Task.sleep(for: .milliseconds(100))
     do {

@@ -5,6 +5,7 @@ import RaftNetworkModel
 import RaftWire
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// Senders of one site pair share its bandwidth, and all that a node sends shares its card. At 1.2 Mbit/s a frame takes 10 ms.

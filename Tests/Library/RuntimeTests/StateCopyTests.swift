@@ -5,6 +5,7 @@ import RaftStorage
 import RaftWire
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// Copies of a running group's state, and groups that begin with one.

@@ -4,6 +4,7 @@ import NIOPosix
 import RaftNodeConfig
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// Two ends of a connection that speak TLS, on sockets of one machine.

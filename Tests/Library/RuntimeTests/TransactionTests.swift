@@ -52,7 +52,7 @@ import Testing
       versions: ProtocolVersion(1)...ProtocolVersion(1), cluster: group.cluster, receiver: nil,
       sender: .node(introduction),
       groupCount: 1)
-    let answer = try await host.loop.submit { host.answer(to: hello, certificate: nil) }.get()
+    let answer = try await host.loop.submit { host.peers.answer(to: hello, certificate: nil) }.get()
     #expect(answer == .refused(.noCommonVersion(.transactions ... .current)))
     await group.stopAll()
   }

@@ -6,6 +6,7 @@ import RaftKeyValue
 import RaftWire
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// What people read when something goes wrong is written for them: no value is shown as Swift shows it.

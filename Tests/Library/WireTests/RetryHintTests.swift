@@ -1,8 +1,8 @@
 import Raft
-import RaftKeyValue
-import RaftReplica
 import Testing
 
+@testable import RaftReplica
+@testable import RaftKeyValue
 @testable import RaftWire
 
 @Suite struct RetryHintTests {

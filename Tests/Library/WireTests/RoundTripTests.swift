@@ -1,7 +1,8 @@
 import Raft
-import RaftReplica
 import Testing
 
+@testable import RaftReplica
+@testable import RaftKeyValue
 @testable import RaftWire
 
 @Suite("Frames come back as they were") struct RoundTripTests {

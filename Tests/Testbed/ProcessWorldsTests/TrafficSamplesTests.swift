@@ -5,6 +5,7 @@ import RaftNetworkModel
 import RaftTraces
 import Testing
 
+@testable import RaftNodeHarness
 @testable import RaftProcessWorlds
 @testable import RaftRuntime
 

@@ -1,6 +1,6 @@
 import Raft
 import RaftNetworkModel
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 import Testing
 

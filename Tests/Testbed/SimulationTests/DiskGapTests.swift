@@ -3,6 +3,7 @@ import RaftStorage
 import Testing
 
 @testable import RaftReplica
+@testable import RaftKeyValue
 @testable import RaftSimulation
 
 /// A server's writes follow on each other; one that does not has left a hole, and the disk says where.

@@ -4,6 +4,7 @@ import RaftStorage
 import Testing
 
 @testable import RaftReplica
+@testable import RaftKeyValue
 @testable import RaftSimulation
 
 @Suite("Disks: only completed writes survive a crash") struct DiskTests {

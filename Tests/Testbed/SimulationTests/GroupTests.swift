@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 import RaftNetworkModel
-import RaftReplica
+import RaftKeyValue
 import RaftWorkload
 import Testing
 

@@ -1,7 +1,6 @@
 import Foundation
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftWorkload
 import Testing
 

@@ -1,6 +1,6 @@
 import Foundation
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftWorkload
 import Testing
 

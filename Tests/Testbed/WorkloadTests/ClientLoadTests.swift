@@ -1,7 +1,6 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import Testing
 
 @testable import RaftWorkload

@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import Testing
 
 @testable import RaftWorkload

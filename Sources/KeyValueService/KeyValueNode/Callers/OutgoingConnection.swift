@@ -1,3 +1,4 @@
+import RaftKeyValue
 import NIOCore
 import NIOPosix
 import Raft

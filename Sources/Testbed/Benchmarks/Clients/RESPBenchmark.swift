@@ -1,3 +1,4 @@
+import RaftRESP
 import AllocationCounter
 import RaftKeyValue
 import RaftWire

@@ -1,7 +1,6 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 
 /// The keys of `workload`: phases, each of which takes what it leaves out from the one before it.

@@ -5,7 +5,6 @@ import RaftExperiment
 import RaftKeyValue
 import RaftNetworkModel
 import RaftPolicies
-import RaftReplica
 import RaftSimulation
 import RaftTraces
 import RaftWorkload

@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftKeyValue
-import RaftReplica
 import RaftSimulation
 import RaftTraces
 import RaftVerification

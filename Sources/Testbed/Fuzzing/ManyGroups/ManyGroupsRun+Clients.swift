@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftVerification
 import RaftWorkload
 

@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 
 /// Connections as real nodes have them: one for each pair, shared by all groups, ordered except that urgent frames overtake.
 /// Each end learns separately that its connection is gone.

@@ -1,6 +1,6 @@
 import HeapModule
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftSimulation
 import RaftStorage
 import RaftVerification

@@ -1,4 +1,4 @@
-import RaftReplica
+import RaftKeyValue
 
 extension Minimiser {
   /// The fewest steps found with which a plan breaks the same property; nil when it breaks none.

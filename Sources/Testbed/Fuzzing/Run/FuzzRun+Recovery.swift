@@ -1,7 +1,6 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftSimulation
 
 /// The second phase: faults stop, and the group must recover within a bound.

@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftWorkload
 
 /// The input of a caller's own check, collected once all members have caught up.

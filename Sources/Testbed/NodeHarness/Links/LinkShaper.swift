@@ -1,3 +1,4 @@
+import RaftKeyValue
 import HeapModule
 import Raft
 import RaftBase

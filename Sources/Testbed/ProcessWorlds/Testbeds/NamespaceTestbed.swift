@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import Raft
 import RaftBase
 import RaftExperiment

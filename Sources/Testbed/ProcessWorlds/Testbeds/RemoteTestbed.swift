@@ -1,3 +1,4 @@
+import RaftKeyValueNode
 import Foundation
 import Glibc
 import Raft

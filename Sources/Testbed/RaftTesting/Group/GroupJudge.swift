@@ -1,7 +1,6 @@
 import Raft
 import RaftFuzzing
 import RaftKeyValue
-import RaftReplica
 import RaftSimulation
 import RaftWorkload
 

@@ -2,7 +2,6 @@ import Raft
 import RaftFuzzing
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftSimulation
 import RaftWorkload
 

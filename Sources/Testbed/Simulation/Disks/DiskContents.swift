@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 
 /// What is on a disk's medium: what a start finds there.

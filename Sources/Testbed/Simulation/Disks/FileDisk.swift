@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 
 /// A disk of files: the real write-ahead log, on files in memory that lose power.

@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 
 /// A disk of files.

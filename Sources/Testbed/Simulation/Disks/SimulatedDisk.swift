@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 
 /// A disk on which only completed writes survive a crash: a first-in-first-out queue with group commit.

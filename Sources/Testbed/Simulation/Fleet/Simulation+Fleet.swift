@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 
 /// Secretaries and observers: machines that come and go, with nothing to come back from. They serve the first group;

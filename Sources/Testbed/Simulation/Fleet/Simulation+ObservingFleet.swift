@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftVerification
 
 /// What is checked of the fleet after every step of it.

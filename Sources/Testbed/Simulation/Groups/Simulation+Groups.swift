@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 
 /// Several Raft groups in one simulation. Each is complete, with machines of its own: a node belongs to one group, and

@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 
 /// Scaling out and in by whole groups, with their share of the keys.

@@ -2,7 +2,7 @@ import DequeModule
 import Raft
 import RaftBase
 import RaftNetworkModel
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 
 /// Whether a machine runs.

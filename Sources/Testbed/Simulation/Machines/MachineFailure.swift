@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftStorage
 
 /// Why a machine failed permanently.

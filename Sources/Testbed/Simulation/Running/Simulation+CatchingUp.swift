@@ -1,6 +1,6 @@
 import Raft
 import RaftNetworkModel
-import RaftReplica
+import RaftKeyValue
 import RaftWorkload
 
 /// A group's commit index of a while ago: a node that keeps up has applied that much, however many entries are in flight.

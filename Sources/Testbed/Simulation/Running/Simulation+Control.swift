@@ -2,7 +2,7 @@ import DequeModule
 import Raft
 import RaftBase
 import RaftNetworkModel
-import RaftReplica
+import RaftKeyValue
 import RaftWorkload
 
 /// What breaks, changes and is repaired from outside. Whatever cannot be done now is refused and changes nothing.

@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 import RaftStorage
 
 /// Disks of files: the real log under every fault that its files can have.

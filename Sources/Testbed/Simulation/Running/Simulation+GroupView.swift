@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 
 extension Simulation {
   /// What an administrator who reaches all running machines sees of a leader's group; nil unless the node runs and leads.

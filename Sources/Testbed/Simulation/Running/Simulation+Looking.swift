@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 
 /// Single facts about nodes: cheaper than a copy of a node, for owners that ask all the time.
 extension Simulation {

@@ -1,7 +1,6 @@
 import DequeModule
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftStorage
 import RaftWorkload
 

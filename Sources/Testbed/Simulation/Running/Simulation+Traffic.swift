@@ -2,7 +2,6 @@ import DequeModule
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftStorage
 import RaftWorkload
 
@@ -52,7 +51,7 @@ extension Simulation {
   mutating func deliver(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
     let process = machines[slot].process
     switch queue.remove(place) {
-    case .deliver(let envelope, _, _): process.take(envelope, at: local)
+    case .deliver(let envelope, _, _): process.receive(envelope, at: local)
     case .request(let request, _, let from, _, _):
       let address = ClientAddress(UInt64(from))
       if let limit = setup.server.maximumQueueing {
@@ -61,8 +60,8 @@ extension Simulation {
         if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(cardTime(slot, bytes: backlog)) }
         if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
       }
-      process.take(request, from: address, at: local)
-    case .order(let request, _, _, _): process.take(request, from: Simulation.moverAddress, at: local)
+      process.receive(request, from: address, at: local)
+    case .order(let request, _, _, _): process.receive(request, from: Simulation.moverAddress, at: local)
     case .reply, .answer, .mover, .depart, .tcp, .cpu, .timer, .disk, .clients: break
     }
   }

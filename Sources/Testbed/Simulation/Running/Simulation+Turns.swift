@@ -1,7 +1,7 @@
 import DequeModule
 import Raft
 import RaftNetworkModel
-import RaftReplica
+import RaftKeyValue
 
 /// What a machine's CPU does.
 ///

@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 
 /// The writes that one group would have committed in skipped time, extrapolated from a simulated window.
 ///

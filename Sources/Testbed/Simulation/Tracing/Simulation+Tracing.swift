@@ -1,7 +1,6 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 import RaftWorkload
 
 /// Fills the ``trace``. The hot paths call these only while ``isTracing``; none of them changes the simulation.

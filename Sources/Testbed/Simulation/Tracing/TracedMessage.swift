@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 
 /// A message in a ``SimulationTrace``, with the time of each stage that it reached.
 package struct TracedMessage: Sendable {

@@ -1,7 +1,6 @@
 import Raft
 import RaftKeyValue
 import RaftRecords
-import RaftReplica
 
 /// A command in the history of a run: what was invoked and what came back.
 package struct HistoryEntry: Hashable, Sendable {

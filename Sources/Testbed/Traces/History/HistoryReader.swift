@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftRecords
-import RaftReplica
 
 /// Reads `history.jsonl` line by line, strictly; members may stand in any order.
 package struct HistoryReader: ~Copyable {

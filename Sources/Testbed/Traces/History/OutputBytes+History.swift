@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftRecords
-import RaftReplica
 
 /// The lines of the history.
 extension OutputBytes {

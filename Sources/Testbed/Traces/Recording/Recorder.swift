@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftWorkload
 
 /// Turns what happens in a run into the rows of its trace files. Pure: it is told the time and does no I/O.

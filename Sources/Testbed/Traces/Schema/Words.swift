@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import RaftWorkload
 
 /// How an operation ended, as the client knows it.

@@ -1,7 +1,6 @@
 import Raft
 import RaftKeyValue
 import RaftRecords
-import RaftReplica
 
 /// A value's number in its history; 0 stands for an absent key.
 typealias ValueNumber = Int32

@@ -3,7 +3,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftRecords
-import RaftReplica
 
 /// Makes histories that are linearizable by construction: clients against one atomic store, where each operation
 /// takes effect at a random moment between its invocation and its return.

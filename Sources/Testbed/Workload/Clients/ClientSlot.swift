@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 
 /// One client session and the operation it is busy with.
 struct ClientSlot: Sendable {

@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 
 /// One finished operation as the mix names it, from its intended start to the end of its last step.
 ///

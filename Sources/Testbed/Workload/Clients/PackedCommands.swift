@@ -3,7 +3,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 
 /// Command records with copies of their keys and values, for another thread.
 ///

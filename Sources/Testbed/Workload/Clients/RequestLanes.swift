@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 
 /// The requests of one site in flight, by lane: the reads, or the writes, at one server.
 ///

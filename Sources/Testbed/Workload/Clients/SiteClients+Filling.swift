@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 
 extension SiteClients {
   /// Creates clients that preload the initial keys and then stop. They retry for ever; the caller sets any timeout.

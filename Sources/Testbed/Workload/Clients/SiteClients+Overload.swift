@@ -1,5 +1,5 @@
 import Raft
-import RaftReplica
+import RaftKeyValue
 
 /// What clients do about overload; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {

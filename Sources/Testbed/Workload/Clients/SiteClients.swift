@@ -2,7 +2,6 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
-import RaftReplica
 
 /// A request on its way to a server.
 package struct ClientSend: Hashable, Sendable {

@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 
 /// How the commands of an operation are sent, repeated and ended.
 extension SiteClients {

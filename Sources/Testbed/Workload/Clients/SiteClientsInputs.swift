@@ -1,7 +1,6 @@
 import ProcessIntrinsics
 import Raft
 import RaftKeyValue
-import RaftReplica
 
 /// The inputs.
 extension SiteClients {

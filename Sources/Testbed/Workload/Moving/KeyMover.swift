@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 
 /// Moves the keys that change groups from one routing to the next, without I/O: it asks the leaders of the groups, one
 /// request at a time, until every key is where the new routing has it.

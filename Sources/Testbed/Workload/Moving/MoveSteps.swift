@@ -1,6 +1,5 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 
 /// What is left to do of a move, step by step.
 struct MoveSteps: Sendable {

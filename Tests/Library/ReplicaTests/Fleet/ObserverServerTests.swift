@@ -1,7 +1,7 @@
 import Raft
-import RaftKeyValue
 import Testing
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 /// An observer as a host runs it, with a test in the place of its source and its leader.

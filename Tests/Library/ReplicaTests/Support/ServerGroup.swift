@@ -1,7 +1,7 @@
 import Raft
-import RaftKeyValue
 import RaftStorage
 
+@testable import RaftKeyValue
 @testable import RaftReplica
 
 /// A few servers on a table: messages and writes are moved by the test, and nothing takes time.

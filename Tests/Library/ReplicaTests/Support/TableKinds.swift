@@ -1,5 +1,7 @@
 import Foundation
-import RaftKeyValue
+
+@testable import RaftReplica
+@testable import RaftKeyValue
 
 extension TableKind {
   /// Where the tests' databases are: one directory for each process.

@@ -2,10 +2,11 @@ import NIOCore
 import NIOPosix
 import Raft
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Synchronization
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// Somebody who speaks frames over a connection: a client, or a node that the test plays.
@@ -41,7 +42,7 @@ final class FrameCaller: Sendable {
 
   private func write(_ frame: Frame) {
     var bytes = ByteBufferAllocator().buffer(capacity: 256)
-    bytes.writeFrame(frame)
+    bytes.write(frame)
     connection.withLock { $0 }?.send(bytes)
   }
 

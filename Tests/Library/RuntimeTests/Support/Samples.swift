@@ -3,6 +3,7 @@ import RaftExperiment
 import RaftKeyValue
 import RaftWire
 
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// An error type of which every case can be told: a new case does not compile until it has its place here.

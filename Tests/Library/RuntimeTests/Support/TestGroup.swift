@@ -4,10 +4,12 @@ import NIOCore
 import Raft
 import RaftBase
 import RaftExperiment
-import RaftReplica
+import RaftKeyValue
 import RaftWire
 import Synchronization
 
+@testable import RaftNodeHarness
+@testable import RaftKeyValueNode
 @testable import RaftRuntime
 
 /// A group of real nodes in this process: real sockets on loopback, real files in a directory of its own.
@@ -140,7 +142,7 @@ final class TestGroup {
   /// What a node says of itself without being asked over the network.
   func ownStatus(of node: NodeID) async throws -> NodeStatus {
     let host = nodes[node]!.host
-    return try await host.loop.submit { host.status }.get()
+    return try await host.loop.submit { host.replica.status }.get()
   }
 
   /// Asks a node to carry out an order.

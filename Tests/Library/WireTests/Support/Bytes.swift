@@ -1,6 +1,8 @@
 import Raft
 import Testing
 
+@testable import RaftReplica
+@testable import RaftKeyValue
 @testable import RaftWire
 
 /// Decodes bytes that are one whole frame, header included.

@@ -1,3 +1,4 @@
+import RaftKeyValue
 import Foundation
 import Raft
 import RaftTraces

@@ -1,3 +1,4 @@
+import RaftKeyValue
 import Raft
 import RaftTraces
 import RaftWire

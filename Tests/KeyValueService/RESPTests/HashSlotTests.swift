@@ -1,5 +1,5 @@
 import RaftKeyValue
-import RaftWire
+import RaftRESP
 import Testing
 
 @Suite("Hash slots")

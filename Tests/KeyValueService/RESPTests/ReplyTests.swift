@@ -1,9 +1,8 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import Testing
 
-@testable import RaftWire
+@testable import RaftRESP
 
 /// What redis-server 7.0 answers to the same; where eraft differs on purpose, the case says so.
 @Suite("Replies")

@@ -1,8 +1,7 @@
-import RaftReplica
 import Testing
 
 @testable import RaftKeyValue
-@testable import RaftWire
+@testable import RaftRESP
 
 /// How connections end that no client of Redis speaks on, or whose client sends nothing more.
 @Suite("The end of a connection")

@@ -1,9 +1,8 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 import Testing
 
-@testable import RaftWire
+@testable import RaftRESP
 
 @Suite("A connection")
 struct ConnectionTests {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import RaftWire
+@testable import RaftRESP
 
 @Suite("The page on the clients' protocol")
 struct DocumentationTests {

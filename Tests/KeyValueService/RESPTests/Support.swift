@@ -1,8 +1,7 @@
 import Raft
 import RaftKeyValue
-import RaftReplica
 
-@testable import RaftWire
+@testable import RaftRESP
 
 func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 

@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-@testable import RaftWire
+@testable import RaftRESP
 
 @Suite("The request parser")
 struct ParserTests {
