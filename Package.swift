@@ -82,22 +82,23 @@ let modules: [Target] = [
     "Runtime", in: .library,
     uses: ["Raft", "RaftTransport", "System", "Storage", "RaftFiles", "Replica", "Wire", "NodeConfig"],
     and: ["COpenSSL", deques, logging] + nio,
-    testsUse: ["KeyValue", "Recovery", "Base", "NetworkModel", "Workload", "Experiment"], settings: specialisable,
-    fixtures: ["Released"]),
+    testsUse: [
+      "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Workload", "Experiment", "NodeHarness",
+    ], settings: specialisable, fixtures: ["Released"]),
   module(
     "RaftService", in: .library,
     uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],
-    and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValue", "Base", "RaftTesting"],
+    and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValue", "KeyValueNode", "Base", "RaftTesting"],
     fixtures: ["Released"]),
   module("UserInput", in: .service),
   module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
   module(
     "KeyValue", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "NodeConfig"],
     and: ["ProcessIntrinsics", rocksDB]),
-  module("RESP", in: .service, uses: ["Raft", "KeyValue"], hasTests: false),
+  module("RESP", in: .service, uses: ["Raft", "KeyValue"]),
   module(
     "NodeFiles", in: .service, uses: ["Raft", "Wire", "NodeConfig", "YAMLSchema", "KeyValue"], settings: unoptimised),
-  module("Recovery", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "NodeFiles"], settings: unoptimised),
+  module("Recovery", in: .service, uses: ["Raft", "Storage", "Wire", "KeyValue", "NodeFiles"], settings: unoptimised),
   module(
     "KeyValueNode", in: .service,
     uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
@@ -107,37 +108,54 @@ let modules: [Target] = [
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
+  module("Records", in: .testbed, uses: ["Raft", "KeyValue", "Base"], hasTests: false),
   module("LinkPlans", in: .testbed, uses: ["Raft", "NodeConfig", "Base", "NetworkModel"], hasTests: false),
-  module("Records", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base"], hasTests: false),
   module(
-    "Verification", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "Records"],
-    testsUse: ["NetworkModel", "Workload"]),
+    "Verification", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Records"], testsUse: ["NetworkModel", "Workload"]),
   module(
-    "Workload", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Records"],
-    and: ["ProcessIntrinsics"]),
+    "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records"], and: ["ProcessIntrinsics"]),
   module(
-    "Traces", in: .testbed, uses: ["Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
+    "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
     fixtures: ["Format1", "Format2"]),
   module(
-    "Netns", in: .testbed, uses: ["Raft", "Wire", "Base", "NetworkModel", "Traces"], and: ["PacketIntrinsics", heaps]),
+    "Netns", in: .testbed, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel", "Traces"],
+    and: ["PacketIntrinsics", heaps]),
   module(
     "Simulation", in: .testbed,
-    uses: ["Raft", "Storage", "Replica", "KeyValue", "Base", "NetworkModel", "Verification", "Workload"],
-    and: ["ProcessIntrinsics", deques, heaps]),
+    uses: ["Raft", "Storage", "KeyValue", "Base", "NetworkModel", "Verification", "Workload"],
+    and: ["ProcessIntrinsics", deques], testsUse: ["Replica"]),
   module(
-    "RaftTesting", in: .testbed,
-    uses: [
-      "Raft", "RaftTransport", "Storage", "RaftFiles", "Replica", "KeyValue", "NetworkModel", "Workload", "Simulation",
-    ]),
+    "Fuzzing", in: .testbed,
+    uses: ["Raft", "Storage", "KeyValue", "Base", "NetworkModel", "Verification", "Workload", "Simulation"],
+    and: [heaps]),
   module(
     "Experiment", in: .testbed,
     uses: [
-      "Raft", "Replica", "NodeConfig", "KeyValue", "NodeFiles", "Base", "NetworkModel", "Cloud", "Policies",
-      "LinkPlans", "Workload",
+      "Raft", "NodeConfig", "KeyValue", "NodeFiles", "Base", "NetworkModel", "Cloud", "Policies", "LinkPlans",
+      "Workload",
     ], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
+  module(
+    "TraceImport", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"],
+    and: ["COpenSSL"], settings: unoptimised),
   module(
     "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
     testsUse: ["Workload"]),
+  module(
+    "RaftTesting", in: .testbed,
+    uses: [
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Base", "NetworkModel", "Workload", "Simulation",
+      "Fuzzing",
+    ]),
+  module(
+    "ExperimentEngine", in: .testbed,
+    uses: [
+      "Raft", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Verification", "Workload", "Traces",
+      "Simulation", "Experiment",
+    ], testsUse: ["Recomputation"]),
+  module(
+    "Sweeps", in: .testbed,
+    uses: ["Raft", "Base", "Verification", "Workload", "Traces", "Simulation", "Experiment", "ExperimentEngine"],
+    settings: unoptimised),
   module(
     "NodeHarness", in: .testbed,
     uses: [
@@ -145,16 +163,10 @@ let modules: [Target] = [
       "LinkPlans", "Workload",
     ], and: ["ProcessIntrinsics", deques, heaps, logging] + nio, hasTests: false),
   module(
-    "ExperimentEngine", in: .testbed,
-    uses: [
-      "Raft", "Replica", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Verification", "Workload", "Traces",
-      "Simulation", "Experiment",
-    ], testsUse: ["Recomputation"]),
-  module(
     "ProcessWorlds", in: .testbed,
     uses: [
-      "Raft", "Replica", "Wire", "NodeConfig", "Runtime", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies",
-      "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine",
+      "Raft", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel", "Cloud", "Policies",
+      "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine", "NodeHarness",
     ], and: [heaps]),
 ].flatMap { $0 }
 
@@ -188,9 +200,9 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "Replica", "Wire", "Runtime", "KeyValue", "Recovery", "Base", "NetworkModel", "Cloud",
-        "Policies", "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "Recomputation",
-        "ExperimentEngine", "ProcessWorlds",
+        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Cloud",
+        "Policies", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing", "Experiment", "TraceImport",
+        "Recomputation", "ExperimentEngine", "Sweeps", "NodeHarness", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
     ),
@@ -206,7 +218,8 @@ let package = Package(
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "Storage", "Wire", "KeyValue", "Base", "Verification", "Workload", "Experiment", "ExperimentEngine",
+        "Raft", "Storage", "Wire", "KeyValue", "RESP", "Base", "Verification", "Workload", "Experiment",
+        "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Testbed/Benchmarks",
       swiftSettings: settings

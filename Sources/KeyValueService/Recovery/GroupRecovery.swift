@@ -1,7 +1,7 @@
 import Foundation
 import Raft
-import RaftNodeFiles
 import RaftKeyValue
+import RaftNodeFiles
 import RaftStorage
 import RaftWire
 

@@ -1,6 +1,6 @@
-import RaftKeyValueNode
 import RaftExperiment
 import RaftExperimentEngine
+import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 import Synchronization

@@ -1,4 +1,3 @@
-import RaftNodeHarness
 import Glibc
 import Raft
 import RaftBase
@@ -6,6 +5,7 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftRuntime
 import RaftWire
 

@@ -1,4 +1,3 @@
-import RaftNodeHarness
 import Raft
 import RaftBase
 import RaftCloud
@@ -6,6 +5,7 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftPolicies
 import RaftRuntime
 import RaftTraces

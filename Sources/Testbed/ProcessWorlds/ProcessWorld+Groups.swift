@@ -1,10 +1,10 @@
-import RaftKeyValueNode
 import Raft
 import RaftBase
 import RaftCloud
 import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
+import RaftKeyValueNode
 import RaftNetworkModel
 import RaftPolicies
 import RaftRuntime

@@ -1,9 +1,9 @@
-import RaftNodeHarness
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftRuntime
 import RaftWire
 import RaftWorkload

@@ -1,4 +1,3 @@
-import RaftNodeHarness
 import Foundation
 import Glibc
 import Raft
@@ -8,6 +7,7 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftRuntime
 import RaftSimulation
 import RaftTraces

@@ -1,8 +1,8 @@
-import RaftNodeHarness
 import Raft
 import RaftBase
 import RaftExperimentEngine
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftRuntime
 import RaftSimulation
 import RaftTraces

@@ -1,8 +1,8 @@
-import RaftKeyValueNode
 import ArgumentParser
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftKeyValueNode
 import RaftRuntime
 import RaftSweeps
 import RaftWire

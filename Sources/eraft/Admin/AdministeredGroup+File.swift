@@ -1,6 +1,6 @@
-import RaftKeyValueNode
 import Foundation
 import RaftExperiment
+import RaftKeyValueNode
 import RaftRuntime
 
 extension AdministeredGroup {

@@ -1,10 +1,10 @@
-import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftKeyValue
+import RaftKeyValueNode
 import RaftRuntime
 import RaftStorage
 import RaftSweeps

@@ -1,9 +1,9 @@
-import RaftKeyValueNode
 import ArgumentParser
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftKeyValue
+import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 

@@ -1,8 +1,8 @@
-import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Raft
 import RaftExperiment
+import RaftKeyValueNode
 import RaftRecovery
 import RaftRuntime
 import RaftWire

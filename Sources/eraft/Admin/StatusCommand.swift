@@ -1,8 +1,8 @@
-import RaftKeyValueNode
 import ArgumentParser
 import Raft
 import RaftExperiment
 import RaftKeyValue
+import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 

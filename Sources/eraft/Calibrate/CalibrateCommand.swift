@@ -1,10 +1,10 @@
-import RaftNodeHarness
 import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftRuntime
 import RaftSweeps
 

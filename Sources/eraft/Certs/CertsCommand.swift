@@ -1,9 +1,9 @@
-import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftKeyValueNode
 import RaftRuntime
 import RaftSweeps
 

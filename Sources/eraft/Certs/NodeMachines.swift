@@ -1,6 +1,6 @@
-import RaftKeyValueNode
 import Raft
 import RaftExperiment
+import RaftKeyValueNode
 import RaftRuntime
 
 /// The machines of a cluster's nodes, as the nodes' configuration files name them.

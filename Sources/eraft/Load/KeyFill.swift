@@ -1,7 +1,7 @@
-import RaftNodeHarness
 import Foundation
 import Raft
 import RaftBase
+import RaftNodeHarness
 import RaftRuntime
 import RaftWorkload
 import Synchronization

@@ -1,4 +1,3 @@
-import RaftNodeHarness
 import ArgumentParser
 import Foundation
 import Raft
@@ -7,6 +6,7 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftProcessWorlds
 import RaftRuntime
 import RaftSweeps

@@ -1,11 +1,11 @@
-import RaftNodeHarness
-import RaftKeyValueNode
 import ArgumentParser
 import Foundation
 import Logging
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftKeyValueNode
+import RaftNodeHarness
 import RaftRuntime
 import RaftStorage
 import RaftSweeps

@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 /// An argument that stops a replica stops all of them, and again whenever they start: it is in their log.
 @Suite("Arguments at the ends of what numbers hold")

@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 /// Remembers all commands, and counts how often it was called.
 private struct Journal: StateMachine {

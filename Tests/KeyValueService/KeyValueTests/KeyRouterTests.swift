@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("Routing: consistent hashing of keys onto groups") struct KeyRouterTests {
   static let keys = (0..<40_000).map { Key("user\($0)") }

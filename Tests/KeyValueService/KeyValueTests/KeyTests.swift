@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 /// Keys against plain arrays, on both sides of the length up to which they lie in the value itself.
 @Suite("Keys") struct KeyTests {

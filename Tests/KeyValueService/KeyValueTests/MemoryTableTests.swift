@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("Tables in memory") struct MemoryTableTests {
   /// Keys that are mostly told apart by more than eight bytes behind what they have in common, or by their length alone.

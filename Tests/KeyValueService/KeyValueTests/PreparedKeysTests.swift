@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 /// Stores that hold keys before their first command.
 @Suite("Prepared keys") struct PreparedKeysTests {

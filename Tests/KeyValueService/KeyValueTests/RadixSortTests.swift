@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("Sorting by words") struct RadixSortTests {
   /// The masks leave none, an odd and an even number of bytes that differ: after an odd number the result lies in the spare memory.

@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("Sessions that move with keys") struct SessionMergeTests {
   static func remembered(_ table: SessionTable) -> MovedPart.Sessions {

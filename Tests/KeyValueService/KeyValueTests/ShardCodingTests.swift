@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("The encoding of commands that move keys") struct ShardCodingTests {
   static let part: MovedPart = {

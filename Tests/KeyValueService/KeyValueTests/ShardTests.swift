@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("Sharding: the store's side of moving keys") struct ShardTests {
   static let one = KeyRouter(groups: [.first], version: RoutingVersion(1))

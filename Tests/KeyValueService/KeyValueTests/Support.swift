@@ -1,7 +1,7 @@
 import Raft
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 /// A store with a log position that counts itself up.
 struct TestStore {

@@ -1,7 +1,7 @@
 import Foundation
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 extension TableKind {
   /// Where the tests' databases are: one directory for each process.

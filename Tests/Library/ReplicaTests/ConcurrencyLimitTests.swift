@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 
 @Suite("Concurrency limit") struct ConcurrencyLimitTests {
   /// A first-in, first-out bottleneck behind a path, with constant arrivals. What exceeds the limit is rejected.

@@ -3,8 +3,8 @@ import Logging
 import NIOCore
 import Raft
 import RaftExperiment
-import RaftRecovery
 import RaftKeyValue
+import RaftRecovery
 import RaftStorage
 import RaftWire
 import Testing

@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 @testable import RaftWire
 
 @Suite("Greetings") struct GreetingTests {

@@ -1,8 +1,8 @@
 import Raft
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 @testable import RaftWire
 
 /// What a decoder lets pass may be nonsense; no server may crash over it, nor say what cannot be put into a frame.

@@ -2,8 +2,8 @@ import Raft
 import RaftStorage
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 @testable import RaftSimulation
 
 /// A server's writes follow on each other; one that does not has left a hole, and the disk says where.

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftStorage
 import Testing
 

@@ -3,8 +3,8 @@ import RaftNetworkModel
 import RaftStorage
 import Testing
 
-@testable import RaftReplica
 @testable import RaftKeyValue
+@testable import RaftReplica
 @testable import RaftSimulation
 
 @Suite("Disks: only completed writes survive a crash") struct DiskTests {

@@ -1,7 +1,7 @@
-import RaftKeyValue
 import NIOCore
 import NIOPosix
 import Raft
+import RaftKeyValue
 import RaftNodeConfig
 import RaftRuntime
 import RaftWire
@@ -132,9 +132,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   /// Whether the other end is the node that it says it is, and the one that was to be reached.
   private func isGenuine(_ node: NodeID) -> Bool {
     if let wanted = hello.receiver, wanted != node { return false }
-    guard security != nil else { return true }
-    let shown = try? channel?.pipeline.syncOperations.handler(type: TLSHandler.self).peerCertificate
-    return shown?.carries(TransportSecurity.name(of: node)) == true
+    return security == nil || TransportSecurity.isCertified(node, on: channel)
   }
 
   private func end(_ reason: String?) {

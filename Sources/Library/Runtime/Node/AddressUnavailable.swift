@@ -20,7 +20,7 @@ package struct AddressUnavailable: Error, Sendable, CustomStringConvertible {
 
 extension NodeConfiguration {
   /// Checks that the machine has every address that the node listens on. Other errors are left to the real listeners.
-  func checkListenAddresses(
+  package func checkListenAddresses(
     by probe: (NetworkAddress) throws -> Void = NodeConfiguration.bindAnyPort
   ) throws(AddressUnavailable) {
     for case let address? in [listen, clients, status] {

@@ -1,9 +1,10 @@
+import NIOCore
 import Raft
 import RaftNodeConfig
 
 /// Mutual TLS between the nodes of a cluster: each side shows a certificate that the cluster's authority signed and that
 /// names the node.
-struct TransportSecurity: Sendable {
+package struct TransportSecurity: Sendable {
   private let context: TLSContext
 
   /// Reads the files.
@@ -18,22 +19,28 @@ struct TransportSecurity: Sendable {
   }
 
   /// Reads the files that a configuration names; nil when it names none.
-  static func reading(_ files: TLSFiles?) throws(SecurityRefusal) -> TransportSecurity? {
+  package static func reading(_ files: TLSFiles?) throws(SecurityRefusal) -> TransportSecurity? {
     guard let files else { return nil }
     return try TransportSecurity(files)
   }
 
   /// The handler of a connection that this node opens.
-  func clientHandler() -> TLSHandler { TLSHandler(context, .client) }
+  package func clientHandler() -> any ChannelHandler { TLSHandler(context, .client) }
 
   /// The handler of a connection that another node opens.
   func serverHandler() -> TLSHandler { TLSHandler(context, .server) }
 
   /// The name that the certificate of a node carries: `node-3.eraft`.
-  static func name(of node: NodeID) -> String { "node-\(node.rawValue).eraft" }
+  package static func name(of node: NodeID) -> String { "node-\(node.rawValue).eraft" }
+
+  /// Whether the other end of a channel showed the certificate of a node.
+  package static func isCertified(_ node: NodeID, on channel: (any Channel)?) -> Bool {
+    let shown = try? channel?.pipeline.syncOperations.handler(type: TLSHandler.self).peerCertificate
+    return shown?.carries(name(of: node)) == true
+  }
 
   /// The name that the certificate of an administrator carries.
-  static let administrator = "admin.eraft"
+  package static let administrator = "admin.eraft"
 }
 
 /// Why the files of mutual TLS cannot be used.

@@ -33,7 +33,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   }
 
   /// How long a caller may take to greet, and a node to answer.
-  static let timeout = TimeAmount.seconds(5)
+  package static let timeout = TimeAmount.seconds(5)
 
   private unowned let host: NodeHost
   private(set) var stage: Stage

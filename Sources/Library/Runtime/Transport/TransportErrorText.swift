@@ -5,8 +5,8 @@ import RaftWire
 
 /// What went wrong with a socket or with TLS, in words for people: errors of the network's libraries are written for
 /// programmers.
-enum TransportErrorText {
-  static func words(_ error: any Error) -> String {
+package enum TransportErrorText {
+  package static func words(_ error: any Error) -> String {
     switch error {
     case let error as IOError: SystemError.reason(error.errnoCode)
     case let error as SystemError: SystemError.reason(error.code)

@@ -1,6 +1,6 @@
-import RaftRESP
 import AllocationCounter
 import RaftKeyValue
+import RaftRESP
 import RaftWire
 
 /// What the client port costs without sockets and store: requests parsed, handed out, ended and answered on 64

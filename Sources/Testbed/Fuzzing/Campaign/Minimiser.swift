@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftSimulation
 
 /// Makes the plan of a failing seed smaller while it breaks the same property: faults are left out by

@@ -1,7 +1,7 @@
-import RaftKeyValue
 import HeapModule
 import Raft
 import RaftBase
+import RaftKeyValue
 import RaftNetworkModel
 import RaftWire
 

@@ -1,8 +1,8 @@
-import RaftKeyValueNode
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftKeyValueNode
 import RaftNetns
 import RaftNetworkModel
 import RaftRuntime

@@ -1,10 +1,10 @@
-import RaftKeyValueNode
 import Foundation
 import Glibc
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftKeyValueNode
 import RaftNetworkModel
 import RaftNodeConfig
 import RaftRuntime

@@ -1,8 +1,8 @@
-import RaftKeyValueNode
 import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftKeyValueNode
 import RaftNetworkModel
 import RaftRuntime
 

@@ -1,6 +1,6 @@
 import Raft
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftVerification
 
 /// One Raft group of a simulation: who belongs to it, who leads it, and what is checked of it as a whole.

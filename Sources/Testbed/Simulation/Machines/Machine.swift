@@ -1,8 +1,8 @@
 import DequeModule
 import Raft
 import RaftBase
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftStorage
 
 /// Whether a machine runs.

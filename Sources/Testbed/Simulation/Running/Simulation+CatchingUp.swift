@@ -1,6 +1,6 @@
 import Raft
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftWorkload
 
 /// A group's commit index of a while ago: a node that keeps up has applied that much, however many entries are in flight.

@@ -1,8 +1,8 @@
 import DequeModule
 import Raft
 import RaftBase
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftWorkload
 
 /// What breaks, changes and is repaired from outside. Whatever cannot be done now is refused and changes nothing.

@@ -1,7 +1,7 @@
 import DequeModule
 import Raft
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 
 /// What a machine's CPU does.
 ///

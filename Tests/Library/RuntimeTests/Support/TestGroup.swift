@@ -8,8 +8,8 @@ import RaftKeyValue
 import RaftWire
 import Synchronization
 
-@testable import RaftNodeHarness
 @testable import RaftKeyValueNode
+@testable import RaftNodeHarness
 @testable import RaftRuntime
 
 /// A group of real nodes in this process: real sockets on loopback, real files in a directory of its own.

@@ -1,6 +1,6 @@
-import RaftKeyValue
 import Foundation
 import Raft
+import RaftKeyValue
 import RaftTraces
 import RaftWire
 import Testing

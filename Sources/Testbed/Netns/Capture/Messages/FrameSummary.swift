@@ -1,5 +1,5 @@
-import RaftKeyValue
 import Raft
+import RaftKeyValue
 import RaftWire
 
 /// What `wire.csv` tells of a frame.

@@ -1,5 +1,5 @@
-import RaftKeyValue
 import Raft
+import RaftKeyValue
 import RaftTraces
 import RaftWire
 

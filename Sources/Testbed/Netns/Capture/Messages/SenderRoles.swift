@@ -1,5 +1,5 @@
-import RaftKeyValue
 import Raft
+import RaftKeyValue
 import RaftWire
 
 /// The role of each sender, inferred from handshakes and messages.
