@@ -136,7 +136,7 @@ let modules: [Target] = [
     ], testsUse: ["Recomputation"]),
   module(
     "Sweeps", in: .testbed,
-    uses: ["Raft", "Base", "Workload", "Traces", "Verification", "Simulation", "Experiment", "ExperimentEngine"],
+    uses: ["Raft", "Base", "Workload", "Traces", "Verification", "Experiment", "ExperimentEngine"],
     settings: unoptimised),
   module(
     "ProcessWorlds", in: .testbed,

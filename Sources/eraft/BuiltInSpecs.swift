@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import RaftBase
-import RaftTraces
 
 /// The specs that come with the program, which are run by their names: `quickstart`, `E9`, `local/steady`.
 struct BuiltInSpecs {

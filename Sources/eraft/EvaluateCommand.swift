@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import RaftBase
-import RaftTraces
 
 /// `eraft evaluate`: has the analysis run policies and the baselines on the benchmark suite with this program.
 struct EvaluateCommand: ParsableCommand {

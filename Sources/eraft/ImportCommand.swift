@@ -3,7 +3,6 @@ import Foundation
 import RaftBase
 import RaftCloud
 import RaftExperiment
-import RaftSweeps
 import RaftTraceImport
 
 /// `eraft import`: makes trace files for specs of what others recorded.

@@ -2,7 +2,6 @@ import ArgumentParser
 import Foundation
 import RaftBase
 import RaftExperiment
-import RaftSweeps
 
 /// `eraft init [FILE]`: writes a study to start from.
 struct InitCommand: ParsableCommand {

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import RaftBase
-import RaftTraces
 
 /// `eraft reproduce [ID...]`: has the analysis run the paper's experiments with this program and evaluate them.
 struct ReproduceCommand: ParsableCommand {

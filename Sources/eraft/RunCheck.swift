@@ -1,7 +1,7 @@
 import ArgumentParser
 import RaftBase
+import RaftExperiment
 import RaftRecomputation
-import RaftSweeps
 import RaftTraces
 import RaftVerification
 

@@ -5,7 +5,6 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
-import RaftSweeps
 import RaftTraces
 import RaftVerification
 

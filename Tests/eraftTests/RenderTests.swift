@@ -1,7 +1,7 @@
 import Foundation
 import Raft
 import RaftBase
-import RaftSweeps
+import RaftExperiment
 import RaftVerification
 import Testing
 

@@ -1,7 +1,6 @@
 import Foundation
 import Raft
 import RaftBase
-import RaftSimulation
 import Synchronization
 
 /// One execution of a trial: all seeds on several threads, the cheap checks first.

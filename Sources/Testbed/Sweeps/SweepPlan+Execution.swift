@@ -1,4 +1,4 @@
-import RaftSimulation
+import RaftBase
 import Synchronization
 
 /// The progress of a sweep.

@@ -3,7 +3,6 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftRuntime
-import RaftSweeps
 import RaftWire
 
 /// `eraft admin`: shows how the nodes of a real group stand, and changes who is in it.

@@ -6,7 +6,6 @@ import RaftExperiment
 import RaftReplica
 import RaftRuntime
 import RaftStorage
-import RaftSweeps
 import RaftWire
 import Synchronization
 

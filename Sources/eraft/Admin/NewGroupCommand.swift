@@ -4,7 +4,6 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftKeyValue
-import RaftSweeps
 import RaftWire
 
 /// `eraft admin new`: configuration files for a group on this machine.

@@ -6,7 +6,6 @@ import RaftExperiment
 import RaftRecovery
 import RaftRuntime
 import RaftStorage
-import RaftSweeps
 import RaftWire
 
 /// `eraft admin restore`: a new group that begins with a backup.

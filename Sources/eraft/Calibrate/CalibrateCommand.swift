@@ -5,7 +5,6 @@ import RaftBase
 import RaftExperiment
 import RaftNetworkModel
 import RaftRuntime
-import RaftSweeps
 
 /// `eraft calibrate`: measures the real server on this machine, for the simulation.
 struct CalibrateCommand: AsyncParsableCommand {

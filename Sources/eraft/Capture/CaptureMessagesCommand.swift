@@ -1,7 +1,7 @@
 import ArgumentParser
 import RaftBase
+import RaftExperiment
 import RaftNetns
-import RaftSweeps
 import RaftTraces
 
 /// `eraft capture messages RUN_DIR`: says what nodes and clients told each other on the wire.

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Raft
 import RaftBase
+import RaftExperiment
 import RaftNetns
-import RaftSweeps
 import RaftTraces
 
 /// `eraft capture verify RUN_DIR`: holds the links of a run to what the run says of them.

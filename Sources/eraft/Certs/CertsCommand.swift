@@ -4,7 +4,6 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftRuntime
-import RaftSweeps
 
 /// `eraft certs`: makes the certificates of a cluster's nodes.
 struct CertsCommand: ParsableCommand {

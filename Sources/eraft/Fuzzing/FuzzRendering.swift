@@ -1,9 +1,9 @@
 import ArgumentParser
 import Raft
 import RaftBase
+import RaftExperiment
 import RaftFuzzing
 import RaftSimulation
-import RaftSweeps
 
 /// What fuzzing came to, as text.
 enum FuzzRendering {

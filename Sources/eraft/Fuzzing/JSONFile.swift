@@ -1,6 +1,6 @@
 import Foundation
 import RaftBase
-import RaftSweeps
+import RaftExperiment
 
 /// A JSON file that a command writes as a whole or not at all.
 enum JSONFile {

@@ -8,7 +8,6 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftProcessWorlds
 import RaftRuntime
-import RaftSweeps
 import RaftTraces
 import RaftWire
 import RaftWorkload

@@ -6,7 +6,6 @@ import RaftBase
 import RaftExperiment
 import RaftRuntime
 import RaftStorage
-import RaftSweeps
 
 /// `eraft node`: runs a node of a real group until it is told to stop.
 struct NodeCommand: AsyncParsableCommand {

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import RaftBase
-import RaftTraces
 
 extension Analysis {
   /// Continues as the analysis, which calls this program back for explanations; throws the exit code if it cannot.

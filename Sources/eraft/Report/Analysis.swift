@@ -1,6 +1,5 @@
 import Foundation
 import RaftBase
-import RaftTraces
 
 /// The package `eraft_analysis` as it is installed here: a command that runs it.
 struct Analysis: Hashable {

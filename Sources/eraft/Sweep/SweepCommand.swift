@@ -4,7 +4,6 @@ import Foundation
 import RaftBase
 import RaftExperiment
 import RaftSweeps
-import RaftTraces
 import RaftVerification
 import Synchronization
 

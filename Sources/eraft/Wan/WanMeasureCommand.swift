@@ -3,7 +3,6 @@ import Foundation
 import Raft
 import RaftBase
 import RaftNetns
-import RaftTraces
 
 /// `eraft wan measure`: shows how exact the links are on this machine.
 struct WanMeasureCommand: ParsableCommand {

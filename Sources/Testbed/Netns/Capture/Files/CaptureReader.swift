@@ -1,5 +1,4 @@
 import RaftBase
-import RaftTraces
 
 /// Reads a capture file packet by packet, and believes no byte of it.
 ///

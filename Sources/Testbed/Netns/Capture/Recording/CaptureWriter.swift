@@ -1,5 +1,4 @@
 import RaftBase
-import RaftTraces
 
 /// Writes packets into the files of a capture: each of bounded size, and the oldest removed when there are too many.
 ///

@@ -1,5 +1,3 @@
-import RaftBase
-
 /// Runs a function on a fixed number of threads.
 ///
 /// Dispatch chooses its own degree of parallelism, possibly one thread on a busy machine, which would ignore `--jobs`.

@@ -1,5 +1,4 @@
 import Glibc
-import RaftBase
 
 /// An error type that can describe a failed system call on a file.
 package protocol FileFailure: Error {
