@@ -4,7 +4,6 @@ import RaftBase
 import RaftExperiment
 import RaftKeyValueNode
 import RaftRuntime
-import RaftSweeps
 import RaftWire
 
 /// `eraft admin`: shows how the nodes of a real group stand, and changes who is in it.

@@ -7,7 +7,6 @@ import RaftKeyValue
 import RaftKeyValueNode
 import RaftRuntime
 import RaftStorage
-import RaftSweeps
 import RaftWire
 import Synchronization
 

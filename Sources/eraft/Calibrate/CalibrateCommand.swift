@@ -6,7 +6,6 @@ import RaftExperiment
 import RaftNetworkModel
 import RaftNodeHarness
 import RaftRuntime
-import RaftSweeps
 
 /// `eraft calibrate`: measures the real server on this machine, for the simulation.
 struct CalibrateCommand: AsyncParsableCommand {

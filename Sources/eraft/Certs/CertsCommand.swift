@@ -5,7 +5,6 @@ import RaftBase
 import RaftExperiment
 import RaftKeyValueNode
 import RaftRuntime
-import RaftSweeps
 
 /// `eraft certs`: makes the certificates of a cluster's nodes.
 struct CertsCommand: ParsableCommand {

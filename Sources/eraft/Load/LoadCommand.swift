@@ -9,7 +9,6 @@ import RaftNetworkModel
 import RaftNodeHarness
 import RaftProcessWorlds
 import RaftRuntime
-import RaftSweeps
 import RaftTraces
 import RaftWire
 import RaftWorkload

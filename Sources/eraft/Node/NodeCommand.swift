@@ -8,7 +8,6 @@ import RaftKeyValueNode
 import RaftNodeHarness
 import RaftRuntime
 import RaftStorage
-import RaftSweeps
 
 /// `eraft node`: runs a node of a real group until it is told to stop.
 struct NodeCommand: AsyncParsableCommand {
