@@ -154,7 +154,7 @@ let modules: [Target] = [
     ], testsUse: ["Recomputation"]),
   module(
     "Sweeps", in: .testbed,
-    uses: ["Raft", "Base", "Verification", "Workload", "Traces", "Simulation", "Experiment", "ExperimentEngine"],
+    uses: ["Raft", "Base", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine"],
     settings: unoptimised),
   module(
     "NodeHarness", in: .testbed,

@@ -23,6 +23,10 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     var refused: (HelloRefusal) -> Void = { _ in }
     /// The connection ended, or never came about; why, when that is known.
     var closed: (String?) -> Void
+
+    package init(ready: @escaping () -> Void, frame: @escaping (Frame, _ bytes: Int) -> Void, chunkEnd: @escaping () -> Void = {}, refused: @escaping (HelloRefusal) -> Void = { _ in }, closed: @escaping (String?) -> Void) {
+      (self.ready, self.frame, self.chunkEnd, self.refused, self.closed) = (ready, frame, chunkEnd, refused, closed)
+    }
   }
 
   private let hello: Hello

@@ -79,7 +79,7 @@ extension ManyGroupsRun {
   func randomDowntime() -> TimeSpan { random.next(in: .milliseconds(1)...(.seconds(2))) }
 
   func crash(_ node: ManyGroupsNode, _ kind: Crash, for downtime: TimeSpan) {
-    guard let process = node.process.receive() else { return }
+    guard let process = node.process.take() else { return }
     process.deferred = nil
     record(kind == .kill ? "\(node.id) ends" : "\(node.id) loses power")
     coverage.count(.crashes)
