@@ -1,4 +1,4 @@
-# The leader crashes every 20 s: how long is the group without one, and what do clients in each region notice?
+# The leader crashes every 20 s, to measure the failover time and the client latency in each region.
 name: leader-crash
 duration: 120s
 warmup: 5s

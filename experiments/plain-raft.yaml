@@ -20,7 +20,7 @@ group:
   heartbeat: 150ms           # the leader's heartbeat interval
   election_timeout: [1s, 2s] # randomised within this range
 
-resources: m5.large          # each node's CPU, network card and disk; use `ideal` for none of these limits
+resources: m5.large          # each node's CPU, NIC and disk; use `ideal` for none of these limits
 
 workload:                    # clients in all three regions
   - mix: ycsb-b              # 95 % reads, 5 % updates

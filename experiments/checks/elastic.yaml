@@ -1,4 +1,4 @@
-# A fleet on spot machines that are taken back, a policy that plans it within a budget, and data that costs money.
+# A fleet on spot instances with revocations, a policy with a budget, and billed data transfer.
 name: check-elastic
 duration: 60s
 warmup: 5s

@@ -1,4 +1,4 @@
-# The key space over two groups, and a policy that adds a third one when the load grows.
+# Two groups partition the keys, and a policy adds a third when the load grows.
 name: check-multi-raft
 duration: 20s
 warmup: 3s

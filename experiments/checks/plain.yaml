@@ -1,4 +1,4 @@
-# Every kind of operation, a leader that crashes and one that is cut off: scripts/check-traces recomputes what this leaves.
+# All operation kinds, a leader crash and a partitioned leader. scripts/check-traces recomputes the run's metrics.
 name: check-plain
 duration: 20s
 warmup: 3s

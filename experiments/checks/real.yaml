@@ -1,4 +1,4 @@
-# Real processes: a leader that crashes, and an observer that comes and goes.
+# Real processes: the leader crashes, and an observer is revoked.
 name: check-real
 duration: 8s
 warmup: 2s

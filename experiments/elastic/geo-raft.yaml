@@ -1,5 +1,5 @@
-# Five voters in three regions, a secretary where two followers are, observers where clients read; spot machines that
-# are taken back now and then, and a policy that keeps the fleet up.
+# Five voters in three regions, a secretary at the site with two followers, and observers near the clients. A policy
+# replaces revoked spot instances.
 name: geo-raft
 seed: 1
 duration: 120s

@@ -1,5 +1,5 @@
-# The key space over two groups, each with a voter in every region on machines of its own; the policy adds a whole group
-# everywhere when a voter anywhere is too busy. The load doubles after 30 s.
+# Two groups partition the keys, each with its own voter in every region. The policy adds a whole group when any voter
+# is overloaded. The load doubles after 30 s.
 name: multi-raft
 seed: 1
 duration: 90s

@@ -1,21 +1,18 @@
-# Which policy is worth its money: all that ship, and one that is a command, over the same two days of load and in the
-# same spot markets; once with local and once with linearizable reads. To rank policies, use `eraft evaluate`.
+# Built-in policies and an external one under the same two days of load and the same spot markets, with local and with
+# linearizable reads. To rank policies, use `eraft evaluate`.
 #
-# Values are of 32 KiB, so that the network card is what is scarce: a t3.medium sends some 970 of them per second, and
-# the noon of 1300 reads per second and site needs two machines that the night does not. A policy that hires too late
-# or too little loses goodput; one that keeps what the night leaves idle pays for it. `static` keeps the fleet that all
-# begin with, `static-peak` four observers per site, more than noon needs, and `follow-load` moves leadership alone.
-# Multi-Raft has no fleet and adds whole groups. `external` is `reactive` written in Python, and does the same.
+# Values of 32 KiB make the NIC the bottleneck: a t3.medium sends about 970 per second, so the peak of 1,300 reads/s per
+# site needs two machines that are idle at night. Scaling out too late loses goodput, and never scaling in costs money.
+# `static` keeps the initial fleet, `static-peak` overprovisions with four observers per site, and `follow-load` only
+# transfers leadership. Multi-Raft has no fleet and adds whole groups. `external` is `reactive` written in Python.
 #
-# Policies aim at a busy ratio of 0.45. Only machines are billed: data between
-# regions would cost more than they do, by the size of the values alone. Budget's cap has room for some five observers
-# beside the voters. Epochs are hours, and steady states are fast-forwarded.
+# Policies target a utilisation of 0.45. Only instances are billed: with such values, data transfer would dominate.
+# The budget covers the voters and about five observers. Epochs last an hour, and steady states are fast-forwarded.
 #
-# A linearizable read at a remote observer takes up to two round trips to the leader and its quorum, 170 to 350 ms, hence
-# an objective of its own. It also occupies a session for as long: 1300 reads per second and site need 450 sessions; with
-# fewer, operations wait for one until the deadline is nearly over. Where the leader is chosen and what its own clients
-# ask of it matter more than with local reads: once its network card is behind with values, the read indices of all
-# sites wait in the same queue, and no observer anywhere answers in time (seed 2 of most policies).
+# A linearizable read at a remote observer takes up to two round trips to the leader and its quorum, 170 to 350 ms, so it
+# has its own SLO. It holds a session for as long: 1,300 reads/s need 450 sessions per site, or they queue until nearly
+# their deadline. The leader's site and its local load also matter more: once its NIC has a backlog of values, ReadIndex
+# responses wait behind them, and observers at all sites can miss the SLO.
 name: policies
 duration: 48h
 warmup: 3h

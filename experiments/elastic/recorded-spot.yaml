@@ -1,6 +1,6 @@
-# Spot markets as files have them: prices in the JSON of `aws ec2 describe-spot-price-history`, and how many instances a
-# fleet once had in the CSV of Bamboo's and Parcae's traces; shocks come on top. The files here are small and made up, to
-# show the formats. Their content goes into the spec of the run directory, which needs no other file.
+# Spot markets from files: prices as `aws ec2 describe-spot-price-history` prints them, and instance counts in the CSV format
+# of Bamboo and Parcae, with correlated shocks on top. The files are small synthetic examples of the formats. They are inlined
+# into the run directory's spec.
 name: recorded-spot
 seed: 1
 duration: 120s

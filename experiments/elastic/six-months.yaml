@@ -1,5 +1,5 @@
-# Six months of nine voters in three regions with a fleet that a policy sizes hour by hour: every notice, revocation
-# and start is simulated in full, and a second of each steady state stands for the rest (experiment E12). A history would be 9 GB.
+# Six months of nine voters in three regions, with a fleet that a policy resizes every hour. Notices, revocations and node
+# starts are simulated in full, and each steady state is sampled for a second. A history would take 9 GB.
 name: six-months
 seed: 1
 duration: 4320h

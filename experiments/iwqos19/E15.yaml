@@ -1,6 +1,6 @@
-# E15, leader offload: what the leader sends to F followers, with secretaries at 0 to 4 of the four sites.
-# The published formula: (followers that no secretary serves + secretaries) x the bytes of the log. It leaves framing
-# out, of which a relayed batch has some 45 bytes for each target; the entries are large so that the log prevails.
+# E15, leader offload: the leader's egress to F followers, with secretaries at 0 to 4 of the four sites.
+# The published formula is (directly served followers + secretaries) x log bytes. It omits framing, about 45 bytes per
+# target of a relayed batch, so the entries are large enough to dominate.
 name: E15
 duration: 7s
 warmup: 5s
@@ -11,7 +11,7 @@ group:
   voters: {us-east-1: 2}
   relay: {reach: site}          # a secretary serves its own site only, as the formula assumes
 fleet: {market: on-demand}
-spot: {start_up: 0s}            # at work before the warm-up ends
+spot: {start_up: 0s}            # the fleet starts before the warm-up ends
 workload:
   - {sites: us-east-1, mix: write-only, rate: 50/s, arrival: constant, value: 16KiB}
 record: {latency: none, history: false}

@@ -1,9 +1,8 @@
-# E16, writes over a distance: 3 or 9 voters whose leader is 0 or 50 ms away from all others, one way, and up to
-# some 25 ms more at random, as the prototype slept before each call.
+# E16, wide-area writes: 3 or 9 voters, with a one-way delay of 0 or 50 ms from the leader to all others, plus up to
+# about 25 ms of jitter. The prototype emulated this by sleeping before each RPC.
 #
-# geo-raft has a secretary beside the followers, and what it is sent takes as long as anything else (fair). The
-# prototype slept before calls to followers alone, not before those to the secretary and not before those of the
-# secretary: geo-raft-paper has the secretary at a place of its own, next to both sides.
+# In geo-raft (fair), the secretary is at the followers' site and has the same delay. The prototype delayed only the leader's
+# RPCs to followers, not those to or from the secretary, so geo-raft-paper puts it at a site with no delay to either side.
 name: E16
 duration: 16s
 warmup: 8s

@@ -1,5 +1,5 @@
-# E17, secretary interruption: the only secretary on the way to a quorum is taken away twice under load.
-# The leader sits alone in us-east-1; the four other voters are behind the secretary, so every write feels it.
+# E17, secretary revocation: the only secretary is revoked twice under load.
+# The leader is alone in us-east-1 and the secretary serves the four other voters, so every write is affected.
 name: E17
 duration: 55s
 warmup: 10s

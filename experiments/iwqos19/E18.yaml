@@ -1,4 +1,4 @@
-# E18, leader change with live secretaries: the leader dies twice and comes back; its secretaries go on relaying.
+# E18, leader change with live secretaries: the leader crashes and restarts twice, while its secretaries keep relaying.
 name: E18
 duration: 60s
 warmup: 5s
@@ -9,7 +9,7 @@ group:
   voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}
   relay: {reach: group}
 fleet: {market: on-demand}
-spot: {start_up: 0s}            # at work before the first crash
+spot: {start_up: 0s}            # the fleet starts before the first crash
 workload:
   - {mix: ycsb-a, rate: 200/s, value: 128B}
 faults:

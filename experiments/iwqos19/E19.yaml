@@ -1,5 +1,5 @@
-# E19, observer scaling: reads of a closed loop that keeps all servers busy, and linearizable reads at two rates.
-# Everything is at one site, so that NICs are the limit. Local reads show capacity; linearizable ones the leader's load.
+# E19, observer scaling: closed-loop reads that saturate all servers, and linearizable reads at two rates.
+# All nodes are at one site, so NICs are the bottleneck. Local reads show capacity; linearizable ones the leader's load.
 name: E19
 duration: 1200ms
 warmup: 1s

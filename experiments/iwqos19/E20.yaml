@@ -1,5 +1,5 @@
-# E20, feed source: eight observers at a remote site, fed by the leader, by a secretary beside them, or by a follower.
-# The leader is in us-east-1; reads from eu-central-1 are answered by the observers there.
+# E20, feed source: eight observers at a remote site, fed by the leader, a secretary at their site, or a follower.
+# The leader is in us-east-1, and the observers serve the reads of eu-central-1.
 name: E20
 duration: 10s
 warmup: 5s
@@ -8,7 +8,7 @@ links: {matrix: aws-2020-06}
 system: geo-raft
 group: {voters: {us-east-1: 3}}
 fleet: {observers: {eu-central-1: 8}, market: on-demand}
-spot: {start_up: 0s}            # at work before the warm-up ends
+spot: {start_up: 0s}            # the fleet starts before the warm-up ends
 clients: {read_from: nearest}
 workload:
   - {mix: ycsb-a, rate: 800/s, value: 1KiB, read: linearizable}

@@ -1,4 +1,4 @@
-# E21, acknowledgement topologies: the same load with acknowledgements straight to the leader and carried by secretaries.
+# E21, ack routes: the same load with acks sent directly to the leader, or carried by secretaries.
 name: E21
 duration: 10s
 warmup: 5s
@@ -9,7 +9,7 @@ group:
   voters: {us-east-1: 1, us-west-2: 2, eu-central-1: 2}
   relay: {reach: site}
 fleet: {secretaries: {us-west-2: 1, eu-central-1: 1}, market: on-demand}
-spot: {start_up: 0s}            # at work before the warm-up ends
+spot: {start_up: 0s}            # the fleet starts before the warm-up ends
 workload:
   - {sites: us-east-1, mix: write-only, rate: 200/s, value: 128B}
 faults:

@@ -1,6 +1,6 @@
-# E22, the benchmark of an early prototype: a leader and four followers, with no secretary or two, and four clients that
-# write and read values of 1 KiB in turns. There it was 2,000 writes and 2,000 reads a client; here the time for as many
-# follows from the throughput. Once with the network card of a c5.large, once with one that sends 50 Mbps at most.
+# E22, an early prototype's benchmark: a leader, four followers, zero or two secretaries, and four clients that write
+# and read 1 KiB values. The prototype timed 2,000 writes and 2,000 reads per client; here that time is derived
+# from the throughput. The NIC is that of a c5.large, or limited to 50 Mbps.
 name: E22
 duration: 6s
 warmup: 3s

@@ -1,6 +1,5 @@
-# E23, what eraft's own demonstrations showed: a leader is elected, its log is replicated, and another takes over when
-# it dies (election); a fourth member joins a group of three under load (membership). With real processes:
-# scripts/demo-election and scripts/demo-membership.
+# E23, eraft's original demos: election, replication and failover after a leader crash (election), and a fourth member
+# joining under load (membership). scripts/demo-election and scripts/demo-membership run them with real processes.
 name: E23
 duration: 20s
 warmup: 3s

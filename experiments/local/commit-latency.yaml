@@ -1,4 +1,4 @@
-# How long a write takes beside the way to the quorum: the leader's nearest follower is 10 ms away, there and back, and from 15 s on 100 ms.
+# Commit latency compared with the round trip to the quorum, which is 10 ms at first and 100 ms after 15 s.
 name: commit-latency
 duration: 25s
 warmup: 5s

@@ -1,5 +1,5 @@
-# The keys over two groups of real processes. When the load grows the policy adds a third group, to which its share of the keys is
-# moved, and removes it again when the load is gone; a leader crashes meanwhile.
+# Two groups of real processes partition the keys. When the load grows, the policy adds a third group and migrates keys
+# to it, and it removes the group when the load falls. A leader crashes meanwhile.
 name: local-multi-raft
 duration: 40s
 warmup: 2s

@@ -1,5 +1,5 @@
-# Five voters in three regions with two secretaries and three observers, each with a TCP stack of its own; all packets are
-# captured, and the links are verified by them.
+# Five voters in three regions, two secretaries and three observers, each with its own kernel TCP stack.
+# The links are verified from a packet capture.
 name: netns-elastic
 duration: 60s
 warmup: 5s
@@ -18,6 +18,6 @@ resources: measured
 workload:
   - {mix: ycsb-a, rate: 120/s, keys: {distribution: zipfian, count: 1000}, value: 128B}
 faults:
-  # Who wins the first election is a matter of chance; the leader shall be the voter without others at its site.
+  # The first leader is random, so transfer leadership to the voter that is alone at its site.
   - {at: 3500ms, transfer: us-east-1.0}
 record: {pcap: true}

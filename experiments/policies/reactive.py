@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""A reactive membership policy for `eraft`, with nothing but the standard library.
+"""A reactive membership policy for `eraft` that needs only the standard library.
 
-Reads one observation a line as JSON from standard input and answers each with one line: a JSON list of actions.
-A busy leader gets a secretary, a site whose servers of reads are busy gets an observer; what has been idle for three
-epochs in a row goes. Two arguments, such as 0.45 0.15, take the place of the busy ratios above which and below which
-something is done. README.md beside this file describes the observation and the actions.
+Reads one JSON observation per line from standard input, and replies with a JSON list of actions on one line.
+A busy leader gets a secretary, and a site with busy replicas gets an observer. A node is dismissed after three idle
+epochs in a row. Two arguments, such as 0.45 0.15, override the high and low utilisation thresholds.
+README.md in this directory describes the protocol.
 """
 
 import json
@@ -15,7 +15,7 @@ PATIENCE = 3
 
 
 def busy(node):
-    """The busier of a node's CPU and network card."""
+    """The higher of a node's CPU and NIC utilisation."""
     return max(node["cpu_busy_ratio"], node["egress_busy_ratio"])
 
 
@@ -26,7 +26,7 @@ def cheapest_spot(seen, site):
 
 
 def hire(role, offer, reason):
-    """The action that books an instance for a node of the fleet."""
+    """The action that starts a secretary or an observer on a new instance."""
     return {"action": "hire", "role": role, "site": offer["site"], "instance": offer["instance"],
             "market": offer["market"], "reason": reason}
 
@@ -94,7 +94,7 @@ class Reactive:
 def main():
     policy = Reactive()
     for line in sys.stdin:
-        # The answer must leave at once: eraft waits for it.
+        # Flush, because eraft blocks until it has the reply.
         print(json.dumps(policy.decide(json.loads(line))), flush=True)
 
 

@@ -1,5 +1,5 @@
-# Five voters, two secretaries and three observers on nine machines that are reached over ssh, with a crash, a partition and a
-# revocation. `scripts/remote-demo experiments/remote/elastic.yaml` makes the machines as network namespaces.
+# Five voters, two secretaries and three observers on nine machines over ssh, with a crash, a partition and a
+# revocation. `scripts/remote-demo experiments/remote/elastic.yaml` creates the machines as network namespaces.
 name: remote-elastic
 world: remote
 duration: 60s

@@ -1,6 +1,6 @@
-# Three voters on two machines that are reached over ssh, under a light load, with a crash of the leader.
-# `scripts/remote-demo` makes the two machines, as network namespaces, each with an sshd of its own. For machines that you have,
-# write their names in `hosts`, as `ssh` takes them, or give them with `--hosts FILE`.
+# Three voters on two machines over ssh, with a light load and a leader crash.
+# `scripts/remote-demo` creates the machines as network namespaces, each with its own sshd. To use your own machines,
+# put their ssh addresses in `hosts`, or pass `--hosts FILE`.
 name: remote-quickstart
 world: remote
 duration: 20s

@@ -1,5 +1,5 @@
-# The same group and load in every world: `scripts/compare-worlds` runs it in all of them and holds them side by side. The links
-# are those that `scripts/remote-demo` lays between its machines, and clients have machines of their own, as in the other worlds.
+# One group and load for `scripts/compare-worlds`, which runs it in all four worlds. The links match those that
+# `scripts/remote-demo` emulates, and clients run on separate machines, as in the other worlds.
 name: worlds
 duration: 20s
 warmup: 5s
@@ -23,5 +23,5 @@ hosts:
 workload:
   - {mix: ycsb-a, rate: 120/s, keys: {distribution: zipfian, count: 1000}, value: 128B}
 faults:
-  # Who wins the first election is a matter of chance; all worlds shall be led from one place.
+  # The first leader is random, so transfer leadership to the same site in every world.
   - {at: 3500ms, transfer: us-east-1.0}

@@ -1,9 +1,9 @@
 import RaftService
 
-/// Accounts, and what was moved between them, in the order in which it took effect.
+/// Account balances, and the transfers in commit order.
 struct Bank: CodableStateMachine {
   struct Transfer: Codable { var name: String, from: Int, to: Int, amount: Int }
-  /// How many transfers there were by then, and what the account has left. One that had not enough keeps what it has.
+  /// The transfer's sequence number and the sender's balance, which is unchanged if it was insufficient.
   struct Receipt: Codable { var transfers: Int, left: Int }
   enum Query: Codable { case balances, transfers(from: Int) }
   struct Answer: Codable { var count: Int, balances: [Int], transfers: [Transfer] }

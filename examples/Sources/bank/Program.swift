@@ -3,13 +3,13 @@ import Logging
 import RaftService
 import ServiceLifecycle
 
-/// Moves money again and again, and writes down what it asked and what it was told, and when.
+/// Transfers money in a loop, and logs each request and response with a timestamp.
 struct Customer: Service {
   let replica: Replica<Bank>
   let name: String
 
   func run() async throws {
-    // What still waits for an answer when the program is to end is given up.
+    // Cancel the calls in flight at shutdown.
     await cancelWhenGracefulShutdown {
       var count = 0
       while !Task.isCancelled {
@@ -39,11 +39,11 @@ struct Customer: Service {
     print("read", began, now, found.count, found.balances.map(String.init).joined(separator: ","))
   }
 
-  /// The same clock for all processes of a machine.
+  /// A monotonic clock that all processes of a machine share.
   private var now: UInt64 { DispatchTime.now().uptimeNanoseconds }
 }
 
-/// Writes down every transfer that this node's state has, once it has all that were answered.
+/// Prints this node's transfers, once it has applied all acknowledged ones.
 struct Auditor: Service {
   let replica: Replica<Bank>
 
@@ -69,7 +69,7 @@ struct Program {
       group: "bank", node: node, members: [1: "127.0.0.1:22301", 2: "127.0.0.1:22302", 3: "127.0.0.1:22303"],
       directory: "bank-\(node.rawValue)")
     configuration.isFirstStart = CommandLine.arguments.contains("--create")
-    // On one machine a leader that died is missed early.
+    // On loopback, short timeouts are safe and make failover fast.
     configuration.settings.heartbeatInterval = .milliseconds(30)
     configuration.settings.electionTimeout = .milliseconds(150)...(.milliseconds(300))
     let replica = Replica(Bank(), configuration)

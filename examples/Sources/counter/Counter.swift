@@ -10,7 +10,7 @@ struct Counter: CodableStateMachine {
     total += amount
     return total
   }
-  func answer(_ question: String) -> Int { total }
+  func answer(_ query: String) -> Int { total }
 }
 
 /// Adds one each second.

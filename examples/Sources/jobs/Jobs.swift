@@ -2,7 +2,7 @@ import Logging
 import RaftService
 import ServiceLifecycle
 
-/// Jobs that are each done by one worker, whichever node that runs on.
+/// A work queue that assigns each job to one worker, on any node.
 struct JobQueue: CodableStateMachine {
   enum Command: Codable { case add(String), take(worker: UInt32), finish(Int) }
   struct Job: Codable { var number: Int, text: String, worker: UInt32? }
@@ -17,7 +17,7 @@ struct JobQueue: CodableStateMachine {
       jobs.append(Job(number: added, text: text, worker: nil))
       return jobs.last
     case .take(let worker):
-      // A worker that was stopped goes on with the job that it had.
+      // A restarted worker resumes its job.
       guard let next = jobs.firstIndex(where: { $0.worker == worker }) ?? jobs.firstIndex(where: { $0.worker == nil })
       else { return nil }
       jobs[next].worker = worker
@@ -27,10 +27,10 @@ struct JobQueue: CodableStateMachine {
       return jobs.remove(at: place)
     }
   }
-  func answer(_ question: String) -> Int { jobs.count }
+  func answer(_ query: String) -> Int { jobs.count }
 }
 
-/// Adds a job and does one, again and again.
+/// Enqueues a job and runs one, in a loop.
 struct Worker: Service {
   let replica: Replica<JobQueue>
   let node: UInt32

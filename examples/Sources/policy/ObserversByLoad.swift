@@ -1,6 +1,6 @@
 import RaftPolicyKit
 
-/// Keeps an observer for every `reads_per_observer` reads per second at each site, and replaces one from its notice on.
+/// Keeps an observer for every `reads_per_observer` reads per second at each site, and replaces one at its notice.
 ///
 ///     eraft run SPEC --set 'policy={name: external, command: [.build/release/policy], wake: all}'
 @main struct ObserversByLoad: Policy {

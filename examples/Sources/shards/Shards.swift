@@ -2,7 +2,7 @@ import Logging
 import RaftService
 import ServiceLifecycle
 
-/// An account. There are many, each in a group of its own.
+/// An account. Each has its own Raft group.
 struct Account: CodableStateMachine {
   var balance = 0
 
@@ -10,10 +10,10 @@ struct Account: CodableStateMachine {
     balance += amount
     return balance
   }
-  func answer(_ question: String) -> Int { balance }
+  func answer(_ query: String) -> Int { balance }
 }
 
-/// Opens all accounts, pays into some of them as fast as it can for a while, and says how it went.
+/// Waits until all groups respond, pays into some of them in a closed loop, and prints the throughput.
 struct Payments: Service {
   let replica: Replica<Account>
   let busy: Int
@@ -21,7 +21,7 @@ struct Payments: Service {
   let seconds: Int
 
   func run() async throws {
-    // Who is elected in each group is chance: this node asks for its share of them, and the others for theirs.
+    // Each node reads a third of the groups, which waits for their elections.
     let began = ContinuousClock.now
     let node = Int(replica.configuration.node.rawValue)
     try await each(clients) { client in
@@ -40,7 +40,7 @@ struct Payments: Service {
       return count
     }
     print(payments.reduce(0, +) / seconds, "payments/s")
-    // Those that are still paid into by the others need this node.
+    // Stay up: the other nodes' payments may need this node for a quorum.
     try await gracefulShutdown()
   }
 
@@ -56,7 +56,7 @@ struct Payments: Service {
 
 @main
 struct Program {
-  /// `shards NODE GROUPS BUSY CLIENTS SECONDS`, for the nodes 1, 2 and 3, which start anew.
+  /// `shards NODE GROUPS BUSY CLIENTS SECONDS`, for the nodes 1, 2 and 3, with empty data directories.
   static func main() async throws {
     let numbers = CommandLine.arguments.dropFirst().map { Int($0)! }
     let node = NodeID(UInt32(numbers[0]))

@@ -10,10 +10,10 @@ struct Sentence: CodableStateMachine {
     words.append(word)
     return words.count
   }
-  func answer(_ question: String) -> [String] { words.suffix(5) }
+  func answer(_ query: String) -> [String] { words.suffix(5) }
 }
 
-/// Says a word each second.
+/// Appends a word each second.
 struct Speaker: Service {
   let replica: Replica<Sentence>
   let word: String

@@ -2,7 +2,7 @@ import Dispatch
 import Glibc
 import RaftService
 
-/// Nodes of one machine reach each other by Unix sockets: where a node listens is the path of a socket.
+/// A transport over Unix domain sockets. A node's address is the path of its socket.
 struct UnixSockets: NodeTransport {
   func connect(to path: String) async throws -> UnixSocket {
     let socket = try UnixSocket()
@@ -12,7 +12,7 @@ struct UnixSockets: NodeTransport {
 
   func listen(at path: String) async throws -> UnixListener {
     let socket = try UnixSocket()
-    // An earlier process of the node has left its socket there.
+    // Remove a stale socket of an earlier process.
     unlink(path)
     try check(withAddress(path) { bind(socket.descriptor, $0, $1) })
     try check(Glibc.listen(socket.descriptor, 64))
@@ -35,12 +35,12 @@ struct UnixListener: NodeListener {
 
 final class UnixSocket: NodeStream {
   let descriptor: Int32
-  /// Calls wait on threads of these queues, since tasks must not keep a thread waiting.
+  /// Blocking system calls run on these queues, because tasks must not block the cooperative thread pool.
   private let calls = DispatchQueue(label: "calls"), writes = DispatchQueue(label: "writes")
 
   init(_ descriptor: Int32) { self.descriptor = descriptor }
   convenience init() throws { self.init(try check(socket(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0))) }
-  // Not before: a call that is under way must not meet another file that has the number by then.
+  // Not in `close()`: the descriptor could be reused while a system call is still in flight.
   deinit { Glibc.close(descriptor) }
 
   func read() async throws -> [UInt8] {
@@ -60,7 +60,7 @@ final class UnixSocket: NodeStream {
       }
     }
   }
-  /// Ends calls that are under way, too.
+  /// Also interrupts the calls in flight.
   func close() async { shutdown(descriptor, Int32(SHUT_RDWR)) }
 
   func wait<Result: Sendable>(
@@ -76,14 +76,14 @@ struct SocketError: Error, CustomStringConvertible {
   let description = String(cString: strerror(errno))
 }
 
-/// The result of a call of the system; throws when it failed.
+/// Returns the result of a system call, or throws if it failed.
 @discardableResult
 func check<Result: SignedInteger>(_ result: Result) throws -> Result {
   if result < 0 { throw SocketError() }
   return result
 }
 
-/// Calls `body` with a path as the system wants it.
+/// Calls `body` with the path as a `sockaddr_un`.
 func withAddress<Result>(_ path: String, _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) throws -> Result {
   var address = sockaddr_un()
   address.sun_family = sa_family_t(AF_UNIX)
