@@ -2,7 +2,7 @@ import Raft
 import RaftTesting
 import Testing
 
-/// The seats of a theatre. A command of two bytes books a seat for a guest, and answers whose it is.
+/// The seats of a theatre. A two-byte command books a seat for a guest, and returns the seat's holder.
 struct Theatre: StateMachine {
   var guests: [UInt8: UInt8] = [:]
 
@@ -13,7 +13,7 @@ struct Theatre: StateMachine {
     return [guest]
   }
 
-  /// Which seats are taken.
+  /// Returns the booked seats.
   func answer(_ query: [UInt8]) -> [UInt8] { guests.keys.sorted() }
 
   func snapshot() -> [[UInt8]] { guests.sorted { $0.key < $1.key }.map { [$0.key, $0.value] } }
@@ -21,7 +21,7 @@ struct Theatre: StateMachine {
   mutating func restore(_ part: [UInt8]) { guests[part[0]] = part[1] }
 }
 
-@Test("Nobody loses a seat")
+@Test("Bookings survive faults")
 func theatre() async throws {
   let trial = RaftTrial(
     Theatre(),
