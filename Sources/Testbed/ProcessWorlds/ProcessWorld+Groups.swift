@@ -6,6 +6,7 @@ import RaftExperimentEngine
 import RaftKeyValue
 import RaftKeyValueNode
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftPolicies
 import RaftRuntime
 import RaftTraces

@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftKeyValueNode
 import RaftNetworkModel
 import RaftNodeHarness
 import RaftRuntime
