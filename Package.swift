@@ -75,20 +75,18 @@ let modules: [Target] = [
   module(
     "Replica", in: .library, uses: ["Raft", "Storage"], and: [deques, heaps], testsUse: ["KeyValue"],
     settings: specialisable),
-  module(
-    "Wire", in: .library, uses: ["Raft", "Replica"], testsUse: ["KeyValue", "NetworkModel"], settings: specialisable),
+  module("Wire", in: .library, uses: ["Raft", "Replica"], testsUse: ["KeyValue"], settings: specialisable),
   module("NodeConfig", in: .library, uses: ["Raft", "Wire"]),
   module(
     "Runtime", in: .library,
     uses: ["Raft", "RaftTransport", "System", "Storage", "RaftFiles", "Replica", "Wire", "NodeConfig"],
     and: ["COpenSSL", deques, logging] + nio,
-    testsUse: [
-      "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Workload", "Experiment", "NodeHarness",
-    ], settings: specialisable, fixtures: ["Released"]),
+    testsUse: ["KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Experiment", "NodeHarness"],
+    settings: specialisable, fixtures: ["Released"]),
   module(
     "RaftService", in: .library,
     uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],
-    and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValue", "KeyValueNode", "Base", "RaftTesting"],
+    and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValueNode", "Base", "RaftTesting"],
     fixtures: ["Released"]),
   module("UserInput", in: .service),
   module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
@@ -161,7 +159,7 @@ let modules: [Target] = [
     uses: [
       "Raft", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel",
       "LinkPlans", "Workload",
-    ], and: ["ProcessIntrinsics", deques, heaps, logging] + nio, hasTests: false),
+    ], and: ["ProcessIntrinsics", deques, heaps, logging] + nio),
   module(
     "ProcessWorlds", in: .testbed,
     uses: [

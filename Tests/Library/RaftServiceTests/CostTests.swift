@@ -2,12 +2,7 @@ import CoreMetrics
 import Foundation
 import Logging
 import Raft
-import RaftBase
-import RaftKeyValue
-import RaftNodeConfig
-import RaftReplica
-import RaftRuntime
-import RaftWire
+import RaftSystem
 import Testing
 
 @testable import RaftService
@@ -34,8 +29,6 @@ struct CostTests {
   private static let writesPerClient = 100
   private static let rounds = 60
 
-  private static let key = Key([UInt8](repeating: 7, count: 8))
-  private static let value = [UInt8](repeating: 7, count: 128)
   private static let command = [UInt8](repeating: 7, count: 136)
 
   /// Has all clients write, and returns what one write took of the processors, in microseconds.

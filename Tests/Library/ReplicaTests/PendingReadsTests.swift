@@ -5,7 +5,7 @@ import Testing
 @testable import RaftReplica
 
 @Suite("Reads that wait for an index") struct PendingReadsTests {
-  private var reads = PendingReads(firstID: 1 << 40)
+  private var reads = PendingReads<Query>(firstID: 1 << 40)
 
   /// Makes a batch of one read, whose number tells it from others.
   private mutating func ask(_ number: UInt64) -> ReadID {

@@ -284,7 +284,7 @@ import Testing
   @Test("Questions of two lives have different names") func lives() {
     var names: [ReadID] = []
     for life in 1...2 as ClosedRange<UInt64> {
-      var reads = PendingReads(firstID: life << 40)
+      var reads = PendingReads<Query>(firstID: life << 40)
       reads.append(
         PendingReads.Waiting(
           address: ClientAddress(1), client: ClientID(1), sequence: SequenceNumber(1), query: .value(key)))

@@ -1,5 +1,4 @@
 import Raft
-import RaftNetworkModel
 
 @testable import RaftKeyValue
 @testable import RaftReplica

@@ -1,5 +1,4 @@
 import Raft
-import RaftNetworkModel
 
 @testable import RaftKeyValue
 @testable import RaftReplica
@@ -166,7 +165,7 @@ extension RandomFrames {
       client: ClientID(number()), sequence: SequenceNumber(number()), outcome: outcome(), role: responder())
   }
 
-  mutating func jitter() -> Jitter {
+  mutating func jitter() -> LinkUpdate.Jitter {
     let number = Double(below(1_000)) / 7
     return [
       .none, .normal(deviation: span()), .lognormal(median: span(), sigma: number),
