@@ -94,7 +94,7 @@ struct ImportCommand: ParsableCommand {
     } catch let problem as ImportProblem {
       return CommandOutcome(errors: [problem.text], code: .unusable)
     } catch let problem as CommandProblem {
-      return CommandOutcome(errors: ["--out: \(problem.text), expected a name that is free"], code: .unusable)
+      return CommandOutcome(errors: ["--out: \(problem.text), expected an unused file name"], code: .unusable)
     } catch {
       return CommandOutcome(errors: ["--out: \(out): \(ErrorText.reason(error))"], code: .unusable)
     }

@@ -142,7 +142,7 @@ struct ListCommand: ParsableCommand {
   }
 
   private static var profiles: String {
-    var table = TextTable([.left("profile"), .left("what its seeds draw from")])
+    var table = TextTable([.left("profile"), .left("what it generates")])
     for profile in FuzzProfile.selectable { table.add([profile.name, profile.summary]) }
     return table.text
   }

@@ -52,7 +52,7 @@ struct ValidateCommand: ParsableCommand {
     if !specs.contains(where: \.world.isReal) {
       line += ", \(size(estimates.map(\.memory).max() ?? 0)) of memory\(specs.count > 1 ? " per job" : "")"
     }
-    if estimates.contains(where: \.hasClosedLoop) { line += "\n# closed loops are assumed to meet no queues" }
+    if estimates.contains(where: \.hasClosedLoop) { line += "\n# closed loops are assumed to see no queueing" }
     if specs.contains(where: { $0.sampling != nil }) {
       line += "\n# sampled: one window per epoch; transients add to this"
     }

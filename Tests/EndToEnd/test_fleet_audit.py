@@ -34,7 +34,7 @@ def parse(arguments):
 
 
 def wait_for_secretaries(cluster, *secretaries):
-    expected = "secretaries at work: " + ", ".join(f"{node} (serves 2)" for node in secretaries)
+    expected = "active secretaries: " + ", ".join(f"{node} (serves 2)" for node in secretaries)
 
     def status():
         return "".join(capture(ERAFT, "admin", "status", "--config", cluster.node_file(1))[1:])

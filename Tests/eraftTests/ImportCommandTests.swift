@@ -82,7 +82,7 @@ struct ImportCommandTests {
     #expect(try text(one) == text(two))
     let again = try run([page, "--out", one, "--source", "other"])
     #expect(again.code == .unusable)
-    #expect(again.errors == ["--out: \(one): cannot be created: file exists, expected a name that is free"])
+    #expect(again.errors == ["--out: \(one): cannot be created: file exists, expected an unused file name"])
     #expect(try text(one) == text(two))
   }
 

@@ -36,8 +36,8 @@ extension GroupRecovery {
     else { return }
     throw .refused(
       """
-      a majority of the group answers, nodes \(list(configuration.voters.filter { answering.contains(UInt64($0.rawValue)) })) \
-      of \(list(configuration.voters)): it can go on by itself; replace lost members with `eraft admin remove` and `add`
+      a majority of the group responds, nodes \(list(configuration.voters.filter { answering.contains(UInt64($0.rawValue)) })) \
+      of \(list(configuration.voters)): it can continue without recovery; replace lost members with `eraft admin remove` and `add`
       """)
   }
 
@@ -53,7 +53,7 @@ extension GroupRecovery {
     guard let first = running.first else { return }
     throw .refused(
       """
-      node \(first.node.node.rawValue) answers and is not among the survivors; its log ends at \(first.lastIndex) in term \
+      node \(first.node.node.rawValue) responds and is not among the survivors; its log ends at \(first.lastIndex) in term \
       \(first.term): stop it, and name its file, too
       """)
   }

@@ -86,7 +86,7 @@ package struct GroupRecovery: Sendable {
     do throws(StorageError) {
       for place in members.indices { try members[place].commit() }
     } catch {
-      throw .refused("\(error); some nodes may have their new files by now: call this again to go on")
+      throw .refused("\(error); some nodes may have their new files by now: repeat the command to continue")
     }
   }
 

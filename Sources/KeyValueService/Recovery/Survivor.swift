@@ -91,7 +91,7 @@ package enum GroupRecoveryRefusal: Error, Hashable, Sendable, CustomStringConver
   package var description: String {
     switch self {
     case .unusable(let text), .refused(let text): text
-    case .running(let node): "node \(node.rawValue) runs: stop it first"
+    case .running(let node): "node \(node.rawValue) is running: stop it first"
     }
   }
 }

@@ -42,8 +42,8 @@ package struct UserText: Hashable, Sendable {
 
   /// How files begin that are no text.
   private static let foreign: [([UInt8], String, String)] = [
-    ([0xFF, 0xFE, 0, 0], "UTF-32", "UTF-8: save the file so"),
-    ([0, 0, 0xFE, 0xFF], "UTF-32", "UTF-8: save the file so"),
+    ([0xFF, 0xFE, 0, 0], "UTF-32", "UTF-8: save the file in that encoding"),
+    ([0, 0, 0xFE, 0xFF], "UTF-32", "UTF-8: save the file in that encoding"),
     (Array("PK\u{3}\u{4}".utf8), "a workbook or an archive", "text: \(exportAdvice), or unpack the archive"),
     ([0xD0, 0xCF, 0x11, 0xE0], "an old workbook", "text: \(exportAdvice)"),
     ([0x1F, 0x8B], "a file packed by gzip", "text: unpack it"),
@@ -92,7 +92,7 @@ package struct UserText: Hashable, Sendable {
     }
     throw UserFileError(
       .line(line, column: nil), found: "bytes that are not UTF-8, as of Windows-1252 or another code page",
-      expected: "UTF-8: save the file so")
+      expected: "UTF-8: save the file in that encoding")
   }
 
   /// Makes LF of CRLF and of CR.

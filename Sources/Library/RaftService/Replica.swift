@@ -90,8 +90,8 @@ public final class Replica<Machine: StateMachine>: Service {
       node = try await RunningNode.start(startup, log: log)
     } catch .noLog(let directory) {
       throw .configuration(
-        "directory: found no log in \(directory), expected `isFirstStart` for a node's first start; one that lost its directory is "
-          + "to be removed, and replaced by one with another number")
+        "directory: found no log in \(directory), expected `isFirstStart` for a node's first start; one that lost its directory must "
+          + "be removed, and replaced by one with a new node ID")
     } catch {
       throw ReplicaError(.cannotStart("\(error)"))
     }

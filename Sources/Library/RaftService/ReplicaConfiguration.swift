@@ -146,14 +146,14 @@ extension ReplicaConfiguration {
       throw .configuration("groups: found \(groups), expected a number from 1 to \(UInt16.max)")
     }
     guard kind == .member || groups == 1 else {
-      throw .configuration("groups: found \(groups) for a node that is no member, expected 1")
+      throw .configuration("groups: found \(groups) for a node that is not a member, expected 1")
     }
     guard kind == .member || members[node] == nil else {
-      throw .configuration("kind: found \(kind) for \(node), expected a member, which `members` says that it is")
+      throw .configuration("kind: found \(kind) for \(node), expected a member, since `members` lists it")
     }
     result.groupCount = groups
     guard !members.isEmpty else {
-      throw .configuration("members: found none, expected those that the group began with")
+      throw .configuration("members: found none, expected the group's initial members")
     }
     for (member, address) in members.sorted(by: { $0.key < $1.key }) {
       result.nodes.append(KnownNode(node: member, address: try place(address, "members[\(member)]")))
@@ -174,7 +174,7 @@ extension ReplicaConfiguration {
       result.status = address
     }
     for (key, count) in [("snapshotEvery", snapshotEvery), ("keepEntries", keepEntries)] where count < 0 {
-      throw .configuration("\(key): found \(count), expected no negative number")
+      throw .configuration("\(key): found \(count), expected a non-negative number")
     }
     guard settings.heartbeatInterval < settings.electionTimeout.lowerBound else {
       throw .configuration(

@@ -48,14 +48,14 @@ public struct ReplicaError: Error, Hashable, Sendable, CustomStringConvertible {
       case .cannotStart(let text): "the node cannot start: \(text)"
       case .failed(let text): "the node stopped: \(text)"
       case .stopped: "the node has stopped"
-      case .deadline: "the time was over"
+      case .deadline: "the operation timed out"
       case .cancelled: "the task was cancelled"
       case .tooLarge(let bytes, let limit): "found \(bytes) bytes, expected at most \(limit)"
       case .resultTooLarge:
-        mayHaveHappened ? "the command took effect, but its result is too large" : "the answer is too large"
+        mayHaveHappened ? "the command took effect, but its result is too large" : "the result is too large"
       case .forgotten: "the group no longer remembers whether it applied the command"
       case .notUnderstood:
-        mayHaveHappened ? "the answer is not understood" : "the state machine did not understand what it was asked"
+        mayHaveHappened ? "cannot decode the result" : "the state machine cannot decode the request"
       case .refused(let text): text
       }
     return mayHaveHappened && reason != .resultTooLarge ? "\(what); the command may have taken effect" : what

@@ -48,12 +48,12 @@ extension ReplicaProcess {
   package var server: ReplicaServer<State> {
     @inline(__always)
     _read {
-      guard case .member(let server) = self else { preconditionFailure("it is no member") }
+      guard case .member(let server) = self else { preconditionFailure("not a member") }
       yield server.pointee
     }
     @inline(__always)
     nonmutating _modify {
-      guard case .member(let server) = self else { preconditionFailure("it is no member") }
+      guard case .member(let server) = self else { preconditionFailure("not a member") }
       yield &server.pointee
     }
   }

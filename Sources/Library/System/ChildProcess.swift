@@ -100,7 +100,7 @@ package struct ChildProcess: Sendable {
     let bytes = Array(input.utf8)
     guard streams.allSatisfy({ $0 >= 0 }), write(streams[0], bytes, bytes.count) == bytes.count,
       lseek(streams[0], 0, SEEK_SET) == 0
-    else { throw SystemError("no file in memory can be made") }
+    else { throw SystemError("cannot create an in-memory file") }
     let child = try ChildProcess(
       command, input: streams[0], output: streams[1], errors: streams[2], usualSignals: usualSignals,
       leadsGroup: leadsGroup)

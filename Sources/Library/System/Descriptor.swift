@@ -11,7 +11,7 @@ package struct PipeEnds {
   /// Opens a pipe.
   package init() throws(SystemError) {
     var ends: [Int32] = [-1, -1]
-    guard pipe_make(&ends) == 0 else { throw SystemError("no pipe can be made") }
+    guard pipe_make(&ends) == 0 else { throw SystemError("cannot create a pipe") }
     read = Descriptor.aboveStandard(ends[0])
     write = Descriptor.aboveStandard(ends[1])
   }

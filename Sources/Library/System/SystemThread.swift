@@ -23,7 +23,7 @@ package struct SystemThread: Sendable {
       }, work.toOpaque())
     guard code == 0 else {
       work.release()
-      throw SystemError("no thread can be started", code)
+      throw SystemError("cannot start a thread", code)
     }
     self.thread = thread
   }

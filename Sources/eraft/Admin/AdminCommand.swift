@@ -10,10 +10,10 @@ import RaftWire
 struct AdminCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "admin",
-    abstract: "Show how the nodes of a real group stand, and change who is in it.",
+    abstract: "Show the status of a real group, and change its membership.",
     discussion: """
-      --config names the configuration of any node of the group: from it come the cluster and the nodes that are asked \
-      first. Those that answer tell of the others, so that members are found that joined later or moved. With TLS, \
+      --config names the configuration of any node of the group, which gives the cluster ID and the nodes to contact \
+      first. Members that joined later or moved are discovered through the nodes that respond. With TLS, \
       admin.pem and admin.key are read from the directory of the node's certificate. Exit codes: 0 success; 1 rejected or \
       timed out; 2 invalid command line or file, or no node responds.
       """,

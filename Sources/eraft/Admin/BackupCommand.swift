@@ -48,7 +48,7 @@ struct BackupCommand: GroupCommand {
         }
       }
     }
-    throw CommandProblem(text: "no member gives its state: \(reasons.joined(separator: "; "))")
+    throw CommandProblem(text: "no member could provide its state: \(reasons.joined(separator: "; "))")
   }
 
   /// The members to ask, followers first: they have less to do.
@@ -60,7 +60,7 @@ struct BackupCommand: GroupCommand {
       if status.part == .leader { leaders.append(known) } else { followers.append(known) }
     }
     guard !followers.isEmpty || !leaders.isEmpty else {
-      throw CommandProblem(text: "no member answers", code: .unusable)
+      throw CommandProblem(text: "no member responds", code: .unusable)
     }
     return followers + leaders
   }
@@ -107,7 +107,7 @@ private final class BackupSink: Sendable {
   /// Makes the file durable and gives it its name; its bytes.
   func finish() throws -> Int {
     try state.withLock { state in
-      guard state.writer != nil else { throw CommandProblem(text: "the member gave no state") }
+      guard state.writer != nil else { throw CommandProblem(text: "the member sent no state") }
       return try state.writer!.finish(in: &state.files)
     }
   }

@@ -13,13 +13,13 @@ struct AddCommand: GroupCommand {
     commandName: "add",
     abstract: "Add a member: as a learner first, and as a voter once it has caught up.",
     discussion: """
-      The node must be running, with a configuration in whose `nodes` it does not stand itself: it joins with nothing. \
+      The node must be running, and its configuration must not list it under `nodes`: it joins with an empty log. \
       Catch-up has no overall time limit. The node is removed if it makes no progress for 30 s, or on Ctrl-C.
       """)
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var newcomer: NewcomerOptions
-  @Flag(help: "Leave it a learner.")
+  @Flag(help: "Do not promote the learner.")
   var learner = false
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
@@ -31,7 +31,7 @@ struct AddCommand: GroupCommand {
 /// `eraft admin promote`: a learner becomes a voter.
 struct PromoteCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "promote", abstract: "Make a learner that has caught up a voter.")
+    commandName: "promote", abstract: "Promote a learner that has caught up to voter.")
 
   @OptionGroup var options: AdminOptions
   @Argument(help: "The node's number.")
@@ -85,7 +85,7 @@ struct ReplaceCommand: GroupCommand {
 /// `eraft admin transfer`: another voter leads.
 struct TransferCommand: GroupCommand {
   static let configuration = CommandConfiguration(
-    commandName: "transfer", abstract: "Hand leadership to another voter.")
+    commandName: "transfer", abstract: "Transfer leadership to another voter.")
 
   @OptionGroup var options: AdminOptions
   @Argument(help: "The voter's number.")

@@ -70,7 +70,7 @@ struct NewGroupCommand: ParsableCommand {
     }
     guard TableKind.available.contains(store) else {
       throw CommandProblem(
-        text: "--store: found \(store.rawValue), expected memory: this build was made without the trait RocksDB",
+        text: "--store: found \(store.rawValue), expected memory: this binary was built without the RocksDB trait",
         code: .unusable)
     }
     var roles = [StartRole](repeating: .voter, count: voters) + [StartRole](repeating: .learner, count: learners)

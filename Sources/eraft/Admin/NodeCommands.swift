@@ -17,7 +17,7 @@ struct SnapshotCommand: GroupCommand {
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
     try await group.carryOut(.takeSnapshot, by: group.known(NodeID(node)), called: "snapshot")
-    return CommandOutcome(output: ["node \(node) takes a snapshot"])
+    return CommandOutcome(output: ["node \(node) is taking a snapshot"])
   }
 }
 
@@ -49,7 +49,7 @@ struct DismissCommand: GroupCommand {
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
     try await group.carryOut(.retire, by: target.known(in: group), called: "dismissal")
-    return CommandOutcome(output: ["node \(target.node) hands its work over"])
+    return CommandOutcome(output: ["node \(target.node) is handing over its work"])
   }
 }
 
@@ -66,7 +66,7 @@ struct NoticeCommand: GroupCommand {
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
     let notice = InterruptionNotice(action: .terminate, timeLeft: .seconds(Int64(seconds)))
     try await group.carryOut(.interrupt(notice), by: target.known(in: group), called: "notice")
-    return CommandOutcome(output: ["node \(target.node) knows that it is to go"])
+    return CommandOutcome(output: ["node \(target.node) received the termination notice"])
   }
 }
 

@@ -51,9 +51,9 @@ struct RecoverCommand: AsyncParsableCommand {
     try CommandOutcome(output: [plan]).deliver()
     if yes { return }
     guard isatty(STDIN_FILENO) == 1 else {
-      throw CommandProblem(text: "nothing was done: --yes carries this plan out")
+      throw CommandProblem(text: "nothing was done: pass --yes to execute this plan")
     }
-    try? FileHandle.standardOutput.write(contentsOf: Data("Type yes to carry this out: ".utf8))
+    try? FileHandle.standardOutput.write(contentsOf: Data("Type yes to execute this plan: ".utf8))
     guard readLine() == "yes" else { throw CommandProblem(text: "nothing was done") }
   }
 
@@ -67,7 +67,7 @@ struct RecoverCommand: AsyncParsableCommand {
       } catch let refusal as GroupRecoveryRefusal {
         throw refusal
       } catch {
-        throw CommandProblem(text: "\(file): the other nodes cannot be asked: \(error)", code: .unusable)
+        throw CommandProblem(text: "\(file): cannot query the other nodes: \(error)", code: .unusable)
       }
       for (node, status) in await group.roll() { if let status { found[node] = status } }
     }

@@ -23,8 +23,8 @@ extension Render {
     ]
     if best.last.index > best.commit {
       lines.append(
-        "Its disk does not say whether entries \(best.commit.next) to \(best.last.index) were committed. They count from now "
-          + "on: a write whose client heard of no result may have taken effect.")
+        "Its disk does not say whether entries \(best.commit.next) to \(best.last.index) were committed. They now count as "
+          + "committed: a write whose client got no reply may have taken effect.")
     }
     for other in recovery.leftOut.readable {
       lines.append("Node \(other.node.rawValue) is left out; its log ends at \(GroupRecovery.words(other.last)).")
@@ -32,7 +32,7 @@ extension Render {
     for reason in recovery.leftOut.unreadable { lines.append("Left out, since its disk cannot be used: \(reason)") }
     lines += [
       "", "The new group is cluster \(recovery.cluster) with voters \(list(recovery.survivors.map(\.node))).",
-      "It refuses everything of the old one. Do not start lost members again all the same: a majority of them would serve "
+      "It rejects all nodes of the old one. Even so, do not restart lost members: a majority of them would serve "
         + "the old state to clients that reach it.",
       "Nothing is removed: each old file stays as <file>.before-\(recovery.mark), and still names the old directory.",
     ]
@@ -43,7 +43,7 @@ extension Render {
   static func plan(_ recovery: InterruptedRecovery) -> String {
     """
     A recovery was interrupted after some nodes had become members of the new group, cluster \(recovery.cluster).
-    These files still are the old ones, and will be replaced by those that wait beside them: \
+    These files are still the old ones, and will be replaced by the staged files next to them: \
     \(recovery.files.joined(separator: ", "))
     """
   }

@@ -14,7 +14,7 @@ extension Render {
     for (node, status) in statuses {
       guard let status else {
         table.add(
-          ["\(node.rawValue)", "", "does not answer"] + repeatElement("", count: 7) + lag(of: node, by: leader))
+          ["\(node.rawValue)", "", "does not respond"] + repeatElement("", count: 7) + lag(of: node, by: leader))
         continue
       }
       table.add(

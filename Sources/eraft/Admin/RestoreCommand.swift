@@ -77,7 +77,7 @@ struct RestoreCommand: ParsableCommand {
     try DiskFiles(existing: unfinished).synchronizeDirectory()
     guard rename(unfinished, target.path) == 0 else {
       throw CommandProblem(
-        text: "\(group.directory): cannot be made: \(SystemError.reason())", code: .unusable)
+        text: "\(group.directory): cannot be created: \(SystemError.reason())", code: .unusable)
     }
     try DiskFiles(existing: parent).synchronizeDirectory()
   }

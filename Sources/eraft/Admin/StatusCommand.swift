@@ -22,7 +22,7 @@ struct StatusCommand: GroupCommand {
     if let leader = statuses.compactMap(\.status).first(where: { $0.part == .leader }) {
       lines.append(Render.configuration(of: leader))
       let fleet = leader.fleet.map { "\($0.node.rawValue) (serves \($0.serves)\($0.isRetiring ? ", leaving" : ""))" }
-      if !fleet.isEmpty { lines.append("secretaries at work: \(fleet.joined(separator: ", "))") }
+      if !fleet.isEmpty { lines.append("active secretaries: \(fleet.joined(separator: ", "))") }
     }
     let answers = statuses.contains { $0.status != nil }
     return CommandOutcome(output: lines, code: answers ? .success : .unusable)

@@ -35,7 +35,7 @@ struct CalibrateCommand: AsyncParsableCommand {
     do {
       try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: false)
     } catch {
-      try CommandOutcome(errors: ["--data: \(data): no directory can be made there"], code: .unusable).deliver()
+      try CommandOutcome(errors: ["--data: \(data): cannot create a directory there"], code: .unusable).deliver()
       return
     }
     let result: Calibration
@@ -56,7 +56,7 @@ struct CalibrateCommand: AsyncParsableCommand {
     var lines = result.rates.map { "\($0.load): \(Render.number($0.perSecond, decimals: 0)) operations/s" }
     lines.append("round trip over loopback: \(Render.number(result.roundTrip.milliseconds * 1_000, decimals: 1)) us")
     lines.append(
-      "the costs explain what each node took within \(Render.number(result.largestError * 100, decimals: 0)) %")
+      "the fitted costs predict each node's CPU time within \(Render.number(result.largestError * 100, decimals: 0)) %")
     return lines
   }
 }

@@ -41,7 +41,7 @@ enum CaptureRendering {
     case .asConfigured: "links: as configured (\(bounds)); \(others)"
     case .wrong:
       "links: \(wrong) of \(report.rows.count) NOT as configured (\(bounds)); \(others): the run is invalid"
-    case .unchecked: "links: unknown, too few packets went over them"
+    case .unchecked: "links: unknown, too few packets crossed them"
     }
   }
 
@@ -70,10 +70,10 @@ enum CaptureRendering {
   static func remarks(on tally: MessageTally) -> [String] {
     let streams = tally.streams
     let remarks = [
-      (streams.encrypted, "streams are encrypted: nodes with certificates cannot be overheard"),
-      (streams.unreadable, "streams hold something else, or no frame's beginning was found in them"),
-      (streams.recoveries, "times a frame's beginning had to be searched for, where packets are missing"),
-      (streams.skippedBytes, "bytes of readable streams are missing or lie before such a beginning"),
+      (streams.encrypted, "streams are encrypted: TLS traffic cannot be decoded"),
+      (streams.unreadable, "streams use another protocol, or contain no frame boundary"),
+      (streams.recoveries, "searches for a frame boundary after missing packets"),
+      (streams.skippedBytes, "bytes of readable streams are missing or precede such a boundary"),
       (streams.undecodable, "whole frames cannot be decoded"),
       (tally.unarrived, "frames were not seen to arrive"),
     ]

@@ -25,7 +25,7 @@ struct NodeMachines {
     guard files.isEmpty || !places.isEmpty else {
       throw CommandProblem(
         text: "\(files.map(\.path).joined(separator: ", ")): found no node \(node.rawValue), expected its addresses; "
-          + "name its own file with --config, too",
+          + "also pass its own file with --config",
         code: .unusable)
     }
     // To listen at all addresses is to have none.

@@ -55,7 +55,7 @@ struct ExplainCommand: ParsableCommand {
       throw ValidationError("expected one of --at, --slowest and --election")
     }
     if let count, !slowest || !(1...100).contains(count) {
-      throw ValidationError("--count goes with --slowest, and must lie in 1 ... 100")
+      throw ValidationError("--count requires --slowest, and must be between 1 and 100")
     }
     if let election, election < 1 { throw ValidationError("--election counts from 1") }
   }

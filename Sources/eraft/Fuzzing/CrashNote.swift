@@ -61,7 +61,7 @@ private enum CrashMemory {
   }
 
   static let handler: @convention(c) (Int32) -> Void = { number in
-    CrashMemory.write("\neraft: the process was stopped by a trap; one of these seeds broke a precondition:\n")
+    CrashMemory.write("\neraft: the process trapped; one of these seeds violated a precondition:\n")
     for job in 0..<CrashMemory.count where CrashMemory.seeds[job] != .max {
       CrashMemory.write("  eraft fuzz --jobs 1 --seeds ")
       CrashMemory.write(CrashMemory.seeds[job])

@@ -63,12 +63,12 @@ struct FuzzCommand: ParsableCommand {
   var json: String?
 
   func validate() throws {
-    if let jobs, !(1...1_024).contains(jobs) { throw ValidationError("--jobs must lie in 1 ... 1024, and is \(jobs)") }
+    if let jobs, !(1...1_024).contains(jobs) { throw ValidationError("--jobs must be between 1 and 1024, not \(jobs)") }
     if let starts, !(1...1_000).contains(starts) {
-      throw ValidationError("--starts must lie in 1 ... 1000, and is \(starts)")
+      throw ValidationError("--starts must be between 1 and 1000, not \(starts)")
     }
     if let most, !(1...1_000_000).contains(most) {
-      throw ValidationError("--most must lie in 1 ... 1000000, and is \(most)")
+      throw ValidationError("--most must be between 1 and 1000000, not \(most)")
     }
     _ = try duration()
     _ = try chosenProfile()
@@ -77,7 +77,7 @@ struct FuzzCommand: ParsableCommand {
       throw ValidationError(
         "--mutants chooses variants, seeds and profiles itself: leave out --mutant, --seeds, --for and --profile")
     }
-    if !mutants, starts != nil || most != nil { throw ValidationError("--starts and --most go with --mutants") }
+    if !mutants, starts != nil || most != nil { throw ValidationError("--starts and --most require --mutants") }
     if mutants, KnownBadVariant.core.isEmpty {
       throw ValidationError("this build has no mutants of the protocol: build it with the package trait Mutants")
     }
@@ -104,7 +104,7 @@ struct FuzzCommand: ParsableCommand {
       // Minutes by one letter, as people say them; specs want the long form.
       let isShort = time.hasSuffix("m") && time.dropLast().last?.isNumber == true
       let span = try DurationText.parse(isShort ? time + "in" : time)
-      guard span > .zero else { throw ValidationError("--for must be longer than 0, and is \(time)") }
+      guard span > .zero else { throw ValidationError("--for must be longer than 0, not \(time)") }
       return span
     } catch let error as QuantityError {
       throw ValidationError("--for: found \(time), expected \(error.expectation)")

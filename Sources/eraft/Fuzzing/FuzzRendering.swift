@@ -31,7 +31,7 @@ enum FuzzRendering {
     if report.failureCount > 10 { lines.append("and \(Render.count(report.failureCount - 10)) more") }
     switch end {
     case .done: break
-    case .interrupted: lines.append("interrupted: the figures hold what was done until then")
+    case .interrupted: lines.append("interrupted: the results cover the seeds completed so far")
     case .tooManyFailures: lines.append("stopped after \(report.failureCount) failures: the other seeds were not run")
     }
     let (verdict, code) = verdict(of: report, end)
@@ -97,7 +97,7 @@ enum FuzzRendering {
     var minimiser = Minimiser(variant: campaign.variant)
     do {
       guard let result = try minimiser.minimise(seed: outcome.seed, profile: campaign.profile) else {
-        return "\nseed \(outcome.seed) did not fail again: that is a defect of the fuzzer, whose runs must repeat"
+        return "\nseed \(outcome.seed) did not fail again: this is a bug in the fuzzer, whose runs must be deterministic"
       }
       return "\n" + story(of: result, command(for: outcome.seed, campaign))
     } catch {
@@ -109,7 +109,7 @@ enum FuzzRendering {
     guard let timeline = result.outcome.timeline, let failure = result.outcome.failure else { return "" }
     var lines = [
       "the first failing seed, \(result.outcome.seed), with \(result.faults.count) of its "
-        + "\(result.drawnFaults) faults (\(result.runs) runs to find out)"
+        + "\(result.drawnFaults) faults (\(result.runs) runs to shrink it)"
     ]
     if !result.simplifications.isEmpty { lines.append("also: " + result.simplifications.joined(separator: ", ")) }
     lines += [ClusterLog.legend, ""]

@@ -10,10 +10,10 @@ enum JSONFile {
     let directory = URL(fileURLWithPath: path).deletingLastPathComponent().path
     var isDirectory: ObjCBool = false
     if FileManager.default.fileExists(atPath: path, isDirectory: &isDirectory), isDirectory.boolValue {
-      return "\(path): found a directory, expected a file to write to"
+      return "\(path): found a directory, expected an output file"
     }
     guard FileManager.default.isWritableFile(atPath: directory) else {
-      return "\(path): \(directory) is not a directory that can be written to"
+      return "\(path): \(directory) is not a writable directory"
     }
     return nil
   }

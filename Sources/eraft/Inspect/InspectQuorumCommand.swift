@@ -56,13 +56,13 @@ enum InputFile {
   /// The bytes of a file, or of standard input for `-`.
   static func bytes(of path: String, source: String) throws(QuorumInputProblem) -> [UInt8] {
     guard let file = path == "-" ? .standardInput : FileHandle(forReadingAtPath: path) else {
-      throw QuorumInputProblem(source: source, found: "no file that can be opened", expected: "a JSON file")
+      throw QuorumInputProblem(source: source, found: "a file that cannot be opened", expected: "a JSON file")
     }
     var data = Data()
     do {
       while data.count <= limit, let block = try file.read(upToCount: 1 << 20), !block.isEmpty { data.append(block) }
     } catch {
-      throw QuorumInputProblem(source: source, found: "no file that can be read", expected: "a JSON file")
+      throw QuorumInputProblem(source: source, found: "a file that cannot be read", expected: "a JSON file")
     }
     guard data.count <= limit else {
       throw QuorumInputProblem(

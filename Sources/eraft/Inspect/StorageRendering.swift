@@ -16,7 +16,7 @@ enum StorageRendering {
     }
     if let torn = log.discarded {
       lines.append(
-        "a torn batch at byte \(torn.offset) of \(torn.file), which a start discards: it was never acknowledged")
+        "a torn batch at byte \(torn.offset) of \(torn.file), which the next start discards: it was never acknowledged")
     }
     lines.append("")
     lines.append(withRecords ? records(of: log) : segments(of: log))
@@ -60,7 +60,7 @@ enum StorageRendering {
     if configuration.isJoint {
       lines.append("outgoing voters \(list(configuration.outgoing))")
       lines.append(
-        configuration.leavesAutomatically ? "leaves the joint configuration by itself" : "stays joint until told")
+        configuration.leavesAutomatically ? "leaves the joint configuration automatically" : "stays joint until told")
     }
     if !configuration.learners.isEmpty { lines.append("learners \(list(configuration.learners))") }
     if !configuration.learnersNext.isEmpty { lines.append("learners to be \(list(configuration.learnersNext))") }

@@ -96,7 +96,7 @@ struct LoadCommand: AsyncParsableCommand {
         clients.continueSessions(above: Self.sequenceNow)
         guard try await KeyFill(of: keys.count).run(clients, by: generator, interruption) else {
           return try CommandOutcome(
-            errors: ["eraft: the keys of the spec could not be written: the load did not begin"], code: .violation
+            errors: ["eraft: cannot preload the spec's keys: the load was not started"], code: .violation
           ).deliver()
         }
       }

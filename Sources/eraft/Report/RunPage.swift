@@ -29,7 +29,7 @@ final class RunPage {
     while server.takeLines().isEmpty {
       // It has said itself why it ended.
       guard server.output != nil, MonotonicClock.now < deadline else {
-        throw CommandProblem(text: "eraft: the page of the run cannot be served", code: .unusable)
+        throw CommandProblem(text: "eraft: cannot serve the live report", code: .unusable)
       }
       usleep(5_000)
     }

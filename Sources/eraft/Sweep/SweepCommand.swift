@@ -76,20 +76,20 @@ struct SweepCommand: ParsableCommand {
   var sbatch: [String] = []
 
   func validate() throws {
-    if let jobs, !(1...1_024).contains(jobs) { throw ValidationError("--jobs must lie in 1 ... 1024, and is \(jobs)") }
-    if !sbatch.isEmpty, !slurm { throw ValidationError("--sbatch goes with --slurm") }
+    if let jobs, !(1...1_024).contains(jobs) { throw ValidationError("--jobs must be between 1 and 1024, not \(jobs)") }
+    if !sbatch.isEmpty, !slurm { throw ValidationError("--sbatch requires --slurm") }
     if spec == nil {
       guard plan != nil else { throw ValidationError("Missing expected argument '<spec>', or --plan with a directory") }
       guard out == nil, !fresh, values.overrides.isEmpty, values.seed == nil, values.world == nil else {
-        throw ValidationError("--out, --fresh, --set, --seed and --world go with a spec: a plan has its own")
+        throw ValidationError("--out, --fresh, --set, --seed and --world require a spec: a plan has its own")
       }
       guard [task != nil, gather, slurm].count(where: { $0 }) <= 1 else {
-        throw ValidationError("--task, --gather and --slurm exclude each other")
+        throw ValidationError("--task, --gather and --slurm are mutually exclusive")
       }
     } else {
-      guard task == nil, !gather else { throw ValidationError("--task and --gather go with --plan and without a spec") }
+      guard task == nil, !gather else { throw ValidationError("--task and --gather require --plan without a spec") }
       guard plan == nil || (out == nil && !slurm && jobs == nil) else {
-        throw ValidationError("--plan makes no runs of a spec; --out says where --slurm and --jobs make them")
+        throw ValidationError("--plan does not run a spec; with --slurm or --jobs, set the directory with --out")
       }
     }
   }
@@ -221,7 +221,7 @@ struct SweepCommand: ParsableCommand {
         notes.append("job \(array.job) was cancelled")
       } else {
         let cancel = array.cancelCommand.joined(separator: " ")
-        notes.append("job \(array.job) goes on; the same command waits for it again, and \(cancel) ends it")
+        notes.append("job \(array.job) is still running; repeat the command to wait for it, or cancel it with \(cancel)")
       }
     }
     var outcome = try SweepReport.gather(plan, plan.results(in: directory), in: directory)

@@ -42,10 +42,10 @@ enum WanMeasureRendering {
       "cut         \(cut.duringCut) packets passed; joined again, \(cut.arrivedAfter) of \(cut.sentAfter): "
         + word(cut.isGood))
     lines.append(
-      "switch      \(report.scheduling.rawValue) class, \(report.totals.unwanted) packets dropped for want of time or memory"
+      "switch      \(report.scheduling.rawValue) class, \(report.totals.unwanted) packets dropped for lack of CPU time or memory"
     )
     lines.append("set-up      \(Render.number(report.setUp.milliseconds, decimals: 0)) ms")
-    lines += ["", report.isGood ? "The links are what they say." : "The links are not what they say."]
+    lines += ["", report.isGood ? "The links match their models." : "The links do not match their models."]
     return lines.joined(separator: "\n")
   }
 

@@ -21,7 +21,7 @@ import Testing
       // It is told to lead, as it would not by itself.
       let leader = try await group.leader()
       if leader != full { _ = try await group.ask(.transferLeadership(to: full), of: leader) }
-      return try await group.status(of: full).diskTrouble?.contains("; handed the lead to node ") == true
+      return try await group.status(of: full).diskTrouble?.contains("; transferred leadership to node ") == true
     }
     let trouble = try #require(try await group.status(of: full).diskTrouble)
     #expect(

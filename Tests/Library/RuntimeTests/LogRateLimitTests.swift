@@ -10,7 +10,7 @@ import Testing
     for _ in 0..<LogRateLimit.atOnce { #expect(limit.admit("a", at: start) == "a") }
     for _ in 0..<7 { #expect(limit.admit("a", at: start) == nil) }
     let later = start + LogRateLimit.interval
-    #expect(limit.admit("b", at: later) == "b (7 lines like this were left out before it)")
+    #expect(limit.admit("b", at: later) == "b (7 similar lines were suppressed)")
     #expect(limit.admit("b", at: later) == nil)
     // After a long time without any, as many come at once as in the beginning, and no more.
     let muchLater = later + .seconds(100_000)

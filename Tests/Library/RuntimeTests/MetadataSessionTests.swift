@@ -69,7 +69,7 @@ struct MetadataInquiryTests {
     _ = try ask(.response(status: 200, body: "a"))
     let step = try ask(.response(status: 404)).step
     #expect(step.pause == .seconds(2))
-    #expect(step.remark == "the metadata service answers again")
+    #expect(step.remark == "the metadata service is responding again")
   }
 
   @Test mutating func aTokenThatIsNeverTakenIsNotReplacedWithoutAPause() throws {

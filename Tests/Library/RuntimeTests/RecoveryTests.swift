@@ -108,7 +108,7 @@ import Testing
     await group.stop(NodeID(1))
     try FileManager.default.removeItem(atPath: "\(group.directory)/n1")
     let refusal = await #expect(throws: NodeRefusal.self) { try await group.start(NodeID(1), .voter) }
-    #expect(refusal?.description.contains("under a new number") == true)
+    #expect(refusal?.description.contains("with a new node ID") == true)
     await group.stopAll()
   }
 

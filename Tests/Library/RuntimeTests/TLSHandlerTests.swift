@@ -27,15 +27,15 @@ struct TLSHandlerTests {
     let stranger = try CertificateFolder(CertificateAuthority(days: 1), names: ["node-1"])
     let (client, server) = try await Exchange.run(stranger.files("node-1"), folder.files("node-2"), sending: [1])
     #expect(client.received.isEmpty && server.received.isEmpty)
-    #expect(client.failure == "the other end's certificate is not signed by the cluster's authority")
-    #expect(server.failure == "the other end does not accept this certificate: another authority signed it")
+    #expect(client.failure == "the peer's certificate is not signed by the cluster's authority")
+    #expect(server.failure == "the peer does not accept this certificate: another authority signed it")
   }
 
   @Test func aCallerWithoutTLSIsToldApart() async throws {
     let (client, server) = try await Exchange.run(
       nil, folder.files("node-2"), sending: Array("PING\r\n".utf8))
     #expect(client.received != Array("PING\r\n".utf8))
-    #expect(server.failure == "the other end speaks no TLS")
+    #expect(server.failure == "the peer does not use TLS")
   }
 
   @Test func filesThatDoNotGoTogetherAreRefusedWithTheirNames() throws {
@@ -44,12 +44,12 @@ struct TLSHandlerTests {
     files.key = folder.files("node-2").key
     #expect(Self.refusal(of: files) == "\(files.key) is not the private key of \(files.certificate)")
     files.key = files.certificate
-    #expect(Self.refusal(of: files) == "\(files.key) has no private key in PEM that can be used")
+    #expect(Self.refusal(of: files) == "\(files.key) contains no valid PEM private key")
     files.key = key + ".encrypted"
     _ = try OpenSSLCommand.run(["ec", "-in", key, "-aes256", "-passout", "pass:secret", "-out", files.key])
     #expect(Self.refusal(of: files) == "\(files.key) is encrypted, expected a private key without a passphrase")
     (files.key, files.authority) = (key, key)
-    #expect(Self.refusal(of: files) == "\(key) has no certificate in PEM that can be used")
+    #expect(Self.refusal(of: files) == "\(key) contains no valid PEM certificate")
     files.authority = "/nonexistent"
     #expect(Self.refusal(of: files) == "/nonexistent: no such file or directory")
   }

@@ -53,6 +53,6 @@ import Testing
     let address = NetworkAddress(host: "127.0.0.1", port: try FreePort.next())
     let administrator = try Administrator(of: ClusterID(high: 1, low: 2), tls: nil)
     let error = await #expect(throws: AdministrationError.self) { try await administrator.ask(.status, of: address) }
-    #expect(error?.description == "\(address) does not answer: connection refused")
+    #expect(error?.description == "\(address) does not respond: connection refused")
   }
 }

@@ -62,7 +62,7 @@ import Testing
     let error = #expect(throws: WireError.self) { try decode(bytes) }
     #expect(error == WireError(offset: 8, problem: .notAPeer(found: 0x74_6661_7245)))
     #expect(
-      error?.description == "byte 8 of a frame: the greeting begins with 0x7466617245, not with 0x7466617265")
+      error?.description == "byte 8 of a frame: the handshake begins with 0x7466617245, not with 0x7466617265")
   }
 
   @Test("A cluster's name is 32 hexadecimal digits")

@@ -92,7 +92,7 @@ struct SavedFormsTests {
     #expect(
       problems(Array("name: a\n# caf".utf8) + [0xE9, 0x0A]) == [
         "spec.yaml:2:1: found bytes that are not UTF-8, as of Windows-1252 or another code page, expected UTF-8: save "
-          + "the file so"
+          + "the file in that encoding"
       ])
     #expect(
       problems(Array("name: a\nlinks:\n  matrix: aws-2020-06\nclients:\n\ttimeout: 1s\n".utf8)) == [

@@ -152,7 +152,7 @@ package final class PreparedKeys: Hashable, Sendable {
       }
       left -= run.numbers.count
     }
-    preconditionFailure("there is no key at place \(place)")
+    preconditionFailure("there is no key at index \(place)")
   }
 
   /// All keys, in no order that means anything.

@@ -63,39 +63,39 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   /// The value as a sentence: what is wrong, and what to do.
   package var description: String {
     switch self {
-    case .nobodyAnswers(let error): "no node answers: \(error); start the nodes, or name the file of one that runs"
+    case .nobodyAnswers(let error): "no node responds: \(error); start the nodes, or pass the file of a running one"
     case .nobodyLeads:
-      "no node that answers leads the group: it elects a leader once a majority of its voters runs and is connected"
+      "no responding node is the leader: the group elects one once a majority of its voters is running and connected"
     case .leaderNowhere(let node):
-      "node \(node.rawValue) leads, and no node that answers says where it is: name its own file, or add it to `nodes` "
+      "node \(node.rawValue) is the leader, but no responding node knows its address: pass its own file, or add it to `nodes` "
         + "in this one"
     case .leaderSilent(let node):
-      "node \(node.rawValue) leads, by what others say, but does not answer: ask again once it does, or another leads"
+      "node \(node.rawValue) is reported to be the leader, but does not respond: retry once it does, or after an election"
     case .unknownNode(let node, let known):
-      "found node \(node.rawValue), expected one of \(list(known, ", ")): no node that answers knows another one"
-    case .silent(let node, let error): "node \(node.rawValue) at \(error): start it, and ask again"
+      "found node \(node.rawValue), expected one of \(list(known, ", ")): no responding node knows any other"
+    case .silent(let node, let error): "node \(node.rawValue) at \(error): start it, and retry"
     case .refused(let order, let refusal): "the \(order) was refused: \(refusal)"
-    case .misunderstood(let order): "the \(order) was answered with something else: the node is of another version"
-    case .votesAlready(let node): "node \(node.rawValue) votes already: there is nothing to add"
+    case .misunderstood(let order): "the \(order) got an unexpected reply: the node runs another version"
+    case .votesAlready(let node): "node \(node.rawValue) is already a voter: there is nothing to add"
     case .learnsAlready(let node):
-      "node \(node.rawValue) is a learner already: `eraft admin promote` makes it a voter once it has caught up"
+      "node \(node.rawValue) is already a learner: `eraft admin promote` makes it a voter once it has caught up"
     case .noMember(let node, let members):
-      "node \(node.rawValue) is no member of the group: name one of its members, \(list(members, " "))"
+      "node \(node.rawValue) is not a member of the group: choose one of its members, \(list(members, " "))"
     case .unheard(let node):
-      "the leader does not hear from node \(node.rawValue) and stays: start the node, or name another voter"
-    case .unfit(let node, let trouble): "node \(node.rawValue) would not keep the lead: \(trouble)"
+      "the leader cannot reach node \(node.rawValue) and keeps leadership: start the node, or choose another voter"
+    case .unfit(let node, let trouble): "node \(node.rawValue) would not stay leader: \(trouble)"
     case .notLeading(let node):
-      "node \(node.rawValue) did not take over in time: `eraft admin status` shows how it stands"
+      "node \(node.rawValue) did not take over in time: `eraft admin status` shows its state"
     case .membership(let failure):
       if case .wouldLoseQuorum = failure { "\(failure); `--force` overrides this check" } else { "\(failure)" }
     case .interrupted:
       "interrupted after the change was proposed: keep both machines running until `eraft admin status` shows the result"
     case .cannotJoin(let node, let trouble): "node \(node.rawValue) cannot join: \(trouble)"
     case .takenOut(let node, let trouble):
-      "node \(node.rawValue) did not join, and was taken out again: \(trouble)"
+      "node \(node.rawValue) did not join, and was removed again: \(trouble)"
     case .leftBehind(let node, let trouble, let file):
       "node \(node.rawValue) did not join: \(trouble); it may still be a learner: once a majority of the voters "
-        + "answers, take it out with `eraft admin remove --config \(file) \(node.rawValue)`"
+        + "responds, remove it with `eraft admin remove --config \(file) \(node.rawValue)`"
     }
   }
 

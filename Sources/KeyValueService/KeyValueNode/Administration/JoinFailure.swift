@@ -35,21 +35,21 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
   /// The value as a sentence: what is wrong, and what to do.
   package var description: String {
     switch self {
-    case .silent(let error): "\(error); start it there with `eraft node`, and add it then"
+    case .silent(let error): "\(error); start it there with `eraft node`, then add it"
     case .otherNode(let other, let address):
-      "node \(other.rawValue) answers at \(address): name the address of the node that is to be added"
+      "node \(other.rawValue) responds at \(address): pass the address of the node to add"
     case .otherCluster(let address):
-      "a node of another cluster answers at \(address): its file needs the `cluster` of this group"
+      "a node of another cluster responds at \(address): its file needs the `cluster` of this group"
     case .otherStorage:
-      "it lost the directory that the group knows it by, and with it what it voted for and acknowledged: remove it if it "
-        + "is a member, then give it a new number in its file and add it under that"
-    case .stopped(let fault): "it stopped for good (\(fault)): its log says more"
+      "it lost its data directory, and with it its votes and acknowledgements: remove it if it "
+        + "is a member, then give it a new node ID in its file and add it with that ID"
+    case .stopped(let fault): "it stopped permanently (\(fault)): see its log"
     case .unheard:
-      "it answers, but the leader does not hear from it: its log says whether the nodes refuse it; if its directory was "
-        + "lost, add it under a new number, else see that the nodes reach its address"
+      "it responds, but the leader does not hear from it: its log shows whether its peers reject it; if its directory was "
+        + "lost, add it with a new node ID, otherwise check that its peers can reach its address"
     case .behind(let entries):
-      "it lacks \(entries) entries and does not get on: its log says more; add it with `--learner` to let it take its time"
-    case .notInForce: "the change is not in force, which needs a majority of the voters: start them"
+      "it lags by \(entries) entries and makes no progress: see its log; add it with `--learner` to give it more time"
+    case .notInForce: "the change has not taken effect, which needs a majority of the voters: start them"
     case .interrupted: "the command was interrupted"
     }
   }

@@ -67,7 +67,7 @@ extension Administrator {
       connection?.send(frame)
       timeout?.cancel()
       timeout = loop.scheduleTask(in: Administrator.timeoutForParts) {
-        self.fail("no answer within \(Administrator.timeoutForParts.nanoseconds / 1_000_000_000) s")
+        self.fail("no response within \(Administrator.timeoutForParts.nanoseconds / 1_000_000_000) s")
       }
     }
 
@@ -80,7 +80,7 @@ extension Administrator {
         askForNext()
         do { try take(part) } catch { promise.fail(error) }
       case .refused(let refusal): promise.fail(refusal)
-      case .state, .done, .status, .proposed: fail("it was answered with something else")
+      case .state, .done, .status, .proposed: fail("unexpected reply")
       }
     }
 

@@ -71,7 +71,7 @@ package struct Administrator: Sendable {
       return try await withTaskCancellationHandler {
         try await promise.futureResult.get()
       } onCancel: {
-        promise.fail(AdministrationError(address: address, reason: "nobody waits for an answer any more"))
+        promise.fail(AdministrationError(address: address, reason: "the request was abandoned"))
       }
     } catch {
       throw (error as? AdministrationError)
@@ -85,7 +85,7 @@ package struct Administrator: Sendable {
   ) {
     let box = NIOLoopBoundBox<OutgoingConnection?>(nil, eventLoop: loop)
     let timeout = loop.scheduleTask(in: .nanoseconds(Administrator.timeout.nanoseconds)) {
-      promise.fail(AdministrationError(address: address, reason: "no answer within \(Administrator.timeout)"))
+      promise.fail(AdministrationError(address: address, reason: "no response within \(Administrator.timeout)"))
     }
     box.value = OutgoingConnection.open(
       to: address, hello, security: security, on: loop,
@@ -122,5 +122,5 @@ package struct AdministrationError: Error, Hashable, Sendable, CustomStringConve
   package var refusal: HelloRefusal?
 
   /// The value as a sentence.
-  package var description: String { "\(address) does not answer: \(reason)" }
+  package var description: String { "\(address) does not respond: \(reason)" }
 }

@@ -81,7 +81,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     send(greeting)
     context.eventLoop.scheduleTask(in: FrameConnection.timeout) { [weak self] in
       guard let self, !self.isReady else { return }
-      self.reason = "no answer to the greeting"
+      self.reason = "no response to the handshake"
       self.close()
     }
   }
@@ -114,7 +114,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     switch frame {
     case .helloReply(.accepted(let welcome)):
       guard isGenuine(welcome.node.node) else {
-        reason = "the other end says that it is \(welcome.node.node), but shows no certificate of it"
+        reason = "the peer claims to be \(welcome.node.node), but has no certificate for that node"
         return close()
       }
       isReady = true
@@ -124,7 +124,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
       callbacks.refused(refusal)
       close()
     default:
-      reason = "the other end did not greet"
+      reason = "the peer did not complete the handshake"
       close()
     }
   }

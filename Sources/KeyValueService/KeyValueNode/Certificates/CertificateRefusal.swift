@@ -13,13 +13,13 @@ package enum CertificateRefusal: Error, Sendable, Hashable, CustomStringConverti
   package var description: String {
     switch self {
     case .noCommand:
-      "the command openssl, which makes the certificates, is not there: install the package openssl "
+      "the openssl command, which generates the certificates, was not found: install the package openssl "
         + "(on Debian and Ubuntu: apt-get install openssl)"
     case .failed(let said):
-      "openssl made no certificate: " + said.split(whereSeparator: \.isNewline).joined(separator: "; ")
+      "openssl failed to generate a certificate: " + said.split(whereSeparator: \.isNewline).joined(separator: "; ")
     case .host(let host, let owner):
       "the certificate of \(owner): found the host \(host), expected an address, or a name that does not end in .eraft: "
-        + "by such names nodes know each other"
+        + "such names are reserved for node identities"
     }
   }
 }

@@ -26,7 +26,7 @@ final class SigningDirectory {
     var template = Array((NSTemporaryDirectory() + "/eraft-certificate-XXXXXX").utf8CString)
     // Its owner alone may enter it.
     guard mkdtemp(&template) != nil else {
-      throw .failed("\(NSTemporaryDirectory()): no directory can be made: \(SystemError.reason())")
+      throw .failed("\(NSTemporaryDirectory()): cannot create a directory: \(SystemError.reason())")
     }
     directory = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     let names = hosts.enumerated().map { place, host in host.line(place) }

@@ -9,7 +9,7 @@ package struct ByteReader {
 
   /// Reads a part of `source`, which must contain `range`.
   package init(_ source: [UInt8], in range: Range<Int>) {
-    precondition(range.upperBound <= source.count, "a reader was made for bytes that are not there")
+    precondition(range.upperBound <= source.count, "a reader's range is out of bounds")
     self.source = source
     next = range.lowerBound
     self.range = range

@@ -34,14 +34,14 @@ final class AdminHandler: @unchecked Sendable {
     case .interrupt(let notice): host.leave(.order(notice), at: now)
     case .setLink(let update):
       guard update.peer <= NodeID.largest else {
-        return .refused(.notAllowed("node \(update.peer.rawValue) is beyond the largest, \(NodeID.largest.rawValue)"))
+        return .refused(.notAllowed("node \(update.peer.rawValue) exceeds the largest node ID, \(NodeID.largest.rawValue)"))
       }
       guard let shaper = host.peers.shaper, shaper.delay(from: host.introduction.locality) != nil else {
         return .refused(.notAllowed("the node's links have no model: its configuration has no `links`"))
       }
       return shaper.apply(update, at: now)
     case .stop: onStopAsked()
-    case .copyState: return .refused(.notAllowed("a copy of the state belongs to a connection"))
+    case .copyState: return .refused(.notAllowed("copying the state requires a direct connection"))
     }
     return .done
   }

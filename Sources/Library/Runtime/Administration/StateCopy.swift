@@ -73,7 +73,7 @@ extension AdminHandler {
     guard let copy = connection.copy, let id = copy.waiting, copy.reading == nil else { return }
     guard isCurrent, let state = host.replica.frozen else {
       endCopy(of: connection)
-      let why = "it cannot tell what is committed: it hears from no leader, or its file says `follower_reads: false`"
+      let why = "it cannot confirm the commit index: it has no contact with a leader, or its file says `follower_reads: false`"
       return answer(.refused(.notAllowed(why)), id, connection)
     }
     copy.reading = StateReading(state)
@@ -94,7 +94,7 @@ extension AdminHandler {
     copy.waiting = nil
     guard let part else {
       endCopy(of: connection)
-      return answer(.refused(.notAllowed("the node cannot read its keys")), id, connection)
+      return answer(.refused(.notAllowed("the node cannot read its state")), id, connection)
     }
     answer(.state(StatePart(last: reading.last, offset: copy.offset, bytes: part)), id, connection)
     copy.offset += UInt64(part.count)

@@ -32,7 +32,7 @@ enum MetadataAnswer: Hashable, Sendable, CustomStringConvertible {
   var description: String {
     switch self {
     case .response(let status, _, _): "status \(status)"
-    case .silence: "no answer in time"
+    case .silence: "timed out"
     case .unreachable(let reason): reason
     }
   }
@@ -73,15 +73,15 @@ enum MetadataError: Hashable, Sendable, CustomStringConvertible {
   /// The value in words.
   var description: String {
     switch self {
-    case .unreachable: "it cannot be reached"
-    case .silent: "it does not answer"
-    case .busy: "it is busy or fails"
-    case .off: "it is turned off for this machine, or forbids the question"
+    case .unreachable: "it is unreachable"
+    case .silent: "it does not respond"
+    case .busy: "it is busy or failing"
+    case .off: "it is turned off for this machine, or forbids the request"
     case .tokenLost:
-      "it wants a token, and what it answers to the request for one does not arrive; in a container the machine's hop limit "
+      "it requires a token, but the token response does not arrive; in a container the machine's hop limit "
         + "for metadata responses has to be 2"
-    case .tokenRefused: "it wants a token, and takes none that it gives"
-    case .notUnderstood: "its answer is none to this question; is `cloud` in the node's file the right one?"
+    case .tokenRefused: "it requires a token, but rejects the tokens that it issues"
+    case .notUnderstood: "its response has an unexpected format; is `cloud` in the node's file the right one?"
     }
   }
 }

@@ -66,12 +66,12 @@ struct MetadataSession: Sendable {
     case .nothing:
       pause = interval
       defer { trouble = nil }
-      return Step(pause: interval, remark: trouble.map { _ in "the metadata service answers again" })
+      return Step(pause: interval, remark: trouble.map { _ in "the metadata service is responding again" })
     case .askMore:
       return Step(pause: .zero)
     case .trouble(let found):
       defer { trouble = found }
-      let remark = "no notice of an interruption can come from the metadata service: \(found) (\(answer))"
+      let remark = "cannot get interruption notices from the metadata service: \(found) (\(answer))"
       return Step(pause: grownPause(), remark: found == trouble ? nil : remark)
     }
   }

@@ -49,7 +49,7 @@ package final class NodeStartup: @unchecked Sendable {
     if configuration.role.isMember, let files {
       guard configuration.groupCount == 1 else {
         throw .configuration(
-          "groups: found \(configuration.groupCount) and files of the program's own, expected 1: those hold the log of one group"
+          "groups: found \(configuration.groupCount) and custom storage, expected 1: custom storage holds the log of one group"
         )
       }
       let opened = try ForeignLog.open(files, configuration, creates: creates)

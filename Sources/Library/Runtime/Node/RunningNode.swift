@@ -215,8 +215,8 @@ package enum NodeRefusal: Error, Sendable, CustomStringConvertible {
     switch self {
     case .configuration(let text): text
     case .noLog(let data):
-      "data: found no log in \(data): a member's first start needs --create; one that lost its directory is to be removed, "
-        + "and added again under a new number"
+      "data: found no log in \(data): a member's first start needs --create; one that lost its directory must be removed, "
+        + "and added again with a new node ID"
     case .security(let refusal): "\(refusal)"
     case .storage(let error): "\(error)"
     case .server(let refusal): "\(refusal)"

@@ -72,7 +72,7 @@ extension PeerNetwork {
     func start(_ run: MemberRun?) -> String { run.map { "\($0.start)" } ?? "unknown" }
     host.log.critical(
       """
-      \(what): the caller is refused. Never run two copies of one directory: remove the copy, and add its machine as a new \
+      \(what): the new connection is rejected. Never run two copies of one directory: remove the copy, and add its machine as a new \
       member if it is to stay
       """, metadata: ["caller_start": "\(start(caller))", "known_start": "\(start(known))"])
   }
@@ -90,7 +90,7 @@ extension PeerNetwork {
   func standDown(_ refusal: HelloRefusal, says peer: NodeID) {
     guard !host.hasEnded else { return }
     host.isStopping = true
-    host.log.critical("this node must not take part: \(refusal)", metadata: ["says": "\(peer)"])
+    host.log.critical("this node must not participate: \(refusal)", metadata: ["says": "\(peer)"])
     var reason = "\(refusal), says \(peer). "
     if case .staleIncarnation = refusal {
       reason += "Remove this member, and add its machine under a new node ID with an empty directory"

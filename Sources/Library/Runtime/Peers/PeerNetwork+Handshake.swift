@@ -28,7 +28,7 @@ extension PeerNetwork {
         return .refused(.staleIncarnation(known: known.incarnation))
       }
       if let newest = newerRun(than: hello.run, of: caller.node) {
-        logDuplicate("\(caller.node) called from a data directory that is an old copy", hello.run, newest)
+        logDuplicate("\(caller.node) connected from a data directory that is an old copy", hello.run, newest)
         return .refused(.oldCopy(start: newest.start))
       }
       guard host.storage.recordAnnouncement() else { return .refused(.stopping) }

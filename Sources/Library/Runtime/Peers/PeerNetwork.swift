@@ -234,7 +234,7 @@ package final class PeerNetwork: @unchecked Sendable {
       }
       let silence = now - connection.lastHeard
       if silence >= PeerNetwork.dead {
-        host.logTrouble("\(link.node) was silent for \(silence): the connection is closed")
+        host.logTrouble("\(link.node) was silent for \(silence): closing the connection")
         connection.close()
       } else if silence >= PeerNetwork.quiet, now - connection.lastAsked >= PeerNetwork.quiet {
         connection.lastAsked = now

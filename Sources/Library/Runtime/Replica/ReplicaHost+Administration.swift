@@ -25,7 +25,7 @@ extension ReplicaHost {
       } else if let best = server.pointee.successor(among: { host.peers[$0]?.isUp == true }) {
         // Even to a voter that is leaving too: this node is about to stop.
         do { try server.pointee.transferLeadership(to: best, at: now) } catch {
-          host.logNotice("leadership stays here: \(error)")
+          host.logNotice("cannot transfer leadership: \(error)")
         }
       }
       groups?.servers.transferAllLeaderships(at: now)
@@ -51,7 +51,7 @@ extension ReplicaHost {
       server.campaign(at: now)
       return .done
     case .takeSnapshot: return server.takeSnapshot() ? .done : .refused(.busy)
-    default: return .refused(.notAllowed("the order concerns the node, not one of its groups"))
+    default: return .refused(.notAllowed("the command applies to the node, not to one of its groups"))
     }
   }
 }

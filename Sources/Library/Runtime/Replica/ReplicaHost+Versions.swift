@@ -30,7 +30,7 @@ extension ReplicaHost {
     let why = "not possible until all nodes of the group run this version, since older ones do not know the command:"
     for member in members where member != host.introduction.node {
       guard let version = host.peers[member]?.version else {
-        return "\(why) node \(member.rawValue) has not been heard of since this one started"
+        return "\(why) node \(member.rawValue) has not connected since this one started"
       }
       if version < .transactions { return "\(why) node \(member.rawValue) runs an older one" }
     }

@@ -10,7 +10,7 @@ enum IsolatedNetwork {
   /// Why the network is not closed; nil when it is.
   static var refusal: String? {
     var list: UnsafeMutablePointer<ifaddrs>?
-    guard getifaddrs(&list) == 0 else { return "the interfaces cannot be listed: \(SystemError.reason())" }
+    guard getifaddrs(&list) == 0 else { return "cannot list the network interfaces: \(SystemError.reason())" }
     defer { freeifaddrs(list) }
     var next = list
     while let entry = next?.pointee {

@@ -17,11 +17,11 @@ final class TLSContext: @unchecked Sendable {
     // Nothing is torn down at the exit of the process, when its loops may still be running.
     OPENSSL_init_crypto(UInt64(OPENSSL_INIT_NO_ATEXIT), nil)
     ERR_clear_error()
-    guard let context = SSL_CTX_new(TLS_method()) else { throw TLSFailure("OpenSSL cannot be started") }
+    guard let context = SSL_CTX_new(TLS_method()) else { throw TLSFailure("cannot initialise OpenSSL") }
     pointer = context
-    guard tls_restrict(context) == 1 else { throw TLSFailure("the system's OpenSSL does not speak TLS 1.3") }
+    guard tls_restrict(context) == 1 else { throw TLSFailure("the system's OpenSSL does not support TLS 1.3") }
     guard SSL_CTX_use_certificate_chain_file(context, files.certificate) == 1 else {
-      throw TLSFailure("\(files.certificate) has no certificate in PEM that can be used")
+      throw TLSFailure("\(files.certificate) contains no valid PEM certificate")
     }
     var isEncrypted = false
     guard TLSContext.useKey(files.key, in: context, &isEncrypted) else {
@@ -32,7 +32,7 @@ final class TLSContext: @unchecked Sendable {
       throw TLSFailure(mismatchedKey: files.key, for: files.certificate)
     }
     guard SSL_CTX_load_verify_locations(context, files.authority, nil) == 1 else {
-      throw TLSFailure("\(files.authority) has no certificate in PEM that can be used")
+      throw TLSFailure("\(files.authority) contains no valid PEM certificate")
     }
     // Both ends show a certificate. Which name it has to have depends on what the other end then says that it is.
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nil)

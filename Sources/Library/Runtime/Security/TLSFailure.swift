@@ -13,7 +13,7 @@ struct TLSFailure: Error, Hashable {
     } else if tls_failed_library() == ERR_LIB_X509 {
       self.init(mismatchedKey: key, for: certificate)
     } else {
-      self.init("\(key) has no private key in PEM that can be used")
+      self.init("\(key) contains no valid PEM private key")
     }
   }
 
@@ -34,27 +34,27 @@ struct TLSFailure: Error, Hashable {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY,
       X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE, X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT,
       X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN, X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      "the other end's certificate is not signed by the cluster's authority"
-    case X509_V_ERR_CERT_HAS_EXPIRED: "the other end's certificate has expired"
-    case X509_V_ERR_CERT_NOT_YET_VALID: "the other end's certificate is not valid yet, by this machine's clock"
+      "the peer's certificate is not signed by the cluster's authority"
+    case X509_V_ERR_CERT_HAS_EXPIRED: "the peer's certificate has expired"
+    case X509_V_ERR_CERT_NOT_YET_VALID: "the peer's certificate is not valid yet, by this machine's clock"
     default:
-      "the other end's certificate cannot be used: \(String(cString: X509_verify_cert_error_string(Int(verdict))))"
+      "the peer's certificate is invalid: \(String(cString: X509_verify_cert_error_string(Int(verdict))))"
     }
   }
 
   /// What a reason means that OpenSSL gives.
   private static func words(_ reason: Int32) -> String {
     switch reason {
-    case SSL_R_TLSV1_ALERT_UNKNOWN_CA: "the other end does not accept this certificate: another authority signed it"
-    case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED: "the other end says that this certificate has expired"
+    case SSL_R_TLSV1_ALERT_UNKNOWN_CA: "the peer does not accept this certificate: another authority signed it"
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED: "the peer reports that this certificate has expired"
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE, SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN,
       SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      "the other end does not accept this certificate"
-    case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED: "the other end wants a certificate"
-    case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: "the other end shows no certificate"
-    case SSL_R_UNSUPPORTED_PROTOCOL, SSL_R_TLSV1_ALERT_PROTOCOL_VERSION: "the other end does not speak TLS 1.3"
-    case SSL_R_WRONG_VERSION_NUMBER, SSL_R_HTTP_REQUEST, SSL_R_HTTPS_PROXY_REQUEST: "the other end speaks no TLS"
-    default: "the other end did not agree on TLS"
+      "the peer does not accept this certificate"
+    case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED: "the peer requires a certificate"
+    case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: "the peer presented no certificate"
+    case SSL_R_UNSUPPORTED_PROTOCOL, SSL_R_TLSV1_ALERT_PROTOCOL_VERSION: "the peer does not support TLS 1.3"
+    case SSL_R_WRONG_VERSION_NUMBER, SSL_R_HTTP_REQUEST, SSL_R_HTTPS_PROXY_REQUEST: "the peer does not use TLS"
+    default: "the TLS handshake failed"
     }
   }
 }

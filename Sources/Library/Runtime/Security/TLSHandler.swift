@@ -68,7 +68,7 @@ final class TLSHandler: ChannelDuplexHandler {
 
   func channelInactive(context: ChannelHandlerContext) {
     if stage == .agreeing {
-      context.fireErrorCaught(TLSFailure("the other end closed the connection before both had agreed on TLS"))
+      context.fireErrorCaught(TLSFailure("the peer closed the connection during the TLS handshake"))
     }
     end()
     context.fireChannelInactive()

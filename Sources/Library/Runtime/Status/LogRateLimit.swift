@@ -23,6 +23,6 @@ struct LogRateLimit {
     }
     left -= 1
     defer { leftOut = 0 }
-    return leftOut == 0 ? text() : "\(text()) (\(leftOut) lines like this were left out before it)"
+    return leftOut == 0 ? text() : "\(text()) (\(leftOut) similar lines were suppressed)"
   }
 }

@@ -10,57 +10,57 @@ extension NodeHost {
   func metricsText() -> String {
     let status = replica.status
     var text = MetricsText()
-    text.begin("eraft_node_info", .gauge, "Who the node is; always 1.")
+    text.begin("eraft_node_info", .gauge, "The node's identity; always 1.")
     text.sample(
       "eraft_node_info",
       [
         ("node", "\(introduction.node.rawValue)"), ("role", "\(introduction.role)"), ("site", introduction.site),
         ("part", status.part.word),
       ], 1)
-    text.single("eraft_term", .gauge, "The newest term that the node has seen.", status.term.rawValue)
-    text.single("eraft_is_leader", .gauge, "Whether the node leads.", status.part == .leader ? 1 : 0)
-    text.single("eraft_log_last_index", .gauge, "The last entry of the log.", status.lastIndex.rawValue)
-    text.single("eraft_log_first_index", .gauge, "The first entry that the log still has.", status.firstIndex.rawValue)
+    text.single("eraft_term", .gauge, "The node's current term.", status.term.rawValue)
+    text.single("eraft_is_leader", .gauge, "1 if the node is the leader.", status.part == .leader ? 1 : 0)
+    text.single("eraft_log_last_index", .gauge, "The index of the last log entry.", status.lastIndex.rawValue)
+    text.single("eraft_log_first_index", .gauge, "The first log index after compaction.", status.firstIndex.rawValue)
     text.single("eraft_commit_index", .gauge, "The commit index.", status.commitIndex.rawValue)
-    text.single("eraft_applied_index", .gauge, "The last entry in the state.", status.appliedIndex.rawValue)
-    text.single("eraft_snapshot_index", .gauge, "The last entry in the newest snapshot.", status.snapshotIndex.rawValue)
+    text.single("eraft_applied_index", .gauge, "The index of the last applied entry.", status.appliedIndex.rawValue)
+    text.single("eraft_snapshot_index", .gauge, "The last index in the latest snapshot.", status.snapshotIndex.rawValue)
     text.begin(
       "eraft_member_behind_entries", .gauge,
-      "How many entries of this leader's log a member lacks, as far as the leader knows.")
+      "A member's replication lag in entries, as seen by this leader.")
     for member in status.members {
       let behind = status.lastIndex - member.match
       text.sample("eraft_member_behind_entries", [("member", "\(member.node.rawValue)")], behind)
     }
-    text.single("eraft_turns_total", .counter, "Turns of the server.", metrics.turns)
+    text.single("eraft_turns_total", .counter, "Server turns (batches of input) processed.", metrics.turns)
     text.single(
-      "eraft_busy_polls_total", .counter, "Looks for input that were taken instead of sleeping.", metrics.polls)
+      "eraft_busy_polls_total", .counter, "Event loop polls made instead of sleeping.", metrics.polls)
     text.begin(
       "eraft_loop_longest_turn_seconds", .gauge,
-      "The longest that the node was busy and heard nobody, in the last one to two minutes.")
+      "The longest turn, during which the node reads no input, in the last one to two minutes.")
     text.sample("eraft_loop_longest_turn_seconds", [], metrics.longestTurn.value.seconds)
-    text.single("eraft_operations_total", .counter, "Operations of clients that were executed.", metrics.operations)
-    text.single("eraft_disk_writes_total", .counter, "Writes given to the disk.", metrics.writes)
-    text.single("eraft_log_bytes_total", .counter, "Bytes of the entries given to the disk.", metrics.logBytes)
-    text.single("eraft_disk_syncs_total", .counter, "Durable writes of the disk.", metrics.durableReports)
+    text.single("eraft_operations_total", .counter, "Client operations executed.", metrics.operations)
+    text.single("eraft_disk_writes_total", .counter, "Writes submitted to the log.", metrics.writes)
+    text.single("eraft_log_bytes_total", .counter, "Bytes of entries submitted to the log.", metrics.logBytes)
+    text.single("eraft_disk_syncs_total", .counter, "Log fsyncs completed.", metrics.durableReports)
     text.single(
       "eraft_disk_nearly_full", .gauge,
-      "Whether the disk has only its reserve left: the node leads only if no other can, and takes no writes then.",
+      "1 if only the disk reserve is free: the node leads only if no other can, and then rejects writes.",
       storage.diskWatch.space.isAmple ? 0 : 1)
     text.single(
-      "eraft_disk_stalled", .gauge, "Whether no write has ended for some election timeouts: the node does not lead.",
+      "eraft_disk_stalled", .gauge, "1 if no write has completed for several election timeouts: the node does not lead.",
       storage.diskCondition == .stalled ? 1 : 0)
-    text.single("eraft_role_changes_total", .counter, "How often the role changed.", metrics.roleChanges)
+    text.single("eraft_role_changes_total", .counter, "Role changes.", metrics.roleChanges)
     text.single("eraft_notices_total", .counter, "Interruption notices.", metrics.notices)
     text.single(
       "eraft_copies_refused_total", .counter,
-      "Processes that were refused since they run on a copy of a member's data directory.", metrics.copiesRefused)
-    text.single("eraft_forwarded_total", .counter, "Requests passed on to the leader.", metrics.forwarded)
+      "Processes rejected for running on a copy of a member's data directory.", metrics.copiesRefused)
+    text.single("eraft_forwarded_total", .counter, "Requests forwarded to the leader.", metrics.forwarded)
     text.single(
-      "eraft_unknown_receivers_total", .counter, "Messages for nodes of unknown address.", metrics.unknownReceivers)
+      "eraft_unknown_receivers_total", .counter, "Messages for nodes with no known address.", metrics.unknownReceivers)
     text.single(
-      "eraft_misaddressed_total", .counter, "Messages that were not for the sender to say.", metrics.misaddressed)
-    text.single("eraft_late_replies_total", .counter, "Answers for connections that had ended.", metrics.lateReplies)
-    text.single("eraft_clients", .gauge, "Connections of clients.", clients.addresses.count)
+      "eraft_misaddressed_total", .counter, "Messages with a wrong sender or receiver.", metrics.misaddressed)
+    text.single("eraft_late_replies_total", .counter, "Replies for closed connections.", metrics.lateReplies)
+    text.single("eraft_clients", .gauge, "Open client connections.", clients.addresses.count)
     peerMetrics(&text)
     return text.text
   }
@@ -71,15 +71,15 @@ extension NodeHost {
       text.begin(name, kind, help)
       for link in links { text.sample(name, [("peer", "\(link.node.rawValue)")], value(link)) }
     }
-    each("eraft_peer_up", .gauge, "Whether there is a connection.") { $0.isUp ? 1 : 0 }
+    each("eraft_peer_up", .gauge, "1 if the peer is connected.") { $0.isUp ? 1 : 0 }
     each("eraft_peer_sent_bytes_total", .counter, "Bytes sent.") { $0.counters.bytesOut }
     each("eraft_peer_sent_frames_total", .counter, "Frames sent.") { $0.counters.framesOut }
     each("eraft_peer_received_bytes_total", .counter, "Bytes received.") { $0.counters.bytesIn }
     each("eraft_peer_received_frames_total", .counter, "Frames received.") { $0.counters.framesIn }
-    each("eraft_peer_dropped_frames_total", .counter, "Frames lost for want of a connection, or in a choked one.") {
+    each("eraft_peer_dropped_frames_total", .counter, "Frames dropped: peer disconnected or send queue full.") {
       $0.counters.dropped
     }
-    text.begin("eraft_peer_round_trip_seconds", .gauge, "The round trip of the last ping.")
+    text.begin("eraft_peer_round_trip_seconds", .gauge, "The round-trip time of the last ping.")
     for link in links {
       guard let roundTrip = link.counters.roundTrip else { continue }
       text.sample("eraft_peer_round_trip_seconds", [("peer", "\(link.node.rawValue)")], roundTrip.seconds)

@@ -32,7 +32,7 @@ extension NodeStorage {
     guard condition != diskWatch.noted else { return }
     diskWatch.noted = condition
     if condition == .sound { diskWatch.successor = nil }
-    host.logNotice(diskTrouble ?? "the disk takes writes again")
+    host.logNotice(diskTrouble ?? "the disk accepts writes again")
   }
 
   /// Logs whether the new leader is the one that this node transferred leadership to.
@@ -62,7 +62,7 @@ extension NodeStorage {
     switch (node.storageCondition, diskWatch.space) {
     case (.stalled, _):
       let seconds = node.writeStandstill.nanoseconds / 1_000_000_000
-      what = "disk stands still: no write has ended for \(seconds) s"
+      what = "disk stalled: no write has completed for \(seconds) s"
     case (.nearlyFull, .nearlyFull(let available, let needed)):
       // Rounded so that what is free never looks like enough.
       what = "disk nearly full: \(available / 1_000_000) MB free, \((needed + 999_999) / 1_000_000) MB needed"
@@ -72,7 +72,7 @@ extension NodeStorage {
   }
 
   private func consequence(_ role: Role) -> String {
-    if role == .leader { return "takes no writes until another node can lead" }
-    return diskWatch.successor.map { "handed the lead to node \($0.rawValue)" } ?? "leads only if no other node can"
+    if role == .leader { return "rejects writes until another node can lead" }
+    return diskWatch.successor.map { "transferred leadership to node \($0.rawValue)" } ?? "leads only if no other node can"
   }
 }

@@ -94,7 +94,7 @@ enum OpenedLog {
       switch self {
       case .disk(let log): log.play(mutant)
       case .volatile(let log): log.play(mutant)
-      case .foreign: preconditionFailure("only eraft's own files play a known-bad variant")
+      case .foreign: preconditionFailure("only the built-in storage can run a mutant")
       }
     #endif
   }

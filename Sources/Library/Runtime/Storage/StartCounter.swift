@@ -55,7 +55,7 @@ struct StartCounter {
       throw .file(
         FileError(
           operation: "read", file: name,
-          reason: .other("found something else than a number of starts, expected one line with \(expected)")))
+          reason: .other("found no valid start count, expected one line with \(expected)")))
     }
     return numbers
   }

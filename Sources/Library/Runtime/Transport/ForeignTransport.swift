@@ -96,7 +96,7 @@ final class ForeignTransport: Sendable {
   func stop() async {
     let reminder = Task {
       try await Task.sleep(for: .seconds(10))
-      logTrouble("the node waits for calls of the transport that go on though it has closed their streams")
+      logTrouble("waiting for transport calls that are still running although their streams are closed")
     }
     defer { reminder.cancel() }
     openers.cancelAll()

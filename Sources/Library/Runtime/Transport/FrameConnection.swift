@@ -260,7 +260,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   }
 
   private func refuse(_ frame: RawFrame) {
-    host.logTrouble("\(peerName) sent a frame of kind \(frame.header.kind) that is not for it to send")
+    host.logTrouble("\(peerName) sent a frame of kind \(frame.header.kind) that its role may not send")
     close()
   }
 
@@ -305,7 +305,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     switch reply {
     case .refused(let refusal):
       let address = link.address.map(host.peers.name) ?? "an unknown address"
-      host.logTrouble("\(link.node) at \(address) refused this node: \(refusal)")
+      host.logTrouble("\(link.node) at \(address) rejected this node: \(refusal)")
       close()
       if host.peers.isRejected(by: refusal) { host.peers.standDown(refusal, says: link.node) }
     case .accepted(let welcome):
@@ -315,7 +315,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
         let address = link.address.map(host.peers.name) ?? "a caller"
         host.logTrouble(
           host.peers.isAnotherStorage(welcome.node)
-            ? "\(link.node) at \(address) has lost the directory that it is known by: it needs a new number"
+            ? "\(link.node) at \(address) has lost its data directory: it needs a new node ID"
             : "\(address) says it is \(welcome.node.node), expected \(link.node)")
         return close()
       }

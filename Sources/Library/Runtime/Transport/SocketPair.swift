@@ -12,7 +12,7 @@ struct SocketPair {
   init() throws(SystemError) {
     var ends: [CInt] = [-1, -1]
     guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      throw SystemError("no pair of sockets can be made")
+      throw SystemError("cannot create a socket pair")
     }
     (first, second) = (ends[0], ends[1])
     var room = SocketPair.room

@@ -13,7 +13,7 @@ package enum TransportErrorText {
     case let error as NIOConnectionError: words(error)
     case let error as ChannelError: words(error)
     case let error as TLSFailure: error.words
-    case is SocketAddressError, is SocketAddressError.UnknownHost: "the host's name is not known"
+    case is SocketAddressError, is SocketAddressError.UnknownHost: "cannot resolve the host name"
     case let error as SecurityRefusal: error.description
     case let error as NodeRefusal: error.description
     case let error as WireError: error.description
@@ -23,7 +23,7 @@ package enum TransportErrorText {
 
   private static func words(_ error: NIOConnectionError) -> String {
     if let last = error.connectionErrors.last { return words(last.error) }
-    return "the name \(error.host) is not known"
+    return "cannot resolve \(error.host)"
   }
 
   private static func words(_ error: ChannelError) -> String {

@@ -67,9 +67,9 @@ extension AdminRefusal: CustomStringConvertible {
     switch self {
     case .configuration(let refusal): refusal.description
     case .transfer(let refusal): refusal.description
-    case .notInRole(let role): "nodes in the role of \(role) know no such order: name another node"
+    case .notInRole(let role): "nodes with the role \(role) do not support this command: choose another node"
     case .noSuchGroup(let group): "the node has no group \(group.rawValue): ask a node that has it"
-    case .busy: "the node is busy with it already: ask again in a moment"
+    case .busy: "the node is busy: retry in a moment"
     case .notAllowed(let why): why
     }
   }

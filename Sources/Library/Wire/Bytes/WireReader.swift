@@ -39,7 +39,7 @@ package struct WireReader {
   @inline(__always)
   package mutating func number<Number: FixedWidthInteger>(_ type: Number.Type) -> Number {
     let size = MemoryLayout<Number>.size
-    precondition(size <= remaining, "a field was read that was not asked for")
+    precondition(size <= remaining, "a field was read without a bounds check")
     defer { offset += size }
     return Number(littleEndian: (base + offset).loadUnaligned(as: Number.self))
   }
@@ -57,7 +57,7 @@ package struct WireReader {
   /// As many bytes as were asked for before, copied.
   @inline(__always)
   package mutating func raw(_ count: Int) -> [UInt8] {
-    precondition(count <= remaining, "bytes were read that were not asked for")
+    precondition(count <= remaining, "bytes were read without a bounds check")
     defer { offset += count }
     if count == 0 { return [] }
     return Array(UnsafeRawBufferPointer(start: base + offset, count: count))
@@ -66,14 +66,14 @@ package struct WireReader {
   /// A reader of the next `count` bytes, which were asked for before, and this one goes on after them.
   @inline(__always)
   package mutating func part(_ count: Int) -> WireReader {
-    precondition(count <= remaining, "bytes were read that were not asked for")
+    precondition(count <= remaining, "bytes were read without a bounds check")
     defer { offset += count }
     return WireReader(
       UnsafeRawBufferPointer(start: base + offset, count: count), origin: origin + offset, limits: limits)
   }
 
   package mutating func skip(_ count: Int) {
-    precondition(count <= remaining, "bytes were skipped that were not asked for")
+    precondition(count <= remaining, "bytes were skipped without a bounds check")
     offset += count
   }
 

@@ -42,12 +42,12 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
       case .truncated(let field, let needed, let present):
         "\(field.rawValue) takes \(needed) bytes and only \(present) are left"
       case .tooLarge(let field, let found, let limit): "\(field.rawValue) is \(found), at most \(limit) is taken"
-      case .unknownValue(let field, let found): "\(found) stands for no \(field.rawValue) that this version knows"
+      case .unknownValue(let field, let found): "\(found) is not a \(field.rawValue) that this version knows"
       case .sizeMismatch(let field, let found, let expected):
-        "\(field.rawValue) is \(found), but \(expected) fits what is there"
+        "\(field.rawValue) is \(found), but the content implies \(expected)"
       case .otherFormat(let found, let expected): "the frame has format \(found), this program reads \(expected)"
       case .notAPeer(let found):
-        "the greeting begins with 0x\(String(found, radix: 16)), not with 0x\(String(Hello.magic, radix: 16))"
+        "the handshake begins with 0x\(String(found, radix: 16)), not with 0x\(String(Hello.magic, radix: 16))"
       case .notText(let field): "\(field.rawValue) is not UTF-8"
       case .nested(let field, let error): "\(field.rawValue) cannot be read: \(error)"
       }

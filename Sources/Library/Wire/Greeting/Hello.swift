@@ -118,18 +118,18 @@ package enum HelloRefusal: Error, Hashable, Sendable, CustomStringConvertible {
       "the peer speaks versions \(versions.lowerBound) to \(versions.upperBound) of the protocol, "
         + "this program \(ProtocolVersion.supported.lowerBound) to \(ProtocolVersion.supported.upperBound)"
     case .otherCluster(let cluster): "the peer belongs to cluster \(cluster)"
-    case .otherNode(let node): "the peer is \(node), not the node that was to be reached"
-    case .ownIdentity(let node): "the peer is \(node) and so is the caller: an identifier was given twice"
+    case .otherNode(let node): "the peer is \(node), not the expected node"
+    case .ownIdentity(let node): "the peer is \(node) and so is the caller: the node ID is in use twice"
     case .staleIncarnation(let known):
       "the peer knows incarnation \(known) of the caller, which has another one: a member that lost its directory needs a "
         + "new number"
     case .unknownSender: "the peer does not know the caller"
-    case .tooManyConnections: "the peer has as many connections as it takes"
-    case .stopping: "the peer is about to stop"
+    case .tooManyConnections: "the peer has reached its connection limit"
+    case .stopping: "the peer is shutting down"
     case .copyRuns(let start, let address):
       "another process, at \(address), runs on a copy of this node's data directory (its start \(start))"
     case .oldCopy(let start):
-      "this node's data directory is an old copy: the peer has spoken with the process of its start \(start)"
+      "this node's data directory is an old copy: the peer has already seen its start \(start)"
     }
   }
 }

@@ -84,7 +84,7 @@ extension CarriedResponses {
     switch envelope.message {
     case .appendAccepted: AppendAccepted.encodedSize
     case .appendRejected: AppendRejected.encodedSize
-    default: preconditionFailure("a secretary carries answers about entries and nothing else")
+    default: preconditionFailure("a secretary carries only append responses")
     }
   }
 
@@ -97,7 +97,7 @@ extension CarriedResponses {
       switch envelope.message {
       case .appendAccepted(let message): message.write(to: &writer)
       case .appendRejected(let message): message.write(to: &writer)
-      default: preconditionFailure("a secretary carries answers about entries and nothing else")
+      default: preconditionFailure("a secretary carries only append responses")
       }
     }
   }
