@@ -208,7 +208,8 @@ struct InspectQuorumTests {
     let scratch = try Scratch()
     let missing = try inspect("\(scratch.path)/missing.json")
     #expect(missing.code == .unusable)
-    #expect(missing.errors == ["\(scratch.path)/missing.json: found a file that cannot be opened, expected a JSON file"])
+    #expect(
+      missing.errors == ["\(scratch.path)/missing.json: found a file that cannot be opened, expected a JSON file"])
     let directory = try inspect(scratch.path)
     #expect(directory.errors == ["\(scratch.path): found a file that cannot be read, expected a JSON file"])
     let large = try scratch.file("large.json", "")

@@ -1,4 +1,4 @@
--- Shows the frames of eraft in Wireshark and tshark, and makes their fields known to filters:
+-- A Wireshark and tshark dissector for eraft's frames, with fields for display filters:
 --
 --   tshark -X lua_script:scripts/wireshark/eraft.lua -r RUN_DIR/capture/packets-1.pcap -Y 'eraft.term == 3'
 --
@@ -102,7 +102,7 @@ local damaged = ProtoExpert.new(
   "eraft.damaged", "The body ends before its fields", expert.group.MALFORMED, expert.severity.ERROR)
 eraft.experts = { damaged }
 
--- A place in a body from which fields are taken one after the other. What lies behind the end raises an error of
+-- A cursor that reads the fields of a body in order. Reading past the end raises an error of
 -- Wireshark's own, which the frame's dissection catches.
 local Cursor = {}
 Cursor.__index = Cursor
@@ -124,7 +124,7 @@ function Cursor:u16(field) return self:add(field, 2):le_uint() end
 function Cursor:u32(field) return self:add(field, 4):le_uint() end
 function Cursor:u64(field) return self:add(field, 8):le_uint64() end
 
--- A node, or nobody, which is not shown.
+-- An optional node ID, shown only if present.
 function Cursor:node(field)
   local range = self:take(4)
   if range:le_uint() ~= NOBODY then self.tree:add_le(field, range) end
@@ -143,7 +143,7 @@ function Cursor:introduction()
   self:text(f.site)
 end
 
--- What is said of entries: how many, how large, and which indexes they have behind `previous`.
+-- The entries section: count, size, and the indexes that follow `previous`.
 function Cursor:entries(previous)
   local range = self:take(4)
   local count = range:le_uint()
@@ -429,6 +429,6 @@ eraft:register_heuristic("tcp", function(buffer, pinfo, tree)
   return true
 end)
 
--- Some of the ports that nodes use are others' by convention; what the bytes say comes first. This lasts for as long as
+-- Some node ports are registered to other protocols, so the heuristic runs first. This lasts for as long as
 -- the program runs: nothing is saved. Older versions need `-o tcp.try_heuristic_first:TRUE`.
 if set_preference then set_preference("tcp.try_heuristic_first", true) end

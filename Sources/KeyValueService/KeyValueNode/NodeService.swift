@@ -18,7 +18,8 @@ package struct NodeService: Sendable {
 
   /// Makes a service; `started` is called when the node listens. A first start of a member `creates` its directory.
   package init(
-    _ configuration: NodeConfiguration, creates: Bool, log: Logger, makeShaper: @escaping ShaperFactory, started: @escaping @Sendable (RunningNode) -> Void
+    _ configuration: NodeConfiguration, creates: Bool, log: Logger, makeShaper: @escaping ShaperFactory,
+    started: @escaping @Sendable (RunningNode) -> Void
   ) {
     self.configuration = configuration
     self.creates = creates
@@ -64,6 +65,5 @@ package struct NodeFailure: Error, Sendable, CustomStringConvertible {
   /// Why it stopped.
   package var reason: String
 
-  /// The value as a sentence.
   package var description: String { "the node stopped: \(reason)" }
 }

@@ -5,7 +5,6 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
   /// The port; zero lets the system choose one to listen on.
   package var port: UInt16
 
-  /// Makes an address.
   package init(host: String, port: UInt16) {
     self.host = host
     self.port = port

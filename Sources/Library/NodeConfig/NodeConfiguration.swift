@@ -15,7 +15,7 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var sites = ["local"]
   /// The listen address for peers.
   package var listen = NetworkAddress(host: "127.0.0.1", port: 0)
-  /// The listen address for RESP clients, if any.
+  /// The listen address for clients of the service's own protocol, if any.
   package var clients: NetworkAddress?
   /// The loopback address for metrics and the status page, if any.
   package var status: NetworkAddress?

@@ -2,16 +2,16 @@ import Raft
 import RaftReplica
 import RaftRuntime
 
-/// A command or a question on its way: how much time it has left, and what is known of it.
+/// A command or query in flight: its remaining time, and what is known of its outcome.
 struct Attempt {
   private static let longestPause = Duration.milliseconds(100)
 
   private let end: ContinuousClock.Instant
-  /// How much time there was when the clock was read last, until somebody asks.
+  /// The time that was left when the clock was last read.
   private var justRead: Duration?
   private var wait = Duration.milliseconds(5)
-  /// How long an answer may take before it is asked for again: it is lost with the connection that it was to come over, which not
-  /// every node notices. Doubles, so that what is large gets through a slow network.
+  /// The timeout before a retry: a reply is lost with its connection, which not every node notices. It doubles, so that
+  /// large requests get through a slow network.
   private var longestWait = Duration.seconds(2)
   /// Whether an attempt may have taken effect.
   var mayHaveHappened = false
@@ -21,7 +21,7 @@ struct Attempt {
     justRead = limit
   }
 
-  /// Refuses what no frame and no snapshot has room for.
+  /// Rejects a request that is too large for a frame or a snapshot.
   func check(size: Int) throws(ReplicaError) {
     let limit = LocalClient.largestCall
     guard size <= limit else { throw ReplicaError(.tooLarge(bytes: size, limit: limit)) }
@@ -40,12 +40,12 @@ struct Attempt {
   /// Waits before the next attempt, a little longer each time.
   mutating func pause() async throws(ReplicaError) {
     _ = try timeLeft()
-    // A cancelled sleep ends at once, and the next look says why.
+    // A cancelled sleep ends immediately, and the next check reports the cancellation.
     try? await Task.sleep(until: min(end, ContinuousClock.now + wait), clock: .continuous)
     wait = min(wait * 2, Attempt.longestPause)
   }
 
-  /// The result that an answer has; nil when it is to be asked for again.
+  /// The result in a reply; nil if the request must be retried.
   mutating func result(of answer: LocalAnswer) throws(ReplicaError) -> [UInt8]? {
     switch answer {
     case .answered(.done(.bytes(let bytes))): return bytes

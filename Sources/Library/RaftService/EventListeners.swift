@@ -3,7 +3,7 @@ import RaftReplica
 import RaftRuntime
 import Synchronization
 
-/// Whoever wants to know what happens to a node.
+/// The subscribers to a node's events.
 final class EventListeners: Sendable {
   private struct Listeners {
     var continuations: [Int: AsyncStream<Event>.Continuation] = [:]

@@ -6,11 +6,11 @@ import RaftRuntime
 import RaftSystem
 import RaftWire
 
-/// Runs a program's own state machine on a node.
+/// Runs an application's own state machine on a node.
 struct MachineService: ReplicatedService {
   typealias State = MachineState
 
-  /// The program asks any of its nodes to change the membership.
+  /// The application may ask any of its nodes to change the membership.
   static let isAdministeredByPeers = true
 
   let machine: InitialMachine
@@ -27,7 +27,7 @@ struct MachineService: ReplicatedService {
 typealias MachineRequest = ReplicaRequest<MachineState>
 typealias MachineReply = ReplicaReply<MachineState>
 
-/// The program that a node runs in, as a client of that node. All but `inbox` is confined to the node's loop.
+/// The embedding application as a client of its node. Everything but `inbox` is confined to the node's event loop.
 final class LocalClient: ClientConnection, @unchecked Sendable {
   /// The most bytes that a command, a query or a result may have.
   static var largestCall: Int { FrameLimits().valueBytes }
@@ -43,7 +43,9 @@ final class LocalClient: ClientConnection, @unchecked Sendable {
   func close() { requests.endAll() }
 
   /// Has a request executed, by the leader if need be. Waits no longer than `limit`, and not at all once the task is cancelled.
-  func execute(_ request: MachineRequest, in group: GroupID, on node: RunningNode, within limit: TimeSpan) async -> LocalAnswer {
+  func execute(_ request: MachineRequest, in group: GroupID, on node: RunningNode, within limit: TimeSpan) async
+    -> LocalAnswer
+  {
     let local = LocalRequest(due: MonotonicClock.now + limit)
     return await withTaskCancellationHandler {
       await withUnsafeContinuation { continuation in

@@ -4,12 +4,12 @@ import RaftReplica
 import RaftWire
 import Synchronization
 
-/// What the program that a node runs in asks of the node, until it is answered.
+/// The embedding application's pending requests.
 ///
-/// The answer comes as that of a client's connection does: the requests share one such address, and each has a number of its own.
-/// Confined to the host's loop.
+/// Replies arrive as they do for a client connection: the requests share one address, and each has its own request ID.
+/// Confined to the host's event loop.
 struct LocalRequests {
-  /// When a request is given up.
+  /// When a request times out.
   private struct Deadline: Comparable {
     var due: Instant
     var ticket: UInt32
@@ -17,13 +17,12 @@ struct LocalRequests {
     static func < (left: Deadline, right: Deadline) -> Bool { left.due < right.due }
   }
 
-  /// The place of all requests among the connections of clients; nil before the first one.
+  /// The slot that these requests share among the client connections; nil before the first one.
   var slot: Int?
   private var waiting: [UInt32: LocalRequest] = [:]
   private var deadlines = Heap<Deadline>()
   private var next: UInt32 = 0
 
-  /// How many requests have no answer yet.
   var count: Int { waiting.count }
 
   /// How many deadlines are remembered.
@@ -34,22 +33,22 @@ struct LocalRequests {
     repeat { next &+= 1 } while waiting[next] != nil
     waiting[next] = request
     deadlines.insert(Deadline(due: due, ticket: next))
-    // Most are answered long before they are due: with limits of hours their deadlines would pile up.
+    // Most complete long before their deadline: with timeouts of hours, the deadlines would pile up.
     if deadlines.count > 2 * waiting.count + 1_024 {
       deadlines = Heap(waiting.map { Deadline(due: $1.due, ticket: $0) })
     }
     return RequestID(next)
   }
 
-  /// Hands over the answer to a request.
+  /// Completes a request with its reply.
   mutating func end(_ ticket: RequestID, _ answer: LocalAnswer) {
     waiting.removeValue(forKey: ticket.rawValue)?.end(answer)
   }
 
-  /// Gives up the requests whose time is over; when to look again.
+  /// Times out expired requests, and returns the next deadline.
   mutating func expire(at now: Instant) -> Instant {
     while let first = deadlines.min {
-      // A number may have been given again, to a request with a later deadline.
+      // The ID may have been reused for a request with a later deadline.
       guard let request = waiting[first.ticket], request.due == first.due else {
         deadlines.removeMin()
         continue
@@ -69,22 +68,22 @@ struct LocalRequests {
   }
 }
 
-/// How the program's request ended.
+/// The outcome of the application's request.
 enum LocalAnswer: Sendable {
-  /// The node, or the leader, answered.
+  /// The node, or the leader, replied.
   case answered(MachineReply.Outcome)
-  /// Nobody answered in time: whether it takes effect is unknown.
+  /// The request timed out: whether it takes effect is unknown.
   case late
-  /// Whoever waited no longer does: whether it takes effect is unknown.
+  /// The caller was cancelled: whether the request takes effect is unknown.
   case cancelled
   /// The node has stopped: whether it takes effect is unknown.
   case stopped
 }
 
-/// Requests of the program on their way to the node's loop, which takes all of them at once: the program's threads do not wake it for
-/// each.
+/// Requests on their way to the node's event loop, which drains them in batches so that the application's threads need
+/// not wake it for each.
 final class LocalInbox: Sendable {
-  /// A request, the group that it is for, and who waits for the answer.
+  /// A request, its group, and its waiter.
   struct Arrival: Sendable {
     var request: MachineRequest
     var group: GroupID
@@ -93,7 +92,7 @@ final class LocalInbox: Sendable {
 
   private let waiting = Mutex<ContiguousArray<Arrival>>([])
 
-  /// Adds a request; whether it is the first, for which the loop has to be called.
+  /// Adds a request, and returns whether it is the first, for which the loop must be woken.
   func add(_ arrival: Arrival) -> Bool {
     waiting.withLock { waiting in
       waiting.append(arrival)
@@ -105,7 +104,7 @@ final class LocalInbox: Sendable {
   func drain(into arrivals: inout ContiguousArray<Arrival>) { waiting.withLock { swap(&$0, &arrivals) } }
 }
 
-/// A request of the program, and who waits for its answer: the first answer counts.
+/// A request and its waiter; the first reply wins.
 final class LocalRequest: Sendable {
   private enum State {
     case new
@@ -114,13 +113,12 @@ final class LocalRequest: Sendable {
     case ended(LocalAnswer)
   }
 
-  /// When it is given up.
+  /// When it times out.
   let due: Instant
   private let state = Mutex(State.new)
 
   init(due: Instant) { self.due = due }
 
-  /// Waits for the answer.
   func wait(_ continuation: UnsafeContinuation<LocalAnswer, Never>) {
     let early: LocalAnswer? = state.withLock { state in
       if case .ended(let answer) = state { return answer }
@@ -130,7 +128,7 @@ final class LocalRequest: Sendable {
     if let early { continuation.resume(returning: early) }
   }
 
-  /// Takes the answer, if it is the first.
+  /// Completes the request, unless it is already complete.
   func end(_ answer: LocalAnswer) {
     let waiting: UnsafeContinuation<LocalAnswer, Never>? = state.withLock { state in
       switch state {

@@ -5,15 +5,14 @@ import RaftReplica
 import RaftRuntime
 import RaftWire
 
-/// How a node stands, what it did so far, and what waits in it: for the program that it runs in, which reports it elsewhere.
+/// A node's status, counters and queue lengths, for the embedding application's metrics.
 struct NodeFigures: Sendable {
-  /// How it stands.
   var status: NodeStatus
   /// Bytes of the entries that it wrote to its log.
   var logBytes: UInt64
   /// How often it learned of another leader.
   var leaderChanges: UInt64
-  /// The program's commands and questions without an answer.
+  /// The application's pending commands and queries.
   var waitingCalls: Int
   /// Entries of its log that are not durable yet.
   var entriesForDisk: Int
@@ -22,23 +21,24 @@ struct NodeFigures: Sendable {
 }
 
 extension NodeHost {
-  /// How the node stands now.
   private var figures: NodeFigures {
     let entriesForDisk: Int = replica.member.map { $0.lastPosition.index - $0.durableIndex } ?? 0
     var waitingCalls = 0
-    for case .service(let client as LocalClient) in clients.addresses.endpoints { waitingCalls += client.requests.count }
+    for case .service(let client as LocalClient) in clients.addresses.endpoints {
+      waitingCalls += client.requests.count
+    }
     return NodeFigures(
       status: replica.status, logBytes: metrics.logBytes, leaderChanges: metrics.leaderChanges,
       waitingCalls: waitingCalls, entriesForDisk: entriesForDisk,
       bytesToSend: peers.links.reduce(0) { $0 + $1.queuedBytes })
   }
 
-  /// Answers with how the node stands.
+  /// Replies with the node's current metrics.
   fileprivate func answerFigures(_ done: (NodeFigures?) -> Void) { done(hasEnded ? nil : figures) }
 }
 
 extension RunningNode {
-  /// How the node stands; nil when it has stopped.
+  /// The node's current metrics; nil if it has stopped.
   func figures() async -> NodeFigures? {
     await withCheckedContinuation { continuation in
       let isTaken = onLoop { self.host.answerFigures { continuation.resume(returning: $0) } }

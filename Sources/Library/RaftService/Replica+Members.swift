@@ -5,27 +5,27 @@ import RaftRuntime
 import RaftSystem
 import RaftWire
 
-/// How a node stands.
+/// A node's status in a group.
 public struct ReplicaStatus: Hashable, Sendable {
-  /// The part that it plays now; whoever is no member follows.
+  /// The node's current role; a node that is not a member is a follower.
   public var role: Role
-  /// Its term.
+  /// The node's current term.
   public var term: Term
-  /// Who leads, as far as it knows.
+  /// The leader, as far as the node knows.
   public var leader: NodeID?
-  /// The last command that its state has.
+  /// The index of the last command that the node has applied.
   public var appliedIndex: LogIndex
-  /// The last entry that is known to be committed.
+  /// The highest index that the node knows to be committed.
   public var commitIndex: LogIndex
-  /// Who votes and who learns, as far as it knows.
+  /// The voters and learners, as far as the node knows.
   public var configuration: Configuration
 }
 
-/// Who is in the group, and who leads it. Any node can be asked.
+/// Membership and leadership. Any node accepts these calls.
 extension Replica {
-  /// How this node stands in a group.
+  /// Returns this node's status in a group.
   ///
-  /// Throws ``ReplicaError`` when it does not run.
+  /// Throws ``ReplicaError`` if the node is not running.
   public func status(in group: GroupID = .first) async throws(ReplicaError) -> ReplicaStatus {
     try calls.check(group)
     var attempt = Attempt(.seconds(10))
@@ -39,8 +39,8 @@ extension Replica {
       commitIndex: status.commitIndex, configuration: status.configuration ?? Configuration(voters: []))
   }
 
-  /// Adds a node to all groups, which runs already with ``ReplicaConfiguration/listen`` set to `address`. It learns until it has caught up, and
-  /// votes from then on; one that does not get so far in time stays a learner.
+  /// Adds a node to all groups. It must already be running, with ``ReplicaConfiguration/listen`` set to `address`. It
+  /// joins as a learner and becomes a voter once it has caught up; if it does not catch up in time, it stays a learner.
   public func add(_ newcomer: NodeID, at address: String, within limit: Duration = .seconds(60))
     async throws(ReplicaError)
   {
@@ -84,7 +84,7 @@ extension Replica {
     }
   }
 
-  /// Does the same in all groups, in some of them at a time; the first error ends it.
+  /// Runs `body` for all groups, a few at a time, and stops at the first error.
   private func inAllGroups(
     _ attempt: Attempt, _ work: @escaping @Sendable (GroupID, inout Attempt) async throws(ReplicaError) -> Void
   ) async throws(ReplicaError) {
@@ -114,7 +114,7 @@ extension Replica {
     if let error { throw error }
   }
 
-  /// Hands leadership to another voter, and waits until it leads.
+  /// Transfers leadership to another voter, and waits until it is the leader.
   public func transferLeadership(
     to target: NodeID, in group: GroupID = .first, within limit: Duration = .seconds(10)
   ) async throws(ReplicaError) {
@@ -144,7 +144,7 @@ extension Replica {
     }
   }
 
-  /// How the leader stands, once there is one that answers.
+  /// The leader's status, once a leader responds.
   private func leaderStatus(in group: GroupID, _ attempt: inout Attempt) async throws(ReplicaError) -> NodeStatus {
     while true {
       let node = try await calls.running(&attempt)

@@ -52,7 +52,7 @@ public final class Replica<Machine: StateMachine>: Service {
     let end: RunningNode.NodeEnd
     do throws(ReplicaError) {
       let node = try await start()
-      // Before anybody can ask it for anything, so that each command counts.
+      // Before any request can be submitted, so that every command is counted.
       let atStart = metrics == nil ? nil : await node.figures()
       calls.enter(.running(node))
       let report = Task { await metrics?.follow(node, since: atStart) }
@@ -65,7 +65,7 @@ public final class Replica<Machine: StateMachine>: Service {
       } onCancel: {
         node.askToStop()
       }
-      // From now on the node takes nothing new, and what is under way ends.
+      // From now on the node accepts nothing new, and requests in flight finish.
       if case .asked = end { finish(ReplicaError(.stopped)) }
       report.cancel()
       await report.value
@@ -105,7 +105,7 @@ public final class Replica<Machine: StateMachine>: Service {
     listeners.finish()
   }
 
-  // MARK: Commands and questions
+  // MARK: Commands and queries
 
   /// Applies a command exactly once and returns the state machine's result.
   ///
@@ -142,8 +142,8 @@ extension Replica where Machine: CodableStateMachine {
     try Replica.reply(in: try await submit(Machine.encode(command), in: group, within: limit))
   }
 
-  /// What a command was answered with. No bytes say that it was none, and changed nothing; any others that it took effect, be it that
-  /// a node of another version gave the answer.
+  /// Decodes a command's result. An empty result means that the command was not understood and changed nothing. Any
+  /// other means that it took effect, even if a node of another version produced the result.
   static func reply(in bytes: [UInt8]) throws(ReplicaError) -> Machine.Reply {
     guard let reply = Machine.decodeReply(bytes) else {
       throw ReplicaError(.notUnderstood, mayHaveHappened: !bytes.isEmpty)

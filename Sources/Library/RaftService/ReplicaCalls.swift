@@ -4,9 +4,10 @@ import RaftRuntime
 import RaftWire
 import Synchronization
 
-/// What a program asks of its replica, whatever the state machine is: so that it is compiled once, and not looked up for each call.
+/// The part of a replica that does not depend on the state machine's type, so that it is compiled once and needs no
+/// generic dispatch for each call.
 final class ReplicaCalls: Sendable {
-  /// How far the node is.
+  /// The node's life-cycle phase.
   enum Stage {
     case starting
     case running(RunningNode)
@@ -24,7 +25,7 @@ final class ReplicaCalls: Sendable {
     self.metrics = metrics
   }
 
-  /// Records how far the node is.
+  /// Records the node's life-cycle phase.
   func enter(_ new: Stage) { stage.withLock { $0 = new } }
 
   // MARK: The node
@@ -48,16 +49,16 @@ final class ReplicaCalls: Sendable {
     throw ReplicaError(error.reason, mayHaveHappened: attempt.mayHaveHappened)
   }
 
-  /// Refuses a group that there is not.
+  /// Rejects an unknown group.
   func check(_ group: GroupID) throws(ReplicaError) {
     guard group.rawValue < groups else {
       throw .configuration("found group \(group), expected one from g0 to g\(groups - 1)")
     }
   }
 
-  // MARK: Commands and questions
+  // MARK: Commands and queries
 
-  /// Has a command applied, once.
+  /// Applies a command exactly once.
   func submit(_ command: [UInt8], in group: GroupID, within limit: Duration) async throws(ReplicaError) -> [UInt8] {
     guard let metrics else { return try await apply(command, in: group, within: limit) }
     return try await metrics.submits.measure { () async throws(ReplicaError) in
@@ -81,7 +82,7 @@ final class ReplicaCalls: Sendable {
         operation: MachineOperation(.submit(command)), consistency: .linearizable)
       let answer = await client.execute(request, in: group, on: node, within: try attempt.timeForAnswer())
       if case .answered(.sessionExpired(let last)) = answer, !attempt.mayHaveHappened {
-        // Nothing was done under the number: the session begins anew above all that expired.
+        // Nothing was executed under this sequence number: the session restarts above all expired ones.
         session.sequence = max(session.sequence, last.rawValue) + 1
         continue
       }
@@ -90,7 +91,7 @@ final class ReplicaCalls: Sendable {
     }
   }
 
-  /// Asks a question.
+  /// Runs a query.
   func read(
     _ query: [UInt8], in group: GroupID, _ freshness: Freshness, within limit: Duration
   ) async throws(ReplicaError) -> [UInt8] {

@@ -79,14 +79,14 @@ public struct ReplicaConfiguration: Sendable {
 
   /// The PEM files with which nodes authenticate each other; `eraft certs` generates them.
   public struct Certificates: Hashable, Sendable {
-    /// The node's certificate, which names it `node-<number>.eraft`.
+    /// The node's certificate, issued to `node-<ID>.eraft`.
     public var certificate: String
     /// Its private key.
     public var key: String
     /// The authority that signed the certificates of all nodes.
     public var authority: String
 
-    /// Names the files.
+    /// Creates the set from three file paths.
     public init(certificate: String, key: String, authority: String) {
       self.certificate = certificate
       self.key = key
@@ -127,9 +127,9 @@ extension NodeID: ExpressibleByIntegerLiteral {
 }
 
 extension ReplicaConfiguration {
-  /// The configuration as the runtime has it.
+  /// Converts to the runtime's configuration.
   ///
-  /// Throws ``ReplicaError`` with what is wrong with it.
+  /// Throws ``ReplicaError`` if it is invalid.
   func nodeConfiguration() throws(ReplicaError) -> NodeConfiguration {
     var result = NodeConfiguration()
     result.cluster = ReplicaConfiguration.cluster(of: group)
@@ -192,7 +192,7 @@ extension ReplicaConfiguration {
     return result
   }
 
-  /// Where a node is, as the runtime has it.
+  /// Converts a node's address to the runtime's form.
   func place(_ text: String, _ key: String, isPublic: Bool = true) throws(ReplicaError) -> NetworkAddress {
     guard transport != nil else { return try read(text, key, isPublic: isPublic) }
     let longest = FrameLimits().textBytes
@@ -212,7 +212,7 @@ extension ReplicaConfiguration {
     return address
   }
 
-  /// The cluster that a group's name stands for. No group that replicates keys has it, so that its nodes and these refuse each other.
+  /// The cluster ID for a group's name. It never equals that of a key-value cluster, so their nodes reject each other.
   static func cluster(of group: String) -> ClusterID {
     func half(_ seed: UInt64) -> UInt64 {
       group.utf8.reduce(RandomSource.mix(seed)) { RandomSource.mix($0 ^ UInt64($1) &* 0x0100_0000_01B3) }
@@ -222,7 +222,7 @@ extension ReplicaConfiguration {
 }
 
 extension TimeSpan {
-  /// The span of a duration, to the nanosecond; the longest that there is for a longer one.
+  /// Converts a duration with nanosecond precision, saturating at the maximum.
   init(_ duration: Duration) {
     let (seconds, attoseconds) = duration.components
     let (whole, isTooLong) = seconds.multipliedReportingOverflow(by: 1_000_000_000)

@@ -40,7 +40,7 @@ public struct ReplicaError: Error, Hashable, Sendable, CustomStringConvertible {
 
   static func configuration(_ text: String) -> ReplicaError { ReplicaError(.configuration(text)) }
 
-  /// The value as a sentence.
+  /// A readable message.
   public var description: String {
     let what =
       switch reason {

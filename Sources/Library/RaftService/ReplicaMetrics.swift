@@ -6,8 +6,8 @@ import RaftWire
 
 /// What a replica reports through swift-metrics: see `docs/library.md` for the table.
 ///
-/// The node's own figures are read once a second, so that nothing is reported for a command while it is on its way. How long a
-/// call took is recorded by the task that made it.
+/// The node's own metrics are sampled once a second, which keeps reporting off a command's path. The calling task
+/// records each call's latency.
 final class ReplicaMetrics: Sendable {
   static let interval = Duration.seconds(1)
 
@@ -21,12 +21,12 @@ final class ReplicaMetrics: Sendable {
   private let entriesForDisk: Gauge
   private let bytesToSend: Gauge
   private let waitingCalls: Gauge
-  /// How commands went.
+  /// The metrics of commands.
   let submits: CallMetrics
-  /// How questions went.
+  /// The metrics of queries.
   let reads: CallMetrics
 
-  /// Nil for a factory that forgets everything.
+  /// Nil for a no-op factory.
   init?(_ factory: any MetricsFactory, _ configuration: ReplicaConfiguration) {
     if factory is NOOPMetricsHandler { return nil }
     let labels = [("group", configuration.group), ("node", "\(configuration.node.rawValue)")]
@@ -46,7 +46,7 @@ final class ReplicaMetrics: Sendable {
     reads = CallMetrics("read", labels, factory)
   }
 
-  /// Reports what a node did since it stood at some figures, until the task is cancelled, and then once more.
+  /// Periodically reports the changes since a baseline, until the task is cancelled, and then once more.
   func follow(_ node: RunningNode, since start: NodeFigures?) async {
     var last = start?.atStart
     while let figures = await node.figures() {
@@ -64,7 +64,7 @@ final class ReplicaMetrics: Sendable {
     logBytes.increment(by: figures.logBytes - last.logBytes)
     leaderChanges.increment(by: figures.leaderChanges - last.leaderChanges)
     isLeader.record(status.part == .leader ? 1 : 0)
-    // None but a leader knows the members' logs.
+    // Only a leader knows the members' progress.
     behind.record(status.members.map { status.lastIndex - $0.match }.max() ?? 0)
     logEntries.record(status.lastIndex.rawValue + 1 - min(status.firstIndex.rawValue, status.lastIndex.rawValue + 1))
     entriesForDisk.record(figures.entriesForDisk)
@@ -73,7 +73,7 @@ final class ReplicaMetrics: Sendable {
   }
 }
 
-/// How calls of one kind went.
+/// The metrics of one kind of call.
 struct CallMetrics: Sendable {
   private let time: Timer
   private let failures: Counter
@@ -83,7 +83,7 @@ struct CallMetrics: Sendable {
     failures = Counter(label: "raft_\(call)_failures_total", dimensions: labels, factory: factory)
   }
 
-  /// Does a call, and notes how long it took, or that it failed.
+  /// Makes a call, and records its latency or its failure.
   func measure<Result>(
     _ call: () async throws(ReplicaError) -> Result
   ) async throws(ReplicaError) -> Result {
@@ -100,7 +100,7 @@ struct CallMetrics: Sendable {
 }
 
 extension NodeFigures {
-  /// What they were when the node began, as far as that is known.
+  /// Their values when the node started, as far as known.
   fileprivate var atStart: NodeFigures {
     var start = self
     (start.logBytes, start.leaderChanges) = (0, 0)

@@ -1,10 +1,9 @@
 import Raft
 
-/// What runs on a machine, a member's server or a node of the fleet, behind the one set of inputs and effects that hosts
-/// know.
+/// A member's server or a fleet node, behind the single set of inputs and effects that hosts use.
 ///
-/// It is changed where it is: a value as large as a server is not to be moved for every message. Whoever makes one owns
-/// it and ends it with ``deallocate()``.
+/// It is mutated in place, because a server is too large to move for every message. Its creator owns it, and frees it
+/// with ``deallocate()``.
 package enum ReplicaProcess<State: ReplicatedState>: @unchecked Sendable {
   /// A member of the group.
   case member(UnsafeMutablePointer<ReplicaServer<State>>)
@@ -26,7 +25,7 @@ package enum ReplicaProcess<State: ReplicatedState>: @unchecked Sendable {
     return pointer
   }
 
-  /// Ends the process; nothing of it may be used any more.
+  /// Frees the process, which must not be used afterwards.
   package func deallocate() {
     switch self {
     case .member(let server): Self.free(server)
@@ -41,8 +40,8 @@ package enum ReplicaProcess<State: ReplicatedState>: @unchecked Sendable {
   }
 }
 
-/// Access to what runs, without a look at the rest of the machine: a machine is never read as a whole on the path of a
-/// message, since that would retain all that it holds.
+/// Direct access to the process. The message path never reads a machine as a whole, since that would retain everything
+/// that it holds.
 extension ReplicaProcess {
   /// The server of a member; the fleet has none.
   package var server: ReplicaServer<State> {
@@ -64,7 +63,7 @@ extension ReplicaProcess {
     if case .member = self { false } else { true }
   }
 
-  /// What it wants done.
+  /// The effects for the host to execute.
   package var effects: ReplicaEffects<State> {
     @inline(__always)
     _read { yield effectsPointer.pointee }
@@ -72,8 +71,8 @@ extension ReplicaProcess {
     nonmutating _modify { yield &effectsPointer.pointee }
   }
 
-  /// Where ``effects`` are. An accessor that yields in one place is inlined; one that did in each case would allocate memory
-  /// for every look.
+  /// A pointer to ``effects``. An accessor that yields in one place is inlined; one that yielded in each case would
+  /// allocate on every access.
   @inline(__always)
   package var effectsPointer: UnsafeMutablePointer<ReplicaEffects<State>> {
     switch self {
@@ -93,7 +92,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Whether requests cannot go on until a disk or another node answers.
+  /// Whether requests are blocked on the disk or on another node.
   package var awaitsAnswer: Bool {
     switch self {
     case .member(let server): server.pointee.awaitsAnswer
@@ -102,7 +101,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Takes a message of another node.
+  /// Handles a message from another node.
   @inline(__always)
   package func receive(_ envelope: consuming Envelope, at local: Instant) {
     switch self {
@@ -112,7 +111,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Takes a client's request; the answer goes to `address`.
+  /// Handles a client's request; the reply goes to `address`.
   @inline(__always)
   package func receive(_ request: ReplicaRequest<State>, from address: ClientAddress, at local: Instant) {
     switch self {
@@ -150,7 +149,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Ends a turn: what the inputs since the last one lead to stands in ``effects``.
+  /// Ends a turn, and puts the results of its inputs into ``effects``.
   @inline(__always)
   package func endTurn(at local: Instant) {
     switch self {

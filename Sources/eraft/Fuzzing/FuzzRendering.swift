@@ -97,7 +97,8 @@ enum FuzzRendering {
     var minimiser = Minimiser(variant: campaign.variant)
     do {
       guard let result = try minimiser.minimise(seed: outcome.seed, profile: campaign.profile) else {
-        return "\nseed \(outcome.seed) did not fail again: this is a bug in the fuzzer, whose runs must be deterministic"
+        return
+          "\nseed \(outcome.seed) did not fail again: this is a bug in the fuzzer, whose runs must be deterministic"
       }
       return "\n" + story(of: result, command(for: outcome.seed, campaign))
     } catch {

@@ -221,7 +221,8 @@ struct SweepCommand: ParsableCommand {
         notes.append("job \(array.job) was cancelled")
       } else {
         let cancel = array.cancelCommand.joined(separator: " ")
-        notes.append("job \(array.job) is still running; repeat the command to wait for it, or cancel it with \(cancel)")
+        notes.append(
+          "job \(array.job) is still running; repeat the command to wait for it, or cancel it with \(cancel)")
       }
     }
     var outcome = try SweepReport.gather(plan, plan.results(in: directory), in: directory)

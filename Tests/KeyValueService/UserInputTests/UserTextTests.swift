@@ -41,7 +41,9 @@ struct UserTextTests {
         == "the file: found a workbook or an archive, expected text: export the sheet with File > Save As > CSV UTF-8, "
         + "or unpack the archive")
     #expect(fault([0x1F, 0x8B, 8, 0]) == "the file: found a file packed by gzip, expected text: unpack it")
-    #expect(fault([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0]) == "the file: found UTF-32, expected UTF-8: save the file in that encoding")
+    #expect(
+      fault([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0])
+        == "the file: found UTF-32, expected UTF-8: save the file in that encoding")
     #expect(
       fault([0xFF, 0xFE, 0x61])
         == "the file: found UTF-16 that ends within a character, expected the whole file")

@@ -22,7 +22,7 @@ extension AdministeredGroup {
     return try await join(newcomer, goal)
   }
 
-  /// The leader's configuration; throws if the node votes already, or can never join.
+  /// The leader's configuration; throws if the node is already a voter, or can never join.
   private func check(_ newcomer: KnownNode) async throws -> Configuration {
     let leader = try await electedLeader().status
     if let trouble = await trouble(of: newcomer, by: leader), trouble.isForGood {
@@ -39,7 +39,7 @@ extension AdministeredGroup {
     do { return try await run(&procedure) } catch {
       var failure: JoinFailure? = Task.isCancelled ? .interrupted : nil
       switch error as? GroupProblem {
-      // These left no trace.
+      // These had no effect.
       case .refused, .membership(.invalid): throw error
       case .membership(.timedOut), .membership(.unconfirmed): failure = .notInForce
       default: break
@@ -51,7 +51,7 @@ extension AdministeredGroup {
     }
   }
 
-  /// Removes a node that was half added; what to tell of it.
+  /// Removes a partly added node, and returns the problem to report.
   private func takeOut(_ newcomer: KnownNode, _ rollback: MembershipGoal, _ known: JoinFailure?) async -> GroupProblem {
     // Also when the task that adds the node was cancelled.
     await Task {
@@ -68,7 +68,7 @@ extension AdministeredGroup {
     }.value
   }
 
-  /// What keeps a node from becoming a member, as it answers itself and as the leader sees it; nil for nothing.
+  /// Why a node has not become a member, from its own status and the leader's; nil if nothing is wrong.
   private func trouble(of newcomer: KnownNode, by leader: NodeStatus) async -> JoinFailure? {
     let status: NodeStatus
     do { status = try await self.status(of: newcomer) } catch {

@@ -4,9 +4,9 @@ import RaftNodeConfig
 import RaftRuntime
 import RaftWire
 
-/// Who is in the group, and who leads it.
+/// Membership and leadership.
 extension AdministeredGroup {
-  /// Hands leadership to another voter, and waits until it leads; the term that it leads.
+  /// Transfers leadership to another voter, waits until it leads, and returns its term.
   @discardableResult
   package func transfer(to node: NodeID) async throws -> Term {
     let leader = try await electedLeader().status

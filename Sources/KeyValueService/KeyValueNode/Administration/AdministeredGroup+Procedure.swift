@@ -56,7 +56,7 @@ extension AdministeredGroup {
           throw GroupProblem.refused("change of the configuration", refusal)
         }
       }
-      // Each look asks all nodes, and catching up may take hours.
+      // Each poll queries all nodes, and catching up may take hours.
       try await Task.sleep(for: min(max((ContinuousClock.now - lastOrder) / 10, .milliseconds(50)), .seconds(1)))
     }
   }

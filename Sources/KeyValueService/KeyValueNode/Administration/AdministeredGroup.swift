@@ -7,8 +7,9 @@ import Synchronization
 
 /// A real group as its administrator sees it.
 ///
-/// Any node that answers knows the group: those of a file are asked who the members are, where they are and who leads, then
-/// those that they tell of, and so on. Nodes of the first version tell no addresses; then only those of the file are found.
+/// Discovery starts with the nodes in a file. Each node that responds reports the members, their addresses and the
+/// leader, and those nodes are queried in turn. Nodes of the first version report no addresses; then only those in the
+/// file are found.
 package final class AdministeredGroup: Sendable {
   /// What the file says.
   package let configuration: NodeConfiguration
@@ -17,9 +18,9 @@ package final class AdministeredGroup: Sendable {
   private let administrator: Administrator
   private let directory: Mutex<GroupDirectory>
 
-  /// How long a change may take to be in force, and a node may stand still that is to catch up.
+  /// The timeout for a change to take effect, and for a node that stalls while catching up.
   let timeout: Duration
-  /// How long a group may be without a leader before it is given up.
+  /// How long to wait for a leader.
   static let election = Duration.seconds(5)
   private static let pause = Duration.milliseconds(100)
 
@@ -36,22 +37,20 @@ package final class AdministeredGroup: Sendable {
     directory = Mutex(GroupDirectory(configuration))
   }
 
-  /// A node that answered.
+  /// A node that responded.
   package struct Standing: Sendable {
-    /// Where it is.
     package var node: KnownNode
-    /// How it stands.
     package var status: NodeStatus
   }
 
   // MARK: Asking nodes
 
-  /// Asks a node, and nobody else who may be at its address.
+  /// Sends a request to a node, after verifying that the peer at its address is that node.
   package func ask(_ order: AdminOrder, of node: KnownNode) async throws(AdministrationError) -> AdminAnswer {
     try await administrator.ask(order, of: node.address, expecting: node.node)
   }
 
-  /// Has a node carry an order out; `what` names it when it is refused.
+  /// Has a node execute a control command; `what` names it in errors.
   package func carryOut(_ order: AdminOrder, by node: KnownNode, called what: String) async throws {
     let answer = try await ask(order, of: node)
     guard case .done = answer else { throw refusal(answer, what) }
@@ -64,7 +63,7 @@ package final class AdministeredGroup: Sendable {
     try await administrator.copyState(of: node.address, take)
   }
 
-  /// How a node stands.
+  /// A node's status.
   package func status(of node: KnownNode) async throws -> NodeStatus {
     let answer = try await ask(.status, of: node)
     guard case .status(let status) = answer else { throw refusal(answer, "status") }
@@ -82,7 +81,7 @@ package final class AdministeredGroup: Sendable {
   /// All nodes that the file knows, its own included.
   package var nodes: [KnownNode] { configuration.cast }
 
-  /// Asks all nodes of the file and all members that others tell of, at once, until one answer is enough.
+  /// Queries all nodes in the file and all discovered members concurrently, until one response is sufficient.
   private func survey(until isEnough: (Standing) -> Bool) async -> (standing: [Standing], silence: AdministrationError?)
   {
     await withTaskGroup(of: Result<Standing, any Error>.self) { tasks in
@@ -116,8 +115,8 @@ package final class AdministeredGroup: Sendable {
     }
   }
 
-  /// How all nodes of the file and all members stand, in order of their numbers; nil for those that do not answer. Members
-  /// are left out of whom nobody says where they are.
+  /// The statuses of all nodes in the file and all members, ordered by node ID; nil for those that do not respond.
+  /// Members with no known address are omitted.
   package func roll() async -> [(node: NodeID, status: NodeStatus?)] {
     let found = await survey { _ in false }.standing
     var statuses: [NodeID: NodeStatus] = [:]
@@ -131,7 +130,7 @@ package final class AdministeredGroup: Sendable {
     return nodes.sorted().map { (node: $0, status: statuses[$0]) }
   }
 
-  /// The node that leads, and how it stands.
+  /// The leader and its status.
   package func leader() async throws -> (node: KnownNode, status: NodeStatus) {
     let (found, silence) = await survey { $0.status.part == .leader }
     if let leader = found.last, leader.status.part == .leader { return (leader.node, leader.status) }
@@ -142,7 +141,7 @@ package final class AdministeredGroup: Sendable {
     throw isPlaced ? GroupProblem.leaderSilent(hint) : .leaderNowhere(hint)
   }
 
-  /// The later term that a node leads, by its own word or that of others; nil when nobody says so.
+  /// A later term that the node leads, according to itself or others; nil if there is none.
   func term(ledBy node: NodeID, after term: Term) async -> Term? {
     func isLed(_ status: NodeStatus) -> Bool { status.leader == node && status.term > term }
     return await survey { isLed($0.status) }.standing.last { isLed($0.status) }?.status.term
@@ -159,7 +158,7 @@ package final class AdministeredGroup: Sendable {
     }
   }
 
-  /// A node that the file or another node knows, at the place where it answers.
+  /// A node known from the file or from another node, at the address where it responds.
   package func known(_ node: NodeID) async throws -> KnownNode {
     var silence: AdministrationError?
     var tried = 0
@@ -203,7 +202,7 @@ package final class AdministeredGroup: Sendable {
   /// The storage that other nodes know a member by; nil when none of them says.
   func storage(of node: NodeID) -> UInt64? { directory.withLock { $0.storage(of: node) } }
 
-  /// Tells every node that answers how to reach a node; they tell the others.
+  /// Announces a node's address to every node that responds; they gossip it to the others.
   package func introduce(_ newcomer: KnownNode) async {
     let address = PeerAddress(
       node: configuration.introduction(of: newcomer), host: newcomer.address.host, port: newcomer.address.port)
@@ -214,7 +213,7 @@ package final class AdministeredGroup: Sendable {
 
   // MARK: Waiting
 
-  /// Looks for something until it is there; throws the problem when that takes too long.
+  /// Polls until there is a result; throws the problem on timeout.
   func poll<Found>(orThrow problem: GroupProblem, _ look: () async -> Found?) async throws -> Found {
     let end = ContinuousClock.now + timeout
     while ContinuousClock.now < end {
@@ -224,7 +223,7 @@ package final class AdministeredGroup: Sendable {
     throw problem
   }
 
-  /// Has the leader carry out an order, again as long as it is refused for a passing reason.
+  /// Has the leader execute a control command, and retries transient rejections.
   func order(
     _ order: AdminOrder, called what: String
   ) async throws -> (leader: KnownNode, answer: AdminAnswer) {
@@ -240,7 +239,7 @@ package final class AdministeredGroup: Sendable {
 }
 
 extension AdminRefusal {
-  /// Whether a leader may do later, or another one now, what this one refused.
+  /// Whether a rejection is transient: this leader may accept the command later, or another one now.
   fileprivate var isForNow: Bool {
     if case .transfer(.notLeader) = self { true } else { false }
   }

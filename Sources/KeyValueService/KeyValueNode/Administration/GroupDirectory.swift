@@ -3,9 +3,9 @@ import RaftNodeConfig
 import RaftRuntime
 import RaftWire
 
-/// Where the nodes of a group may be: the places of a file, and those that nodes tell of.
+/// The candidate addresses of a group's nodes: those in a file, and those that nodes report.
 struct GroupDirectory: Sendable {
-  /// All places, those of the file first. A node that moved has several.
+  /// All addresses, those of the file first. A node that moved has several.
   private(set) var places: [KnownNode]
   /// How many of them the file names.
   private let ownCount: Int
@@ -25,7 +25,7 @@ struct GroupDirectory: Sendable {
     known = Set(places.map { Place(node: $0.node, address: $0.address) })
   }
 
-  /// Takes note of what a node says of itself and of others.
+  /// Records what a node reports about itself and others.
   mutating func learn(from status: NodeStatus) {
     for peer in status.addresses {
       // A node does not count as a witness of its own storage.
@@ -40,10 +40,10 @@ struct GroupDirectory: Sendable {
     }
   }
 
-  /// The places where a node may be.
+  /// A node's candidate addresses.
   func places(of node: NodeID) -> [KnownNode] { places.filter { $0.node == node } }
 
-  /// Whether the file names a place.
+  /// Whether the file lists an address.
   func isOwn(_ index: Int) -> Bool { index < ownCount }
 
   /// The storage that the others know a member by; nil when none of them says.
@@ -51,7 +51,7 @@ struct GroupDirectory: Sendable {
 }
 
 extension NodeConfiguration {
-  /// All nodes that the file knows, its own included, in order of their numbers.
+  /// All nodes in the file, including its own, ordered by node ID.
   package var cast: [KnownNode] {
     var found = nodes
     if !found.contains(where: { $0.node == node }) {

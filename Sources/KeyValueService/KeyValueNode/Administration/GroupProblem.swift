@@ -3,33 +3,33 @@ import RaftNodeConfig
 import RaftRuntime
 import RaftWire
 
-/// Why a group does not do what its administrator asks for.
+/// Why an administrator's command failed.
 package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
-  /// None of the nodes that are known answers; the first says why.
+  /// No known node responds; this is the first error.
   case nobodyAnswers(AdministrationError)
-  /// Nobody leads at the moment.
+  /// There is no leader at the moment.
   case nobodyLeads
-  /// This node leads, and those that answer do not say where it is.
+  /// This node is the leader, and no responding node knows its address.
   case leaderNowhere(NodeID)
-  /// This node leads, by what others say, but does not answer.
+  /// This node is reported to be the leader, but does not respond.
   case leaderSilent(NodeID)
   /// Neither the file nor a node that answers knows the node; these are known.
   case unknownNode(NodeID, known: [NodeID])
-  /// The node does not answer.
+  /// The node does not respond.
   case silent(NodeID, AdministrationError)
-  /// A node refused an order; the text names that.
+  /// A node rejected a command, which the text names.
   case refused(String, AdminRefusal)
-  /// A node answered an order with something that is no answer to it; the text names the order.
+  /// A node sent an unexpected reply to a command, which the text names.
   case misunderstood(String)
   /// The node is a voter already.
   case votesAlready(NodeID)
   /// The node is a learner already.
   case learnsAlready(NodeID)
-  /// The node is no member; these are.
+  /// The node is not a member; these are.
   case noMember(NodeID, members: [NodeID])
   /// The leader does not hear from the node, which therefore cannot lead.
   case unheard(NodeID)
-  /// The node would not keep the lead; why.
+  /// The node would not stay leader; the text says why.
   case unfit(NodeID, String)
   /// The node did not take over in time.
   case notLeading(NodeID)
@@ -39,12 +39,12 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   case interrupted
   /// The node cannot join, and the group was not changed.
   case cannotJoin(NodeID, JoinFailure)
-  /// The node did not become a voter, and was taken out again.
+  /// The node did not become a voter, and was removed again.
   case takenOut(NodeID, JoinFailure)
-  /// The node did not become a voter, and could not be taken out again; how to do that with the file.
+  /// The node did not become a voter, and could not be removed again; the file is for the command that does it.
   case leftBehind(NodeID, JoinFailure, file: String)
 
-  /// Whether the command line or the file is of no use, or no node answers, rather than that something was refused.
+  /// Whether the command line or the file is invalid, or no node responds, as opposed to a rejection.
   package var isOfNoUse: Bool {
     switch self {
     case .nobodyAnswers, .unknownNode, .silent: true
@@ -52,7 +52,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// Whether an election may mend it.
+  /// Whether an election may resolve it.
   var isForNow: Bool {
     switch self {
     case .nobodyLeads, .leaderSilent: true

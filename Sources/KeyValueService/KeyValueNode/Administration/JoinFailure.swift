@@ -5,21 +5,21 @@ import RaftWire
 
 /// Why a node that is to be added does not become a member.
 package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
-  /// Nobody answers where it should be.
+  /// Nothing responds at its address.
   case silent(AdministrationError)
-  /// Another node answers where it should be.
+  /// Another node responds at its address.
   case otherNode(NodeID, at: NetworkAddress)
-  /// A node of another cluster answers where it should be.
+  /// A node of another cluster responds at its address.
   case otherCluster(at: NetworkAddress)
   /// The group knows the node by a directory that it does not have any more.
   case otherStorage
-  /// The node stopped for good; why.
+  /// The node stopped permanently; the text says why.
   case stopped(String)
   /// The node answers, but the leader does not hear from it.
   case unheard
-  /// The node receives the log and lacks this many entries.
+  /// The node receives the log and lags by this many entries.
   case behind(Int)
-  /// The change that makes it a learner or a voter is not in force.
+  /// The change that makes it a learner or a voter has not taken effect.
   case notInForce
   /// The administrator gave up.
   case interrupted

@@ -20,7 +20,7 @@ extension Administrator {
     return try await loop.flatSubmit { StateReceiver(self, address, loop, take).begin() }.get()
   }
 
-  /// Takes the parts of a state over one connection; confined to its loop.
+  /// Receives the parts of a state over one connection; confined to its event loop.
   private final class StateReceiver: @unchecked Sendable {
     private let administrator: Administrator
     private let address: NetworkAddress

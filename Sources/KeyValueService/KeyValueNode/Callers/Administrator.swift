@@ -13,7 +13,7 @@ package struct Administrator: Sendable {
   let security: TransportSecurity?
   let group: any EventLoopGroup
 
-  /// How long a node may take to answer.
+  /// The timeout for a reply.
   package static let timeout = TimeSpan.seconds(10)
 
   /// Makes an administrator of a cluster; `tls` names its certificate, when the nodes want one.
@@ -27,8 +27,8 @@ package struct Administrator: Sendable {
     security = try TransportSecurity.reading(tls)
   }
 
-  /// Makes an administrator with a thread of its own, which stands in the network namespace of the thread that calls this,
-  /// for a cluster in plain text; ``end()`` ends it.
+  /// Creates an administrator for a plaintext cluster with its own thread, which runs in the calling thread's network
+  /// namespace; ``end()`` stops it.
   package static func inThisNamespace(of cluster: ClusterID) throws(SecurityRefusal) -> Administrator {
     try Administrator(of: cluster, tls: nil, group: MultiThreadedEventLoopGroup(numberOfThreads: 1))
   }
@@ -41,7 +41,7 @@ package struct Administrator: Sendable {
     try await ask(order, of: address, expecting: nil)
   }
 
-  /// Asks a node, and nobody else who may be at its address; nil asks whoever is there. A cancelled task is not kept waiting.
+  /// Sends a request after verifying the peer's node ID; nil accepts any node. A cancelled task returns immediately.
   func ask(
     _ order: AdminOrder, of address: NetworkAddress, expecting node: NodeID?
   ) async throws(AdministrationError) -> AdminAnswer {
@@ -51,7 +51,7 @@ package struct Administrator: Sendable {
     }
   }
 
-  /// Asks a node for what moves keys between groups; it answers as it does to clients.
+  /// Sends a request that moves keys between groups; the node replies as it does to clients.
   package func ask(
     _ request: ShardRequest, of address: NetworkAddress
   ) async throws(AdministrationError) -> ClientReply {
@@ -112,7 +112,7 @@ package struct Administrator: Sendable {
   }
 }
 
-/// Why a node did not answer.
+/// Why a node did not respond.
 package struct AdministrationError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The node's address.
   package var address: NetworkAddress
@@ -121,6 +121,5 @@ package struct AdministrationError: Error, Hashable, Sendable, CustomStringConve
   /// What the node said, if it refused the connection.
   package var refusal: HelloRefusal?
 
-  /// The value as a sentence.
   package var description: String { "\(address) does not respond: \(reason)" }
 }

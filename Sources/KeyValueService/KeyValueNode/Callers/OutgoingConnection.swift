@@ -11,17 +11,17 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   package typealias InboundIn = ByteBuffer
   package typealias OutboundOut = ByteBuffer
 
-  /// What the caller is told.
+  /// The connection's events.
   package struct Callbacks {
-    /// The node answered the greeting.
+    /// The node accepted the handshake.
     var ready: () -> Void
-    /// A frame came.
+    /// A frame arrived.
     var frame: (Frame, _ bytes: Int) -> Void
-    /// A chunk of input has been looked at.
+    /// A chunk of input has been processed.
     var chunkEnd: () -> Void = {}
-    /// The node refused the greeting; the end of the connection follows.
+    /// The node rejected the handshake; the connection closes next.
     var refused: (HelloRefusal) -> Void = { _ in }
-    /// The connection ended, or never came about; why, when that is known.
+    /// The connection closed or failed to open, with the reason if it is known.
     var closed: (String?) -> Void
   }
 
@@ -61,10 +61,8 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     return connection
   }
 
-  /// Sends frames.
   package func send(_ frames: ByteBuffer) { channel?.writeAndFlush(frames, promise: nil) }
 
-  /// Ends the connection.
   package func close() {
     channel?.close(promise: nil)
     end(nil)
@@ -73,7 +71,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   // MARK: The channel
 
   package func channelActive(context: ChannelHandlerContext) {
-    // Whoever wanted it may have given up meanwhile.
+    // The caller may have given up meanwhile.
     guard !isClosed else { return context.close(promise: nil) }
     channel = context.channel
     var greeting = context.channel.allocator.buffer(capacity: 128)
@@ -129,7 +127,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     }
   }
 
-  /// Whether the other end is the node that it says it is, and the one that was to be reached.
+  /// Whether the peer is authenticated, and is the expected node.
   private func isGenuine(_ node: NodeID) -> Bool {
     if let wanted = hello.receiver, wanted != node { return false }
     return security == nil || TransportSecurity.isCertified(node, on: channel)

@@ -16,7 +16,7 @@ package struct CertificateAuthority {
   ///
   /// Throws ``CertificateRefusal``.
   package init(days: Int) throws(CertificateRefusal) {
-    // Clocks of machines differ.
+    // Allows for clock skew between machines.
     validity = (Date().addingTimeInterval(-3_600), Date().addingTimeInterval(Double(days) * 86_400))
     let directory = try SigningDirectory(subject: "eraft authority", extensions: SigningDirectory.authority, hosts: [])
     key = try directory.makeKey()
@@ -47,7 +47,7 @@ enum CertificateHost: Hashable {
   case name(String)
   case address(String)
 
-  /// Reads a name of the DNS or an address; nil for anything else.
+  /// Parses a DNS name or an IP address; nil for anything else.
   init?(_ text: String) {
     // An interface's name behind an address means something on one machine alone.
     let address = String(text.prefix { $0 != "%" })

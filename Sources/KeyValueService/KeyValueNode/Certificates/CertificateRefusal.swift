@@ -6,10 +6,9 @@ package enum CertificateRefusal: Error, Sendable, Hashable, CustomStringConverti
   case noCommand
   /// The command, or a file for it, failed; with what was said.
   case failed(String)
-  /// A host that is no name or address, or whose name nodes could take for somebody else's.
+  /// A host that is not a name or an address, or whose name is reserved for another identity.
   case host(String, of: String)
 
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .noCommand:

@@ -2,8 +2,8 @@ import Foundation
 import RaftRuntime
 import RaftSystem
 
-/// A directory for one certificate, which goes when the value does: openssl's configuration, its list of what was signed, and
-/// the request. No key is ever in it.
+/// A temporary directory for one certificate, deleted with this value: openssl's configuration, its database and the
+/// signing request. It never contains a key.
 final class SigningDirectory {
   /// What the authority's certificate is for.
   static let authority = """
@@ -58,7 +58,7 @@ final class SigningDirectory {
 
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
-  /// Makes a key and the request to certify it.
+  /// Generates a key and its certificate signing request.
   func makeKey() throws(CertificateRefusal) -> String {
     try OpenSSLCommand.run([
       "req", "-new", "-config", "\(directory)/configuration", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
@@ -66,7 +66,7 @@ final class SigningDirectory {
     ])
   }
 
-  /// Certifies the key that was made, with the key of an authority, or of the certificate itself where there is none yet.
+  /// Signs the request with an authority's key, or self-signs it if there is no authority yet.
   func sign(from: Date, to: Date, key: String, authority: String?) throws(CertificateRefusal) -> String {
     var signer = ["-selfsign"]
     if let authority {
@@ -94,7 +94,7 @@ final class SigningDirectory {
     }
   }
 
-  /// A text that openssl's configuration takes as it is.
+  /// Quotes a text for openssl's configuration.
   private static func quoted(_ text: String) -> String {
     String(text.flatMap { "\\$#'\"`".contains($0) ? ["\\", $0] : [$0] })
   }

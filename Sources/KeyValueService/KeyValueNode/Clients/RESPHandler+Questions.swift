@@ -33,8 +33,8 @@ extension RESPHandler {
       offset: Int64(clamping: status.appliedIndex.rawValue))
   }
 
-  /// Whether clients may send their writes here: the node leads, or passes them on. It is a master then, whatever its part in
-  /// the group is.
+  /// Whether clients may send writes here, because the node is the leader or forwards them. It then reports itself as a
+  /// master, whatever its Raft role.
   private var takesWrites: Bool { host.configuration.writes == .forward || host.isLeading }
 
   private func information(_ sections: [String]) -> String {

@@ -14,11 +14,10 @@ import RaftWire
   import Darwin
 #endif
 
-/// One client that speaks RESP: carries bytes between the socket and the connection's own state, and requests between that
-/// and the server.
+/// One RESP client: moves bytes between the socket and the connection's state machine, and requests between that and
+/// the server.
 ///
-/// A client that asks faster than it is answered is not read from until it is: the socket's own flow control does the
-/// rest.
+/// Backpressure: reading pauses while a client has too many pending requests, and TCP flow control does the rest.
 package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unchecked Sendable {
   package typealias InboundIn = ByteBuffer
   package typealias OutboundOut = ByteBuffer
@@ -31,26 +30,26 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
   /// Whether requests that only the leader can execute are forwarded to it.
   private let forwards: Bool
   private var context: ChannelHandlerContext?
-  /// What the channel said last: to ask it takes longer than to make a reply.
+  /// The channel's last writability, cached because querying it takes longer than making a reply.
   private var isWritable = true
-  /// The channel's socket while that is open, unless TLS is spoken. Replies go to it directly: the way through the channel visits a
-  /// dozen objects, none of which is in the CPU cache when there are hundreds of connections.
+  /// The channel's socket while it is open and has no TLS. Replies are written to it directly: the channel pipeline
+  /// touches a dozen objects, none of which is in the CPU cache when there are hundreds of connections.
   private(set) var socket: CInt?
-  /// How many writes the channel has that have not left; nothing goes to the socket before them.
+  /// The channel's pending writes; nothing is written to the socket before them.
   private var queuedWrites = 0
-  /// Small replies go through the channel in this, whose memory is free again as soon as the system has taken them.
+  /// The buffer for small replies that go through the channel; reusable as soon as the kernel has accepted them.
   private var replies = ByteBuffer()
   private var connection = RESPConnection(id: 0)
-  /// The connection's place in the host's book, once it has one.
+  /// The connection's slot in the host's address table, once it has one.
   private var slot: Int?
-  /// Bytes that the connection did not take yet.
+  /// Input that the connection has not consumed yet.
   private var unread: ByteBuffer?
   private var isPaused = false
   /// Whether requests are being handed over.
   private var isHandingOver = false
   /// Whether there is something to flush at the end of the turn.
   package var isTouched = false
-  /// Whether the client said that it sends nothing more.
+  /// Whether the client has half-closed the connection.
   private var hasInputEnded = false
   /// Whether the connection is being closed.
   private var isEnding = false
@@ -63,7 +62,9 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
   // MARK: The channel
 
   package func channelActive(context: ChannelHandlerContext) {
-    guard host.acceptsClients, let slot = host.clients.addresses.add(.service(self)) else { return context.close(promise: nil) }
+    guard host.acceptsClients, let slot = host.clients.addresses.add(.service(self)) else {
+      return context.close(promise: nil)
+    }
     self.context = context
     self.slot = slot
     connection = RESPConnection(id: host.clients.addresses.number(of: slot))
@@ -77,7 +78,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
     if let slot { host.clients.addresses.remove(slot) }
     slot = nil
     self.context = nil
-    // The channel has just closed it, and its number may be the next connection's.
+    // The channel has just closed it, and the next connection may reuse the descriptor.
     socket = nil
     unread = nil
     context.fireChannelInactive()
@@ -111,17 +112,17 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
-  /// Ends the connection.
   package func close() { context?.close(promise: nil) }
 
   /// The connection in one line.
   var line: String { connection.description }
 
-  // MARK: Requests and their ends
+  // MARK: Requests and completions
 
   private func handOver() {
-    // A request that ends at once comes back here through `complete` while it is still in the list: what it makes room for
-    // is appended behind, and the loop below takes it. Beginning again would execute requests twice, without end.
+    // A request that completes immediately re-enters through `complete` while it is still in the list. The requests
+    // that it unblocks are appended, and the loop below handles them. Restarting would execute requests twice, without
+    // end.
     guard !isHandingOver, !connection.requests.isEmpty else { return }
     isHandingOver = true
     defer { isHandingOver = false }
@@ -134,21 +135,25 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
       case .execute(let operation, let consistency):
         let address = ClientAddress(connection: connection.id, ticket: request.ticket)
         let request = ClientRequest(sessionless: operation, consistency: consistency)
-        if forwards { replica.route(request, for: address, at: now) } else { replica.execute(request, for: address, at: now) }
+        if forwards {
+          replica.route(request, for: address, at: now)
+        } else {
+          replica.execute(request, for: address, at: now)
+        }
       case .answer(let question): connection.complete(request.ticket, answer(question))
       }
     }
     connection.requests.removeAll(keepingCapacity: true)
   }
 
-  /// Takes the end of a request.
+  /// Handles the outcome of a request.
   func complete(_ ticket: RequestID, with outcome: ClientReply.Outcome) {
     connection.complete(ticket, RequestOutcome(outcome, member: { self.clientEndpoint(of: $0) }, group: { _ in nil }))
     handOver()
     host.clients.touch(self)
   }
 
-  /// Writes the replies of this turn, and takes what was left unread when there is room again.
+  /// Writes this turn's replies, and resumes unread input once there is space again.
   package func flush() {
     isTouched = false
     guard let context else { return }
@@ -168,8 +173,8 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
     context.fireChannelWritabilityChanged()
   }
 
-  /// Sends the replies that there are; those that the channel has no room for wait, and more are made meanwhile only up
-  /// to the connection's bound.
+  /// Sends the pending replies. Those that the channel cannot accept wait, and more are produced only up to the
+  /// connection's limit.
   private func writeReplies(to context: ChannelHandlerContext) -> Bool {
     let count = connection.output.count
     guard count > 0, isWritable else { return false }
@@ -191,7 +196,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
     return true
   }
 
-  /// How many bytes of the replies the socket takes at once. What goes wrong is left to the channel to find out.
+  /// How many bytes of the replies the socket accepts immediately. Errors are left for the channel to detect.
   private func sendDirectly() -> Int {
     guard let socket, queuedWrites == 0 else { return 0 }
     return connection.output.bytes.withUnsafeBytes {

@@ -1,10 +1,10 @@
 import RaftKeyValue
 
-/// A request that was understood: a known command with arguments that fit it.
+/// A parsed request: a known command with valid arguments.
 package enum ClientCommand: Hashable, Sendable {
   /// An operation of the replicated store.
   case operation(Operation, ReplyForm)
-  /// A command of the replicated store that no operation stands for, with the form of the operation that may do the same.
+  /// A store command with no equivalent operation, and the reply form of an operation that may replace it.
   case call(Transaction.Call, ReplyForm)
   /// Something that only the host knows.
   case ask(HostQuestion)
@@ -64,7 +64,7 @@ package enum ClientCommand: Hashable, Sendable {
 package enum RESPVersion: Int64, Hashable, Sendable {
   /// RESP2, which every connection begins with.
   case two = 2
-  /// RESP3, which tells maps, sets, numbers and absence from each other.
+  /// RESP3, which has distinct types for maps, sets, doubles and null.
   case three = 3
 }
 

@@ -8,7 +8,7 @@ package struct CommandSpecification: Sendable {
   package let arity: Int
   /// The flags of Redis, separated by blanks.
   package let flags: StaticString
-  /// Where the first and the last key stand among the arguments, and the step between them; zeros without keys.
+  /// The positions of the first and the last key among the arguments, and the step between them; zeros without keys.
   package let keys: (first: Int, last: Int, step: Int)
   /// The group of commands that Redis puts it in.
   package let group: StaticString

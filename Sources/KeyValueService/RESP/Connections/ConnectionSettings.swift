@@ -1,14 +1,14 @@
 import RaftKeyValue
 
-/// The bounds of a connection and what it says of its node.
+/// A connection's limits, and what it reports about its node.
 package struct ConnectionSettings: Hashable, Sendable {
   /// The bounds of a request.
   package var limits = RequestLimits()
   /// The most requests that may wait for an answer; the connection takes no further bytes meanwhile.
   package var maximumOutstanding = 1_024
-  /// The bytes of waiting requests from which on the connection takes no further ones.
+  /// The size of pending requests in bytes at which the connection stops reading.
   package var maximumPendingBytes = 16 << 20
-  /// The bytes of replies from which on the connection makes no further ones until these are written.
+  /// The size of unwritten replies in bytes at which the connection stops producing more.
   package var maximumOutputBytes = 1 << 20
   /// How fresh reads are at first.
   package var consistency = ReadConsistency.linearizable

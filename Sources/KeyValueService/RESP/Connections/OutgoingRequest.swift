@@ -2,12 +2,11 @@ import RaftKeyValue
 
 /// What a connection wants its host to do.
 package struct OutgoingRequest: Hashable, Sendable {
-  /// Names the request when it is answered.
+  /// Identifies the request in its completion.
   package var ticket: RequestID
-  /// What is to be done.
   package var action: Action
 
-  /// What is to be done.
+  /// The kinds of requests.
   package enum Action: Hashable, Sendable {
     /// Executes an operation, without a session: so never twice, if the first time may have had an effect.
     case execute(Operation, ReadConsistency)
@@ -15,7 +14,6 @@ package struct OutgoingRequest: Hashable, Sendable {
     case answer(HostQuestion)
   }
 
-  /// Makes a request.
   package init(ticket: RequestID, action: Action) {
     self.ticket = ticket
     self.action = action

@@ -19,7 +19,7 @@ struct QueuedCommands: Sendable {
   var isBroken = false
 }
 
-/// What `WATCH` was told and learned: each key once, so that a client that only watches takes no more and more room.
+/// The watched keys and their tokens. Each key is stored once, so that repeated `WATCH`es do not grow memory.
 struct WatchedKeys: Sendable {
   /// The keys with their tokens.
   private(set) var list: [Transaction.Watched] = []
@@ -27,7 +27,7 @@ struct WatchedKeys: Sendable {
   private(set) var bytes = 0
   private var names: Set<Key> = []
 
-  /// Notes a key unless it is there.
+  /// Adds a key unless it is already watched.
   mutating func add(_ key: Key, token: Int64) {
     guard names.insert(key).inserted else { return }
     list.append(Transaction.Watched(key, token: token))
@@ -39,10 +39,10 @@ struct WatchedKeys: Sendable {
 
 /// `MULTI`, `EXEC` and `WATCH`.
 ///
-/// The tokens of watched keys are asked for at once, and nothing behind `WATCH` is read before they have come: so `EXEC` knows
-/// them all. They travel in its one entry of the log, and are compared when it is applied.
+/// The tokens of watched keys are requested immediately, and nothing after `WATCH` is parsed until they arrive, so
+/// `EXEC` has them all. They are part of its single log entry, and are compared when that is applied.
 extension RESPConnection {
-  /// Takes a request while commands are queued.
+  /// Handles a request inside `MULTI`.
   mutating func enqueue(in bytes: UnsafeRawBufferPointer) {
     let reader = ArgumentReader(chunk: bytes, count: parser.argumentCount)
     do throws(ReplyError) {
@@ -65,7 +65,7 @@ extension RESPConnection {
     }
   }
 
-  /// Queues a command that is none of the store's.
+  /// Queues a command that is not a store command.
   private mutating func enqueue(_ name: CommandName, _ reader: ArgumentReader) throws(ReplyError) {
     let command: ClientCommand
     do throws(ReplyError) {
@@ -152,7 +152,8 @@ extension RESPConnection {
       bytes: parser.requestBytes)
   }
 
-  /// Takes the tokens that were asked for, and answers how `WATCH` ended. What could not be asked counts as changed.
+  /// Records the requested tokens, and returns the outcome of `WATCH`. A key whose token could not be read counts as
+  /// changed.
   mutating func endWatch(_ watching: Watching, _ completion: RequestOutcome) -> RequestOutcome {
     self.watching = nil
     var tokens: [Int64] = []

@@ -1,17 +1,15 @@
 import Raft
 import RaftKeyValue
 
-/// One client's connection, without I/O: from its bytes to requests, and from their ends to replies in order.
+/// One client's connection, without I/O: turns its bytes into requests, and their outcomes into replies in order.
 ///
-/// The host gives bytes, takes ``requests``, reports how each ended, and writes ``output``. Replies leave in the order
-/// of the requests. Requests of one kind, reading or writing, are with the host at the same time; a read waits until
-/// every write before it has ended, and a write until every read before it has: so a `GET` after a `SET` sees it, and
-/// what a `GET` shows never depends on what follows it. The host must execute the writes that it has in the order in
-/// which it got them, and must not execute one again that ended unknown.
+/// The host feeds it bytes, drains ``requests``, reports each outcome, and writes ``output``. Replies are in request
+/// order. Consecutive reads, or consecutive writes, are in flight concurrently. A read waits for all earlier writes,
+/// and a write for all earlier reads, so a `GET` sees an earlier `SET` and never a later one. The host must execute
+/// writes in the order in which it got them, and must not retry one whose outcome is unknown.
 package struct RESPConnection: Sendable {
   /// The connection's number, which `CLIENT ID` shows.
   package let id: UInt32
-  /// The bounds.
   package let settings: ConnectionSettings
   /// What the host is to do, in this order; the host takes the requests out.
   package var requests: ContiguousArray<OutgoingRequest> = []
@@ -30,9 +28,9 @@ package struct RESPConnection: Sendable {
   var watched = WatchedKeys()
   /// The keys of a `WATCH` that has not ended.
   var watching: Watching?
-  /// Takes the answer to a command that is one of several, while there is one.
+  /// Captures the reply to a command inside a transaction, while there is one.
   var aside: ReplyWriter?
-  /// What random choices of commands follow from.
+  /// The seed for commands that make random choices.
   var random: RandomSource
 
   var parser: RequestParser
@@ -42,10 +40,9 @@ package struct RESPConnection: Sendable {
   private var reading = 0
   private var writing = 0
   private var pendingBytes = 0
-  /// No further request is taken.
+  /// No further request is accepted.
   var isEnding = false
 
-  /// A connection that nothing came on yet.
   package init(id: UInt32, settings: ConnectionSettings = ConnectionSettings()) {
     self.id = id
     self.settings = settings
@@ -66,8 +63,8 @@ package struct RESPConnection: Sendable {
   /// Whether the host is to close the connection once ``output`` is written.
   package var isFinished: Bool { isEnding && queue.count == 0 }
 
-  /// Takes bytes, and says how many it took: fewer than there are when it stops wanting them. The host gives the rest
-  /// again when ``wantsMoreInput`` is true; after the last request everything is taken and nothing is read.
+  /// Consumes bytes and returns how many, which may be fewer than all under backpressure. The host passes the rest
+  /// again when ``wantsMoreInput`` is true. After the last request, all input is consumed and discarded.
   package mutating func receive(_ bytes: UnsafeRawBufferPointer) -> Int {
     var offset = 0
     while offset < bytes.count {
@@ -85,8 +82,8 @@ package struct RESPConnection: Sendable {
     return offset
   }
 
-  /// Says that the client sends nothing more: what it asked for is answered, and the connection is finished then. The host
-  /// says so once it has given all that came.
+  /// Reports the end of input, once the host has passed all received bytes. Pending requests are still answered, and
+  /// then the connection is finished.
   package mutating func endInput() { isEnding = true }
 
   private mutating func take(in bytes: UnsafeRawBufferPointer) {
@@ -105,8 +102,8 @@ package struct RESPConnection: Sendable {
     }
   }
 
-  /// How fresh what is read has to be: while keys are watched, as fresh as their tokens. `EXEC` would else not notice that what
-  /// the client read was older.
+  /// The consistency of reads. While keys are watched it matches that of their tokens; otherwise `EXEC` would not
+  /// notice that the client read older data.
   private var readConsistency: ReadConsistency { watched.list.isEmpty ? consistency : .linearizable }
 
   private mutating func take(_ command: ClientCommand) {
@@ -126,7 +123,7 @@ package struct RESPConnection: Sendable {
     }
   }
 
-  /// Ends the connection without a word, as Redis does when a browser calls.
+  /// Closes the connection without a reply, as Redis does for an HTTP request.
   mutating func endSilently() { isEnding = true }
 
   mutating func append(
@@ -148,7 +145,7 @@ package struct RESPConnection: Sendable {
     requests.append(OutgoingRequest(ticket: ticket, action: action))
   }
 
-  /// Gives the host what need not wait any more.
+  /// Passes the requests that are no longer blocked to the host.
   private mutating func issueWaiting() {
     while issued < queue.count {
       switch queue[issued].state {
@@ -163,7 +160,7 @@ package struct RESPConnection: Sendable {
     }
   }
 
-  /// Takes the end of a request. One whose end is known already, or that was never given out, is left alone.
+  /// Records the outcome of a request. One that is already complete, or was never issued, is ignored.
   package mutating func complete(_ ticket: RequestID, _ completion: RequestOutcome) {
     if watching != nil, watching!.ticket == ticket { return end(ticket, endWatch(watching!, completion)) }
     end(ticket, completion)
@@ -183,13 +180,13 @@ package struct RESPConnection: Sendable {
     if issued < queue.count { issueWaiting() }
   }
 
-  /// Says that bytes of ``output`` were written, the first ones; replies that waited for that are made.
+  /// Reports that the first bytes of ``output`` were written, and produces the replies that waited for space.
   package mutating func written(_ count: Int) {
     output.removeFirst(count)
     writeReplies()
   }
 
-  /// Writes a reply that depends on nothing, at once or in its turn.
+  /// Writes a local reply, immediately or after the pending ones.
   mutating func answer(_ write: (inout ReplyWriter) -> Void) {
     if aside != nil { return write(&aside!) }
     output.version = version

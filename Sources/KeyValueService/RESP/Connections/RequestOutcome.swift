@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// How a request ended.
+/// The outcome of a request.
 package enum RequestOutcome: Hashable, Sendable {
   /// The operation took effect, and this is its result.
   case done(OperationResult)

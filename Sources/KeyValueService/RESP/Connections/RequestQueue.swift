@@ -2,7 +2,7 @@ import RaftKeyValue
 
 /// The requests of a connection that are not answered yet, in their order: a ring that grows to what is needed.
 struct RequestQueue: Sendable {
-  /// How far a request is.
+  /// The state of a request.
   enum State: Sendable {
     /// Waits for earlier ones of the other kind.
     case waiting(OutgoingRequest.Action)
@@ -29,13 +29,13 @@ struct RequestQueue: Sendable {
   private var ring: ContiguousArray<Slot> = []
   private var start = 0
   private(set) var count = 0
-  /// The ticket of the first request.
+  /// The ID of the first request.
   private(set) var first = RequestID(0)
 
-  /// The ticket of the next request.
+  /// The ID of the next request.
   var next: RequestID { RequestID(first.rawValue &+ UInt32(truncatingIfNeeded: count)) }
 
-  /// Where a ticket's request stands; nil when it is not here.
+  /// The position of a request; nil if it is not in the queue.
   func place(of ticket: RequestID) -> Int? {
     let place = Int(ticket.rawValue &- first.rawValue)
     return place < count ? place : nil
@@ -56,7 +56,7 @@ struct RequestQueue: Sendable {
     ring[start].state = .issued
     ring[start].key = nil
     count -= 1
-    // A client that waits for each answer keeps to one slot, which may still be in the processor's cache.
+    // A client without pipelining reuses one slot, which may still be in the CPU cache.
     start = count == 0 ? 0 : (start + 1) & (ring.count - 1)
     first = RequestID(first.rawValue &+ 1)
   }

@@ -1,13 +1,12 @@
 /// What a node says of itself to clients that look for one that takes writes.
 package struct ServedRole: Hashable, Sendable {
-  /// Whether it takes them: it leads, or passes them on to the leader.
+  /// Whether it accepts them: it is the leader, or forwards them to the leader.
   package var takesWrites: Bool
   /// Where the leader answers clients, as far as the node knows.
   package var leader: ClientEndpoint?
-  /// How far its state is.
+  /// Its applied index.
   package var offset: Int64
 
-  /// Makes a role.
   package init(takesWrites: Bool, leader: ClientEndpoint?, offset: Int64) {
     self.takesWrites = takesWrites
     self.leader = leader

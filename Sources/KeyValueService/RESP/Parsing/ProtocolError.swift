@@ -1,4 +1,4 @@
-/// Why bytes are no request. Where the next one would begin cannot be told, so that the connection ends.
+/// A malformed request. The next request boundary is unknown, so the connection is closed.
 package enum ProtocolError: Error, Hashable, Sendable {
   /// The number of arguments is no number, or more than the limit.
   case invalidMultibulkLength

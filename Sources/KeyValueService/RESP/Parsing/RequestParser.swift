@@ -1,10 +1,10 @@
 import RaftKeyValue
 
-/// Takes requests out of the bytes of a connection, which come in chunks cut anywhere.
+/// An incremental parser for the requests of a connection, whose bytes arrive in arbitrary chunks.
 ///
-/// A request is an array of bulk strings, or one line of words (inline). What lies within one chunk is not copied until
-/// ``take(_:in:)`` makes an argument of it; what is cut is copied once, as its bytes come: a length that was only
-/// announced makes no room.
+/// A request is an array of bulk strings, or one line of words (inline). An argument within one chunk is not copied
+/// until ``take(_:in:)``. One that spans chunks is copied once, as its bytes arrive: an announced length alone
+/// allocates nothing.
 package struct RequestParser: Sendable {
   /// Where the next byte belongs.
   private enum Phase: UInt8, Sendable {
@@ -33,7 +33,6 @@ package struct RequestParser: Sendable {
   /// The longest line that holds a number.
   private static let longestNumberLine = 32
 
-  /// Makes a parser that has seen nothing.
   package init(limits: RequestLimits = RequestLimits()) { self.limits = limits }
 
   /// How many arguments the request has, its name among them; none for an empty line.
@@ -48,10 +47,10 @@ package struct RequestParser: Sendable {
   /// Whether a request has begun and its end has not come yet.
   package var isWithinRequest: Bool { phase != .start }
 
-  /// Reads on from an offset of the chunk; true when the request is complete, false when the chunk is used up.
+  /// Parses from an offset of the chunk; true when the request is complete, false when the chunk is used up.
   ///
-  /// A complete request's arguments stand until the next call, with the same chunk. Throws ``ProtocolError``; the
-  /// parser is of no use afterwards.
+  /// A complete request's arguments are valid until the next call, with the same chunk. Throws ``ProtocolError``, after
+  /// which the parser must not be used.
   package mutating func next(in chunk: UnsafeRawBufferPointer, at offset: inout Int) throws(ProtocolError) -> Bool {
     if isComplete { forget() }
     while offset < chunk.count {
@@ -117,10 +116,10 @@ package struct RequestParser: Sendable {
     }
   }
 
-  // MARK: What is not cut
+  // MARK: Fast path
 
-  /// Takes an argument that lies within the chunk with its length and its end, as nearly all do; false, and nothing is taken,
-  /// when it does not or when something is wrong with it.
+  /// Parses an argument that lies entirely within the chunk, as nearly all do; false, and nothing is consumed, if it
+  /// does not or is malformed.
   @inline(__always)
   private mutating func takeWholeArgument(in chunk: UnsafeRawBufferPointer, at offset: inout Int) -> Bool {
     guard line.isEmpty, chunk[offset] == UInt8(ascii: "$"),

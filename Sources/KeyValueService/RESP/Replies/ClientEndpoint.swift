@@ -5,7 +5,6 @@ package struct ClientEndpoint: Hashable, Sendable, CustomStringConvertible {
   /// The port.
   package var port: UInt16
 
-  /// Makes an endpoint.
   package init(host: String, port: UInt16) {
     self.host = host
     self.port = port

@@ -54,7 +54,7 @@ package enum ReplyError: Error, Hashable, Sendable {
   case clusterDown
   /// The node does not take writes.
   case readOnly
-  /// The node, or the key's group, has no room or is not ready: nothing was done, and the client may try again.
+  /// The node, or the key's group, is overloaded or not ready: nothing was done, and the client may retry.
   case tryAgain
   /// The node is still starting.
   case loading
@@ -75,6 +75,5 @@ package struct StaticWord: Hashable, Sendable {
     left.text.description == right.text.description
   }
 
-  /// Hashes the bytes.
   package func hash(into hasher: inout Hasher) { hasher.combine(text.description) }
 }

@@ -10,7 +10,6 @@ package struct ReplyWriter: Sendable {
   /// A writer with room for some bytes.
   package init(capacity: Int = 0) { bytes.reserveCapacity(capacity) }
 
-  /// How many bytes there are.
   package var count: Int { bytes.count }
 
   /// Forgets the bytes and keeps the room, unless there is more of it than `limit`.

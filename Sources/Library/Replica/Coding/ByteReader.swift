@@ -1,4 +1,4 @@
-/// Takes an encoding apart; no byte of it is believed.
+/// Decodes untrusted bytes.
 package struct ByteReader {
   private let source: [UInt8]
   private let range: Range<Int>
@@ -47,7 +47,7 @@ package struct ByteReader {
     return Int64(bitPattern: value >> 1) ^ -Int64(value & 1)
   }
 
-  // Bytes and keys are copied by pointer: a slice would count references to the source.
+  // Bytes are copied by pointer: a slice would retain the source.
   package mutating func bytes() throws(CodingError) -> [UInt8] {
     let part = try skip(try varint())
     return source.withUnsafeBufferPointer { Array(UnsafeBufferPointer(rebasing: $0[part])) }
@@ -60,13 +60,13 @@ package struct ByteReader {
     return source.withUnsafeBufferPointer { make(UnsafeBufferPointer(rebasing: $0[part])) }
   }
 
-  /// So many bytes, which are not copied.
+  /// The next bytes, without a copy.
   package mutating func slice(of count: UInt64) throws(CodingError) -> ArraySlice<UInt8> {
     let part = try skip(count)
     return source[part]
   }
 
-  /// Goes past so many bytes, and tells where they are in `source`.
+  /// Skips bytes, and returns their range in `source`.
   private mutating func skip(_ count: UInt64) throws(CodingError) -> Range<Int> {
     guard count <= UInt64(remaining) else { throw .truncated(at: offset) }
     defer { next += Int(count) }

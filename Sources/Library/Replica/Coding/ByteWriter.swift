@@ -4,7 +4,7 @@ package struct ByteWriter: Sendable {
 
   package init(capacity: Int) { result.reserveCapacity(capacity) }
 
-  /// Forgets bytes at the beginning that were used.
+  /// Drops consumed bytes from the front.
   package mutating func removeFirst(_ count: Int) { result.removeFirst(count) }
 
   package mutating func byte(_ value: UInt8) { result.append(value) }
@@ -48,7 +48,6 @@ package struct ByteWriter: Sendable {
   package static func size(ofSignedVarint value: Int64) -> Int { size(ofVarint: zigzag(value)) }
 
   package static func size(ofBytes value: [UInt8]) -> Int { size(ofVarint: UInt64(value.count)) + value.count }
-
 
   package static func size(ofOptionalBytes value: [UInt8]?) -> Int { 1 + (value.map(size(ofBytes:)) ?? 0) }
 }

@@ -1,19 +1,18 @@
-/// Why bytes are no command or no result.
+/// Why bytes cannot be decoded as a command or a result.
 package enum CodingError: Error, Hashable, Sendable {
-  /// The bytes end before what they announce.
+  /// The input is truncated.
   case truncated(at: Int)
   /// The version byte is one that this code does not know.
   case unknownVersion(UInt8)
   /// The byte for the kind is one that this code does not know.
   case unknownKind(UInt8)
-  /// A number is longer than it need be, or than 64 bits.
+  /// A varint is not in its shortest form, or exceeds 64 bits.
   case malformedNumber(at: Int)
   /// Bytes are left over.
   case trailingBytes(Int)
 }
 
 extension CodingError: CustomStringConvertible {
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .truncated(let place): "the bytes end at byte \(place), before what they announce"

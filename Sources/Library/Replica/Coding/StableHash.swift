@@ -8,10 +8,10 @@ import Raft
 package struct StableHash: Sendable {
   private var state: UInt64
 
-  /// A hash that has taken in nothing; different seeds give unrelated hashes.
+  /// An empty hash; different seeds give unrelated hashes.
   package init(seed: UInt64) { state = RandomSource.mix(seed &+ 0x9E37_79B9_7F4A_7C15) }
 
-  /// The hash of what was taken in.
+  /// The hash of the input so far.
   package var value: UInt64 { RandomSource.mix(state) }
 
   package mutating func combine(_ word: UInt64) {
@@ -19,18 +19,18 @@ package struct StableHash: Sendable {
     state = (product << 29) | (product >> 35)
   }
 
-  /// Takes in the length and the bytes.
+  /// Hashes the length and the bytes.
   package mutating func combine(_ bytes: [UInt8]) { combine(bytes, in: bytes.indices) }
 
-  /// Takes in the length and the bytes from an offset on.
+  /// Hashes the length and the bytes from an offset on.
   package mutating func combine(_ bytes: [UInt8], from start: Int) { combine(bytes, in: start..<bytes.count) }
 
-  /// Takes in the length and the bytes of a part.
+  /// Hashes the length and the bytes of a slice.
   package mutating func combine(_ bytes: [UInt8], in range: Range<Int>) {
     bytes.withUnsafeBytes { combine(UnsafeRawBufferPointer(rebasing: $0[range])) }
   }
 
-  /// Takes in the length and the bytes of a key.
+  /// Hashes the length and the bytes of a key.
   package mutating func combine(_ buffer: UnsafeRawBufferPointer) {
     combine(UInt64(buffer.count))
     var offset = 0

@@ -9,9 +9,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package internal(set) var node: ObserverNode
   /// The copy of the state.
   package internal(set) var store: State
-  /// What the host is to do.
+  /// The effects for the host to execute.
   package var effects = ReplicaEffects<State>()
-  /// How the server answers.
   package let settings: ReplicaSettings<State>
   /// The last entry that was applied.
   package private(set) var applied: LogPosition = .zero
@@ -20,17 +19,18 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   var reads: PendingReads<State.Input.Read>
   var arriving: RestoringSnapshot<State>?
-  /// What the node wanted, while it is carried out; kept for the sake of its buffers.
+  /// The core's effects while they are processed; kept for its buffers.
   private var taken = ObserverEffects()
   #if Mutants
-    /// The mutant that the observer plays; none but under the fuzzer.
+    /// The mutant that the observer runs; set only by the fuzzer.
     var mutant: Mutant?
     var lastIndex: LogIndex?
   #endif
 
   /// Starts an observer with nothing; `incarnation` must differ between starts.
   package init(
-    id: NodeID, incarnation: Incarnation, observer: ObserverSettings, settings: ReplicaSettings<State>, sources: [NodeID],
+    id: NodeID, incarnation: Incarnation, observer: ObserverSettings, settings: ReplicaSettings<State>,
+    sources: [NodeID],
     now: Instant
   ) {
     self.settings = settings
@@ -50,7 +50,6 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   // MARK: Inputs
 
-  /// Takes a message.
   package mutating func receive(_ envelope: Envelope, at now: Instant) { node.receive(envelope, at: now) }
 
   /// Replaces the nodes to take a feed from, nearest first.
@@ -62,14 +61,14 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// Tells the server that time has passed ``nextDeadline``.
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
-    // Reads that waited in vain show that the leader or the source is not what it seems.
+    // Reads that timed out suggest that the known leader or the source is stale.
     guard reads.expire(at: now) else { return }
     // The batches behind them asked the same leader, and each would change the source again.
     reads.expireAll()
     node.noteLagging(at: now)
   }
 
-  /// Takes a client's request; the answer goes to `address`. Writes are for the leader.
+  /// Handles a client's request; the reply goes to `address`. Writes are for the leader.
   package mutating func receive(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
     guard let query = request.operation.query, applied.index > .zero else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
@@ -86,7 +85,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     reads.append(
-      PendingReads<State.Input.Read>.Waiting(address: address, client: request.client, sequence: request.sequence, query: query))
+      PendingReads<State.Input.Read>.Waiting(
+        address: address, client: request.client, sequence: request.sequence, query: query))
   }
 
   private func mayServeAtOnce(_ request: ReplicaRequest<State>, at now: Instant) -> Bool {
@@ -201,10 +201,11 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     node.snapshotInstalled(description, at: now)
   }
 
-  // MARK: Answers
+  // MARK: Replies
 
-  private mutating func serve(_ query: State.Input.Read, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber)
-  {
+  private mutating func serve(
+    _ query: State.Input.Read, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
+  ) {
     effects.countRead(query)
     reply(.done(store.answer(query)), to: address, client, sequence)
   }

@@ -2,9 +2,8 @@ import Raft
 
 /// A secretary as a host runs it: the same inputs and effects as ``ReplicaServer``, without clients and without a disk.
 package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
-  /// The secretary.
   package internal(set) var node: SecretaryNode
-  /// What the host is to do; messages only.
+  /// The effects for the host to execute; messages only.
   package var effects = ReplicaEffects<State>()
   /// When ``advance(to:)`` is to be called next.
   package private(set) var nextDeadline: Instant
@@ -20,7 +19,6 @@ package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
     package mutating func play(_ mutant: Mutant) { node.play(mutant) }
   #endif
 
-  /// Takes a message.
   package mutating func receive(_ envelope: Envelope, at now: Instant) { node.receive(envelope, at: now) }
 
   /// Tells the secretary that time has passed ``nextDeadline``.
@@ -40,7 +38,7 @@ package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
   /// Makes the secretary leave.
   package mutating func retire(at now: Instant) { node.retire(at: now) }
 
-  /// Turns a client away: a secretary holds no state to answer from.
+  /// Rejects a client's request: a secretary has no state to serve it from.
   package mutating func receive(_ request: ReplicaRequest<State>, from address: ClientAddress) {
     effects.replies.append(
       RoutedReply<State>(
@@ -49,7 +47,7 @@ package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
           client: request.client, sequence: request.sequence, outcome: .redirect(to: node.leader), role: .secretary)))
   }
 
-  /// Ends a turn: what came is passed on.
+  /// Ends a turn, and relays what has arrived.
   package mutating func endTurn(at now: Instant) {
     node.endTurn(at: now)
     if effects.messages.isEmpty {

@@ -8,7 +8,7 @@ extension ReplicaGroups {
   /// How long an idle leader keeps sending heartbeats.
   package static var restDelay: TimeSpan { .seconds(1) }
 
-  /// Takes a leader's announcement that a hosted group has quiesced.
+  /// Handles a leader's announcement that a hosted group has quiesced.
   package mutating func receive(_ rest: Rest, of group: GroupID, from leader: NodeID) {
     let index = index(of: group)
     guard !groups[index].isResting, connected.contains(leader) else { return }

@@ -3,7 +3,7 @@ import RaftStorage
 
 /// The shared log: one write for each turn, completions, snapshots and compaction.
 extension ReplicaGroups {
-  /// Takes what the writer of the shared log reports.
+  /// Handles a report from the writer of the shared log.
   package mutating func receive(_ report: StorageReport, at now: Instant) {
     switch report {
     case .durable(let through, let snapshots, let space):
@@ -14,7 +14,7 @@ extension ReplicaGroups {
     }
   }
 
-  /// Takes the result of one of `effects.jobs`.
+  /// Handles the result of one of `effects.jobs`.
   package mutating func complete(_ output: EncodingJob.Output, at now: Instant) {
     guard !hasFailed else { return }
     switch output {

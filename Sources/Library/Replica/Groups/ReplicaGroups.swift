@@ -32,14 +32,13 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   /// Timers are rounded up to a tick, so that groups share turns and packets; not those that clients wait for.
   package static var tick: TimeSpan { .milliseconds(10) }
 
-  /// The node.
   package let id: NodeID
-  /// What the host is to do.
+  /// The effects for the host to execute.
   package var effects = ReplicaGroupEffects<State>()
   /// The size at which the shared log is compacted, unless the groups' states take more than half as much.
   package var compactionBytes = SharedLog.mostBytes
   #if Mutants
-    /// The mutant that runs; none but under the fuzzer.
+    /// The mutant that runs; set only by the fuzzer.
     package var mutant: MultiGroupMutant?
   #endif
 
@@ -85,7 +84,9 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   package func hosts(_ group: GroupID) -> Bool { groups.indices.contains(index(of: group)) }
 
   /// The server of a hosted group, to be read in place. Input goes through ``administer(_:at:_:)``.
-  package func server(of group: GroupID) -> UnsafeMutablePointer<ReplicaServer<State>> { groups[index(of: group)].server }
+  package func server(of group: GroupID) -> UnsafeMutablePointer<ReplicaServer<State>> {
+    groups[index(of: group)].server
+  }
 
   /// Whether a hosted group is quiescent.
   package func isResting(_ group: GroupID) -> Bool { groups[index(of: group)].isResting }
@@ -107,7 +108,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
 
   // MARK: Inputs
 
-  /// Takes a message for a hosted group.
+  /// Handles a message for a hosted group.
   package mutating func receive(_ envelope: consuming Envelope, for group: GroupID, at now: Instant) {
     let index = index(of: group)
     if groups[index].isResting {
@@ -129,7 +130,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
     return leader
   }
 
-  /// Takes a client's request for a hosted group; the reply goes to `address`.
+  /// Handles a client's request for a hosted group; the reply goes to `address`.
   package mutating func receive(
     _ request: ReplicaRequest<State>, in group: GroupID, from address: ClientAddress, at now: Instant
   ) {

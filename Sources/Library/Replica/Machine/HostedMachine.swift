@@ -1,8 +1,9 @@
 import Raft
 
-/// A program's own state machine, in a copy-on-write box: a struct that held a value of unknown size would be slower to move.
+/// An application's own state machine, in a copy-on-write box: a struct that held a value of unknown size would be
+/// slower to move.
 package struct HostedMachine: Sendable {
-  /// Never changed while two values share it, hence the promise to the compiler.
+  /// Never mutated while shared, hence `@unchecked Sendable`.
   private final class Box: @unchecked Sendable {
     var machine: any StateMachine
     init(_ machine: any StateMachine) { self.machine = machine }
@@ -30,7 +31,9 @@ extension HostedMachine {
     }
   }
 
-  package func answer(_ query: [UInt8], limit: Int) -> MachineResult { MachineResult(value.answer(query), limit: limit) }
+  package func answer(_ query: [UInt8], limit: Int) -> MachineResult {
+    MachineResult(value.answer(query), limit: limit)
+  }
 
   package mutating func execute(batch: [[UInt8]], limit: Int) -> [MachineResult] {
     let results = value.apply(contentsOf: batch)

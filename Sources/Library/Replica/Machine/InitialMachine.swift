@@ -1,11 +1,9 @@
 import Raft
 
-/// The state machine of a library's user as it is before the first command of the log; equal on all replicas.
+/// An application's state machine before the first command of the log; equal on all replicas.
 package final class InitialMachine: Hashable, Sendable {
-  /// The state machine.
   package let machine: any StateMachine
 
-  /// Has stores host a state machine.
   package init(_ machine: any StateMachine) { self.machine = machine }
 
   /// Whether both are the same object: two state machines cannot be compared.

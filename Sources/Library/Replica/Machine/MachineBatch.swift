@@ -8,22 +8,20 @@ package struct MachineBatch: Sendable {
   fileprivate var commands: [(client: ClientID, sequence: SequenceNumber, index: LogIndex)] = []
   fileprivate var bytes: [[UInt8]] = []
 
-  /// What became of a command.
+  /// The outcome of a command.
   package struct Outcome<Output: Sendable>: Sendable {
-    /// The command's place in the log.
+    /// The command's log index.
     package var index: LogIndex
-    /// Whose command it was.
+    /// The client that sent it.
     package var client: ClientID
-    /// Its number.
+    /// Its sequence number.
     package var sequence: SequenceNumber
-    /// What the state machine answered.
+    /// The state machine's result.
     package var result: Output
   }
 
-  /// No commands.
   package init() {}
 
-  /// How many commands there are.
   package var count: Int { commands.count }
 
   /// Adds a command, unless the batch has one of its client.
@@ -47,10 +45,11 @@ package struct MachineBatch: Sendable {
 }
 
 extension ReplicatedState {
-  /// Adds a command to a batch; false when it has to be applied by itself, after the batch.
+  /// Adds a command to a batch; false if it must be applied separately, after the batch.
   ///
-  /// Applied with others it must do the same as alone: where batches end differs between replicas. So a batch has one
-  /// command of a client, nothing that was executed before, and no more than there is room for without a session's expiry.
+  /// A command must have the same effect in a batch as alone, because batch boundaries differ between replicas. So a
+  /// batch has at most one command per client, no duplicates of executed commands, and no more new sessions than fit
+  /// without an expiry.
   package func add(_ command: ReplicaCommand<Input>, at index: LogIndex, to batch: inout MachineBatch) -> Bool {
     guard let bytes = command.operation.batchedCommand, index > appliedIndex, !isSharded,
       case .fresh = sessions.admission(of: command.client, command.sequence)
@@ -60,7 +59,7 @@ extension ReplicatedState {
     return batch.append(command, bytes, at: index, opensSession: opensSession)
   }
 
-  /// Applies a batch: what each command answered, in their order.
+  /// Applies a batch, and returns the commands' results in order.
   package mutating func apply(_ batch: MachineBatch) -> [MachineBatch.Outcome<Output>] {
     guard batch.count > 0, appliesBatches else { return [] }
     return zip(batch.commands, execute(batch: batch.bytes)).map { command, result in

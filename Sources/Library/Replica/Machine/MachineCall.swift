@@ -1,18 +1,18 @@
-/// What a client asks of the state machine that a store hosts.
+/// A client's call to the hosted state machine.
 package enum MachineCall: Hashable, Sendable {
   /// Applies a command.
   case submit([UInt8])
-  /// Answers a question, which changes nothing.
+  /// Runs a read-only query.
   case ask([UInt8])
 
-  /// The command or the question.
+  /// The command or the query.
   package var bytes: [UInt8] {
     switch self {
     case .submit(let bytes), .ask(let bytes): bytes
     }
   }
 
-  /// The byte that stands for a kind of call, in commands and on the wire.
+  /// The tag byte for the kind of call, in commands and on the wire.
   package var tag: UInt8 {
     switch self {
     case .submit: 1
@@ -20,7 +20,7 @@ package enum MachineCall: Hashable, Sendable {
     }
   }
 
-  /// The call that a byte stands for; nil for a byte that stands for none.
+  /// The call for a tag byte; nil for an unknown tag.
   package init?(tag: UInt8, _ bytes: [UInt8]) {
     switch tag {
     case 1: self = .submit(bytes)

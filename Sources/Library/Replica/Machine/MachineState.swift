@@ -1,6 +1,6 @@
 import Raft
 
-/// The replicated state of a program's own ``StateMachine``: the machine and its clients' sessions.
+/// The replicated state of an application's own ``StateMachine``: the machine and its clients' sessions.
 package struct MachineState: ReplicatedState {
   package typealias Restorer = MachineRestorer
 
@@ -50,7 +50,9 @@ package struct MachineRestorer: SectionRestorer {
   package var awaitsFramesBeforeSessions: Bool { false }
   package var isComplete: Bool { !reader.isWithinPart }
 
-  package mutating func begin(_ header: SnapshotHeader, at offset: Int, in state: inout MachineState) throws(SnapshotError) {
+  package mutating func begin(_ header: SnapshotHeader, at offset: Int, in state: inout MachineState)
+    throws(SnapshotError)
+  {
     guard header.entries == 0, header.records == nil else { throw .refused("the snapshot is of a key-value store") }
   }
 

@@ -2,26 +2,24 @@ import Raft
 
 /// How fresh a read must be.
 package enum ReadConsistency: String, Hashable, Sendable, CaseIterable {
-  /// Reflects every operation that ended before the read began (thesis, 6.4).
+  /// Reflects every operation that completed before the read began (thesis, 6.4).
   case linearizable
-  /// Reflects every operation that ended before the age that ``ReplicaSettings/boundedAge`` allows.
+  /// Reflects every operation that completed more than ``ReplicaSettings/boundedAge`` ago.
   case bounded
-  /// Answers from the state of whichever server is asked.
+  /// Reads the state of the server that is asked, however stale.
   case local
 }
 
 /// A client's request to a server.
 package struct ReplicaRequest<State: ReplicatedState>: Hashable, Sendable {
-  /// Whose request it is.
+  /// The client that sent it.
   package var client: ClientID
-  /// Its number; a retry repeats it.
+  /// Its sequence number; a retry repeats it.
   package var sequence: SequenceNumber
-  /// What is asked.
   package var operation: State.Input
   /// How fresh a read must be; without meaning for writes.
   package var consistency: ReadConsistency
 
-  /// Makes a request.
   package init(client: ClientID, sequence: SequenceNumber, operation: State.Input, consistency: ReadConsistency) {
     self.client = client
     self.sequence = sequence
@@ -35,39 +33,37 @@ package struct ReplicaRequest<State: ReplicatedState>: Hashable, Sendable {
   }
 }
 
-/// A server's answer to a client.
+/// A server's reply to a client.
 package struct ReplicaReply<State: ReplicatedState>: Hashable, Sendable {
-  /// Whose request is answered.
+  /// The client of the request.
   package var client: ClientID
-  /// Which request is answered.
+  /// The sequence number of the request.
   package var sequence: SequenceNumber
-  /// The answer.
   package var outcome: Outcome
-  /// The part that the server played when it answered.
+  /// The server's role when it replied.
   package var role: Responder
 
-  /// The answer to a request.
+  /// The outcome of a request.
   package enum Outcome: Hashable, Sendable {
     /// The operation took effect once, and this is its result.
     case done(State.Output)
-    /// The server does not lead and did nothing; ask the server named, when one is.
+    /// The server is not the leader and did nothing; retry at the named server, if there is one.
     case redirect(to: NodeID?)
-    /// The server's group no longer has the key and did nothing; ask the group that has it by this routing.
+    /// The server's group no longer owns the data and did nothing; retry at the group that this routing names.
     indirect case moved(State.Router)
     /// The server did nothing and will not now: try again later.
     case busy
     /// The server did nothing, since the request would queue for too long: try again after this time, not before.
     case overloaded(retryAfter: TimeSpan)
-    /// The server did nothing now, since it no longer knows the session: whether an earlier attempt took effect is
-    /// unknown. The client goes on with numbers above the one named.
+    /// The server did nothing now, because the session has expired: whether an earlier attempt took effect is unknown.
+    /// The client continues with sequence numbers above this one.
     case sessionExpired(above: SequenceNumber)
-    /// What a group answers to whoever moves its keys.
+    /// A group's reply to a request that moves shards.
     indirect case sharded(State.ShardReply)
     /// The server lost leadership while the operation was in flight: whether it takes effect is unknown.
     case unknown(leader: NodeID?)
   }
 
-  /// Makes a reply.
   package init(client: ClientID, sequence: SequenceNumber, outcome: Outcome, role: Responder) {
     self.client = client
     self.sequence = sequence

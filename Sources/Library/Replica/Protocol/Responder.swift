@@ -1,10 +1,10 @@
 import Raft
 
-/// Who answered a client: a member in some part, or a node of the fleet.
+/// The role of the node that replied to a client.
 package enum Responder: Hashable, Sendable {
   /// A member of the group.
   case member(Role)
-  /// A secretary, which turns clients away.
+  /// A secretary, which rejects clients.
   case secretary
   /// An observer.
   case observer

@@ -11,7 +11,7 @@ struct PendingWrites: Sendable {
     var sequence: SequenceNumber
   }
 
-  /// So many writes are always admitted: a few large or slow ones are not overload.
+  /// This many writes are always admitted: a few large or slow ones are not overload.
   static let leastLimit = 32
 
   private var waiting = Deque<Waiting>()
@@ -43,7 +43,7 @@ struct PendingWrites: Sendable {
 
   mutating func append(_ entry: Waiting) { waiting.append(entry) }
 
-  /// Whoever waits at `index` or before it.
+  /// A pending write at or before `index`.
   mutating func popFirst(through index: LogIndex) -> Waiting? {
     guard let first = waiting.first, first.position.index <= index else { return nil }
     return waiting.removeFirst()
@@ -77,17 +77,17 @@ struct PendingReads<Query: Sendable>: Sendable {
   private var reads = Deque<Waiting>()
   private var batches = Deque<Batch>()
   private var nextID: UInt64
-  /// The state that reads are served from reflects every operation that ended before this.
+  /// The state that serves reads reflects every operation that completed before this time.
   private var freshAsOf: Instant?
   /// Reads of this turn that belong to no batch yet.
   private(set) var unasked = 0
 
-  /// Batch names begin at `firstID`, which differs between incarnations so that old answers fit no batch.
+  /// Batch IDs begin at `firstID`, which differs between incarnations so that stale responses match no batch.
   init(firstID: UInt64) { nextID = firstID }
 
   var count: Int { reads.count }
 
-  /// When the oldest batch is given up.
+  /// When the oldest batch times out.
   var deadline: Instant { batches.first?.deadline ?? .distantFuture }
 
   mutating func append(_ read: Waiting) {
@@ -106,7 +106,7 @@ struct PendingReads<Query: Sendable>: Sendable {
   }
 
   mutating func take(_ outcome: ReadOutcome) {
-    // The batches have the last names that were given, in their order.
+    // The batches have the most recently assigned IDs, in order.
     let age = nextID &- outcome.id.rawValue
     guard age >= 1, age <= batches.count else { return }
     let place = batches.count - Int(age)
@@ -114,7 +114,8 @@ struct PendingReads<Query: Sendable>: Sendable {
     batches[place].state = outcome.index.map { .confirmed($0) } ?? .refused
   }
 
-  /// Gives up the batches that waited too long, be it for an answer or for their index to be applied; whether there were any.
+  /// Fails the batches that timed out waiting for their read index or for it to be applied, and returns whether there
+  /// were any.
   mutating func expire(at now: Instant) -> Bool {
     var hasExpired = false
     for place in batches.indices {
@@ -125,7 +126,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     return hasExpired
   }
 
-  /// Gives up every batch.
+  /// Fails every batch.
   mutating func expireAll() { _ = expire(at: .distantFuture) }
 
   /// When the newest batch asked for its index, if it is still waiting for it.
@@ -136,7 +137,9 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   /// Whether a read may be served without an index of its own: one that need not be fresh, or one for which the last
   /// index that was waited for is recent enough.
-  func mayServeAtOnce(_ consistency: ReadConsistency, settings: ReplicaSettings<some ReplicatedState>, at now: Instant) -> Bool {
+  func mayServeAtOnce(_ consistency: ReadConsistency, settings: ReplicaSettings<some ReplicatedState>, at now: Instant)
+    -> Bool
+  {
     switch consistency {
     case .linearizable: false
     case .bounded: freshAsOf.map { now < $0 + settings.boundedAge } ?? false
@@ -144,7 +147,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// Refuses every batch without an index: the leader that was asked is gone.
+  /// Fails every batch without an index: the leader that was asked is gone.
   mutating func refuseAll() {
     for place in batches.indices {
       if case .asked = batches[place].state { batches[place].state = .refused }

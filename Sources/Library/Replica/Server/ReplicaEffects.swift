@@ -3,17 +3,13 @@ import RaftStorage
 
 /// Where a reply goes: opaque to the server, chosen by the host.
 package struct ClientAddress: Hashable, Sendable {
-  /// The address as a plain number.
   package var rawValue: UInt64
-  /// Makes an address from a plain number.
   package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 /// A reply and where it goes.
 package struct RoutedReply<State: ReplicatedState>: Sendable {
-  /// Where it goes.
   package var to: ClientAddress
-  /// The reply.
   package var reply: ReplicaReply<State>
 
   /// Makes a reply with an address.
@@ -25,14 +21,13 @@ package struct RoutedReply<State: ReplicatedState>: Sendable {
 
 /// A command that a server applied.
 package struct AppliedCommand: Hashable, Sendable {
-  /// Whose command it was.
+  /// The client that sent it.
   package var client: ClientID
-  /// Its number.
+  /// Its sequence number.
   package var sequence: SequenceNumber
-  /// Its place in the log.
+  /// Its log index.
   package var index: LogIndex
 
-  /// Makes a command.
   package init(client: ClientID, sequence: SequenceNumber, index: LogIndex) {
     self.client = client
     self.sequence = sequence
@@ -42,9 +37,8 @@ package struct AppliedCommand: Hashable, Sendable {
 
 /// An entry that an observer applied.
 package struct ObservedEntry: Sendable {
-  /// Its place in the log.
+  /// Its log index.
   package var position: LogPosition
-  /// The entry.
   package var entry: Entry
 }
 
@@ -56,13 +50,13 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
   package var writes: ContiguousArray<Write> = []
   /// Snapshots to make durable; each follows the writes issued before it.
   package var snapshots: ContiguousArray<SnapshotSave> = []
-  /// States to encode, each of which is then a snapshot to make durable. That may take its time: the server goes on.
+  /// States to encode into snapshots and make durable. This may be slow: the server does not wait for it.
   package var frozen: ContiguousArray<FrozenState> = []
-  /// What the server needs no more. Letting go of a large store takes long, so that a host may do it where nobody waits.
+  /// Values that the server no longer needs. Deallocating a large state is slow, so a host may do it off-thread.
   package var discarded: ContiguousArray<any Sendable> = []
   /// Replies to clients.
   package var replies: ContiguousArray<RoutedReply<State>> = []
-  /// What happened to the node.
+  /// The node's events.
   package var events: ContiguousArray<Event> = []
   /// Members that fell further behind this leader, or have caught up; see `Effects`.
   package var lags: ContiguousArray<MemberProgress> = []
@@ -72,7 +66,7 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
   package var observed: ContiguousArray<ObservedEntry> = []
   /// How many client operations were executed in the turn: commands applied and reads served.
   package var operations = 0
-  /// How many keys those reads looked up beyond the first of each: a scan takes CPU time for every key.
+  /// How many lookups those reads made beyond the first of each: a scan takes CPU time for every one.
   package var additionalKeys = 0
 
   /// No effects.
@@ -84,7 +78,6 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
     additionalKeys += State.Input.additionalLookups(of: query)
   }
 
-  /// Whether there is nothing to do.
   package var isEmpty: Bool {
     messages.isEmpty && writes.isEmpty && snapshots.isEmpty && frozen.isEmpty && replies.isEmpty && events.isEmpty
       && lags.isEmpty && applied.isEmpty && observed.isEmpty

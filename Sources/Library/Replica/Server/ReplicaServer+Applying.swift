@@ -42,7 +42,7 @@ extension ReplicaServer {
     }
   }
 
-  /// Applies the entries that follow on those applied, up to a later one.
+  /// Applies the unapplied entries up to an index.
   mutating func applyCommitted(through end: LogIndex, at now: Instant) {
     if store.appliesBatches { return applyBatches(through: end, at: now) }
     var index = node.appliedIndex
@@ -57,7 +57,9 @@ extension ReplicaServer {
   }
 
   mutating func apply(_ bytes: [UInt8], at position: LogPosition) {
-    guard let command = try? ReplicaCommand<State.Input>(decoding: bytes) else { return applyShardEntry(bytes, at: position) }
+    guard let command = try? ReplicaCommand<State.Input>(decoding: bytes) else {
+      return applyShardEntry(bytes, at: position)
+    }
     let outcome = execute(command, at: position.index)
     effects.operations += 1
     if settings.reportsApplied, case .executed = outcome {
@@ -68,13 +70,13 @@ extension ReplicaServer {
   }
 
   private mutating func applyShardEntry(_ bytes: [UInt8], at position: LogPosition) {
-    // Every replica rejects the same bytes: an entry that is no command changes nothing anywhere.
+    // Every replica rejects the same bytes: an entry that is not a valid command changes nothing anywhere.
     guard let (answer, operations) = store.applyShardEntry(bytes, at: position.index) else { return }
     effects.operations += operations
     answerWriters(at: position, .sharded(answer))
   }
 
-  /// Answers whoever waits for a position of the log or one before it, where something else was committed.
+  /// Replies to the writes that waited for this index or an earlier one, where a different entry was committed.
   mutating func answerWriters(at position: LogPosition, _ outcome: ReplicaReply<State>.Outcome) {
     while let waiting = writes.popFirst(through: position.index) {
       writes.recordCommit(of: waiting, at: clock)

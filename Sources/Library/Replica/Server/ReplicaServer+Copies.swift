@@ -3,7 +3,7 @@ import RaftStorage
 
 /// States that leave the group: for backups, and for a new group that takes the place of one that lost its majority.
 extension ReplicaServer {
-  /// The state of this moment, for who copies it while the server goes on; nil when nothing was ever applied.
+  /// The current state, to be copied while the server continues; nil if nothing was ever applied.
   package var frozen: FrozenState? {
     guard node.fault == nil, node.appliedIndex > .zero else { return nil }
     return FrozenState(description: node.snapshotDescription ?? node.snapshot, store: store)

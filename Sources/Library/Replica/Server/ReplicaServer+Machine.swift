@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands for the state machine of the library's user, which is called once for as many as are committed.
+/// Commands for an application's state machine, which is called once for each batch of committed commands.
 extension ReplicaServer {
   mutating func applyBatches(through end: LogIndex, at now: Instant) {
     var index = node.appliedIndex
@@ -12,7 +12,7 @@ extension ReplicaServer {
       if let command = try? ReplicaCommand<State.Input>(decoding: bytes) {
         if store.add(command, at: index, to: &batch) { continue }
         applyBatch()
-        // It was apart only since the batch had to end.
+        // It was left out only because the batch had to end.
         if store.add(command, at: index, to: &batch) { continue }
       }
       applyBatch()

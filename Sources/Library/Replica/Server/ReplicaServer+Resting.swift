@@ -1,21 +1,21 @@
 import Raft
 
-/// Rest, see `RaftNode.isAtRest`: for hosts of many servers. What they ask is mutating, since a getter that is called gets a copy of the
-/// whole server.
+/// Quiescence, for hosts of many servers; see `RaftNode.isAtRest`. The queries are mutating, since a getter that is not
+/// inlined copies the whole server.
 extension ReplicaServer {
-  /// Whether the server leads and has nothing to do until somebody asks for something.
+  /// Whether the server is the leader and is idle until the next request.
   package var isAtRest: Bool {
     mutating get {
       writes.count == 0 && reads.count == 0 && !isSavingSnapshot && !isRestoring && node.isAtRest
     }
   }
 
-  /// Whether the server follows a leader that is at rest, and lacks nothing that it has.
+  /// Whether the server follows a quiescent leader and is fully caught up.
   package mutating func rests(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
     reads.count == 0 && !isSavingSnapshot && !isRestoring && node.rests(under: leader, in: term, with: last)
   }
 
-  /// Tells a server that was left alone that it is called again; whether its leader's process is there.
+  /// Wakes a quiescent server, and tells it whether its leader's process is connected.
   package mutating func wake(at now: Instant, hearsLeader: Bool) {
     node.wake(at: now, hearsLeader: hearsLeader)
   }
@@ -30,9 +30,8 @@ extension ReplicaServer {
 
   /// Whether clients wait for the next deadline, which must not be put off then.
   package var holdsBackRequests: Bool { mutating get { node.holdsBackRequests } }
-  /// Who leads, as far as the server knows.
+  /// The leader, as far as the server knows.
   package var leader: NodeID? { mutating get { node.leader } }
-  /// The server's term.
   package var term: Term { mutating get { node.term } }
   /// The end of its log.
   package var lastIndex: LogIndex { mutating get { node.lastPosition.index } }

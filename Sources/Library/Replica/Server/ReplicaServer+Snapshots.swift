@@ -6,22 +6,21 @@ struct RestoringSnapshot<State: ReplicatedState>: Sendable {
   var description: SnapshotDescription
   /// The bytes for the disk of a member; nil for an observer, which has none.
   var content: SnapshotBuilder?
-  /// How many came so far.
+  /// The number of bytes received so far.
   var received = 0
   var restorer: StateRestorer<State>
   var restored: State?
 }
 
-/// What a server is being given in place of its state: behind one word, since it is large and rare, and looked for at the end
-/// of every turn.
+/// The incoming snapshot, boxed because it is large and rare, and is checked at the end of every turn.
 indirect enum SnapshotArrival<State: ReplicatedState>: Sendable {
   case nothing
   case snapshot(RestoringSnapshot<State>)
 }
 
-/// Snapshots: taking them, giving them to members that lag, and restoring what the leader sends (thesis, 5).
+/// Snapshots: taking them, sending them to lagging members, and restoring those from the leader (thesis, 5).
 extension ReplicaServer {
-  /// How many bytes of a snapshot are restored at once at the start.
+  /// The chunk size in bytes for restoring a snapshot at startup.
   private static var restoredAtOnce: Int { 1 << 20 }
 
   static func restore(_ content: SnapshotBytes, _ settings: ReplicaSettings<State>) throws(ServerRefusal) -> State {
@@ -71,7 +70,7 @@ extension ReplicaServer {
     set { arrival = newValue.map { .snapshot($0) } ?? .nothing }
   }
 
-  /// Takes a snapshot now, whenever the next one is due; false when there is nothing new, or one is under way.
+  /// Takes a snapshot now, ahead of schedule; false if nothing new was applied, or one is in progress.
   package mutating func takeSnapshot() -> Bool {
     guard node.fault == nil, !isSavingSnapshot, arriving == nil, node.appliedIndex > node.snapshot.last.index,
       let description = node.snapshotDescription
@@ -113,8 +112,8 @@ extension ReplicaServer {
     }
   }
 
-  /// Shortens the log to what follows on a snapshot, and what somebody still needs behind it: otherwise whoever is given
-  /// a snapshot while clients write would find the log gone that continues it, and be given the next one, for ever.
+  /// Compacts the log up to a snapshot, but keeps the entries that members still need. Otherwise a member that receives
+  /// a snapshot under write load would find the following entries gone, and be sent snapshot after snapshot.
   private mutating func compact(behind save: SnapshotSave) {
     let last = save.description.last.index
     let kept = UInt64(settings.keepEntries)
@@ -133,7 +132,7 @@ extension ReplicaServer {
     if isFull { nextSnapshot = node.appliedIndex + max(1, settings.snapshotEvery / 10) }
   }
 
-  /// Keeps the newest snapshot, and older ones while somebody is being given them.
+  /// Keeps the newest snapshot, and older ones that are still being transferred.
   private mutating func keep(_ save: SnapshotSave) {
     snapshots.append(save)
     for old in snapshots.dropLast() where !node.isSending(snapshotAt: old.description.last.index) {
@@ -155,7 +154,8 @@ extension ReplicaServer {
   }
 
   mutating func supplySnapshotChunks(at now: Instant) {
-    // The node asks for one chunk after the other as long as it may send more; in turns, so that everybody gets some.
+    // The node requests chunk after chunk while its window allows; transfers are interleaved so that each makes
+    // progress.
     while !node.effects.snapshotChunkRequests.isEmpty {
       var requests: ContiguousArray<SnapshotChunkRequest> = []
       swap(&requests, &node.effects.snapshotChunkRequests)

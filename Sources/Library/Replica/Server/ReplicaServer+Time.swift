@@ -8,7 +8,7 @@ import Raft
 /// The first timed operation is followed by a snapshot immediately. Release 0.1.0 would start from the log, skip such
 /// operations and continue with another state; it rejects a directory whose snapshot it cannot read.
 extension ReplicaServer {
-  /// How long an entry that the log did not take waits to be tried again.
+  /// The delay before an entry that the log rejected is retried.
   private static var passingRetry: TimeSpan { .milliseconds(10) }
 
   /// Milliseconds since 1970 at a moment.
@@ -25,7 +25,7 @@ extension ReplicaServer {
     propose(command.encoded(), for: request.client, request.sequence, from: address)
   }
 
-  /// Appends an entry that passes the time on when keys have expired, unless one is on its way.
+  /// Appends an entry that advances the state's clock when something has expired, unless one is in flight.
   mutating func passTimeIfDue(at now: Instant) {
     guard node.role == .leader, let due = store.nextExpiry, !isPassingTime, now >= passingPause else {
       return
@@ -36,7 +36,7 @@ extension ReplicaServer {
     do {
       passing = try node.propose(command.encoded())
     } catch {
-      // The log is full, or somebody else is to lead. Trying in each turn would keep the host busy with nothing else.
+      // The log is full, or leadership is being transferred. Retrying in every turn would keep the host spinning.
       passingPause = now + Self.passingRetry
     }
   }
@@ -46,10 +46,10 @@ extension ReplicaServer {
     passing.map { $0.term == node.term && $0.index > node.appliedIndex } ?? false
   }
 
-  /// When the leader is to pass the time on next.
+  /// When the leader must next advance the state's clock.
   var passingDeadline: Instant {
     guard node.role == .leader, let due = store.nextExpiry, !isPassingTime else { return .distantFuture }
-    // A key may be set to expire in more years than an instant has.
+    // An expiry time may lie beyond the range of an instant.
     guard due < Int64.max / 2_000_000 else { return .distantFuture }
     return max(passingPause, Instant.zero + (TimeSpan.milliseconds(due) - calendar))
   }

@@ -7,13 +7,11 @@ import RaftStorage
 /// drains ``effects``: sends messages and replies, makes writes and snapshots durable in order and reports them.
 /// A command is answered once it is applied, a linearizable read once its read index is (thesis, 6.3 and 6.4).
 package struct ReplicaServer<State: ReplicatedState>: Sendable {
-  /// The member of the group that the server is.
+  /// The consensus core.
   package internal(set) var node: RaftNode
-  /// The replicated state.
   package internal(set) var store: State
-  /// What the host is to do.
+  /// The effects for the host to execute.
   package var effects = ReplicaEffects<State>()
-  /// How the server behaves.
   package let settings: ReplicaSettings<State>
   /// When ``advance(to:)`` is to be called next, as of the end of the last turn. Stored, since hosts look at it all the
   /// time.
@@ -31,7 +29,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   var reads: PendingReads<State.Input.Read>
   /// Commands that a user's state machine is about to be given; empty between turns.
   var batch = MachineBatch()
-  /// The snapshot that members who lag are given, after older ones that are still on their way to somebody.
+  /// The snapshot for lagging members, after any older ones that are still being transferred.
   var snapshots: [SnapshotSave] = []
   /// The bytes of the commands that were applied since a snapshot was taken last.
   var bytesSinceSnapshot = 0
@@ -40,12 +38,12 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// Whether a snapshot of the server's own is on its way to the disk.
   var isSavingSnapshot = false
   var arrival = SnapshotArrival<State>.nothing
-  /// Why a snapshot's file could not be read or written, which stops the server permanently; nil while it can. In words,
-  /// since each turn looks, and would copy an error to do so.
+  /// Why a snapshot's file could not be read or written, which stops the server permanently; nil while it can. A
+  /// string, since every turn checks it and would copy an error to do so.
   var snapshotFailure: String?
-  /// The last entry that only passes the time on.
+  /// The last entry that only advances the state's clock.
   var passing: LogPosition?
-  /// Until when none such is tried again, since the log did not take the last one.
+  /// No such entry is retried before this time, since the log rejected the last one.
   var passingPause = Instant.zero
   /// Whether a snapshot says that the state is timed.
   var isSealed = false
@@ -85,7 +83,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     package mutating func play(_ mutant: Mutant) { node.play(mutant) }
   #endif
 
-  /// Tells the server where members stand, by slot.
+  /// Sets the members' localities, by slot.
   package mutating func setLocalities(_ localities: ContiguousArray<Locality?>) { node.setLocalities(localities) }
 
   /// Checks the node's own invariants in place.
@@ -108,7 +106,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   // MARK: Inputs
 
-  /// Takes a message from another member.
+  /// Handles a message from another member.
   package mutating func receive(_ envelope: consuming Envelope, at now: Instant) {
     node.receive(consuming: envelope, at: now)
   }
@@ -127,15 +125,15 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// Reports that a write or a snapshot could not be made durable: the server stops permanently and says nothing more.
   package mutating func writeFailed(at now: Instant) { node.writeFailed(at: now) }
 
-  /// Tells the server that its disk has only a reserve left, or has room again: it takes no writes meanwhile, and leads only
-  /// if nobody else can.
+  /// Reports whether the disk is down to its reserve. While it is, the server rejects writes, and leads only if no
+  /// other voter can.
   package mutating func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
     node.setStorageNearlyFull(isNearlyFull, at: now)
     // Without writes none would become due, though the log behind it may be what fills the disk.
     if isNearlyFull, settings.snapshotEvery > 0 { _ = takeSnapshot() }
   }
 
-  /// Takes a client's request; the answer goes to `address`.
+  /// Handles a client's request; the reply goes to `address`.
   package mutating func receive(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
     guard node.fault == nil else { return }
     clock = now
@@ -166,7 +164,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     snapshotIfDue()
     if store.isTimed, !isSealed { isSealed = takeSnapshot() }
     if (mayFail && storeFailure != nil) || snapshotFailure != nil {
-      // Before anything leaves that rests on keys which could not be read or written.
+      // Before any effect leaves that depends on a state that could not be read or written.
       node.stateMachineFailed(at: now)
       return fallSilent()
     }
@@ -174,7 +172,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }
 
-  /// Why the state machine's keys can no longer be read or written, which stops the server permanently; nil while they can.
+  /// Why the state can no longer be read or written, which stops the server permanently; nil while it can.
   package var storeFailure: StateFailure? {
     if let failure = store.failure { return failure }
     guard case .snapshot(let arriving) = arrival else { return nil }
@@ -184,7 +182,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// What stopped the server's state machine permanently; nil for nothing.
   package var failureReason: String? { storeFailure.map { "\($0)" } ?? snapshotFailure }
 
-  /// Takes back whatever a server whose node has stopped was about to do, save the report of why.
+  /// Discards the pending effects of a server whose node has stopped, except the report of the fault.
   private mutating func fallSilent() {
     var events = effects.events
     events.append(contentsOf: node.effects.events)
@@ -223,7 +221,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     }
     store.prefetch(query)
     reads.append(
-      PendingReads<State.Input.Read>.Waiting(address: address, client: request.client, sequence: request.sequence, query: query))
+      PendingReads<State.Input.Read>.Waiting(
+        address: address, client: request.client, sequence: request.sequence, query: query))
   }
 
   private mutating func admitWrite(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
@@ -244,7 +243,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if !store.appliesBatches, request.operation.batchedCommand != nil {
       return reply(.done(store.execute(request.operation)), to: address, request.client, request.sequence)
     }
-    let command = ReplicaCommand<State.Input>(client: request.client, sequence: request.sequence, operation: request.operation)
+    let command = ReplicaCommand<State.Input>(
+      client: request.client, sequence: request.sequence, operation: request.operation)
     propose(command.encoded(), for: request.client, request.sequence, from: address)
   }
 
@@ -278,7 +278,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   ) {
     effects.replies.append(
       RoutedReply<State>(
-        to: address, reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .member(node.role)))
+        to: address,
+        reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .member(node.role)))
     )
   }
 
@@ -303,18 +304,17 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
 /// Why a server cannot start from what its disk holds.
 package enum ServerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The log and the hard state do not fit together.
+  /// The log and the hard state are inconsistent.
   case recovery(RecoveryRefusal)
-  /// The log continues a snapshot that is not there.
+  /// The log continues a snapshot that is missing.
   case snapshotMissing(last: LogIndex)
-  /// The snapshot's bytes are not those of a snapshot.
+  /// The snapshot is corrupt.
   case snapshotCorrupt(SnapshotError)
   /// The snapshot's file can no longer be read.
   case snapshotUnreadable(StorageError)
-  /// The state machine cannot keep its keys where it is to.
+  /// The state's storage failed.
   case storeFailed(StateFailure)
 
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .recovery(let refusal): "\(refusal)"

@@ -10,12 +10,12 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   /// Entries kept behind a snapshot for slow followers, whether or not there are any, and the most bytes that they may take.
   package var keepEntries = 5_000
   package var keepBytes = 64 << 20
-  /// The most bytes of entries kept beyond that for members and observers that are behind and get on. Whoever lacks more
-  /// is given a snapshot. For a member that is away it is no more than the snapshot takes.
+  /// The most bytes of entries kept beyond that for lagging members and observers that are making progress. One that
+  /// lags further is sent a snapshot. For a disconnected member, the limit is also the snapshot's size.
   package var maximumRetainedBytes = 256 << 20
-  /// The most snapshots kept: the newest, and older ones that somebody is still being given.
+  /// The most snapshots kept: the newest, and older ones that are still being transferred.
   package var maximumSnapshots = 3
-  /// The most requests that may wait for an answer; further ones are turned away as busy.
+  /// The most pending requests; further ones are rejected as busy.
   package var maximumPending = 65_536
   /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
   /// of writes, and a host to its own queues.
@@ -27,9 +27,9 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   package var maximumSnapshotBytes = 1 << 30
   /// The most bytes of a snapshot of which only a part is in memory at any time.
   package static var largestStoredSnapshot: Int { 1 << 40 }
-  /// How long a batch of reads waits for its read index before it is turned away.
+  /// How long a batch of reads waits for its read index before it is rejected.
   package var readTimeoutMilliseconds: Int64 = 2_000
-  /// How old the state may be that answers a bounded read: it reflects every operation that ended longer ago.
+  /// The maximum staleness of a bounded read: it reflects every operation that completed longer ago.
   package var boundedAge: TimeSpan = .seconds(1)
   /// Whether a follower serves linearizable reads with a read index of its leader instead of redirecting.
   package var servesFollowerReads = false

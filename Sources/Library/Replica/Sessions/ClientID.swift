@@ -1,13 +1,10 @@
-/// Names a client session; chosen by the client, unique in a run.
+/// Identifies a client session; chosen by the client, unique in a run.
 package struct ClientID: Hashable, Comparable, Sendable {
-  /// The name as a plain number.
   package var rawValue: UInt64
-  /// Makes a name from a plain number.
   package init(_ rawValue: UInt64) { self.rawValue = rawValue }
-  /// The name of all who have no session: their commands are executed as often as they are committed, and nothing is
-  /// remembered of them. So whoever sends one never sends it again unless it certainly had no effect.
+  /// The ID of all clients without a session. Their commands are executed as often as they are committed, without
+  /// deduplication, so such a client retries only a command that certainly had no effect.
   package static let sessionless = ClientID(0)
-  /// Orders by number.
   package static func < (left: ClientID, right: ClientID) -> Bool { left.rawValue < right.rawValue }
 }
 
@@ -18,8 +15,6 @@ package struct ClientID: Hashable, Comparable, Sendable {
 package struct SequenceNumber: Hashable, Comparable, Sendable {
   /// The number.
   package var rawValue: UInt64
-  /// Makes a sequence number from a plain number.
   package init(_ rawValue: UInt64) { self.rawValue = rawValue }
-  /// Orders by number.
   package static func < (left: SequenceNumber, right: SequenceNumber) -> Bool { left.rawValue < right.rawValue }
 }

@@ -16,7 +16,7 @@ extension ReplicatedState {
     appliedIndex = index
     switch sessions.admission(of: command.client, command.sequence) {
     case .fresh:
-      // Asked here, since `place(of:)` gets a copy of the whole store.
+      // Checked here, since `place(of:)` gets a copy of the whole state.
       if isSharded {
         switch place(of: command.operation) {
         case .here: break
@@ -44,7 +44,8 @@ extension ReplicatedState {
 
   #if Mutants
     /// Applies a command although it may have been applied before: a mutant.
-    package mutating func applyRepeatedly(_ command: ReplicaCommand<Input>, at index: LogIndex) -> SessionOutcome<Self> {
+    package mutating func applyRepeatedly(_ command: ReplicaCommand<Input>, at index: LogIndex) -> SessionOutcome<Self>
+    {
       guard index > appliedIndex else { return .alreadyApplied(through: appliedIndex) }
       appliedIndex = index
       let result = execute(command.operation)

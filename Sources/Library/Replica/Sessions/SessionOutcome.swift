@@ -1,6 +1,6 @@
 import Raft
 
-/// What became of a command that was applied.
+/// The outcome of applying a command.
 package enum SessionOutcome<State: ReplicatedState>: Hashable, Sendable {
   /// It was executed now, with this result.
   case executed(State.Output)
@@ -9,14 +9,14 @@ package enum SessionOutcome<State: ReplicatedState>: Hashable, Sendable {
   /// Not executed: the session has moved on to a higher number, so the client no longer waits for this one. Whether
   /// an earlier attempt was executed is not remembered.
   case stale(last: SequenceNumber)
-  /// Not executed: the store does not know the session, and sessions that expired had reached this number, so that
-  /// an earlier attempt may have been executed. A command with a higher number opens the session anew.
+  /// Not executed: the state does not know the session, and sessions that expired had reached this number, so that an
+  /// earlier attempt may have been executed. A command with a higher number opens the session anew.
   case sessionExpired(above: SequenceNumber)
-  /// Not executed: another group has the key, by this routing.
+  /// Not executed: another group owns the data, by this routing.
   case moved(State.Router)
-  /// Not executed: the key is still to come from the group that had it.
+  /// Not executed: the data has not yet arrived from its previous group.
   case awaited
-  /// Not executed: the store's state contains this position of the log already.
+  /// Not executed: the state already contains this log index.
   case alreadyApplied(through: LogIndex)
 
   /// The result that the client is to have; nil when there is none.

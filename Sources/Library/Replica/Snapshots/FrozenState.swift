@@ -1,13 +1,12 @@
 import Raft
 import RaftStorage
 
-/// A server's state of one moment, to be encoded as a snapshot.
+/// A point-in-time copy of a server's state, to be encoded as a snapshot.
 ///
-/// It is a value apart from the server, which changes nothing of it whatever it applies next: a host may encode it on another
-/// thread. What it keeps in memory meanwhile is what it shares with the server, and beside that the entries that the server
-/// has overwritten or removed since.
+/// It is an independent value that later commands do not change, so a host may encode it on another thread. It retains
+/// what it shares with the server, plus the entries that the server has overwritten or removed since.
 package struct FrozenState: Sendable {
-  /// What the snapshot stands for.
+  /// The snapshot's metadata.
   package let description: SnapshotDescription
   private let store: any ReplicatedState
 

@@ -1,33 +1,32 @@
-/// Why bytes are no snapshot.
+/// Why a snapshot is invalid.
 package enum SnapshotError: Error, Hashable, Sendable {
-  /// The bytes do not begin like a snapshot.
+  /// The magic number is wrong.
   case notASnapshot
   /// The format is one that this code does not know.
   case unknownVersion(UInt8)
-  /// The snapshot was made by a store with other limits, so that replicas would go different ways.
+  /// The snapshot was made with other limits, so replicas would diverge.
   case otherLimits(StoreLimits)
   /// A part of the snapshot is longer than the limits allow.
   case frameTooLong(UInt64, offset: Int)
-  /// A part of the snapshot is not what it should be.
+  /// A part of the snapshot is malformed.
   case malformed(CodingError, offset: Int)
-  /// The parts do not follow each other as they must.
+  /// The parts are out of order.
   case wrongOrder(offset: Int)
   /// The number of keys or sessions is not the one announced.
   case wrongCount(offset: Int)
-  /// The checksum does not fit the bytes.
+  /// The checksum does not match.
   case checksumMismatch
-  /// The snapshot goes on after its end.
+  /// There are bytes after the trailer.
   case trailingBytes(offset: Int)
-  /// The bytes ended before the snapshot did.
+  /// The snapshot is truncated.
   case incomplete(bytes: Int)
-  /// The snapshot has the state of a state machine, of which the store hosts none.
+  /// The snapshot is of a state machine, and this state hosts none.
   case noStateMachine
   /// The hosted state machine cannot read its part; the text says why.
   case refused(String)
 }
 
 extension SnapshotError: CustomStringConvertible {
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .notASnapshot: "the bytes do not begin like a snapshot"

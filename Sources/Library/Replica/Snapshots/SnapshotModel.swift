@@ -39,7 +39,7 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   /// A model without snapshots.
   package init() {}
 
-  /// The content of a snapshot of a store at an index.
+  /// The content of a snapshot of a state at an index.
   package func snapshot(of store: any ReplicatedState, at index: LogIndex) -> SnapshotBytes {
     let state = states[index]?.state ?? State(store)
     if states[index]?.state == nil {
@@ -65,7 +65,6 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   /// Models are equal only to themselves.
   package static func == (left: SnapshotModel, right: SnapshotModel) -> Bool { left === right }
 
-  /// Hashes the identity.
   package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }
 

@@ -67,7 +67,7 @@ package struct StateRestorer<State: ReplicatedState>: Sendable {
   /// `setup` is that of the state that the snapshot is of.
   package init(_ setup: State.Setup) { self.setup = setup }
 
-  /// Takes the next bytes of the snapshot.
+  /// Consumes the next bytes of the snapshot.
   package mutating func consume(_ chunk: [UInt8]) throws(SnapshotError) {
     if let failure { throw failure }
     pending.append(contentsOf: chunk)
@@ -115,7 +115,8 @@ package struct StateRestorer<State: ReplicatedState>: Sendable {
       throw .unknownVersion(version)
     }
     sections = try State.Restorer(version: version, setup)
-    largestFrame = UInt64(setup.limits.keyBytes) + UInt64(setup.limits.valueBytes) + UInt64(64 + sections!.extraFrameBytes)
+    largestFrame =
+      UInt64(setup.limits.keyBytes) + UInt64(setup.limits.valueBytes) + UInt64(64 + sections!.extraFrameBytes)
     start = magic.count + 1
     return true
   }

@@ -1,10 +1,11 @@
 import Raft
 
-/// The state that a replica keeps: ``MachineState`` for a program's own state machine, or the key-value service's store.
+/// The state that a replica keeps: ``MachineState`` for an application's own state machine, or the key-value service's
+/// store.
 ///
-/// A conforming type executes operations, and encodes its sections of a snapshot. The replica adds exactly-once sessions and the
-/// snapshot framing. A state is a value: later commands do not change a copy, and two states that applied the same commands at
-/// the same indexes are equal, session expiry included.
+/// A conforming type executes operations, and encodes its sections of a snapshot. The replica adds exactly-once
+/// sessions and the snapshot framing. A state is a value: later commands do not change a copy, and two states that
+/// applied the same commands at the same indexes are equal, session expiry included.
 package protocol ReplicatedState: Sendable {
   associatedtype Input: StateInput
   associatedtype Output: StateOutput

@@ -1,4 +1,4 @@
-/// The bounds of a store. They are part of the replicated state: every replica of a group has the same.
+/// The limits of a replicated state. They are part of that state: every replica of a group has the same.
 package struct StoreLimits: Hashable, Sendable {
   /// The most sessions that are remembered; one more, and the least recently used one expires.
   package var sessions: Int

@@ -34,7 +34,8 @@ final class AdminHandler: @unchecked Sendable {
     case .interrupt(let notice): host.leave(.order(notice), at: now)
     case .setLink(let update):
       guard update.peer <= NodeID.largest else {
-        return .refused(.notAllowed("node \(update.peer.rawValue) exceeds the largest node ID, \(NodeID.largest.rawValue)"))
+        return .refused(
+          .notAllowed("node \(update.peer.rawValue) exceeds the largest node ID, \(NodeID.largest.rawValue)"))
       }
       guard let shaper = host.peers.shaper, shaper.delay(from: host.introduction.locality) != nil else {
         return .refused(.notAllowed("the node's links have no model: its configuration has no `links`"))
@@ -82,7 +83,9 @@ extension RunningNode {
   /// Has this node or another one execute a command; nil when that one does not reply.
   package func carryOut(_ order: AdminOrder, in group: GroupID = .first, at node: NodeID) async -> AdminAnswer? {
     await withCheckedContinuation { continuation in
-      let isAccepted = onLoop { self.host.admin.execute(order, in: group, on: node) { continuation.resume(returning: $0) } }
+      let isAccepted = onLoop {
+        self.host.admin.execute(order, in: group, on: node) { continuation.resume(returning: $0) }
+      }
       if !isAccepted { continuation.resume(returning: nil) }
     }
   }

@@ -3,28 +3,28 @@ import Raft
 import RaftReplica
 import RaftWire
 
-/// The state of a member on its way to an administrator, a part at a time.
+/// A member's state in transit to an administrator, one part at a time.
 ///
-/// Each part is made when it is asked for, off-thread: what is held meanwhile is what the state shares with the
-/// server, what the server has overwritten since, and one part.
+/// Each part is encoded on demand, off-thread. The copy holds only what the state shares with the server, what the
+/// server has overwritten since, and one part.
 final class StateCopy {
-  /// The bytes of a part.
+  /// The size of a part in bytes.
   static let partBytes = 1 << 20
-  /// How long an administrator may take to ask for the next part; then the state is let go of.
+  /// How long an administrator may take to request the next part before the state is released.
   static let timeout = TimeAmount.seconds(60)
 
-  /// The number of the request that waits for an answer; nil when none does.
+  /// The ID of the pending request, if any.
   var waiting: UInt64?
-  /// Where the answer to the read goes that says that the state is fresh enough.
+  /// The reply address of the read that confirms that the state is fresh enough.
   var slot: Int?
-  /// The state, once it is fixed.
+  /// The state, once it is frozen.
   var reading: StateReading?
   var offset: UInt64 = 0
   var timeout: Scheduled<Void>?
 }
 
-/// A state that is being read. Either the loop has it or the thread beside it, never both, hence the promise to the
-/// compiler.
+/// A state that is being read. Either the event loop or the background thread owns it, never both, hence `@unchecked
+/// Sendable`.
 final class StateReading: @unchecked Sendable {
   let last: LogPosition
   private let state: FrozenState
@@ -36,7 +36,7 @@ final class StateReading: @unchecked Sendable {
     parts = state.parts(of: StateCopy.partBytes)
   }
 
-  /// The next part; empty when those before were all, and nil when the keys could not be read.
+  /// The next part; empty after the last one, and nil if the state could not be read.
   func next() -> [UInt8]? {
     let part = parts.next() ?? []
     return state.failure == nil ? part : nil
@@ -45,9 +45,11 @@ final class StateReading: @unchecked Sendable {
 
 /// Copies of the state, for backups.
 extension AdminHandler {
-  /// Gives an administrator the part of the state that begins at an offset; at zero the state is fixed first.
+  /// Sends an administrator the part of the state at an offset. Offset zero freezes the state first.
   func copyState(from offset: UInt64, answering id: UInt64, to connection: FrameConnection) {
-    guard host.introduction.role.isMember else { return answer(.refused(.notInRole(host.introduction.role)), id, connection) }
+    guard host.introduction.role.isMember else {
+      return answer(.refused(.notInRole(host.introduction.role)), id, connection)
+    }
     if offset == 0, connection.copy == nil { return beginCopy(answering: id, to: connection) }
     guard let copy = connection.copy, copy.waiting == nil, copy.reading != nil else {
       return answer(.refused(.busy), id, connection)
@@ -59,21 +61,25 @@ extension AdminHandler {
     makePart(of: copy, for: connection)
   }
 
-  /// Asks this node's own server a question whose answer reflects everything that ended before: from then on its state does.
+  /// Submits a linearizable read to this node's server: once it is served, the state reflects everything that completed
+  /// before.
   private func beginCopy(answering id: UInt64, to connection: FrameConnection) {
-    guard let slot = host.clients.addresses.add(.copy(connection)) else { return answer(.refused(.busy), id, connection) }
+    guard let slot = host.clients.addresses.add(.copy(connection)) else {
+      return answer(.refused(.busy), id, connection)
+    }
     let copy = StateCopy()
     (copy.waiting, copy.slot) = (id, slot)
     connection.copy = copy
     host.replica.readBarrier(SequenceNumber(id), for: host.clients.addresses.address(of: slot))
   }
 
-  /// Fixes the state, now that the question is answered.
+  /// Freezes the state, now that the read has been served.
   func fixState(for connection: FrameConnection, isCurrent: Bool) {
     guard let copy = connection.copy, let id = copy.waiting, copy.reading == nil else { return }
     guard isCurrent, let state = host.replica.frozen else {
       endCopy(of: connection)
-      let why = "it cannot confirm the commit index: it has no contact with a leader, or its file says `follower_reads: false`"
+      let why =
+        "it cannot confirm the commit index: it has no contact with a leader, or its file says `follower_reads: false`"
       return answer(.refused(.notAllowed(why)), id, connection)
     }
     copy.reading = StateReading(state)
@@ -102,7 +108,7 @@ extension AdminHandler {
     copy.timeout = host.loop.scheduleTask(in: StateCopy.timeout) { connection.close() }
   }
 
-  /// Lets go of the state that a connection was given, if there is one.
+  /// Releases the state that a connection was copying, if any.
   func endCopy(of connection: FrameConnection) {
     guard let copy = connection.copy else { return }
     connection.copy = nil

@@ -3,14 +3,14 @@ import Raft
 import RaftReplica
 import RaftWire
 
-/// Where answers go: connections of clients by slot, with a generation, so that an answer for one that ended reaches nobody.
+/// Reply addresses: client connections by slot, with a generation so that a reply for a closed connection is dropped.
 ///
-/// The number of a connection is, from the top, one bit that is clear, 15 bits of generation and 16 bits of slot; with the
-/// bit set, the rest is a node's number. The ticket of a request stands below it.
+/// From the top bit down, a connection ID is one clear bit, 15 bits of generation and 16 bits of slot. With the top bit
+/// set, the rest is a node ID. The request ID is in the bits below.
 package struct ClientAddressTable {
-  /// Who is at the other end of a connection.
+  /// The kind of client on a connection.
   package enum Endpoint {
-    /// A client that speaks frames.
+    /// A client of the frame protocol.
     case frames(FrameConnection)
     /// A client of the service's own protocol.
     case service(any ClientConnection)
@@ -18,17 +18,17 @@ package struct ClientAddressTable {
     case copy(FrameConnection)
   }
 
-  /// Whom an address means.
+  /// The destination of a reply address.
   package enum Destination {
-    /// A connection, and the ticket of the request.
+    /// A connection, and the request ID.
     case connection(Endpoint, RequestID)
-    /// A node that passed on what its client asked.
+    /// A node that forwarded its client's request.
     case node(NodeID)
-    /// A connection that is gone.
+    /// A closed connection.
     case nobody
   }
 
-  /// The most connections of clients at once.
+  /// The maximum number of concurrent client connections.
   package static let capacity = 1 << 16
   private static let nodeMark: UInt32 = 1 << 31
 
@@ -38,16 +38,14 @@ package struct ClientAddressTable {
   }
 
   private var slots: ContiguousArray<Slot> = []
-  /// Slots without a connection, the longest unused one first: so a generation comes round as late as possible.
+  /// Free slots, least recently used first, so that a generation wraps around as late as possible.
   private var free = Deque<Int>()
 
-  /// How many connections there are.
   package var count: Int { slots.count - free.count }
 
-  /// All connections.
   package var endpoints: [Endpoint] { slots.compactMap(\.endpoint) }
 
-  /// Takes a connection in; answers its slot, or nil when there are too many.
+  /// Adds a connection and returns its slot, or nil if the table is full.
   package mutating func add(_ endpoint: Endpoint) -> Int? {
     if let slot = free.popFirst() {
       slots[slot].endpoint = endpoint
@@ -58,7 +56,7 @@ package struct ClientAddressTable {
     return slots.count - 1
   }
 
-  /// Forgets a connection that ended.
+  /// Removes a closed connection.
   package mutating func remove(_ slot: Int) {
     guard slots[slot].endpoint != nil else { return }
     slots[slot].endpoint = nil
@@ -66,20 +64,22 @@ package struct ClientAddressTable {
     free.append(slot)
   }
 
-  /// The number of a connection.
+  /// The ID of a connection.
   @inline(__always)
   package func number(of slot: Int) -> UInt32 { slots[slot].generation << 16 | UInt32(slot) }
 
-  /// The address of a connection that needs no tickets.
+  /// The address of a connection that needs no request IDs.
   @inline(__always)
-  package func address(of slot: Int) -> ClientAddress { ClientAddress(connection: number(of: slot), ticket: RequestID(0)) }
+  package func address(of slot: Int) -> ClientAddress {
+    ClientAddress(connection: number(of: slot), ticket: RequestID(0))
+  }
 
-  /// The address of what a node passed on.
+  /// The address for requests that a node forwarded.
   package static func address(ofNode node: NodeID) -> ClientAddress {
     ClientAddress(connection: nodeMark | node.rawValue, ticket: RequestID(0))
   }
 
-  /// Whom an address means.
+  /// Resolves a reply address.
   @inline(__always)
   package func destination(of address: ClientAddress) -> Destination {
     let number = address.connection

@@ -17,7 +17,7 @@ package final class ClientConnections {
 
   init(host: NodeHost) { self.host = host }
 
-  /// Has a connection flushed at the end of the turn.
+  /// Schedules a connection to be flushed at the end of the turn.
   package func touch(_ connection: FrameConnection) {
     guard !connection.isTouched else { return }
     connection.isTouched = true
@@ -25,7 +25,7 @@ package final class ClientConnections {
     host.turns.scheduleFlush()
   }
 
-  /// Has a client flushed at the end of the turn.
+  /// Schedules a client to be flushed at the end of the turn.
   package func touch(_ client: some ClientConnection) {
     guard !client.isTouched else { return }
     client.isTouched = true

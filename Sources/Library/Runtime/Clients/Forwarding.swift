@@ -3,26 +3,25 @@ import Raft
 import RaftReplica
 import RaftWire
 
-/// What this node forwarded to the leader for its clients, until the answer comes.
+/// The requests that this node has forwarded to the leader, until their replies arrive.
 ///
-/// A request without a session travels under a number of its own, which the answer repeats. What was forwarded when the
-/// connection broke, or is not answered in time, has an unknown outcome: it is never sent twice. A request of a session
-/// travels under the client's own name and number: the leader knows it again when the client repeats it, by whatever node.
+/// A sessionless request is sent under a new number, which the reply echoes. If the connection breaks or the request
+/// times out, its outcome is unknown: it is never sent twice. A request with a session keeps the client's ID and
+/// sequence number, so the leader deduplicates a retry through any node.
 struct Forwarding<State: ReplicatedState> {
-  /// How long an answer may take.
+  /// The timeout for a reply.
   static var timeout: TimeSpan { .seconds(10) }
   /// The most requests in flight.
   static var capacity: Int { 65_536 }
-  /// How often a request is forwarded at most, when whoever is asked names another leader and has done nothing.
+  /// The maximum number of times that a request is forwarded, when each node redirects it without executing it.
   static var mostPasses: Int { 3 }
 
-  /// A request that was forwarded.
   struct Request {
-    /// As the client asked it.
+    /// The request as the client sent it.
     var request: ReplicaRequest<State>
     /// The group that it is for.
     var group: GroupID
-    /// Who waits for the answer.
+    /// Where the reply goes.
     var client: ClientAddress
     fileprivate var to: NodeID
     fileprivate var deadline: Instant
@@ -30,7 +29,7 @@ struct Forwarding<State: ReplicatedState> {
     var passes: Int
   }
 
-  /// A request of a session, by which its answer is known.
+  /// The session and sequence number that match a reply to its request.
   private struct SessionRequest: Hashable {
     var client: ClientID
     var sequence: SequenceNumber
@@ -43,18 +42,19 @@ struct Forwarding<State: ReplicatedState> {
   private var sessions: [SessionRequest: UInt64] = [:]
   private(set) var waiting = 0
 
-  /// Numbers begin anew at every start of the node, so that an answer to what an earlier one forwarded fits nothing.
+  /// Numbering starts at a new value whenever the node starts, so that replies to an earlier process match nothing.
   init(start: UInt64) { first = (start & 0xFF_FFFF) << 40 | 1 }
 
-  /// When the oldest request is given up; nil while none waits.
+  /// When the oldest request times out; nil if none is in flight.
   var oldestDeadline: Instant? { requests.first.flatMap { $0 }?.deadline }
 
-  /// Whether one more may be forwarded. One that is never answered holds the places behind it until it is given up.
+  /// Whether another request may be forwarded. An unanswered one holds the slots behind it until it times out.
   var hasRoom: Bool { waiting < Forwarding.capacity && requests.count < 16 * Forwarding.capacity }
 
-  /// Records a request; returns the number that it travels under.
+  /// Records a request, and returns the number to send it under.
   mutating func begin(
-    _ request: ReplicaRequest<State>, in group: GroupID = .first, for client: ClientAddress, to node: NodeID, passes: Int = 1,
+    _ request: ReplicaRequest<State>, in group: GroupID = .first, for client: ClientAddress, to node: NodeID,
+    passes: Int = 1,
     at now: Instant
   ) -> SequenceNumber {
     let number = first + UInt64(requests.count)
@@ -64,12 +64,12 @@ struct Forwarding<State: ReplicatedState> {
     waiting += 1
     guard request.client != .sessionless else { return SequenceNumber(number) }
     let name = SessionRequest(client: request.client, sequence: request.sequence)
-    // A client that repeats a request no longer waits for the answer to the first one.
+    // A client that retries no longer waits for the reply to the first attempt.
     if let earlier = sessions.updateValue(number, forKey: name) { _ = remove(earlier) }
     return request.sequence
   }
 
-  /// Takes the answer of the node that was asked: what is answered by it, and for whom.
+  /// Matches a reply to its forwarded request.
   mutating func end(_ reply: ReplicaReply<State>, by node: NodeID) -> Request? {
     let name = SessionRequest(client: reply.client, sequence: reply.sequence)
     guard let number = reply.client == .sessionless ? reply.sequence.rawValue : sessions[name],

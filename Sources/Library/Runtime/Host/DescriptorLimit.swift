@@ -1,11 +1,11 @@
 import Glibc
 
-/// How many descriptors the process may have.
+/// The process's file descriptor limit.
 enum DescriptorLimit {
-  /// What is kept back for the log, its snapshots, listening sockets and connections that the node opens itself.
+  /// The descriptors reserved for the log, snapshots, listening sockets and outgoing connections.
   private static let reserve = 64
 
-  /// The most connections of callers: what the system allows once the limit is raised as far as it goes, less the reserve.
+  /// The maximum number of incoming connections: the limit, raised as far as possible, less the reserve.
   static let connections: Int = {
     var limit = rlimit()
     guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return 256 }

@@ -15,7 +15,7 @@ import RaftWire
 package final class NodeHost: @unchecked Sendable {
   package let loop: any EventLoop
   package let configuration: NodeConfiguration
-  /// Who the node is.
+  /// The node's identity.
   package let introduction: NodeIntroduction
   package let log: Logger
 
@@ -33,7 +33,7 @@ package final class NodeHost: @unchecked Sendable {
   var isStopping = false
   /// Whether the node has ended: it takes no more turns.
   package private(set) var hasEnded = false
-  /// Whether the machine has had an interruption notice.
+  /// Whether the machine has received an interruption notice.
   private(set) var isLeaving = false
   /// Called when the server or its disk has failed permanently; the first call counts.
   var onFailure: (String) -> Void = { _ in }
@@ -73,13 +73,12 @@ package final class NodeHost: @unchecked Sendable {
   /// Whether one more connection may be accepted: descriptors are reserved for the log and for connections that this node opens.
   var hasRoom: Bool { peers.connections.count + clients.addresses.count < peers.connectionLimit }
 
-  /// Whether clients are to go elsewhere.
+  /// Whether clients should go to another node.
   package var redirectsClients: Bool { isStopping || (isLeaving && !introduction.role.isMember) }
 
   /// Whether new clients are accepted.
   package var acceptsClients: Bool { !redirectsClients && hasRoom }
 
-  /// Whether the node leads.
   package var isLeading: Bool { replica.member?.role == .leader }
 
   // MARK: Logging
@@ -120,7 +119,7 @@ package final class NodeHost: @unchecked Sendable {
       metadata: ["member": "\(lag.member)", "entries": "\(lag.behind)", "sent": "\(way)"])
   }
 
-  // MARK: Ending
+  // MARK: Shutdown
 
   func fail(_ reason: String) {
     logNotice(reason)

@@ -1,7 +1,7 @@
 import Raft
 import RaftReplica
 
-/// Is told what happens to a node, on its loop.
+/// Receives a node's events, on its event loop.
 package protocol NodeObserver: AnyObject, Sendable {
   /// Whether the node runs in an experiment, where `group.heartbeat` also sets an observer's timeouts, as in the simulator.
   var isExperiment: Bool { get }

@@ -1,12 +1,12 @@
 import Foundation
 import Raft
 
-/// What to ask the metadata service of Azure.
+/// The client logic for Azure's metadata service.
 ///
-/// By "Azure Metadata Service: Scheduled Events for Linux VMs" of its documentation: the eviction of a spot machine is an
-/// event of the type `Preempt`, announced at least 30 seconds ahead. The machines of a set are told of each other's events,
-/// so that the machine's own name has to be among the event's resources. The first answer may take two minutes. Who is done
-/// may acknowledge the event, which may then start before `NotBefore`.
+/// See "Azure Metadata Service: Scheduled Events for Linux VMs". A spot eviction is an event of type `Preempt`,
+/// announced at least 30 seconds ahead. Machines in a set see each other's events, so the machine's own name must be
+/// among the event's resources. The first response may take two minutes. An acknowledged event may start before
+/// `NotBefore`.
 struct AzureMetadata: Sendable {
   private static let events = "/metadata/scheduledevents?api-version=2020-07-01"
   private static let fields = [MetadataRequest.Field(name: "Metadata", value: "true")]

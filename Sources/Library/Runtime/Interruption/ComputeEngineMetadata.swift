@@ -1,11 +1,11 @@
 import Foundation
 import Raft
 
-/// What to ask the metadata server of Google Compute Engine.
+/// The client logic for Google Compute Engine's metadata server.
 ///
-/// By "Create and use preemptible VMs" and "View and query VM metadata" of its documentation: `instance/preempted` is `FALSE`
-/// until the VM is preempted, and `TRUE` then. With `wait_for_change` the server answers when the value changes, or after
-/// `timeout_sec`; with the `ETag` of the last answer as `last_etag` it also does when the value has changed meanwhile.
+/// See "Create and use preemptible VMs" and "View and query VM metadata". `instance/preempted` is `FALSE` until the VM
+/// is preempted, then `TRUE`. With `wait_for_change` the server responds when the value changes, or after
+/// `timeout_sec`. With the last response's `ETag` as `last_etag`, it also responds if the value has changed in between.
 struct ComputeEngineMetadata: Sendable {
   /// How long the server waits for a change.
   static let wait = TimeSpan.seconds(60)
@@ -23,7 +23,7 @@ struct ComputeEngineMetadata: Sendable {
   }
 
   mutating func take(_ answer: MetadataAnswer) -> MetadataOutcome {
-    // After anything unusual the value is asked for at once, and not its change.
+    // After an unusual response, request the current value instead of waiting for a change.
     etag = nil
     guard case .response(200, let found, let body) = answer else { return .trouble(MetadataError(answer)) }
     switch body.trimmingCharacters(in: .whitespacesAndNewlines) {
@@ -35,7 +35,7 @@ struct ComputeEngineMetadata: Sendable {
     }
   }
 
-  /// Whether a byte may stand in a parameter as it is.
+  /// Whether a byte needs no percent-encoding in a query parameter.
   private static func isPlain(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),

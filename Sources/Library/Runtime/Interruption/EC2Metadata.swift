@@ -1,26 +1,26 @@
 import Foundation
 import Raft
 
-/// What to ask the instance metadata service of EC2.
+/// The client logic for EC2's instance metadata service.
 ///
-/// By "Use IMDSv2", "Retrieve instance metadata" and "Spot Instance interruption notices" of the Amazon EC2 User Guide: a
-/// session token comes from a `PUT` and is good for up to six hours; 401 means that a new one is needed, 403 that the service
-/// is turned off; `instance-action` is 404 until the notice. The answer to the `PUT` travels one hop only, which keeps it from
-/// a container; whoever gets none tries again, and then asks without a token, as version 1 of the service allows. Services of
-/// version 1 alone know no `PUT`.
+/// See "Use IMDSv2", "Retrieve instance metadata" and "Spot Instance interruption notices" in the Amazon EC2 User
+/// Guide. A `PUT` returns a session token that is valid for up to six hours. 401 means that a new token is needed, and
+/// 403 that the service is turned off. `instance-action` is 404 until the notice. The response to the `PUT` has a hop
+/// limit of one, so it does not reach a container; the client then retries, and falls back to IMDSv1 without a token.
+/// Services with only version 1 do not support `PUT`.
 struct EC2Metadata: Sendable {
   private struct Token {
     var text: String
-    /// When a new one is asked for.
+    /// When to renew it.
     var renewal: Instant
     var end: Instant
-    /// Whether the service has taken it.
+    /// Whether the service has accepted it.
     var isProven = false
   }
 
-  /// How long a token is asked for; the service gives none for longer.
+  /// The requested token lifetime, which is the service's maximum.
   static let lifetime = TimeSpan.seconds(21_600)
-  /// How long before its end a token is renewed, and how long a renewal that failed waits for the next.
+  /// How long before its expiry a token is renewed, and the delay before a failed renewal is retried.
   static let (margin, retry) = (TimeSpan.seconds(600), TimeSpan.seconds(60))
 
   private enum Version {
@@ -60,7 +60,7 @@ struct EC2Metadata: Sendable {
       return .askMore
     }
     if let old = token, old.end > now {
-      // It is good for some minutes more, and notices are not to wait for a new one.
+      // The token is valid for some more minutes, and notices must not wait for a new one.
       token?.renewal = min(old.end, now + Self.retry)
       return .askMore
     }
@@ -93,7 +93,7 @@ struct EC2Metadata: Sendable {
     case .response(401, _, _):
       defer { (version, token) = (.withToken(unanswered: 0), nil) }
       if case .withoutToken(let isSilent) = version { return .trouble(isSilent ? .tokenLost : .tokenRefused) }
-      // One that was good has expired; one that never was is no reason to ask for the next without a pause.
+      // A token that worked has expired. If it never worked, pause before requesting the next.
       return token?.isProven == true ? .askMore : .trouble(.tokenRefused)
     default: return .trouble(MetadataError(answer))
     }

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import RaftWire
 
-/// Who tells a node that its machine is to go.
+/// The source of an interruption notice.
 enum InterruptionNoticeSource: Sendable, Hashable, CustomStringConvertible {
   /// A signal to the process.
   case signal
@@ -13,10 +13,10 @@ enum InterruptionNoticeSource: Sendable, Hashable, CustomStringConvertible {
   /// An administrator, who dismisses a node of the fleet.
   case administrator
 
-  /// How long a machine has by its provider's word; nil for a notice that did not come from there.
+  /// The time left according to the provider; nil for a notice from another source.
   ///
-  /// Where the service names no time, or one that cannot be read, the least that a cloud promises is left: 30 seconds. EC2 begins
-  /// to hibernate at once.
+  /// If the service gives no valid time, this is the shortest notice period of any cloud: 30 seconds. EC2 starts to
+  /// hibernate immediately.
   func timeLeft(at now: Date) -> TimeSpan? {
     guard case .metadata(let action, let text) = self else { return nil }
     if action == "hibernate" { return .zero }
@@ -36,7 +36,6 @@ enum InterruptionNoticeSource: Sendable, Hashable, CustomStringConvertible {
     return nil
   }
 
-  /// The value in words.
   var description: String {
     switch self {
     case .signal: "a signal"

@@ -4,12 +4,12 @@ import NIOPosix
 import Raft
 import RaftNodeConfig
 
-/// One question to a metadata service and its answer, on a connection of its own: the service of EC2 closes it after each.
+/// One request to a metadata service, on its own connection: EC2 closes the connection after each response.
 final class MetadataConnection: ChannelInboundHandler, @unchecked Sendable {
   typealias InboundIn = HTTPClientResponsePart
   typealias OutboundOut = HTTPClientRequestPart
 
-  /// The most bytes of an answer that are read.
+  /// The maximum response size in bytes.
   private static let limit = 1 << 20
 
   private let request: MetadataRequest
@@ -24,7 +24,7 @@ final class MetadataConnection: ChannelInboundHandler, @unchecked Sendable {
     self.target = target
   }
 
-  /// Asks; call it on the loop, once.
+  /// Sends the request; call it once, on the event loop.
   func start(on loop: any EventLoop) -> EventLoopFuture<MetadataAnswer> {
     let answered = loop.makePromise(of: MetadataAnswer.self)
     let connected = ClientBootstrap(group: loop)
@@ -37,7 +37,7 @@ final class MetadataConnection: ChannelInboundHandler, @unchecked Sendable {
       }
       .connect(host: target.host, port: Int(target.port))
     connected.whenFailure { error in
-      // A hop limit may swallow the answer to the first packet already.
+      // A hop limit may drop even the response to the first packet.
       if case ChannelError.connectTimeout = error { return answered.succeed(.silence) }
       answered.succeed(.unreachable(TransportErrorText.words(error)))
     }
@@ -54,7 +54,7 @@ final class MetadataConnection: ChannelInboundHandler, @unchecked Sendable {
     return answered.futureResult
   }
 
-  /// Ends it without an answer; call it on the loop.
+  /// Cancels the request; call it on the event loop.
   func cancel() { channel?.close(promise: nil) }
 
   // MARK: The connection

@@ -3,17 +3,17 @@ import Raft
 import RaftNodeConfig
 import RaftSystem
 
-/// Asks a spot machine's metadata service again and again whether the machine is to be interrupted.
+/// Polls a spot instance's metadata service for an interruption notice.
 ///
-/// What is asked, and when, is decided by ``MetadataSession``.
+/// ``MetadataSession`` decides what to request, and when.
 final class MetadataPoller: @unchecked Sendable {
-  /// The node that wants to know; called on the loop.
+  /// Callbacks to the node, made on the event loop.
   struct Listener {
-    /// The machine is to go; called once.
+    /// Reports the notice; called once.
     var leave: (InterruptionNoticeSource) -> Void
-    /// Whether the node still hands over what it does.
+    /// Whether the node is still handing over its work.
     var isHandingOver: () -> Bool
-    /// Something for the log.
+    /// Logs a message.
     var note: (String) -> Void
   }
 
@@ -31,10 +31,10 @@ final class MetadataPoller: @unchecked Sendable {
     inquiry = MetadataSession(source)
   }
 
-  /// Begins to ask; call it on the loop.
+  /// Starts polling; call it on the event loop.
   func start() { ask() }
 
-  /// Ends; call it on the loop.
+  /// Stops polling; call it on the event loop.
   func stop() {
     isStopped = true
     exchange?.cancel()

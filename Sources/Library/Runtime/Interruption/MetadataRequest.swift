@@ -1,6 +1,6 @@
 import Raft
 
-/// A question for a machine's metadata service.
+/// An HTTP request to a machine's metadata service.
 struct MetadataRequest: Hashable, Sendable {
   enum Method: String, Sendable { case get = "GET", put = "PUT", post = "POST" }
 
@@ -12,23 +12,22 @@ struct MetadataRequest: Hashable, Sendable {
   var method = Method.get
   /// The path with its parameters.
   var path: String
-  /// The header fields that the service wants.
+  /// The header fields that the service requires.
   var fields: [Field]
   var body = ""
-  /// How long the service may take; it counts as silent afterwards.
+  /// The request's timeout.
   var timeout = TimeSpan.seconds(2)
 }
 
-/// What became of a question.
+/// The outcome of a request.
 enum MetadataAnswer: Hashable, Sendable, CustomStringConvertible {
-  /// The service answered.
+  /// The service responded.
   case response(status: Int, etag: String? = nil, body: String = "")
-  /// Nothing came in time, or the connection ended before.
+  /// The request timed out, or the connection closed first.
   case silence
-  /// There was no connection.
+  /// The connection failed.
   case unreachable(String)
 
-  /// The value in words.
   var description: String {
     switch self {
     case .response(let status, _, _): "status \(status)"
@@ -38,19 +37,19 @@ enum MetadataAnswer: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// What an answer means for who wants to know of interruptions.
+/// What a response says about interruptions.
 enum MetadataOutcome: Hashable, Sendable {
-  /// The machine is to go.
+  /// The machine will be interrupted.
   case notice(InterruptionNoticeSource)
   /// There is no notice yet.
   case nothing
-  /// Another question comes first.
+  /// Another request must come first.
   case askMore
-  /// The service does not tell.
+  /// The service gives no information.
   case trouble(MetadataError)
 }
 
-/// Why a service does not tell whether the machine is to go.
+/// Why the service gives no information about interruptions.
 enum MetadataError: Hashable, Sendable, CustomStringConvertible {
   case unreachable
   case silent
@@ -60,7 +59,7 @@ enum MetadataError: Hashable, Sendable, CustomStringConvertible {
   case tokenRefused
   case notUnderstood
 
-  /// What an answer amounts to that says nothing of what was asked.
+  /// Classifies a response that does not contain the requested value.
   init(_ answer: MetadataAnswer) {
     switch answer {
     case .unreachable: self = .unreachable
@@ -70,7 +69,6 @@ enum MetadataError: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// The value in words.
   var description: String {
     switch self {
     case .unreachable: "it is unreachable"

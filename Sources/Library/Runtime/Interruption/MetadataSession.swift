@@ -1,18 +1,18 @@
 import Raft
 import RaftNodeConfig
 
-/// What to ask a machine's metadata service next, and when: a value without I/O.
+/// Decides the next request to a metadata service and its time, without I/O.
 ///
-/// While the service does not tell, the pause between two questions doubles up to ``longestPause``, and what is wrong is
-/// remarked once, as is its end.
+/// While requests fail, the pause between them doubles up to ``longestPause``. A problem is logged once when it starts
+/// and once when it ends.
 struct MetadataSession: Sendable {
-  /// What follows from an answer.
+  /// The actions that follow from a response.
   struct Step: Hashable, Sendable {
-    /// The time until the next question; nil when all is asked.
+    /// The time until the next request; nil when polling is over.
     var pause: TimeSpan?
     /// The notice, once.
     var notice: InterruptionNoticeSource?
-    /// What a log should say.
+    /// A message to log.
     var remark: String?
   }
 
@@ -45,7 +45,7 @@ struct MetadataSession: Sendable {
     pause = source.interval
   }
 
-  /// What to ask now; nil while there is only a notice to acknowledge, and the node still hands its work over.
+  /// The next request; nil while only an acknowledgement is left and the node is still handing over its work.
   func request(at now: Instant, isHandingOver: Bool) -> MetadataRequest? {
     if let acknowledgement { return isHandingOver ? nil : acknowledgement }
     return switch service {
@@ -55,7 +55,7 @@ struct MetadataSession: Sendable {
     }
   }
 
-  /// Takes what became of a question.
+  /// Handles the outcome of a request.
   mutating func take(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant) -> Step {
     if acknowledgement != nil { return takeAcknowledged(answer) }
     switch find(answer, to: request, at: now) {

@@ -7,12 +7,10 @@ import RaftSystem
 ///
 /// Unlike a ``NodeRefusal`` it can be transient: at boot, DHCP, a VPN or DNS may come up after the node.
 package struct AddressUnavailable: Error, Sendable, CustomStringConvertible {
-  /// The address.
   package var address: NetworkAddress
   /// What the system reported.
   package var reason: String
 
-  /// The value as a sentence.
   package var description: String {
     "cannot listen on \(address): \(reason); start the node again once this machine has the address"
   }

@@ -5,7 +5,7 @@ import RaftNodeConfig
 import RaftSystem
 
 extension NodeConfiguration {
-  /// Where others reach the node, which with a transport of the program's own need not be where it listens.
+  /// The node's advertised address, which with a custom transport may differ from its listen address.
   fileprivate var addressForOthers: NetworkAddress { nodes.first { $0.node == node }?.address ?? listen }
 }
 
@@ -23,11 +23,13 @@ struct Listeners: Sendable {
   /// Opens the sockets that the host's configuration asks for, all or none.
   static func open(for host: NodeHost, group: any EventLoop) -> EventLoopFuture<Listeners> {
     let configuration = host.configuration
-    guard let transport = host.peers.transport else { return openSockets(for: host, nodes: configuration.listen, group) }
+    guard let transport = host.peers.transport else {
+      return openSockets(for: host, nodes: configuration.listen, group)
+    }
     return transport.listen(at: configuration.listen).flatMap { openSockets(for: host, nodes: nil, group) }
   }
 
-  /// The same; the program's own transport, if there is one, listens for nodes already.
+  /// The same, when a custom transport, if any, already listens for peers.
   private static func openSockets(
     for host: NodeHost, nodes: NetworkAddress?, _ group: any EventLoop
   ) -> EventLoopFuture<Listeners> {
@@ -82,7 +84,7 @@ struct Listeners: Sendable {
       .serverChannelOption(.backlog, value: 1_024)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.writeBufferWaterMark, value: PeerNetwork.choke)
-      // A client may close its side once it has asked: it is answered.
+      // A client may half-close after its request, and still gets the reply.
       .childChannelOption(.allowRemoteHalfClosure, value: kind == .clients)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -102,8 +104,8 @@ struct Listeners: Sendable {
       .withBoundSocket(socket)
   }
 
-  /// A socket with an address of its own, which no program inherits that this process starts: the address would be taken
-  /// for as long as that program runs, whatever becomes of the node.
+  /// A bound close-on-exec socket. A child process that inherited it would keep the address in use after the node has
+  /// stopped.
   private static func listener(at address: NetworkAddress) throws -> CInt {
     let resolved = try SocketAddress.makeAddressResolvingHost(address.host, port: Int(address.port))
     return try resolved.withSockAddr { try TCPSocket.listener(at: $0, socklen_t($1)) }

@@ -14,31 +14,31 @@ package final class NodeStartup: @unchecked Sendable {
   let configuration: NodeConfiguration
   let introduction: NodeIntroduction
   let random: RandomSource
-  /// Which start of the node it is: differs from the one before, in the 24 bits that names are made from.
+  /// The start number. Its lower 24 bits, from which request IDs are made, differ from those of the previous start.
   let start: UInt64
   /// Which process of a member this is; nil for the fleet.
   let run: MemberRun?
-  /// The counts in a member's directory; nil for the fleet, and on the program's own files.
+  /// The start counts in a member's directory; nil for the fleet, and with custom storage.
   private(set) var startCounter: StartCounter?
-  /// Writes the ``RejectionMarker`` on the program's own files; nil without them.
+  /// Writes the ``RejectionMarker`` to custom storage; nil without it.
   private(set) var markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
   let service: any ReplicatedService
   package var observer: (any NodeObserver)?
   /// Makes the shaper of a testbed, if the configuration asks for one.
   package var makeShaper: ShaperFactory?
-  /// The program's own transport between nodes; nil: TCP.
+  /// The custom transport between nodes; nil uses TCP.
   package var transport: (any NodeTransport)?
   private var log: OpenedLog?
   private var recovered: RecoveredStorage?
   /// Where the first group's large snapshots are written; nil where they are kept in memory.
   private let snapshotDirectory: SnapshotDirectory?
-  /// The log that the groups beside the first one share, and what it holds.
+  /// The log shared by all groups after the first, and its contents.
   private var groupLog: OpenedLog?
   private var recoveredGroups: RecoveredStorage?
 
-  /// A member's directory must exist, unless `creates` says that this is its first start: a member that lost its disk must not
-  /// come back as if nothing had happened. Opens a member's log, which lies on `files` or in the directory of the configuration, and may
-  /// run a mutant.
+  /// Opens a member's log, on `files` or in the configured directory, optionally with a mutant. The directory must
+  /// exist unless `creates` marks a first start: a member that lost its disk must not rejoin as if nothing had
+  /// happened.
   package init(
     _ service: any ReplicatedService, _ configuration: NodeConfiguration, creates: Bool, mutant: StorageMutant? = nil,
     files: (any LogFiles)? = nil
@@ -86,7 +86,7 @@ package final class NodeStartup: @unchecked Sendable {
       role: configuration.role, locality: configuration.locality(of: configuration.site), site: configuration.site)
   }
 
-  /// Gives the log back, for a start that failed later.
+  /// Closes the log after a failed start.
   func abandon() { (log, groupLog) = (nil, nil) }
 
   /// Starts the thread that writes the log; nil for the fleet.
@@ -95,8 +95,10 @@ package final class NodeStartup: @unchecked Sendable {
     return OpenedLog.write(log, report: report)
   }
 
-  /// Starts the groups beside the first one, and the thread that writes their log; nil where there are none.
-  func openGroups<Service>(_ service: Service, for replica: ReplicaHost<Service>) throws(NodeRefusal) -> GroupTable<Service>? {
+  /// Starts the groups after the first, and the thread that writes their log; nil if there are none.
+  func openGroups<Service>(_ service: Service, for replica: ReplicaHost<Service>) throws(NodeRefusal) -> GroupTable<
+    Service
+  >? {
     guard let recovered = recoveredGroups.take(), let opened = groupLog.take() else { return nil }
     var servers: [ReplicaServer<Service.State>] = []
     var random = random
@@ -111,7 +113,8 @@ package final class NodeStartup: @unchecked Sendable {
       } catch {
         throw .storage(error)
       }
-      servers.append(try server(state, settings(service, mayUseDisk: false), RandomSource(seed: random.next()), raft: raft))
+      servers.append(
+        try server(state, settings(service, mayUseDisk: false), RandomSource(seed: random.next()), raft: raft))
     }
     return GroupTable(replica, opened, log: log, servers: servers)
   }
@@ -124,14 +127,16 @@ package final class NodeStartup: @unchecked Sendable {
     }
   }
 
-  /// Starts what runs.
+  /// Starts the replica.
   func process<Service: ReplicatedService>(_ service: Service) throws(NodeRefusal) -> ReplicaProcess<Service.State> {
     let now = MonotonicClock.now
     switch configuration.role {
     case .voter, .learner:
       var settings = try settings(service, mayUseDisk: true)
       settings.snapshotDirectory = snapshotDirectory
-      if snapshotDirectory != nil { settings.maximumSnapshotBytes = ReplicaSettings<Service.State>.largestStoredSnapshot }
+      if snapshotDirectory != nil {
+        settings.maximumSnapshotBytes = ReplicaSettings<Service.State>.largestStoredSnapshot
+      }
       return .member(try server(recovered.take()!, settings, random))
     case .secretary:
       var settings = SecretarySettings(locality: introduction.locality)
@@ -174,7 +179,9 @@ package final class NodeStartup: @unchecked Sendable {
     }
   }
 
-  private func settings<Service: ReplicatedService>(_ service: Service, mayUseDisk: Bool) throws(NodeRefusal) -> ReplicaSettings<Service.State> {
+  private func settings<Service: ReplicatedService>(_ service: Service, mayUseDisk: Bool) throws(NodeRefusal)
+    -> ReplicaSettings<Service.State>
+  {
     var settings = ReplicaSettings<Service.State>(try service.setup(for: configuration, mayUseDisk: mayUseDisk))
     let group = configuration.group
     settings.snapshotEvery = group.snapshotEvery ?? 0
@@ -188,8 +195,9 @@ package final class NodeStartup: @unchecked Sendable {
     return settings
   }
 
-  /// Seconds of the clock, in the 24 bits that a start has. A start that is lower than the one before, since the clock was
-  /// set back or half a year went by, is refused only while the earlier one is still connected.
+  /// The wall clock in seconds, truncated to the 24 bits of a start number. A start that is lower than the previous
+  /// one, because the clock was set back or wrapped after half a year, is rejected only while the earlier one is still
+  /// connected.
   private static func clockStart() -> UInt64 {
     UInt64(MonotonicClock.timeOfDay.nanoseconds / 1_000_000_000) & 0xFF_FFFF
   }

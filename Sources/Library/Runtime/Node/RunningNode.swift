@@ -24,7 +24,7 @@ package final class RunningNode: Sendable {
   private let isStopping = Mutex(false)
   private let markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
 
-  /// The address where the node listens for other nodes; the port that the system chose, when it was to.
+  /// The listen address for peers, with the actual port if the system chose it.
   package let address: NetworkAddress
   /// The address where the node listens for clients in the service's own protocol.
   package let clients: NetworkAddress?
@@ -33,14 +33,14 @@ package final class RunningNode: Sendable {
 
   /// How a node ends.
   package enum NodeEnd: Sendable, Hashable {
-    /// It was asked to.
+    /// It was stopped on request.
     case asked
     /// It stopped rather than risk what was committed, or its disk failed.
     case failed(String)
     /// Its storage is unsafe to use, and is marked so that no later start does.
     case rejected(String)
 
-    /// Why it stopped by itself; nil when it was asked to.
+    /// Why it stopped by itself; nil if it was stopped on request.
     package var failure: String? {
       switch self {
       case .asked: nil
@@ -94,7 +94,7 @@ package final class RunningNode: Sendable {
   /// Ends the wait of ``waitForEnd()``.
   package func askToStop() { end.succeed(.asked) }
 
-  /// Tells the node that its machine is to go.
+  /// Passes an interruption notice to the node.
   package func interrupt() {
     host.loop.execute { self.host.leave(.signal, at: MonotonicClock.now) }
   }
@@ -117,7 +117,9 @@ package final class RunningNode: Sendable {
     await host.peers.transport?.stop()
     await host.storage.sideThread.stop()
     for disk in disks { await RunningNode.join(disk) }
-    if let mark = markForeignFilesRejected, let reason = try? await host.loop.submit({ self.host.storage.rejection }).get() {
+    if let mark = markForeignFilesRejected,
+      let reason = try? await host.loop.submit({ self.host.storage.rejection }).get()
+    {
       do { try mark(reason) } catch {
         host.log.critical("cannot mark the files as rejected; do not start this node again: \(error)")
       }
@@ -126,8 +128,8 @@ package final class RunningNode: Sendable {
     try? await group.shutdownGracefully()
   }
 
-  /// Has something done on the node's loop; false when the node is stopping. A loop that has ended would forget it, and leave
-  /// whoever waits for it alone.
+  /// Runs work on the node's event loop; false if the node is stopping. A loop that has shut down would drop the work,
+  /// and its caller would wait forever.
   @discardableResult
   package func onLoop(_ work: @escaping @Sendable () -> Void) -> Bool {
     isStopping.withLock { isStopping in
@@ -136,7 +138,7 @@ package final class RunningNode: Sendable {
     }
   }
 
-  /// Waits for the thread that writes the log to end, on a thread that may wait.
+  /// Joins the log's writer thread, on a thread that may block.
   private static func join(_ disk: StorageWriter) async {
     await withCheckedContinuation { done in
       Thread.detachNewThread {
@@ -167,7 +169,8 @@ package final class RunningNode: Sendable {
       MetadataPoller(
         loop, source,
         .init(
-          leave: { host.leave($0, at: MonotonicClock.now) }, isHandingOver: { host.isHandingOver }, note: host.logNotice))
+          leave: { host.leave($0, at: MonotonicClock.now) }, isHandingOver: { host.isHandingOver }, note: host.logNotice
+        ))
     }
     return BusyPoller.start(for: host).flatMap { Listeners.open(for: host, group: loop) }.map { listeners in
       host.peers.listenAddress = listeners.nodes
@@ -178,7 +181,7 @@ package final class RunningNode: Sendable {
     }.flatMapError { error in close(host, disks, end, error) }
   }
 
-  /// Nothing is left of a node that cannot start: the logs' locks are given back, and nobody waits for its end.
+  /// A node that cannot start leaves nothing behind: the logs' locks are released, and nothing waits for it to end.
   private static func close(
     _ host: NodeHost, _ disks: [StorageWriter], _ end: EventLoopPromise<NodeEnd>, _ error: any Error
   ) -> EventLoopFuture<RunningNode> {
@@ -197,20 +200,19 @@ package final class RunningNode: Sendable {
 
 /// Why a node cannot start.
 package enum NodeRefusal: Error, Sendable, CustomStringConvertible {
-  /// The configuration lacks something.
+  /// The configuration is invalid or incomplete.
   case configuration(String)
-  /// The directory has no log, and this is not to be the member's first start.
+  /// The directory has no log, and this is not the member's first start.
   case noLog(String)
   /// The files of mutual TLS cannot be used.
   case security(SecurityRefusal)
   /// The disk cannot be used.
   case storage(StorageError)
-  /// What the disk holds is no state to start from.
+  /// The stored state is invalid.
   case server(ServerRefusal)
   /// An address cannot be listened on.
   case network(String)
 
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .configuration(let text): text

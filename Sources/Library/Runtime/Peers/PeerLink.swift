@@ -3,30 +3,30 @@ import Raft
 import RaftNodeConfig
 import RaftWire
 
-/// The way to one other node: at most one connection in use, whichever side opened it, and what is to go over it.
+/// The link to one peer: at most one active connection, opened by either side, and its send queue.
 ///
-/// A link without a connection loses what is sent, as a network does; the core repeats what matters. Who has an address
-/// opens a connection when there is something to say, again and again after growing, random pauses. When both sides
-/// opened one at the same time, both use the one that the node with the lower number opened. Confined to the host's loop.
+/// A link without a connection drops frames, as a network does; the core retransmits what matters. A side that knows
+/// the peer's address dials when it has something to send, with exponential backoff. If both sides dial simultaneously,
+/// both keep the connection opened by the lower node ID. Confined to the host's event loop.
 package final class PeerLink: @unchecked Sendable {
   /// The node at the other end.
   package let node: NodeID
-  /// Where to reach it; nil for a node that is known only because it called.
+  /// The peer's address; nil if the peer is known only from an incoming connection.
   var address: NetworkAddress?
-  /// Where the node or others say that it is, when that is not `address`: both are tried in turns.
+  /// An address that the peer or others announced, if it differs from `address`. Dialling alternates between the two.
   private(set) var elsewhere: NetworkAddress?
   private var isTryingElsewhere = false
   /// Whether `address` is where the node was reached last, and has not been tried since.
   private var isProven = false
   /// Where its clients are served, for redirects.
   package var clients: NetworkAddress?
-  /// What the node said of itself.
+  /// The identity from the peer's handshake.
   var introduction: NodeIntroduction?
-  /// The version of the protocol that the node spoke last; nil when it has not been heard of.
+  /// The protocol version that the peer last used; nil if it has never connected.
   var version: ProtocolVersion?
-  /// The newest process of a member that was spoken with; nil for others, and for members of earlier versions.
+  /// The newest process of this member that has connected; nil for other nodes, and for members of earlier versions.
   var run: MemberRun?
-  /// Another process that says it is the node, while the connection in use is asked whether its process is alive.
+  /// A second process that claims to be this node, while the active connection is probed for liveness.
   var rival: Rival?
   /// The connection in use.
   private(set) var connection: FrameConnection?
@@ -34,13 +34,13 @@ package final class PeerLink: @unchecked Sendable {
   var isDialling = false
   /// No connection is opened before this.
   var pause = Backoff()
-  /// What waits for the connection.
+  /// The frames that wait for the connection.
   var sendQueue: SendQueue
-  /// Whether `sendQueue` are to be looked at at the end of the turn.
+  /// Whether `sendQueue` must be flushed at the end of the turn.
   var isTouched = false
   /// Whether the connection is being handed frames.
   var isFlushing = false
-  /// What went over the link.
+  /// The link's traffic counters.
   package var counters = LinkMetrics()
 
   init(_ node: NodeID, allocator: ByteBufferAllocator) {
@@ -48,7 +48,7 @@ package final class PeerLink: @unchecked Sendable {
     sendQueue = SendQueue(allocator: allocator)
   }
 
-  /// Whether the node knows timed operations.
+  /// Whether the peer supports timed operations.
   var knowsTimedOperations: Bool { version.map { $0 >= .transactions } ?? false }
 
   /// How many bytes wait for the connection.
@@ -57,34 +57,33 @@ package final class PeerLink: @unchecked Sendable {
   /// Whether frames can be sent now.
   var isUp: Bool { connection != nil }
 
-  /// Takes note of where a node says that this one is, which may be hearsay or have no route from here: what is known
-  /// stays, and is tried, too. Whether nothing was known before.
+  /// Records an address that another node announced. It may be stale or unreachable from here, so the known address is
+  /// kept and tried too. Returns whether no address was known before.
   func learn(_ said: NetworkAddress, fromItself isOwnWord: Bool) -> Bool {
     guard address != nil else {
       address = said
       return true
     }
-    // What a connected node said of itself is not overruled by what others say of it.
+    // A connected node's own announcement overrides those of others.
     if said != address, isOwnWord || !isUp { elsewhere = said }
     return false
   }
 
-  /// Takes note of where an administrator says that the node is; whether that is news. Where a connected node is need not
-  /// be said.
+  /// Records an address from an administrator, and returns whether it is new. A connected node needs none.
   func move(to ordered: NetworkAddress) -> Bool {
     guard !isUp || address == nil, address != ordered else { return false }
     (address, elsewhere, isProven) = (ordered, nil, false)
     return true
   }
 
-  /// Where to try to reach the node now: first where it was reached last.
+  /// The address to dial next, starting with the last one that worked.
   func nextAddress() -> NetworkAddress? {
     isTryingElsewhere = elsewhere != nil && !isTryingElsewhere && !isProven
     isProven = false
     return isTryingElsewhere ? elsewhere : address
   }
 
-  /// The node was reached where it was tried last; whether that is news.
+  /// Records that the last dialled address worked, and returns whether that is new.
   func wasReached() -> Bool {
     isProven = true
     guard isTryingElsewhere, let elsewhere else { return false }
@@ -93,7 +92,7 @@ package final class PeerLink: @unchecked Sendable {
     return true
   }
 
-  /// Takes a connection that was greeted into use; answers the one that is to be closed, if there is one.
+  /// Activates a connection after its handshake, and returns the connection to close, if any.
   func attach(_ new: FrameConnection, own: NodeID) -> FrameConnection? {
     guard let old = connection else {
       connection = new
@@ -108,7 +107,7 @@ package final class PeerLink: @unchecked Sendable {
     return old
   }
 
-  /// Forgets a connection that ended, and what waited for it.
+  /// Removes a closed connection and drops its queued frames.
   func detach(_ ended: FrameConnection) {
     guard connection === ended else { return }
     connection = nil
@@ -117,14 +116,13 @@ package final class PeerLink: @unchecked Sendable {
 }
 
 extension PeerLink {
-  /// A process that greets as a node of which another process is connected.
+  /// A process whose handshake claims the ID of a node that already has another process connected.
   struct Rival {
-    /// The connection that waits for an answer.
+    /// The connection that waits for its handshake reply.
     var connection: FrameConnection
-    /// What it said.
+    /// Its handshake.
     var hello: Hello
-    /// When the connected process was asked whether it is alive.
+    /// When the connected process was pinged.
     var asked: Instant
   }
 }
-

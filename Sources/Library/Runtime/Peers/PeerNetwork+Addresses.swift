@@ -2,7 +2,7 @@ import Raft
 import RaftNodeConfig
 import RaftWire
 
-/// Where other nodes are, which nodes tell each other: a newcomer that one of them knows becomes known to all.
+/// Address gossip: a new node that one peer knows becomes known to all.
 extension PeerNetwork {
   /// The nodes whose addresses this node knows, itself included.
   var knownAddresses: [PeerAddress] {
@@ -15,7 +15,7 @@ extension PeerNetwork {
     return found
   }
 
-  /// All places where nodes may be, for administrators, who try them: of a node that moved, both are named.
+  /// All candidate addresses, for administrators to try. A node that moved has both its old and its new one.
   var possibleAddresses: [PeerAddress] {
     var found = knownAddresses
     for link in links {
@@ -25,20 +25,20 @@ extension PeerNetwork {
     return found
   }
 
-  /// Takes note of where nodes are, and tells the others what is news; `teller` is the node that says so, which calls from
-  /// `host`, or nil for an administrator.
+  /// Records node addresses, and gossips the new ones. `teller` is the announcing node, connected from `host`, or nil
+  /// for an administrator.
   func learn(_ nodes: [PeerAddress], from teller: NodeID? = nil, at host: String? = nil) {
     var news = false
     for peer in nodes where peer.node.node != introduction.node {
       guard let link = table.link(to: peer.node.node, allocator: allocator) else { continue }
-      // What a connected node said of itself is not overruled by what others say of it.
+      // A connected node's own announcement overrides those of others.
       if link.introduction == nil || (link.introduction?.incarnation == 0 && peer.node.incarnation != 0) {
         link.introduction = peer.node
         news = true
       }
       var address = NetworkAddress(host: peer.host, port: peer.port)
       let isOwnWord = teller == peer.node.node
-      // Who listens at all addresses of a machine does not say which one that is.
+      // A wildcard listen address does not identify the machine.
       if isOwnWord, address.isUnspecified, let host { address.host = host }
       let isNews = teller == nil ? link.move(to: address) : link.learn(address, fromItself: isOwnWord)
       news = news || isNews
@@ -48,7 +48,7 @@ extension PeerNetwork {
     spreadAddresses()
   }
 
-  /// Tells all nodes that are connected what this one knows of where others are, and on which storage.
+  /// Sends all connected peers the addresses and storage IDs that this node knows.
   func spreadAddresses() {
     let known = knownAddresses
     for link in links where link.isUp {

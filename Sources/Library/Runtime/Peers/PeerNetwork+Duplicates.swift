@@ -4,19 +4,21 @@ import Raft
 import RaftSystem
 import RaftWire
 
-/// Noticing that a member runs twice, on copies of one data directory: a disk image that was restored, or started on two
-/// machines.
+/// Detects a member that runs twice on copies of one data directory, such as a disk image that was restored or started
+/// on two machines.
 ///
-/// Both have the member's number and its storage's, and each votes and acknowledges in the name of both: nothing that the group
-/// commits is safe then. A restart looks the same at first. What tells them apart:
+/// Both processes have the member's node ID and storage ID, and each votes and acknowledges for both, so nothing that
+/// the group commits is safe. At first this looks like a restart. Two checks tell them apart.
 ///
-/// * Every start that reaches a peer is counted in the directory. A process whose count is not above that of one that was spoken with comes from an
-///   older copy, whether or not the other still runs.
-/// * A restarted process is the only one. While another is connected, it is asked with a ping, and who calls waits.
-///   When the answer comes both are alive; when the connection ends, or is silent for ``dead``, it was a restart.
+/// First, the directory counts every start that reaches a peer. A process whose count is not above that of one seen
+/// earlier runs on an older copy, whether or not the other still runs.
 ///
-/// Whoever calls is refused, not who is connected: the group has counted on what that one acknowledged. Who is refused marks its
-/// directory as rejected and stops. When each of the two is known to some node first, both stop, which costs a member and no data.
+/// Second, a restarted process is the only one. If another is still connected, it is pinged while the new one waits. A
+/// pong means that both are alive. If the connection closes, or is silent for ``dead``, it was a restart.
+///
+/// The new process is rejected, not the connected one, whose acknowledgements the group has relied on. A rejected
+/// process marks its directory as rejected and stops. If each of the two reaches some node first, both stop, which
+/// loses a member but no data.
 extension PeerNetwork {
   /// The process that shows that a caller's directory is an old copy; nil when none does.
   func newerRun(than run: MemberRun?, of node: NodeID) -> MemberRun? {
@@ -24,13 +26,13 @@ extension PeerNetwork {
     return known
   }
 
-  /// The link to a node whose connection belongs to another process than one that says it is the node.
+  /// The link to a node, if its connection belongs to a different process than the one that claims the node's ID.
   func contestedLink(to node: NodeID, by run: MemberRun?) -> PeerLink? {
     guard let link = table[node], let connection = link.connection, connection.run != run else { return nil }
     return link
   }
 
-  /// Asks the process that is connected whether it is alive, while another one waits.
+  /// Pings the connected process while the new one waits.
   func ask(_ link: PeerLink, about rival: FrameConnection, _ hello: Hello) {
     // Only the last caller is waited for: the one before it has most likely given up.
     let earlier = link.rival?.connection
@@ -43,30 +45,30 @@ extension PeerNetwork {
     writeDirectly(to: link, evenIfChoked: true) { $0.writeFrame(.ping(Ping(sentAt: MonotonicClock.now))) }
   }
 
-  /// Takes a pong of the connected process: when it was asked for after another one had called, both are alive.
+  /// Handles a pong from the connected process. If the ping was sent after the new process connected, both are alive.
   func handlePong(_ link: PeerLink, asked: Instant) {
     guard let rival = link.rival, asked >= rival.asked else { return }
     link.rival = nil
     let known = link.connection?.run
     logDuplicate("\(link.node) runs twice, on copies of one data directory", rival.hello.run, known)
-    // One of an earlier version knows no better word for it.
+    // Earlier versions know no more specific rejection.
     rival.connection.refuse(
       rival.hello.run == nil
         ? .staleIncarnation(known: link.introduction?.incarnation ?? 0)
         : .copyRuns(start: known?.start ?? 0, at: link.connection?.remoteHost ?? "an unknown address"))
   }
 
-  /// Goes on with a process that waits, once the connection of the one before it has ended.
+  /// Resumes the handshake of a waiting process once its predecessor's connection has closed.
   func goOnWithRival(of link: PeerLink) {
     guard let rival = link.rival, !host.hasEnded else { return }
-    // Both ends may have opened a connection: the process is asked over the one that is left.
+    // Both ends may have opened a connection: the process is pinged over the remaining one.
     guard link.connection == nil else { return askAgain(link) }
     link.rival = nil
-    // Not while the ended connection is being taken care of.
+    // Not while the closed connection is being cleaned up.
     host.loop.execute { if case .rival = rival.connection.stage { rival.connection.answer(rival.hello) } }
   }
 
-  /// Says it loudly.
+  /// Logs the duplicate prominently.
   func logDuplicate(_ what: String, _ caller: MemberRun?, _ known: MemberRun?) {
     host.metrics.copiesRefused += 1
     func start(_ run: MemberRun?) -> String { run.map { "\($0.start)" } ?? "unknown" }

@@ -2,21 +2,23 @@ import Raft
 import RaftNodeConfig
 import RaftWire
 
-/// Who may speak with this node.
+/// Which peers may connect to this node.
 extension PeerNetwork {
-  /// The greeting for a node.
+  /// The handshake to send to a node.
   func greeting(for node: NodeID) -> Hello {
     Hello(
-      versions: host.replica.peerVersions, cluster: host.configuration.cluster, receiver: node, sender: .node(introduction),
+      versions: host.replica.peerVersions, cluster: host.configuration.cluster, receiver: node,
+      sender: .node(introduction),
       groupCount: UInt16(host.configuration.groupCount), run: run)
   }
 
-  /// What a caller is answered.
+  /// The reply to an incoming handshake.
   func answer(to hello: Hello, certificate: PeerCertificate?) -> HelloReply {
     var versions = ProtocolVersion.supported
     if case .node = hello.sender { versions = host.replica.peerVersions }
     let answer = hello.answer(
-      by: introduction, of: host.configuration.cluster, groupCount: UInt16(host.configuration.groupCount), speaking: versions)
+      by: introduction, of: host.configuration.cluster, groupCount: UInt16(host.configuration.groupCount),
+      speaking: versions)
     guard case .accepted(var welcome) = answer else { return answer }
     welcome.run = run
     if host.isStopping { return .refused(.stopping) }
@@ -46,8 +48,8 @@ extension PeerNetwork {
     return table[caller.node]?.isUp == true && caller.incarnation < known.incarnation
   }
 
-  /// Whether a member comes with other storage than before: it has forgotten what it voted for and acknowledged, and must
-  /// not count under its old number. Known for as long as this node runs.
+  /// Whether a member's storage ID has changed. It has then forgotten its votes and acknowledgements, and must not
+  /// count under its old node ID. Remembered for as long as this node runs.
   func isAnotherStorage(_ caller: NodeIntroduction) -> Bool {
     guard caller.role.isMember, let known = table[caller.node]?.introduction, known.incarnation != 0 else {
       return false
@@ -55,8 +57,8 @@ extension PeerNetwork {
     return known.incarnation != caller.incarnation
   }
 
-  /// Whether what the other end showed proves that it is the node; without TLS nothing needs to be shown, since only
-  /// loopback is listened on.
+  /// Whether the peer's certificate proves its node ID. Without TLS no proof is needed, since nodes listen only on
+  /// loopback.
   func accepts(_ certificate: PeerCertificate?, of node: NodeID) -> Bool {
     security == nil || certificate?.carries(TransportSecurity.name(of: node)) == true
   }

@@ -4,10 +4,10 @@ import RaftReplica
 import RaftSystem
 import RaftWire
 
-/// Who stands where: what members need to know to assign secretaries, secretaries to find the leader, and observers to find
-/// a feed.
+/// Node localities: members need them to assign secretaries, secretaries to find the leader, and observers to find a
+/// feed.
 extension PeerNetwork {
-  /// All nodes that are known, this one included, in order of their numbers.
+  /// All known nodes, including this one, ordered by node ID.
   private var places: [NodeIntroduction] {
     (links.compactMap { $0.introduction ?? configured($0.node) } + [introduction]).sorted { $0.node < $1.node }
   }
@@ -19,8 +19,8 @@ extension PeerNetwork {
     shaper?.placesChanged(places)
   }
 
-  /// Those that have a feed, nearest first: by the delay of the links where there is a model of them, else those of the
-  /// own site before others; at one distance secretaries before members.
+  /// The possible feed sources, nearest first: by link delay if there is a link model, otherwise the own site first. At
+  /// equal distance secretaries come before members.
   private func sources(_ places: [NodeIntroduction]) -> [NodeID] {
     func distance(_ place: NodeIntroduction) -> Int64 {
       guard place.locality != introduction.locality else { return 0 }

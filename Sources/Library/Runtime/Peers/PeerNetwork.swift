@@ -8,15 +8,15 @@ import RaftWire
 
 /// The links to other nodes: sending, dialling, handshakes and keepalives.
 package final class PeerNetwork: @unchecked Sendable {
-  /// How much may wait for a client before it is not read from, and how little must until it is again.
+  /// The high and low watermarks of a client's output, at which reading from it pauses and resumes.
   static let choke = ChannelOptions.Types.WriteBufferWaterMark(low: 4 << 20, high: 16 << 20)
-  /// The most bytes that are set aside for what a turn will say over a connection.
+  /// The maximum number of bytes reserved for one turn's output on a connection.
   static let largestReserve = 256 << 10
-  /// The time between two looks at all connections.
+  /// The interval between checks of all connections.
   static let careInterval = TimeSpan.milliseconds(500)
-  /// A connection over which nothing came for this long is pinged.
+  /// A connection that is idle for this long is pinged.
   static let quiet = TimeSpan.seconds(1)
-  /// A connection over which nothing came for this long is closed.
+  /// A connection that is silent for this long is closed.
   static let dead = TimeSpan.seconds(5)
 
   unowned let host: NodeHost
@@ -25,7 +25,7 @@ package final class PeerNetwork: @unchecked Sendable {
   let run: MemberRun?
   let security: TransportSecurity?
   let allocator = ByteBufferAllocator()
-  /// The program's own transport between nodes; nil: TCP.
+  /// The custom transport between nodes; nil uses TCP.
   private(set) var transport: ForeignTransport?
   /// Emulates the network in a testbed; nil: frames leave immediately.
   package internal(set) var shaper: (any FrameShaper)?
@@ -67,7 +67,7 @@ package final class PeerNetwork: @unchecked Sendable {
 
   // MARK: Sending
 
-  /// Sends a message to the node that gets it first.
+  /// Sends a message to its first hop.
   func send(_ envelope: Envelope, in group: GroupID = .first) {
     guard let link = table[envelope.receiver] else {
       host.metrics.unknownReceivers += 1
@@ -86,7 +86,8 @@ package final class PeerNetwork: @unchecked Sendable {
     }
   }
 
-  /// Writes a frame that is no message of the protocol; false when the link is down or choked, and nothing was written.
+  /// Writes a frame that is not a Raft message; false, and nothing is written, if the link is down or its queue is
+  /// full.
   @discardableResult
   func writeDirectly(to link: PeerLink, evenIfChoked: Bool = false, _ write: (inout ByteBuffer) -> Void) -> Bool {
     guard isReady(link) || (evenIfChoked && link.isUp) else { return false }
@@ -118,10 +119,10 @@ package final class PeerNetwork: @unchecked Sendable {
     table.touched.append(link)
   }
 
-  /// Hands a link's connection what it takes now; it asks for more when it has sent that.
+  /// Writes as much as a link's connection accepts now; the connection requests more once that is sent.
   func flush(_ link: PeerLink) {
     link.isTouched = false
-    // What is written may let the connection ask for more at once.
+    // A write may make the connection request more immediately.
     guard !link.isFlushing else { return }
     link.isFlushing = true
     defer { link.isFlushing = false }
@@ -172,14 +173,14 @@ package final class PeerNetwork: @unchecked Sendable {
     let opened =
       transport?.open(connection, to: address) ?? bootstrap.connect(host: address.host, port: Int(address.port))
     opened.whenFailure { _ in
-      // A channel that never became active says nothing of its end.
+      // A channel that never became active does not report its close.
       guard case .welcome = connection.stage, connection.channel == nil else { return }
       link.isDialling = false
       link.pause.fail(at: MonotonicClock.now, &self.random)
     }
   }
 
-  /// Takes a connection whose other end is known into use.
+  /// Activates a connection whose peer is identified.
   func attach(_ connection: FrameConnection, to link: PeerLink) {
     link.isDialling = false
     let superfluous = link.attach(connection, own: introduction.node)
@@ -188,7 +189,7 @@ package final class PeerNetwork: @unchecked Sendable {
     link.pause.succeed()
     connection.holdLittle()
     host.replica.connectionOpened(to: link.node)
-    // What this node knows of others may be news to that one.
+    // The peer may not know this node's addresses of others yet.
     writeDirectly(to: link) { $0.writeFrame(.adminRequest(AdminRequest(id: 0, order: .introduce(knownAddresses)))) }
   }
 
@@ -197,7 +198,7 @@ package final class PeerNetwork: @unchecked Sendable {
     guard let link = table.link(to: caller.node, allocator: allocator) else { return nil }
     let before = link.introduction
     link.introduction = caller
-    // The connection of an earlier incarnation is over, whether or not its end has been noticed.
+    // The connection of an earlier incarnation is dead, whether or not that has been detected.
     if let before, before.incarnation != caller.incarnation { link.connection?.close() }
     if before?.incarnation != caller.incarnation { spreadAddresses() }
     if before?.role != caller.role || before?.locality != caller.locality { placesChanged() }

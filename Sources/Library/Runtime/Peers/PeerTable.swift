@@ -3,7 +3,7 @@ import Raft
 import RaftNodeConfig
 import RaftWire
 
-/// The links to all other nodes, by the slot of their number.
+/// The links to all other nodes, by the slot of their node ID.
 struct PeerTable {
   private var slots: ContiguousArray<PeerLink?> = []
   /// The links in the order in which they became known.
@@ -11,7 +11,7 @@ struct PeerTable {
   /// The links that have frames of this turn.
   var touched: ContiguousArray<PeerLink> = []
 
-  /// The most nodes that are known: a peer that invents numbers cannot make the table grow without bound.
+  /// The maximum number of known nodes, so that a peer that invents IDs cannot grow the table without bound.
   static let capacity = 4_096
 
   /// The link to a node; nil for one that is not known.

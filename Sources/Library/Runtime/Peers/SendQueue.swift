@@ -4,18 +4,18 @@ import Raft
 import RaftReplica
 import RaftWire
 
-/// What waits for a node's connection: urgent frames go before all others, and each kind keeps its order.
+/// A peer's send queue. Urgent frames go before all others, and each class keeps its order.
 ///
-/// A connection is handed one portion at a time, so that an urgent frame waits for what the connection and the system hold
-/// and for nothing else. A frame is never cut: one that is larger than a portion goes whole.
+/// The connection gets one portion at a time, so an urgent frame waits only for the channel's and the kernel's buffers.
+/// A frame is never split: one that is larger than a portion is sent whole.
 struct SendQueue {
   /// Frames that are handed over together.
   struct Portion {
     var bytes: ByteBuffer
     var frames = 0
 
-    /// Takes out all frames. Whoever gets the bytes holds them: writing on into the same buffer would copy them. The next
-    /// turn is like this one.
+    /// Removes all frames. The caller keeps the bytes, so appending to the same buffer would copy them. The new buffer
+    /// is sized for a similar turn.
     mutating func take(_ allocator: ByteBufferAllocator) -> Portion {
       let taken = self
       self = Portion(bytes: allocator.buffer(capacity: min(taken.bytes.readableBytes, SendQueue.portion)))
@@ -23,11 +23,11 @@ struct SendQueue {
     }
   }
 
-  /// How many bytes make a portion. The connection and the system hold about as much each before they ask for more.
+  /// The size of a portion in bytes. The channel and the kernel each buffer about as much.
   static let portion = 64 << 10
-  /// How much may wait before frames are lost, and how little must before the next ones are taken: what a follower cannot
-  /// take in time is repeated anyway, and memory is bounded. A whole window of the core (`Settings.maximumInflightBytes`)
-  /// fits in.
+  /// The high watermark at which frames are dropped, and the low one at which they are accepted again. This bounds
+  /// memory, and the core retransmits what a follower misses. A full in-flight window (`Settings.maximumInflightBytes`)
+  /// fits.
   static let choke = (low: 16 << 20, high: 32 << 20)
   /// How many bytes of urgent frames may wait.
   static let mostUrgent = 1 << 20
@@ -47,7 +47,6 @@ struct SendQueue {
     last = Portion(bytes: allocator.buffer(capacity: 0))
   }
 
-  /// Whether nothing waits.
   var isEmpty: Bool { urgent.frames == 0 && waiting == 0 }
 
   /// Whether there is room for one more frame.
@@ -60,7 +59,7 @@ struct SendQueue {
 
   // MARK: Filling
 
-  /// Adds a message, whose size was asked for before.
+  /// Adds a message whose size was computed before.
   @inline(__always)
   mutating func add(_ envelope: Envelope, in group: GroupID = .first, size: Int, by encoder: inout BatchEncoder) {
     if envelope.message.isUrgent {
@@ -84,7 +83,7 @@ struct SendQueue {
     }
   }
 
-  /// Adds a frame that is no message of the protocol.
+  /// Adds a frame that is not a Raft message.
   mutating func add(_ write: (inout ByteBuffer) -> Void) {
     let before = last.bytes.readableBytes
     write(&last.bytes)
@@ -118,7 +117,6 @@ struct SendQueue {
     return next
   }
 
-  /// Forgets everything, as a connection that broke does.
+  /// Drops all frames, as a broken connection does.
   mutating func removeAll() { self = SendQueue(allocator: allocator) }
 }
-

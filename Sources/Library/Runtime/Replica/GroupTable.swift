@@ -6,8 +6,8 @@ import RaftWire
 
 /// Runs the groups of a node other than its first one on the node's connections, event loop and disk.
 ///
-/// All decisions are made by ``ReplicaGroups``, which the fuzzer runs too; this class only does its I/O. Confined to the host's
-/// loop, hence the promise to the compiler.
+/// All decisions are made by ``ReplicaGroups``, which the fuzzer runs too; this class only does its I/O. Confined to
+/// the host's loop, hence `@unchecked Sendable`.
 final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
   typealias State = Service.State
 
@@ -19,7 +19,10 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
   private var effects = ReplicaGroupEffects<State>()
 
   /// Takes over servers, one for each group from the second on, and starts the thread that writes their log.
-  init(_ replica: ReplicaHost<Service>, _ opened: sending OpenedLog, log: consuming SharedLog, servers: [ReplicaServer<State>]) {
+  init(
+    _ replica: ReplicaHost<Service>, _ opened: sending OpenedLog, log: consuming SharedLog,
+    servers: [ReplicaServer<State>]
+  ) {
     (self.replica, host) = (replica, replica.host)
     self.servers = ReplicaGroups(id: replica.host.introduction.node, log: log, servers: servers)
     let disk = OpenedLog.write(opened) { [host] report in
@@ -87,7 +90,8 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
 }
 
 extension RunningNode {
-  /// How many groups the node has beside its first one, and how many of them rest; nil when the node is stopping.
+  /// How many groups the node has after its first one, and how many of them are quiescent; nil when the node is
+  /// stopping.
   package func groupCounts() async -> (groups: Int, resting: Int)? {
     await withCheckedContinuation { done in
       if !onLoop({ done.resume(returning: self.host.replica.groupCounts) }) { done.resume(returning: nil) }

@@ -9,7 +9,9 @@ extension ReplicaHost {
       guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }
       return Self.execute(order, on: &server.pointee, at: now)
     }
-    guard let groups, groups.servers.hosts(group) else { return .refused(.notAllowed("the node has no group \(group)")) }
+    guard let groups, groups.servers.hosts(group) else {
+      return .refused(.notAllowed("the node has no group \(group)"))
+    }
     if case .status = order { return .status(memberStatus(groups.servers.server(of: group).pointee)) }
     host.turns.schedule()
     return groups.servers.administer(group, at: now) { Self.execute(order, on: &$0, at: now) }
@@ -32,7 +34,9 @@ extension ReplicaHost {
     }
   }
 
-  private static func execute(_ order: AdminOrder, on server: inout ReplicaServer<State>, at now: Instant) -> AdminAnswer {
+  private static func execute(_ order: AdminOrder, on server: inout ReplicaServer<State>, at now: Instant)
+    -> AdminAnswer
+  {
     switch order {
     case .change(let change):
       do throws(ConfigurationRefusal) {

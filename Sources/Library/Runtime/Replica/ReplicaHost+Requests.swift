@@ -31,8 +31,7 @@ extension ReplicaHost {
     return true
   }
 
-  /// Handles the request of a client that speaks frames. An observer forwards writes; a member names the leader, whom such a
-  /// client then asks itself.
+  /// Handles a request in the frame protocol. An observer forwards writes; a member redirects the client to the leader.
   private func admit(_ request: Request, for address: ClientAddress, at now: Instant) {
     if let delay = host.peers.shaper?.replyDelay, let limit = host.configuration.group.maximumQueueing, delay > limit,
       request.operation.isRead
@@ -88,7 +87,8 @@ extension ReplicaHost {
   }
 
   private func forward(
-    _ request: Request, in group: GroupID, to leader: NodeID, for address: ClientAddress, passes: Int = 1, at now: Instant
+    _ request: Request, in group: GroupID, to leader: NodeID, for address: ClientAddress, passes: Int = 1,
+    at now: Instant
   ) {
     guard !host.isStopping, let link = host.peers[leader], forwarding.hasRoom, host.peers.isReady(link) else {
       return reply(.busy, request.client, request.sequence, to: address)
@@ -113,7 +113,9 @@ extension ReplicaHost {
       return reply(answer.outcome, request.client, request.sequence, to: client)
     }
     // This node may have been elected meanwhile.
-    guard leader != host.introduction.node else { return execute(request, in: group, for: client, at: host.turns.time()) }
+    guard leader != host.introduction.node else {
+      return execute(request, in: group, for: client, at: host.turns.time())
+    }
     forward(request, in: group, to: leader, for: client, passes: passed.passes + 1, at: host.turns.time())
   }
 
@@ -134,7 +136,8 @@ extension ReplicaHost {
       case .secretary: .secretary
       case .observer: .observer
       }
-    deliver(RoutedReply(to: address, reply: ReplicaReply(client: client, sequence: sequence, outcome: outcome, role: role)))
+    deliver(
+      RoutedReply(to: address, reply: ReplicaReply(client: client, sequence: sequence, outcome: outcome, role: role)))
   }
 
   func deliver(_ addressed: RoutedReply<State>) {
@@ -155,7 +158,7 @@ extension ReplicaHost {
       host.admin.fixState(for: connection, isCurrent: isCurrent)
     case .node(let node):
       guard let link = host.peers[node] else { return }
-      // Their number is bounded by what was admitted, and nobody would resend one that is lost.
+      // Their number is bounded by admission control, and a dropped reply would never be resent.
       host.peers.writeDirectly(to: link, evenIfChoked: true) { $0.write(WireFrame.clientReply(addressed.reply)) }
     case .nobody: host.metrics.lateReplies += 1
     }

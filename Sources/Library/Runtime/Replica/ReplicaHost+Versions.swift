@@ -41,7 +41,8 @@ extension ReplicaHost {
   /// Rewrites a timed operation for an old leader, or returns the reply that rejects it.
   func adapt(_ operation: inout State.Input, to leader: PeerLink) -> State.Output? {
     guard !leader.knowsTimedOperations else { return nil }
-    let obstacle = "not possible yet: the leader, node \(leader.node.rawValue), runs an older version without the command"
+    let obstacle =
+      "not possible yet: the leader, node \(leader.node.rawValue), runs an older version without the command"
     return State.stamp(&operation, unixMilliseconds: 0, obstacle: obstacle)
   }
 

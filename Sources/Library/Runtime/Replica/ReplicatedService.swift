@@ -5,7 +5,7 @@ import RaftReplica
 import RaftStorage
 import RaftWire
 
-/// What a node replicates, and how it serves the clients of that: the key-value service, or a program's own state machine.
+/// What a node replicates, and how it serves clients: the key-value service, or an application's own state machine.
 package protocol ReplicatedService: Sendable {
   associatedtype State: WireState
   /// The type of every ``ClientConnection`` that the service adds to the node.
@@ -20,7 +20,8 @@ package protocol ReplicatedService: Sendable {
   /// Passes the outcome of a request to the connection that it came from.
   static func complete(_ ticket: RequestID, with outcome: ReplicaReply<State>.Outcome, on connection: Connection)
   /// Handles a request that moves shards.
-  static func receive(_ request: State.ShardInput, from address: ClientAddress, by replica: ReplicaHost<Self>, at now: Instant)
+  static func receive(
+    _ request: State.ShardInput, from address: ClientAddress, by replica: ReplicaHost<Self>, at now: Instant)
   /// A requirement, so that the replica is specialised in the module of the service. Do not implement it.
   func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) -> any HostedReplica
 }

@@ -2,7 +2,7 @@ import Glibc
 import RaftNodeConfig
 import RaftSystem
 
-/// Tells whether the network that this process sees is a closed one: that of a testbed, in which plain text harms nobody.
+/// Checks that this process's network is isolated, as in a testbed, where plaintext is harmless.
 enum IsolatedNetwork {
   /// The name that a testbed gives to the one interface of a host.
   static let interface = "wan0"
@@ -38,7 +38,7 @@ enum IsolatedNetwork {
 }
 
 extension NodeConfiguration {
-  /// Refuses a configuration that relies on a closed network where there is none.
+  /// Rejects a configuration that relies on an isolated network where there is none.
   ///
   /// Throws ``NodeRefusal/configuration(_:)`` with what was found.
   package func checkIsolation() throws(NodeRefusal) {

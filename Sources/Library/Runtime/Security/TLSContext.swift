@@ -3,9 +3,9 @@ import Glibc
 import RaftNodeConfig
 import RaftSystem
 
-/// What all connections of a process share: its certificate and key, and the authority that it believes.
+/// The TLS state that all connections of a process share: its certificate, its key and the trusted authority.
 ///
-/// OpenSSL only reads it once it is set up, and counts its users by itself: hence the promise to the compiler.
+/// After setup OpenSSL only reads it, and reference-counts it itself, hence `@unchecked Sendable`.
 final class TLSContext: @unchecked Sendable {
   let pointer: OpaquePointer
 
@@ -34,7 +34,8 @@ final class TLSContext: @unchecked Sendable {
     guard SSL_CTX_load_verify_locations(context, files.authority, nil) == 1 else {
       throw TLSFailure("\(files.authority) contains no valid PEM certificate")
     }
-    // Both ends show a certificate. Which name it has to have depends on what the other end then says that it is.
+    // Both ends present a certificate. The name that it must carry depends on the identity in the peer's handshake
+    // frame.
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nil)
   }
 

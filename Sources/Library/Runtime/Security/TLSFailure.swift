@@ -1,6 +1,6 @@
 import COpenSSL
 
-/// What went wrong with TLS, in words for people.
+/// A TLS error, as a readable message.
 struct TLSFailure: Error, Hashable {
   let words: String
 
@@ -22,13 +22,13 @@ struct TLSFailure: Error, Hashable {
     words = "\(key) is not the private key of \(certificate)"
   }
 
-  /// Why the two ends of a connection did not agree, or did not go on.
+  /// Why the TLS handshake or the session failed.
   init(of session: OpaquePointer) {
     let verdict = Int32(truncatingIfNeeded: SSL_get_verify_result(session))
     words = verdict == X509_V_OK ? TLSFailure.words(tls_failure()) : TLSFailure.words(verdict: verdict)
   }
 
-  /// What is wrong with the certificate of the other end.
+  /// Describes a certificate verification error.
   private static func words(verdict: Int32) -> String {
     switch verdict {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY,
@@ -42,7 +42,7 @@ struct TLSFailure: Error, Hashable {
     }
   }
 
-  /// What a reason means that OpenSSL gives.
+  /// Describes an OpenSSL reason code.
   private static func words(_ reason: Int32) -> String {
     switch reason {
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA: "the peer does not accept this certificate: another authority signed it"

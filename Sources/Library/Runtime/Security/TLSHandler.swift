@@ -1,10 +1,10 @@
 import COpenSSL
 import NIOCore
 
-/// TLS on a connection: what comes is decrypted for the handlers behind this one, what they write is encrypted.
+/// TLS on a connection: decrypts input for the following handlers, and encrypts their output.
 ///
-/// OpenSSL never sees the socket. It reads from one piece of memory and writes to another, and keeps of either no more than a
-/// chunk. What is written before both ends have agreed on keys waits until they have.
+/// OpenSSL never sees the socket. It uses two memory buffers, and keeps at most one chunk in each. Writes are buffered
+/// until the handshake has completed.
 final class TLSHandler: ChannelDuplexHandler {
   typealias InboundIn = ByteBuffer
   typealias InboundOut = ByteBuffer
@@ -13,33 +13,33 @@ final class TLSHandler: ChannelDuplexHandler {
 
   /// Which end this one is.
   enum Side {
-    /// The one that opened the connection.
+    /// The end that opened the connection.
     case client
-    /// The other one.
+    /// The end that accepted it.
     case server
   }
 
   private enum Stage {
-    /// The ends agree on keys, and show each other their certificates.
+    /// The TLS handshake is in progress.
     case agreeing
     /// Both ends may write.
     case open
-    /// This end has said that it writes no more.
+    /// This end has sent `close_notify`.
     case reading
-    /// Nothing comes or goes any more.
+    /// The connection is closed.
     case ended
   }
 
-  /// How much is encrypted at once.
+  /// The most bytes that are encrypted in one call.
   private static let portion = 64 << 10
 
   private let session: OpaquePointer
-  /// What came and was not decrypted yet, and what is to leave; the session owns both.
+  /// The buffers for encrypted input and output; the session owns both.
   private let received = BIO_new(BIO_s_mem())
   private let encrypted = BIO_new(BIO_s_mem())
   private var stage = Stage.agreeing
   private var written: [(bytes: ByteBuffer, promise: EventLoopPromise<Void>?)] = []
-  /// Whether what is written is to leave once the ends have agreed.
+  /// Whether to flush once the handshake has completed.
   private var isFlushAwaited = false
   private var hasInputEnded = false
 
@@ -55,13 +55,13 @@ final class TLSHandler: ChannelDuplexHandler {
 
   deinit { SSL_free(session) }
 
-  /// The certificate that the other end showed; nil before the ends have agreed.
+  /// The peer's certificate; nil before the handshake has completed.
   var peerCertificate: PeerCertificate? { PeerCertificate(of: session) }
 
-  // MARK: What comes
+  // MARK: Input
 
   func channelActive(context: ChannelHandlerContext) {
-    // First, so that whoever waits for the connection is told of it before it ends.
+    // First, so that handlers see the connection become active before it closes.
     context.fireChannelActive()
     agree(context)
   }
@@ -83,7 +83,7 @@ final class TLSHandler: ChannelDuplexHandler {
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    // The end of the bytes follows on the end that TLS has told of already.
+    // End of input, after the close that TLS has already reported.
     if let event = event as? ChannelEvent, event == .inputClosed, hasInputEnded { return }
     context.fireUserInboundEventTriggered(event)
   }
@@ -111,7 +111,7 @@ final class TLSHandler: ChannelDuplexHandler {
         return read
       }
     }
-    // Read now, since what follows may use the same thread's list of errors.
+    // Read now, since later calls may use this thread's OpenSSL error queue.
     let failure = error == SSL_ERROR_WANT_READ || error == SSL_ERROR_ZERO_RETURN ? nil : TLSFailure(of: session)
     sendEncrypted(context)
     if plain.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(plain)) }
@@ -120,7 +120,7 @@ final class TLSHandler: ChannelDuplexHandler {
     if error == SSL_ERROR_ZERO_RETURN { endInput(context) }
   }
 
-  /// The other end has said that it writes no more.
+  /// The peer has sent `close_notify`.
   private func endInput(_ context: ChannelHandlerContext) {
     guard !hasInputEnded else { return }
     hasInputEnded = true
@@ -131,7 +131,7 @@ final class TLSHandler: ChannelDuplexHandler {
 
   private func fail(_ context: ChannelHandlerContext, _ failure: TLSFailure? = nil) {
     let failure = failure ?? TLSFailure(of: session)
-    // The other end is told why.
+    // Sends the alert to the peer.
     sendEncrypted(context)
     guard stage != .ended else { return }
     end()
@@ -146,7 +146,7 @@ final class TLSHandler: ChannelDuplexHandler {
     for write in lost { write.promise?.fail(ChannelError.ioOnClosedChannel) }
   }
 
-  // MARK: What leaves
+  // MARK: Output
 
   func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
     switch stage {
@@ -178,7 +178,7 @@ final class TLSHandler: ChannelDuplexHandler {
     guard stage == .open, !written.isEmpty else { return }
     isFlushAwaited = false
     let count = written.reduce(0) { $0 + $1.bytes.readableBytes }
-    // Every 16 KiB carry 22 bytes of TLS, and every write begins such a record.
+    // A TLS record holds up to 16 KiB and adds 22 bytes, and every write starts a new record.
     var bytes = context.channel.allocator.buffer(capacity: count + count / 512 + 32 * written.count)
     var promise: EventLoopPromise<Void>?
     var hasFailed = false
@@ -206,7 +206,7 @@ final class TLSHandler: ChannelDuplexHandler {
     }
   }
 
-  /// Sends what TLS itself has to say.
+  /// Sends TLS's own handshake and alert records.
   private func sendEncrypted(_ context: ChannelHandlerContext) {
     guard BIO_ctrl_pending(encrypted) > 0 else { return }
     var bytes = context.channel.allocator.buffer(capacity: BIO_ctrl_pending(encrypted))

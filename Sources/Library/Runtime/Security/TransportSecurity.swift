@@ -2,8 +2,8 @@ import NIOCore
 import Raft
 import RaftNodeConfig
 
-/// Mutual TLS between the nodes of a cluster: each side shows a certificate that the cluster's authority signed and that
-/// names the node.
+/// Mutual TLS between the nodes of a cluster: each side presents a certificate that the cluster's authority signed and
+/// that names the node.
 package struct TransportSecurity: Sendable {
   private let context: TLSContext
 
@@ -33,7 +33,7 @@ package struct TransportSecurity: Sendable {
   /// The name that the certificate of a node carries: `node-3.eraft`.
   package static func name(of node: NodeID) -> String { "node-\(node.rawValue).eraft" }
 
-  /// Whether the other end of a channel showed the certificate of a node.
+  /// Whether the peer on a channel presented the certificate of a node.
   package static func isCertified(_ node: NodeID, on channel: (any Channel)?) -> Bool {
     let shown = try? channel?.pipeline.syncOperations.handler(type: TLSHandler.self).peerCertificate
     return shown?.carries(name(of: node)) == true
@@ -50,7 +50,6 @@ package struct SecurityRefusal: Error, Sendable, CustomStringConvertible {
   /// What is wrong with one of them.
   package var reason: String
 
-  /// The value as a sentence.
   package var description: String {
     "mutual TLS cannot be set up from \(files.certificate), \(files.key) and \(files.authority): \(reason)"
   }

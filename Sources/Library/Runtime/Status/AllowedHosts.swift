@@ -1,11 +1,11 @@
 import RaftNodeConfig
 
-/// The names under which a node answers HTTP.
+/// The host names for which a node serves HTTP.
 ///
-/// A web page can let a name of its own mean this machine, and would then read what the node says as its own. A browser
-/// names the page's host all the same, and that is none of these.
+/// With DNS rebinding, a web page can point its own name at this machine and read the node's responses. The browser
+/// still sends the page's name as `Host`, and that name is not in this list.
 struct AllowedHosts {
-  /// Beside the names of loopback: where the node listens, and what its configuration names.
+  /// In addition to the loopback names: the node's listen addresses and its configured names.
   private let names: Set<String>
 
   init(_ configuration: NodeConfiguration) {
@@ -13,8 +13,7 @@ struct AllowedHosts {
     names = Set((addresses.compactMap { $0?.host } + (configuration.statusHosts ?? [])).map { $0.lowercased() })
   }
 
-  /// Whether the values of `Host` headers all name the node. There must be one, unless the request is of the version of HTTP
-  /// that had none, which no browser speaks.
+  /// Whether all `Host` headers name the node. One is required, except in HTTP/1.0, which no browser uses.
   func allow(_ hosts: [String], isOptional: Bool) -> Bool {
     hosts.isEmpty ? isOptional : hosts.allSatisfy { allow(AllowedHosts.name($0)) }
   }
@@ -23,7 +22,7 @@ struct AllowedHosts {
     NetworkAddress(host: name, port: 0).isLoopback || name.hasSuffix(".localhost") || names.contains(name)
   }
 
-  /// The name in a header, without the port and the brackets of an address with colons.
+  /// The name in a header, without the port or the brackets of an IPv6 address.
   private static func name(_ host: String) -> String {
     let host = host.lowercased()
     return host.hasPrefix("[") ? String(host.dropFirst().prefix { $0 != "]" }) : String(host.prefix { $0 != ":" })

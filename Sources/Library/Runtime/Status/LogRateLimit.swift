@@ -1,8 +1,8 @@
 import Raft
 
-/// Bounds how often the log tells of connections that fail: whatever calls again and again fails again and again.
+/// Rate-limits log lines about failing connections, since a peer that keeps reconnecting keeps failing.
 ///
-/// So many lines come at once, and then one for each interval, which says how many were left out before it.
+/// After an initial burst there is one line per interval, which says how many were suppressed.
 struct LogRateLimit {
   static let atOnce = 20
   static let interval = TimeSpan.seconds(10)
@@ -11,7 +11,7 @@ struct LogRateLimit {
   private var renewed: Instant?
   private var leftOut = 0
 
-  /// What is to be noted of a text now; nil when it is left out.
+  /// The line to log now; nil if it is suppressed.
   mutating func admit(_ text: @autoclosure () -> String, at now: Instant) -> String? {
     let since = renewed ?? now
     let earned = (now - since).nanoseconds / LogRateLimit.interval.nanoseconds

@@ -1,7 +1,6 @@
 import Raft
 
-/// The longest turn of the last one to two minutes: long enough to be seen by whoever looks once a minute, and gone after
-/// that.
+/// The longest turn of the last one to two minutes, so that a scrape once a minute sees it.
 struct LongestTurn {
   private static let window = TimeSpan.seconds(60)
 
@@ -9,7 +8,7 @@ struct LongestTurn {
   private var previous = TimeSpan.zero
   private var windowEnd = Instant.zero
 
-  /// Takes a turn that ended now.
+  /// Records a turn that has just ended.
   @inline(__always)
   mutating func record(_ span: TimeSpan, at now: Instant) {
     if now >= windowEnd { turnOver(at: now) }

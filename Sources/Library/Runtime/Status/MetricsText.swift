@@ -1,9 +1,8 @@
-/// Text in the format that Prometheus reads: a help line, a type line and samples for each metric.
+/// The Prometheus text format: a help line, a type line and samples for each metric.
 struct MetricsText {
-  /// The text so far.
   private(set) var text = ""
 
-  /// What a metric is.
+  /// The type of a metric.
   enum Kind: String {
     /// It only rises.
     case counter
@@ -16,12 +15,10 @@ struct MetricsText {
     text += "# HELP \(name) \(help)\n# TYPE \(name) \(kind.rawValue)\n"
   }
 
-  /// Adds a sample.
   mutating func sample(_ name: String, _ labels: [(String, String)] = [], _ value: some BinaryInteger) {
     text += "\(name)\(MetricsText.braces(labels)) \(value)\n"
   }
 
-  /// Adds a sample.
   mutating func sample(_ name: String, _ labels: [(String, String)] = [], _ value: Double) {
     text += "\(name)\(MetricsText.braces(labels)) \(value)\n"
   }

@@ -1,49 +1,49 @@
 import Raft
 
-/// What a host counts since it started.
+/// A node's counters since it started.
 package struct NodeMetrics {
   /// Turns of the server.
   package var turns: UInt64 = 0
-  /// How often the loop looked for input instead of sleeping.
+  /// How often the event loop polled instead of sleeping.
   package var polls: UInt64 = 0
   /// How long the loop was busy with a turn, from its first input to the last thing sent.
   var longestTurn = LongestTurn()
-  /// Operations of clients that were executed: commands applied and reads served.
+  /// Client operations executed: commands applied and reads served.
   package var operations: UInt64 = 0
-  /// Writes given to the disk, what their entries take in bytes, and how often it reported some of them as durable.
+  /// Writes submitted to the log, the bytes of their entries, and the number of durability reports.
   package var writes: UInt64 = 0
   package var logBytes: UInt64 = 0
   package var durableReports: UInt64 = 0
-  /// Frames of clients that came and that were sent, and their bytes.
+  /// Client frames received and sent, and their bytes.
   package var clientFrames: UInt64 = 0
   package var clientBytes: UInt64 = 0
-  /// Messages from, or for, others than the connection's node and this one.
+  /// Messages whose sender is not the connection's peer, or whose receiver is not this node.
   package var misaddressed: UInt64 = 0
-  /// Messages for nodes that nothing is known of.
+  /// Messages for unknown nodes.
   package var unknownReceivers: UInt64 = 0
-  /// Answers for connections that had ended.
+  /// Replies for closed connections.
   package var lateReplies: UInt64 = 0
   /// How often the role changed.
   package var roleChanges: UInt64 = 0
-  /// How often another leader was heard of.
+  /// How often the known leader changed.
   package var leaderChanges: UInt64 = 0
   /// Interruption notices.
   package var notices: UInt64 = 0
-  /// Processes that were refused since they run on a copy of a member's data directory.
+  /// Processes rejected for running on a copy of a member's data directory.
   package var copiesRefused: UInt64 = 0
-  /// Requests passed on to the leader.
+  /// Requests forwarded to the leader.
   package var forwarded: UInt64 = 0
 }
 
-/// What went over a link since the node started.
+/// A link's traffic since the node started.
 package struct LinkMetrics {
   /// Frames and bytes that were handed to the system, or to the emulated link.
   package var framesOut: UInt64 = 0
   package var bytesOut: UInt64 = 0
-  /// Frames and bytes that came.
+  /// Frames and bytes received.
   package var framesIn: UInt64 = 0
   package var bytesIn: UInt64 = 0
-  /// Frames that were lost because there was no connection, or because it was choked.
+  /// Frames dropped because there was no connection, or the send queue was full.
   package var dropped: UInt64 = 0
   /// The last round trip of a ping.
   package var roundTrip: TimeSpan?

@@ -47,7 +47,8 @@ extension NodeHost {
       "1 if only the disk reserve is free: the node leads only if no other can, and then rejects writes.",
       storage.diskWatch.space.isAmple ? 0 : 1)
     text.single(
-      "eraft_disk_stalled", .gauge, "1 if no write has completed for several election timeouts: the node does not lead.",
+      "eraft_disk_stalled", .gauge,
+      "1 if no write has completed for several election timeouts: the node does not lead.",
       storage.diskCondition == .stalled ? 1 : 0)
     text.single("eraft_role_changes_total", .counter, "Role changes.", metrics.roleChanges)
     text.single("eraft_notices_total", .counter, "Interruption notices.", metrics.notices)
@@ -112,7 +113,7 @@ extension NodeHost {
 }
 
 extension Responder {
-  /// The part as a word.
+  /// The role's name.
   package var word: String {
     switch self {
     case .member(.follower): "follower"

@@ -3,16 +3,15 @@ import RaftReplica
 import RaftStorage
 import Synchronization
 
-/// A thread for what takes long and is not waited for, so that the loop is not silent meanwhile: encoding states, and
-/// letting go of large stores.
+/// A thread for slow work that would stall the event loop: encoding snapshots and deallocating large states.
 ///
-/// It runs from the first use on. Only the node's loop uses it, and whoever stops the node once the loop takes no more
-/// turns, hence the promise to the compiler.
+/// It starts on first use. Only the node's loop uses it, and the code that stops the node after the loop's last turn,
+/// hence `@unchecked Sendable`.
 final class BackgroundThread: @unchecked Sendable {
   private var pool: NIOThreadPool?
   private let isEnding = Atomic(false)
 
-  /// Whether work is to be abandoned; any thread may ask.
+  /// Whether work should be abandoned; readable from any thread.
   var isStopping: Bool { isEnding.load(ordering: .relaxed) }
 
   private func started() -> NIOThreadPool {
@@ -46,7 +45,7 @@ final class BackgroundThread: @unchecked Sendable {
     }
   }
 
-  /// Takes values away and lets go of them.
+  /// Takes ownership of values and deallocates them on the thread.
   func discard(_ values: inout ContiguousArray<any Sendable>) {
     guard !isEnding.load(ordering: .relaxed) else { return }
     let discarded = DiscardedValues()
@@ -54,14 +53,14 @@ final class BackgroundThread: @unchecked Sendable {
     started().submit { _ in discarded.contents.removeAll() }
   }
 
-  /// Ends the thread and waits for that; what is being encoded is given up.
+  /// Stops the thread and joins it; an encoding in progress is abandoned.
   func stop() async {
     isEnding.store(true, ordering: .relaxed)
     try? await pool?.shutdownGracefully()
   }
 }
 
-/// Holds values on their way to the thread that is to let go of them, so that the last reference is not left here.
+/// Carries values to the thread that deallocates them, so that the last reference does not stay on the loop.
 private final class DiscardedValues: @unchecked Sendable {
   var contents: ContiguousArray<any Sendable> = []
 }

@@ -3,9 +3,9 @@ import RaftNodeConfig
 import RaftStorage
 import RaftSystem
 
-/// The log of a member on files that the program brought.
+/// The log of a member on custom storage.
 struct ForeignLog {
-  /// Which storage it is.
+  /// The storage ID.
   let incarnation: UInt64
   /// Which start of the node this is.
   let start: UInt64
@@ -30,7 +30,7 @@ struct ForeignLog {
     on files: Files, _ configuration: NodeConfiguration, creates: Bool
   ) throws(StorageError) -> (log: ForeignLog, recovered: RecoveredStorage) {
     let (opened, recovered) = try OpenedLog.open(ForeignFiles(files), configuration, creates: creates)
-    // Handed on by the one call of the closure, and used by nobody else.
+    // Passed on by the closure's single call, and not used anywhere else.
     nonisolated(unsafe) let log = opened
     let foreign = ForeignLog(
       incarnation: log.identity.incarnation, start: try countStart(in: ForeignFiles(files)),
@@ -42,8 +42,8 @@ struct ForeignLog {
     return (foreign, recovered)
   }
 
-  /// The number of this start, noted durably beside the log. Unlike ``StartCounter`` it announces every start: the files belong
-  /// to the log's thread by the time that a peer is reached.
+  /// The number of this start, stored durably next to the log. Unlike ``StartCounter`` it announces every start,
+  /// because the log's thread owns the files by the time a peer is reached.
   private static func countStart<Files: FileSystem>(in files: Files) throws(StorageError) -> UInt64 {
     var files = files
     let name = "starts"

@@ -3,19 +3,19 @@ import RaftReplica
 import RaftStorage
 import RaftWire
 
-/// What a member was told of its disk, and has said of it.
+/// The last known condition of a member's disk, and what has been logged about it.
 struct DiskWatch {
-  /// How much room there is, as the log's thread reported last.
+  /// The free space that the log's thread last reported.
   var space = StorageSpace.ample
-  /// What the log of the node says of the disk so far.
+  /// The last disk problem that was logged.
   fileprivate var noted = StorageCondition.sound
-  /// How often the node had begun to hand the lead over when somebody else's was noted last.
+  /// The number of leadership transfers that the node had started when it last saw another leader.
   fileprivate var handovers = 0
-  /// Who leads since the node handed over because of the disk.
+  /// The leader after this node transferred leadership because of its disk.
   fileprivate var successor: NodeID?
 }
 
-/// A disk that is nearly full or stalled: what the core makes of it, in words for operators.
+/// Describes a nearly full or stalled disk, and the core's reaction, for operators.
 extension NodeStorage {
   /// Records how much free space the disk has.
   func record(_ space: StorageSpace, at now: Instant) {
@@ -49,7 +49,7 @@ extension NodeStorage {
     if let trouble = diskTrouble { host.logNotice(trouble) }
   }
 
-  /// What the disk is good for; the fleet has none.
+  /// The disk's condition; the fleet has no disk.
   var diskCondition: StorageCondition {
     guard let node = host.replica.member else { return .sound }
     return node.storageCondition
@@ -73,6 +73,7 @@ extension NodeStorage {
 
   private func consequence(_ role: Role) -> String {
     if role == .leader { return "rejects writes until another node can lead" }
-    return diskWatch.successor.map { "transferred leadership to node \($0.rawValue)" } ?? "leads only if no other node can"
+    return diskWatch.successor.map { "transferred leadership to node \($0.rawValue)" }
+      ?? "leads only if no other node can"
   }
 }

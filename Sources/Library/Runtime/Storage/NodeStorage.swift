@@ -17,7 +17,7 @@ final class NodeStorage: @unchecked Sendable {
   private(set) var rejection: String?
   /// The writer of the first group's log; nil for the fleet.
   private var disk: StorageWriter?
-  /// The counts in a member's directory; nil for the fleet, and on the program's own files.
+  /// The start counts in a member's directory; nil for the fleet, and with custom storage.
   private var startCounter: StartCounter?
 
   init(host: NodeHost, startCounter: StartCounter?) { (self.host, self.startCounter) = (host, startCounter) }
@@ -28,7 +28,9 @@ final class NodeStorage: @unchecked Sendable {
   }
 
   /// Submits the writes of a turn to the first group's log, or to another `writer`.
-  func submit(_ writes: ContiguousArray<Write>, _ snapshots: ContiguousArray<SnapshotSave>, to writer: StorageWriter? = nil) {
+  func submit(
+    _ writes: ContiguousArray<Write>, _ snapshots: ContiguousArray<SnapshotSave>, to writer: StorageWriter? = nil
+  ) {
     guard !(writes.isEmpty && snapshots.isEmpty), let disk = writer ?? disk else { return }
     host.metrics.writes += UInt64(writes.count)
     for write in writes { host.metrics.logBytes += UInt64(write.entries.cost) }
@@ -86,7 +88,7 @@ final class NodeStorage: @unchecked Sendable {
   func reject(_ reason: String) {
     guard rejection == nil else { return }
     rejection = reason
-    // The program's own files are marked when the log's thread has ended.
+    // Custom storage is marked after the log's thread has ended.
     if startCounter != nil, let data = host.configuration.data {
       do throws(StorageError) {
         var files = try DiskFiles(existing: data + "/log")

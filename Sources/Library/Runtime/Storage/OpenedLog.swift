@@ -8,9 +8,9 @@ import RaftSystem
 enum OpenedLog {
   /// A killed process loses nothing that it wrote.
   case disk(WriteAheadLog<DiskFiles>)
-  /// It loses what it did not synchronize; for tests.
+  /// It loses its unsynced writes; for tests.
   case volatile(WriteAheadLog<VolatileFiles>)
-  /// What a killed process loses is up to the program's own files.
+  /// Custom storage decides what a killed process loses.
   case foreign(ForeignLog)
 
   /// Opens the log of a member in its directory, and reads what it holds; a first start `creates` it.
@@ -49,7 +49,7 @@ enum OpenedLog {
     settings.reserveBytes = configuration.diskReserve
     settings.zeroedBytes = 256 << 10
     let found = try WriteAheadLog.identity(in: files)
-    // Set up anew after a loss it would be other storage, which the others tell by its number.
+    // Storage that is recreated after a loss gets a new ID, by which peers detect the loss.
     var system = SystemRandomNumberGenerator()
     let identity = StorageIdentity(
       cluster: configuration.cluster, node: configuration.node,
@@ -79,7 +79,7 @@ enum OpenedLog {
     }
   }
 
-  /// Which storage it is.
+  /// The storage ID.
   var incarnation: UInt64 {
     switch self {
     case .disk(let log): log.identity.incarnation
@@ -88,7 +88,7 @@ enum OpenedLog {
     }
   }
 
-  /// Plays a known-bad variant, where the trait `Mutants` is on.
+  /// Runs a mutant, if the `Mutants` trait is enabled.
   func play(_ mutant: StorageMutant) {
     #if Mutants
       switch self {

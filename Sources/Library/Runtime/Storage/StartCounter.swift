@@ -21,7 +21,7 @@ struct StartCounter {
   private var files: DiskFiles
   private var isAnnouncementDurable = false
 
-  /// Counts a start durably. Throws ``NodeRefusal`` when a file is none of this program's, or cannot be written.
+  /// Counts a start durably. Throws ``NodeRefusal`` if a file is malformed or cannot be written.
   init(directory: String) throws(NodeRefusal) {
     do throws(StorageError) {
       var files = try DiskFiles(existing: directory)

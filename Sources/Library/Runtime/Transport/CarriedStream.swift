@@ -3,13 +3,13 @@ import NIOPosix
 import RaftTransport
 import Synchronization
 
-/// A stream of a program's own transport, whose bytes are carried on to the node.
+/// A stream of a custom transport, whose bytes are relayed to and from the node.
 final class CarriedStream<Stream: NodeStream>: Sendable {
-  /// How long what the node has sent may take to leave once the node has closed the connection.
+  /// How long pending output may take to drain after the node has closed the connection.
   private let lastWords = Duration.seconds(1)
 
   private let stream: Stream
-  /// Who is at the other end, for messages.
+  /// The peer's name, for log messages.
   private let peer: String
   private let isClosed = Atomic(false)
 
@@ -18,7 +18,7 @@ final class CarriedStream<Stream: NodeStream>: Sendable {
     self.peer = peer
   }
 
-  /// Closes the stream, whoever asks for it first.
+  /// Closes the stream; only the first call has an effect.
   func close() async {
     if !isClosed.exchange(true, ordering: .relaxed) { await stream.close() }
   }
@@ -35,7 +35,7 @@ final class CarriedStream<Stream: NodeStream>: Sendable {
     }
   }
 
-  /// Sends what the node says, until the node has closed its end. What nobody takes any more is forgotten.
+  /// Sends the node's output until the node closes its end. Output that the stream no longer accepts is dropped.
   private func send(_ fromNode: NIOAsyncChannelInboundStream<ByteBuffer>, _ note: (String) -> Void) async {
     var chunks = fromNode.makeAsyncIterator()
     var isOpen = true
@@ -51,7 +51,7 @@ final class CarriedStream<Stream: NodeStream>: Sendable {
     await close()
   }
 
-  /// Hands the node what comes, until the stream has ended; the node closes its end then.
+  /// Passes input to the node until the stream ends; the node then closes its end.
   private func receive(_ toNode: NIOAsyncChannelOutboundWriter<ByteBuffer>, _ note: (String) -> Void) async {
     do {
       while true {
@@ -66,12 +66,12 @@ final class CarriedStream<Stream: NodeStream>: Sendable {
   }
 
   private func end(with error: any Error, _ note: (String) -> Void) async {
-    // Of a stream that was closed here nothing else is to be expected.
+    // An error is expected from a stream that was closed here.
     if !isClosed.load(ordering: .relaxed) { note("stream with \(peer): \(error)") }
     await close()
   }
 
-  /// A stream that takes nothing any more must not outlive the connection.
+  /// A stream that accepts no more data must not outlive the connection.
   private func closeSoon(after nodeEnd: any Channel) async {
     try? await nodeEnd.closeFuture.get()
     try? await Task.sleep(for: lastWords)
@@ -83,7 +83,7 @@ final class CarriedStream<Stream: NodeStream>: Sendable {
 func carryingEnd(
   _ socket: CInt, on thread: MultiThreadedEventLoopGroup
 ) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
-  // Little is taken in before the stream takes it.
+  // Buffer little ahead of the stream.
   let most = AdaptiveRecvByteBufferAllocator(minimum: 1 << 10, initial: 16 << 10, maximum: 64 << 10)
   return try await ClientBootstrap(group: thread)
     .channelOption(.recvAllocator, value: most)

@@ -7,10 +7,10 @@ import RaftSystem
 import RaftTransport
 import Synchronization
 
-/// A transport of the program's own, which takes the place of TCP between nodes.
+/// A custom transport, which replaces TCP between nodes.
 ///
-/// Each of its streams leads to the node through a pair of connected sockets. At its end of the pair the node has a connection like
-/// any other, with the same greeting, limits, TLS and queues; at the other end two tasks carry the bytes.
+/// Each stream reaches the node through a socket pair. At its end the node has an ordinary connection, with the same
+/// handshake, limits, TLS and queues. At the other end two tasks relay the bytes.
 final class ForeignTransport: Sendable {
   /// How long a transport may take to open a stream.
   private static let timeout = TimeAmount.seconds(10)
@@ -36,7 +36,7 @@ final class ForeignTransport: Sendable {
 
   // MARK: Opening and accepting
 
-  /// Opens a stream to a node, over which a connection of the host greets.
+  /// Opens a stream to a node, and starts a connection's handshake over it.
   func open(_ connection: FrameConnection, to address: NetworkAddress) -> EventLoopFuture<any Channel> {
     let opened = host.loop.makePromise(of: (any Channel).self)
     openers.add { await self.open(self.base, connection, address.host, opened) }
@@ -92,7 +92,7 @@ final class ForeignTransport: Sendable {
     }
   }
 
-  /// Ends everything, once the host has closed its connections: nothing is left of the transport's streams, nor of what carried them.
+  /// Shuts down all streams and their tasks, once the host has closed its connections.
   func stop() async {
     let reminder = Task {
       try await Task.sleep(for: .seconds(10))
@@ -132,13 +132,13 @@ final class ForeignTransport: Sendable {
     await stream.carry(between: otherEnd, nodeEnd) { self.logTrouble($0) }
   }
 
-  /// Makes a socket the node's end of a connection, that of whoever called when there is none yet.
+  /// Makes a socket the node's end of a connection, or of a new incoming one if none is given.
   private func join(_ socket: CInt, to connection: FrameConnection?) -> EventLoopFuture<any Channel> {
     ClientBootstrap(group: host.loop)
       .channelOption(.writeBufferWaterMark, value: PeerNetwork.choke)
       .channelInitializer { [host] channel in
         channel.eventLoop.makeCompletedFuture {
-          // Whoever closes all connections closes those that are there.
+          // Shutdown closes only the connections that already exist.
           guard !host.hasEnded else { throw ChannelError.alreadyClosed }
           let pipeline = channel.pipeline.syncOperations
           if let security = host.peers.security {

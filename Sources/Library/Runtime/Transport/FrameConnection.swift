@@ -5,34 +5,35 @@ import RaftReplica
 import RaftSystem
 import RaftWire
 
-/// One connection of the node port: with another node, a client or an administrator.
+/// One connection on the node port: to another node, a client or an administrator.
 ///
-/// It lives on the host's loop. The first frame of whoever opened it must be a greeting, within a time limit and a small
-/// size limit; a node must show a certificate that names it, where there is TLS. Frames are decoded where they lie;
-/// anything that is no frame ends the connection, since where the next one begins is not to be believed.
+/// Confined to the host's event loop. The opener's first frame must be a handshake, within a time limit and a small
+/// size limit. With TLS, a node must present a certificate that names it. Frames are decoded in place. A malformed
+/// frame closes the connection, since the next frame boundary cannot be trusted.
 package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable {
   package typealias InboundIn = ByteBuffer
   package typealias OutboundOut = ByteBuffer
 
-  /// Who is at the other end.
+  /// The kind of peer.
   enum Stage {
-    /// Nobody has greeted yet.
+    /// No handshake has arrived yet.
     case callersGreeting
-    /// This node greeted the node that the link leads to, and waits for the answer.
+    /// This node has sent its handshake to the link's peer, and waits for the reply.
     case welcome(PeerLink)
-    /// A process that says it is the node of the link, of which another process is connected: it waits for an answer.
+    /// A process that claims the ID of the link's peer while another one is connected; it waits for its handshake
+    /// reply.
     case rival(PeerLink)
     /// A node.
     case node(PeerLink)
-    /// A client of the store, or whoever moves keys, under the number of the connection.
+    /// A client, or a coordinator that moves shards, with the connection's ID.
     case client(slot: Int)
     /// An administrator.
     case administrator
-    /// It is over.
+    /// The connection is closed.
     case closed
   }
 
-  /// How long a caller may take to greet, and a node to answer.
+  /// The timeout for a handshake and for its reply.
   package static let timeout = TimeAmount.seconds(5)
 
   private unowned let host: NodeHost
@@ -41,22 +42,22 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   private(set) var decoder = FrameDecoder(limits: .greeting)
   private(set) var channel: (any Channel)?
   private var timeout: Scheduled<Void>?
-  /// The last time anything came.
+  /// When data last arrived.
   private(set) var lastHeard: Instant
   /// The last time a ping was sent.
   var lastAsked = Instant(nanoseconds: 0)
-  /// Answers of this turn.
+  /// The replies of this turn.
   package var outgoing: ByteBuffer
   /// Whether `outgoing` is to be flushed at the end of the turn.
   var isTouched = false
-  /// The state that an administrator is being given; nil for none.
+  /// The state that an administrator is copying, if any.
   var copy: StateCopy?
   /// Whether this node opened the connection.
   let wasOpenedHere: Bool
   /// Which process of a member is at the other end, as far as it said so.
   private(set) var run: MemberRun?
 
-  /// A connection that somebody else opened, or one that this node opened to the node of a link.
+  /// An incoming connection, or an outgoing one to the peer of a link.
   init(host: NodeHost, to link: PeerLink?) {
     self.host = host
     wasOpenedHere = link != nil
@@ -87,7 +88,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    // An administrator goes as soon as it knows enough.
+    // An administrator disconnects as soon as it has its reply.
     if case .administrator = stage { return context.close(promise: nil) }
     host.logTrouble("connection with \(peerName): \(TransportErrorText.words(error))")
     context.close(promise: nil)
@@ -118,7 +119,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
 
   package func channelWritabilityChanged(context: ChannelHandlerContext) {
     switch stage {
-    // A client that does not read its answers is not read from either.
+    // Backpressure: stop reading from a client that does not read its replies.
     case .client: context.channel.setOption(.autoRead, value: context.channel.isWritable).whenFailure { _ in }
     case .node(let link) where context.channel.isWritable: host.peers.flush(link)
     default: break
@@ -126,19 +127,18 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     context.fireChannelWritabilityChanged()
   }
 
-  /// Lets the channel and the system hold little that is not sent yet: what waits elsewhere can still be overtaken.
+  /// Keeps the channel's and the kernel's send buffers small, so that urgent frames can overtake queued ones.
   func holdLittle() {
     let most = SendQueue.portion
     let mark = ChannelOptions.Types.WriteBufferWaterMark(low: most / 2, high: most)
     channel?.setOption(.writeBufferWaterMark, value: mark).whenFailure { _ in }
-    // A system that does not know the option holds more, and that is all.
+    // A kernel without this option only buffers more.
     channel?.setOption(.tcpOption(FrameConnection.mostUnsent), value: .init(most)).whenFailure { _ in }
   }
 
-  /// `TCP_NOTSENT_LOWAT`, which Swift does not know.
+  /// `TCP_NOTSENT_LOWAT`, which Swift does not import.
   private static let mostUnsent = NIOBSDSocket.Option(rawValue: 25)
 
-  /// Ends the connection.
   func close() {
     let channel = channel
     end()
@@ -168,7 +168,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     guard let channel else { return outgoing.clear() }
     let size = outgoing.readableBytes
     channel.writeAndFlush(outgoing, promise: nil)
-    // The channel holds the bytes now; writing on into the same buffer would copy them.
+    // The channel holds the bytes now; appending to the same buffer would copy them.
     outgoing = channel.allocator.buffer(capacity: min(size, PeerNetwork.largestReserve))
   }
 
@@ -203,7 +203,8 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
 
   private func receiveFromNode(_ frame: RawFrame, _ link: PeerLink) throws(WireError) {
     if let envelope = try decoder.envelope(frame) {
-      // Nobody speaks for another: a relay passes on appends of the leader, and carries responses as its own message.
+      // A node may not send on behalf of another, except that a secretary relays the leader's appends. It carries
+      // responses in its own message.
       guard envelope.sender == link.node, envelope.receiver == host.introduction.node else {
         host.metrics.misaddressed += 1
         return
@@ -218,7 +219,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       host.peers.handlePong(link, asked: pong.pingSentAt)
     case .rest(let rest): host.replica.receive(rest, of: frame.header.group, from: link.node)
     case .adminRequest(let request):
-      // Nodes tell each other where others are. Most order nothing else.
+      // Any node may announce addresses. Most may send no other control command.
       if case .introduce(let nodes) = request.order {
         return host.peers.learn(nodes, from: link.node, at: channel?.remoteAddress?.ipAddress)
       }
@@ -247,7 +248,8 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       if case .copyState(let offset) = request.order {
         return host.admin.copyState(from: offset, answering: request.id, to: self)
       }
-      outgoing.writeFrame(.adminReply(AdminReply(id: request.id, answer: host.admin.execute(request.order, at: lastHeard))))
+      outgoing.writeFrame(
+        .adminReply(AdminReply(id: request.id, answer: host.admin.execute(request.order, at: lastHeard))))
       host.clients.touch(self)
     case .ping(let ping): answer(ping)
     default: refuse(frame)
@@ -264,14 +266,14 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     close()
   }
 
-  // MARK: Greeting
+  // MARK: Handshake
 
   private func receiveHello(_ frame: RawFrame) throws(WireError) {
     guard case .hello(let hello) = try decoder.controlFrame(frame) else { return refuse(frame) }
     answer(hello)
   }
 
-  /// Answers who called, at once, or when it is known whether another process of the node is alive.
+  /// Replies to a handshake, immediately or once it is known whether another process of the node is alive.
   func answer(_ hello: Hello) {
     let answer = host.peers.answer(to: hello, certificate: peerCertificate)
     if case .accepted = answer, case .node(let caller) = hello.sender,
@@ -319,7 +321,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
             : "\(address) says it is \(welcome.node.node), expected \(link.node)")
         return close()
       }
-      // Of two processes that say they are the node one is told so when it calls itself.
+      // Of two processes that claim one node ID, one is rejected when it dials this node itself.
       guard host.peers.newerRun(than: welcome.run, of: link.node) == nil,
         host.peers.contestedLink(to: link.node, by: welcome.run) == nil
       else { return close() }
@@ -335,7 +337,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     }
   }
 
-  /// Tells a process that waits for its answer that another one is alive, and ends the connection.
+  /// Rejects a waiting process because another one is alive, and closes the connection.
   func refuse(_ refusal: HelloRefusal) {
     outgoing.writeFrame(.helloReply(.refused(refusal)))
     flush()
@@ -364,7 +366,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   /// The machine at the other end.
   var remoteHost: String? { channel?.remoteAddress?.ipAddress }
 
-  /// The certificate that the other end showed; nil without TLS.
+  /// The peer's certificate; nil without TLS.
   private var peerCertificate: PeerCertificate? {
     guard let channel else { return nil }
     return try? channel.pipeline.syncOperations.handler(type: TLSHandler.self).peerCertificate

@@ -1,9 +1,9 @@
 import Glibc
 import RaftSystem
 
-/// Two sockets that are connected with each other, which no program inherits that is started.
+/// A connected pair of close-on-exec sockets.
 struct SocketPair {
-  /// How many bytes one end may be ahead of the other: what waits here can no longer be overtaken.
+  /// The buffer size in bytes, kept small because buffered frames can no longer be overtaken.
   private static let room: Int32 = 64 << 10
 
   let first: CInt

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Tasks of which none is left behind.
+/// Tasks that can be cancelled and awaited together.
 final class TaskPool: Sendable {
   private struct State {
     var tasks: [Int: Task<Void, Never>] = [:]
@@ -10,7 +10,6 @@ final class TaskPool: Sendable {
 
   private let state = Mutex(State())
 
-  /// Begins a task.
   func add(_ work: @escaping @Sendable () async -> Void) {
     state.withLock { state in
       state.count += 1

@@ -3,8 +3,7 @@ import NIOPosix
 import RaftSystem
 import RaftWire
 
-/// What went wrong with a socket or with TLS, in words for people: errors of the network's libraries are written for
-/// programmers.
+/// Readable messages for socket and TLS errors, whose own descriptions are written for programmers.
 package enum TransportErrorText {
   package static func words(_ error: any Error) -> String {
     switch error {

@@ -6,10 +6,10 @@ import RaftNodeConfig
 import RaftReplica
 import RaftSystem
 
-/// Keeps a node's loop from sleeping while a ``PollingWindow`` is open.
+/// Keeps a node's event loop from sleeping while a ``PollingWindow`` is open.
 ///
-/// The loop sends itself a byte over a pair of sockets, again and again: so it looks at all its sockets, timers and tasks as it always
-/// does. A task that repeats itself would keep it from the sockets. Confined to the loop.
+/// The loop repeatedly sends itself a byte over a socket pair, so it keeps polling all its sockets, timers and tasks as
+/// usual. A task that reschedules itself would starve the sockets. Confined to the loop.
 final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
   typealias InboundIn = ByteBuffer
 
@@ -61,7 +61,7 @@ final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
 
   private func poll(at now: Instant) {
     guard let socket = ends?.socket, window.isOpen(at: now), !host.turns.isScheduled else { return }
-    // Whoever is waited for may need this very CPU core.
+    // The process that this one waits for may need this CPU core.
     sched_yield()
     window.recordYield(from: now, to: MonotonicClock.now)
     host.metrics.polls += 1

@@ -1,31 +1,32 @@
 import Raft
 
-/// Until when a loop that has nothing to do looks for input instead of sleeping; see `GroupSettings.busyPoll`.
+/// How long an idle event loop polls for input instead of sleeping; see `GroupSettings.busyPoll`.
 ///
-/// A thread that sleeps takes longer to wake than a turn takes. Looking pays where the next input comes soon, nobody else wants the
-/// processor, and somebody waits for that very input: a single client, or a whole batch that lacks only a disk's or a member's answer.
+/// Waking a thread takes longer than a turn. Polling pays when the next input comes soon, no other thread needs the
+/// CPU, and that input is on the critical path: for a single client, or for a whole batch that waits only for an fsync
+/// or an ack.
 struct PollingWindow {
-  /// Turns with more operations are batches, which share the time that it takes to wake.
+  /// Turns with more operations are batches, which amortise the wake-up.
   static let mostOperations = 4
-  /// How long only answers are looked for after a batch: the turns between two of them are small.
+  /// How long after a batch the loop polls only for acks: the turns between two batches are small.
   static let restraintAfterBatch = TimeSpan.milliseconds(10)
   static let longestPause = TimeSpan.seconds(1)
 
   private let length: TimeSpan
   private var end = Instant.zero
   private var lastTurnEnd: Instant?
-  /// Before this a window opens only for an answer.
+  /// Before this time a window opens only for an ack.
   private var restraintEnd = Instant.zero
   /// No window opens before this.
   private var pauseEnd = Instant.zero
-  /// The pause that followed when the processor was lost last, less what has gone well since.
+  /// The backoff after the CPU was last lost, reduced by the successes since.
   private var pause = TimeSpan.zero
 
   init(length: TimeSpan) { self.length = length }
 
   func isOpen(at now: Instant) -> Bool { now < end }
 
-  /// Takes note of a turn: the window opens if the wait for it was shorter than a window.
+  /// Records a turn: the window opens if the wait for it was shorter than a window.
   mutating func recordTurn(from began: Instant, to now: Instant, operations: Int, awaitsAnswer: Bool) {
     if isOpen(at: began) { pause = pause - pause / 8 }
     if operations > PollingWindow.mostOperations { restraintEnd = now + PollingWindow.restraintAfterBatch }
@@ -34,8 +35,8 @@ struct PollingWindow {
     lastTurnEnd = now
   }
 
-  /// Takes note that others were offered the processor. A thread that has given it away is not woken by input, but waits until they
-  /// have had their share: where that takes long, it is offered ever more rarely.
+  /// Records a yield of the CPU. A thread that has yielded is not woken by input, but waits until others have used
+  /// their time slices, so polling backs off when that takes long.
   mutating func recordYield(from began: Instant, to now: Instant) {
     guard now - began >= length else { return }
     pause = min(pause * 2 + (now - began), PollingWindow.longestPause)

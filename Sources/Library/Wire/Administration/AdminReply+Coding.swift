@@ -1,6 +1,6 @@
 import Raft
 
-/// The number of the request, the kind of answer, then what the kind needs.
+/// The request ID, the kind of reply, then the fields of that kind.
 extension AdminReply {
   var encodedSize: Int {
     switch answer {

@@ -1,28 +1,27 @@
 import Raft
 
-/// A node's answer to an administrator.
+/// A node's reply to an administrator.
 package struct AdminReply: Hashable, Sendable {
-  /// The number of the request answered.
+  /// The ID of the request.
   package var id: UInt64
   /// The answer.
   package var answer: AdminAnswer
 
-  /// Makes an answer.
   package init(id: UInt64, answer: AdminAnswer) {
     self.id = id
     self.answer = answer
   }
 }
 
-/// What a node answers to an administrator.
+/// The content of an ``AdminReply``.
 package enum AdminAnswer: Hashable, Sendable {
-  /// The order was carried out, or has begun to be.
+  /// The command was executed, or has started.
   case done
-  /// How the node stands.
+  /// The node's status.
   indirect case status(NodeStatus)
-  /// The change stands at this place in the leader's log; it is in force once that is committed and applied.
+  /// The change is at this position in the leader's log; it takes effect once that is committed and applied.
   case proposed(LogPosition)
-  /// The order was not carried out and left no trace.
+  /// The command was rejected and had no effect.
   case refused(AdminRefusal)
   /// The next part of a copy of the state.
   case state(StatePart)
@@ -32,12 +31,11 @@ package enum AdminAnswer: Hashable, Sendable {
 package struct StatePart: Hashable, Sendable {
   /// The last entry that the state reflects; the same for all parts.
   package var last: LogPosition
-  /// How many bytes went before.
+  /// The offset of this part in bytes.
   package var offset: UInt64
-  /// The bytes; none when those before were all.
+  /// The bytes; empty after the last part.
   package var bytes: [UInt8]
 
-  /// Makes a part.
   package init(last: LogPosition, offset: UInt64, bytes: [UInt8]) {
     self.last = last
     self.offset = offset
@@ -45,19 +43,19 @@ package struct StatePart: Hashable, Sendable {
   }
 }
 
-/// Why an order was not carried out.
+/// Why a control command was rejected.
 package enum AdminRefusal: Error, Hashable, Sendable {
-  /// The change of the configuration was not taken.
+  /// The configuration change was rejected.
   case configuration(ConfigurationRefusal)
   /// Leadership was not transferred.
   case transfer(TransferRefusal)
-  /// The node's role knows no such order.
+  /// The node's role does not support the command.
   case notInRole(StartRole)
   /// The node has no such group.
   case noSuchGroup(GroupID)
-  /// The node is doing it already, or too much else.
+  /// The command is already in progress, or the node is overloaded.
   case busy
-  /// The node's settings do not allow the order, or what it says makes no sense; the text tells what.
+  /// The command is invalid, or the node's settings do not allow it; the text says why.
   case notAllowed(String)
 }
 

@@ -1,6 +1,6 @@
 import Raft
 
-/// The number of the request, the kind of order, then what the kind needs.
+/// The request ID, the kind of command, then the fields of that kind.
 extension AdminRequest {
   var encodedSize: Int { 9 + order.encodedSize }
 
@@ -73,7 +73,7 @@ extension AdminOrder {
     }
   }
 
-  /// Reads an order whose kind was asked for before.
+  /// Reads an order whose kind is already bounds-checked.
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     let tag = reader.byte()
     guard let kind = Kind(rawValue: tag) else {

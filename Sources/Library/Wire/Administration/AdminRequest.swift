@@ -1,57 +1,55 @@
 import Raft
 
-/// What an administrator asks of a node; it concerns the group that the frame names.
+/// An administrator's request to a node, for the group that the frame names.
 package struct AdminRequest: Hashable, Sendable {
-  /// Numbers the requests of a connection; the answer repeats it.
+  /// The request's ID within its connection; the reply echoes it.
   package var id: UInt64
   /// What is asked.
   package var order: AdminOrder
 
-  /// Makes a request.
   package init(id: UInt64, order: AdminOrder) {
     self.id = id
     self.order = order
   }
 }
 
-/// What an administrator can ask.
+/// The control commands.
 package enum AdminOrder: Hashable, Sendable {
-  /// Tells how the node stands: answered with ``AdminAnswer/status(_:)``.
+  /// Requests the node's status; the reply is ``AdminAnswer/status(_:)``.
   case status
   /// Proposes a change of the configuration to the leader: answered with ``AdminAnswer/proposed(_:)``.
   case change(ConfigurationChange)
-  /// Hands leadership to a voter; answered at once, while the transfer is under way.
+  /// Transfers leadership to a voter; the reply comes immediately, while the transfer is in progress.
   case transferLeadership(to: NodeID)
   /// Campaigns now, unless a leader is known.
   case campaign
   /// Takes a snapshot now.
   case takeSnapshot
-  /// Tells the node how to reach others, and replaces what it knew of those: the way in which a new member, or a hired
-  /// node of the fleet, becomes known to a running one.
+  /// Replaces the node's addresses for these peers. This is how a running node learns of a new member or a new fleet
+  /// node.
   case introduce([PeerAddress])
   /// Dismisses a node of the fleet: it retires, hands its work over and stops.
   case retire
-  /// Tells the node that its machine is about to be taken away.
+  /// Passes an interruption notice to the node.
   case interrupt(InterruptionNotice)
   /// Sets the model of the link to a peer, which the node applies to all that it sends there; for testbeds.
   case setLink(LinkUpdate)
-  /// Stops the node in good order.
+  /// Stops the node gracefully.
   case stop
-  /// Copies the state of a member, a part at a time: answered with ``AdminAnswer/state(_:)``. At offset zero the state is
-  /// fixed, and reflects everything that ended before; further parts follow on the last one, over the same connection.
+  /// Copies a member's state, one part at a time; the reply is ``AdminAnswer/state(_:)``. Offset zero freezes a state
+  /// that reflects everything completed before. Further parts must be requested in order, over the same connection.
   case copyState(offset: UInt64)
 }
 
 /// A node and how to reach it.
 package struct PeerAddress: Hashable, Sendable {
-  /// Who it is.
+  /// The node's identity.
   package var node: NodeIntroduction
   /// The host's name or address.
   package var host: String
   /// The TCP port for peers.
   package var port: UInt16
 
-  /// Makes an address.
   package init(node: NodeIntroduction, host: String, port: UInt16) {
     self.node = node
     self.host = host
@@ -59,7 +57,7 @@ package struct PeerAddress: Hashable, Sendable {
   }
 }
 
-/// The warning before a machine is taken away.
+/// A notice that a machine will be interrupted.
 package struct InterruptionNotice: Hashable, Sendable {
   /// What becomes of the machine.
   package var action: Action
@@ -68,7 +66,7 @@ package struct InterruptionNotice: Hashable, Sendable {
 
   /// What becomes of a machine.
   package enum Action: UInt8, Hashable, Sendable, CaseIterable {
-    /// It ends for good, and its disk with it.
+    /// It is terminated, and its disk is deleted.
     case terminate = 1
     /// It is stopped and may come back with its disk.
     case stop = 2
@@ -76,7 +74,6 @@ package struct InterruptionNotice: Hashable, Sendable {
     case hibernate = 3
   }
 
-  /// Makes a notice.
   package init(action: Action, timeLeft: TimeSpan) {
     self.action = action
     self.timeLeft = timeLeft

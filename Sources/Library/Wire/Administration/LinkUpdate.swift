@@ -1,6 +1,6 @@
 import Raft
 
-/// How the link to a peer is to behave in one direction from now on; all of it replaces what was set before.
+/// The model of one direction of the link to a peer; it replaces the previous one entirely.
 package struct LinkUpdate: Hashable, Sendable {
   /// The distribution of the random part of the delay.
   package enum Jitter: Hashable, Sendable {
@@ -15,16 +15,15 @@ package struct LinkUpdate: Hashable, Sendable {
   package var peer: NodeID
   /// The propagation delay in one direction.
   package var delay: TimeSpan
-  /// What is added to it at random.
+  /// The jitter that is added to it.
   package var jitter: Jitter
-  /// How many of a million messages are lost, at most 1,000,000.
+  /// The loss rate in parts per million, at most 1,000,000.
   package var lossPerMillion: UInt32
   /// The capacity in bits per second; nil means unlimited.
   package var bitsPerSecond: UInt64?
-  /// Whether nothing passes at all.
+  /// Whether the link drops everything.
   package var isPartitioned: Bool
 
-  /// Makes an update.
   package init(
     peer: NodeID, delay: TimeSpan, jitter: Jitter = .none, lossPerMillion: UInt32 = 0, bitsPerSecond: UInt64? = nil,
     isPartitioned: Bool = false

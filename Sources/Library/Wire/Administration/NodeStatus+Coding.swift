@@ -27,7 +27,7 @@ extension NodeStatus {
     writer.number(UInt32(fleet.count))
     for node in fleet { node.write(to: &writer) }
     if let fault { writer.text(fault) }
-    // At the end, in the order in which versions began to write it, since earlier ones neither write nor read it.
+    // Appended in the order in which versions added them, since earlier versions neither write nor read them.
     for member in members { Sending.write(member.sending, to: &writer) }
     writer.text(diskTrouble ?? "")
     addresses.write(to: &writer)
@@ -66,7 +66,7 @@ extension NodeStatus {
   }
 }
 
-/// A byte for the way, and two numbers that only a snapshot needs.
+/// A byte for the replication mode, and two numbers that only a snapshot needs.
 extension NodeStatus.Sending {
   fileprivate static let encodedSize = 17
 
@@ -83,7 +83,7 @@ extension NodeStatus.Sending {
     writer.number(size)
   }
 
-  /// Reads what was asked for before; nil for a member of which nothing is said.
+  /// Reads bounds-checked bytes; nil if the member's mode is not given.
   fileprivate static func read(from reader: inout WireReader) throws(WireError) -> NodeStatus.Sending? {
     let code = reader.byte()
     let (received, size) = (reader.number(UInt64.self), reader.number(UInt64.self))
@@ -107,7 +107,7 @@ extension NodeStatus.Member {
     writer.flag(isActive)
   }
 
-  /// Reads a line whose bytes were asked for before.
+  /// Reads a line whose bytes are already bounds-checked.
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     let node = reader.node()
     let match = reader.index()
@@ -126,7 +126,7 @@ extension NodeStatus.FleetNode {
     writer.flag(isRetiring)
   }
 
-  /// Reads a line whose bytes were asked for before.
+  /// Reads a line whose bytes are already bounds-checked.
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     let node = reader.node()
     let role = try StartRole(from: &reader)

@@ -1,39 +1,39 @@
 import Raft
 import RaftReplica
 
-/// How a node stands in one group.
+/// A node's status in one group.
 package struct NodeStatus: Hashable, Sendable {
-  /// Who it is.
+  /// The node's identity.
   package var node: NodeIntroduction
-  /// The part that it plays now.
+  /// Its current role.
   package var part: Responder
   /// Its term, or the newest that a stateless node has heard of.
   package var term: Term
   /// The leader of that term as far as the node knows.
   package var leader: NodeID?
-  /// The first entry that its log still has.
+  /// The first index of its log after compaction.
   package var firstIndex: LogIndex
   /// The last entry of its log, or what a stateless node holds.
   package var lastIndex: LogIndex
   /// Its commit index.
   package var commitIndex: LogIndex
-  /// The last entry that its state contains.
+  /// Its applied index.
   package var appliedIndex: LogIndex
   /// The last entry that its newest snapshot covers; zero when there is none.
   package var snapshotIndex: LogIndex
   /// The configuration in force at the node; nil for nodes that have none.
   package var configuration: Configuration?
-  /// What a leader knows of the members, in order of their numbers.
+  /// On a leader, the members' progress, ordered by node ID.
   package var members: [Member]
-  /// The fleet that works for a leader, in order of numbers.
+  /// On a leader, its fleet, ordered by node ID.
   package var fleet: [FleetNode]
   /// Whether the node is about to leave.
   package var isRetiring: Bool
-  /// Why the node stopped for good; nil when it did not.
+  /// Why the node stopped permanently; nil if it is running.
   package var fault: String?
   /// What is wrong with the node's disk, and what follows from that; nil when nothing is, and from versions that do not say.
   package var diskTrouble: String?
-  /// Where nodes of the cluster are as far as this one knows, itself included; empty from versions that do not say.
+  /// The node addresses that this node knows, including its own; empty from versions that do not send them.
   package var addresses: [PeerAddress]
 
   /// A member as its leader knows it.
@@ -46,10 +46,9 @@ package struct NodeStatus: Hashable, Sendable {
     package var next: LogIndex
     /// Whether it was heard from within an election timeout.
     package var isActive: Bool
-    /// How it is sent what it lacks; nil for the leader itself, and from nodes of versions that do not say.
+    /// Its replication mode; nil for the leader itself, and from versions that do not send it.
     package var sending: Sending?
 
-    /// Makes a line.
     package init(node: NodeID, match: LogIndex, next: LogIndex, isActive: Bool, sending: Sending? = nil) {
       self.node = node
       self.match = match
@@ -59,13 +58,13 @@ package struct NodeStatus: Hashable, Sendable {
     }
   }
 
-  /// How a leader sends a member what it lacks.
+  /// How a leader replicates to a member.
   package enum Sending: Hashable, Sendable {
-    /// One message at a time, until the leader knows where the logs agree, or because the member does not answer.
+    /// One message at a time, until the leader knows where the logs match, or because the member does not respond.
     case probing
-    /// Entries, several messages ahead.
+    /// Pipelined appends.
     case replicating
-    /// A snapshot: how many of its bytes are there.
+    /// A snapshot transfer, and how many bytes have arrived.
     case snapshot(received: UInt64, of: UInt64)
   }
 
@@ -80,7 +79,6 @@ package struct NodeStatus: Hashable, Sendable {
     /// Whether it is about to leave.
     package var isRetiring: Bool
 
-    /// Makes a line.
     package init(node: NodeID, role: StartRole, serves: UInt16, isRetiring: Bool) {
       self.node = node
       self.role = role
@@ -89,7 +87,7 @@ package struct NodeStatus: Hashable, Sendable {
     }
   }
 
-  /// Makes a status of a node that has nothing yet; the rest is set field by field.
+  /// Creates the status of an empty node; the other fields are set individually.
   package init(node: NodeIntroduction, part: Responder) {
     self.node = node
     self.part = part

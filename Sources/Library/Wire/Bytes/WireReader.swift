@@ -1,14 +1,14 @@
 import Raft
 
-/// Takes the body of a frame apart; no byte of it is believed.
+/// Decodes the body of a frame, which is untrusted input.
 ///
-/// Fixed fields are read in two steps: ``need(_:_:)`` checks once that all of them are there, and ``number(_:)`` reads
-/// each. A field that was not asked for before stops the program rather than read beyond the end.
+/// Fixed-size fields are read in two steps: ``need(_:_:)`` checks the bounds once for all of them, and ``number(_:)``
+/// reads each. A read without that check traps rather than run past the end.
 package struct WireReader {
   private let base: UnsafeRawPointer
   private let end: Int
   package private(set) var offset = 0
-  /// What offsets in errors are counted from, as an offset in the frame.
+  /// The offset in the frame from which errors count.
   private let origin: Int
   package let limits: FrameLimits
 
@@ -26,7 +26,7 @@ package struct WireReader {
   /// What is left, unread.
   package var rest: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: base + offset, count: remaining) }
 
-  /// An error at a place that lies `back` bytes before the next one to be read.
+  /// An error at `back` bytes before the read position.
   package func error(_ problem: WireError.Problem, back: Int = 0) -> WireError {
     WireError(offset: origin + offset - back, problem: problem)
   }
@@ -54,7 +54,7 @@ package struct WireReader {
     return value == 1
   }
 
-  /// As many bytes as were asked for before, copied.
+  /// Copies bounds-checked bytes.
   @inline(__always)
   package mutating func raw(_ count: Int) -> [UInt8] {
     precondition(count <= remaining, "bytes were read without a bounds check")
@@ -63,7 +63,7 @@ package struct WireReader {
     return Array(UnsafeRawBufferPointer(start: base + offset, count: count))
   }
 
-  /// A reader of the next `count` bytes, which were asked for before, and this one goes on after them.
+  /// Returns a reader of the next `count` bounds-checked bytes, and skips them.
   @inline(__always)
   package mutating func part(_ count: Int) -> WireReader {
     precondition(count <= remaining, "bytes were read without a bounds check")
@@ -77,7 +77,7 @@ package struct WireReader {
     offset += count
   }
 
-  /// A size of four bytes that is at most `limit`, and as many bytes, copied.
+  /// Reads a four-byte length of at most `limit`, and copies that many bytes.
   @inline(__always)
   package mutating func bytes(_ field: WireField, limit: Int) throws(WireError) -> [UInt8] {
     raw(try size(field, limit: limit))
@@ -91,7 +91,7 @@ package struct WireReader {
     return UnsafeRawBufferPointer(start: base + offset, count: count)
   }
 
-  /// A size of four bytes that is at most `limit`, behind which there are as many bytes.
+  /// Reads a four-byte length of at most `limit`, and checks that so much input is left.
   @inline(__always)
   private mutating func size(_ field: WireField, limit: Int) throws(WireError) -> Int {
     try need(4, field)
@@ -103,7 +103,7 @@ package struct WireReader {
     return Int(count)
   }
 
-  /// A number of things of which each takes at least `minimumSize` bytes: refused when they cannot all be there.
+  /// Reads a count of items of at least `minimumSize` bytes each; throws if the remaining input cannot hold them.
   @inline(__always)
   package mutating func count(_ field: WireField, limit: Int, minimumSize: Int) throws(WireError) -> Int {
     try need(4, field)
@@ -149,7 +149,7 @@ package struct WireReader {
     return LogPosition(index: index, term: term())
   }
 
-  /// An offset in bytes: a number that no memory is large enough for is refused.
+  /// Reads a byte offset; throws if it is too large for any memory.
   @inline(__always)
   package mutating func byteOffset() throws(WireError) -> Int {
     let value = number(UInt64.self)

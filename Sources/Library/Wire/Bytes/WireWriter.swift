@@ -2,7 +2,7 @@ import Raft
 
 /// Writes fields into a buffer whose size was computed before; numbers are little-endian and unaligned.
 ///
-/// A size that turns out too small is a defect of this module and stops the program before a byte lands elsewhere.
+/// A size that turns out too small is a bug in this module, and traps before any out-of-bounds write.
 package struct WireWriter {
   private let base: UnsafeMutableRawPointer
   private let capacity: Int
@@ -67,7 +67,7 @@ package struct WireWriter {
   @inline(__always)
   package mutating func node(_ value: NodeID) { number(value.rawValue) }
 
-  /// A node, or a number that is nobody's.
+  /// A node ID, or a reserved value for none.
   @inline(__always)
   package mutating func optionalNode(_ value: NodeID?) { number(value?.rawValue ?? .max) }
 

@@ -2,16 +2,16 @@ import Raft
 import RaftReplica
 
 private enum Kind: UInt8 {
-    case done = 1
-    case redirect = 2
-    case moved = 3
-    case busy = 4
-    case sessionExpired = 5
-    case sharded = 6
-    case unknown = 7
+  case done = 1
+  case redirect = 2
+  case moved = 3
+  case busy = 4
+  case sessionExpired = 5
+  case sharded = 6
+  case unknown = 7
 }
 
-/// Client, sequence number, who answers, kind of outcome, then what the kind needs.
+/// Client, sequence number, responder, kind of outcome, then the fields of that kind.
 extension ReplicaReply where State: WireState {
   @inline(__always)
   var wireSize: Int {
@@ -104,7 +104,7 @@ extension Responder {
     }
   }
 
-  /// Reads a byte that was asked for before.
+  /// Reads a byte that is already bounds-checked.
   @inline(__always)
   init(from reader: inout WireReader) throws(WireError) {
     let code = reader.byte()

@@ -1,8 +1,8 @@
 import RaftReplica
 
-/// Why bytes are no frame, where in the frame that shows, what was found and what was expected.
+/// A malformed frame: the offset, what was found and what was expected.
 ///
-/// A connection on which one occurs is of no more use: where the next frame begins is unknown or not to be believed.
+/// The connection must be closed, because the next frame boundary is unknown or cannot be trusted.
 package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The offset from the first byte of the frame's header.
   package var offset: Int
@@ -15,27 +15,25 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     case truncated(WireField, needed: Int, present: Int)
     /// A size or count is beyond what the limits, or the rules of the field, allow.
     case tooLarge(WireField, found: UInt64, limit: UInt64)
-    /// A byte stands for nothing that this version knows.
+    /// A tag byte is unknown to this version.
     case unknownValue(WireField, found: UInt64)
-    /// A size does not fit what it is the size of.
+    /// A size does not match its content.
     case sizeMismatch(WireField, found: UInt64, expected: UInt64)
     /// The frame has a format that this code does not read.
     case otherFormat(found: UInt8, expected: UInt8)
-    /// The connection does not begin with a greeting of this protocol.
+    /// The connection does not begin with this protocol's handshake.
     case notAPeer(found: UInt64)
     /// The bytes of a text are not UTF-8.
     case notText(WireField)
-    /// A nested encoding of the key-value store is none.
+    /// A nested encoding of the replicated state is invalid.
     case nested(WireField, CodingError)
   }
 
-  /// Makes an error.
   package init(offset: Int, problem: Problem) {
     self.offset = offset
     self.problem = problem
   }
 
-  /// The value as a sentence.
   package var description: String {
     let what =
       switch problem {

@@ -11,13 +11,12 @@ package struct BatchEncoder: Sendable {
   private var sectionSize = EntriesSection.headSize
   /// The section of `entries`, once a second message carried them; empty before.
   private var section: [UInt8] = []
-  /// Whether `entries` were written since they were noted.
+  /// Whether `entries` were written since they were recorded.
   private var isWritten = false
 
   /// The most memory that is kept from batch to batch.
   private static let keptCapacity = 1 << 20
 
-  /// Makes an encoder that has seen nothing.
   package init() {}
 
   /// The bytes of the frame that carries a message, header included.
@@ -52,7 +51,7 @@ package struct BatchEncoder: Sendable {
     return writer.offset
   }
 
-  /// Lets go of the entries seen last, which are held otherwise for as long as no others come.
+  /// Releases the last entries, which are otherwise retained until others come.
   package mutating func forget() { note([]) }
 
   private func isKnown(_ carried: [Entry]) -> Bool {

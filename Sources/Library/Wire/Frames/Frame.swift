@@ -15,7 +15,6 @@ package struct FrameHeader: Hashable, Sendable {
   /// The group that the body concerns; zero in frames that concern the connection.
   package var group: GroupID
 
-  /// Makes a header.
   package init(bodySize: Int, kind: FrameKind, group: GroupID) {
     self.bodySize = bodySize
     self.kind = kind
@@ -23,12 +22,10 @@ package struct FrameHeader: Hashable, Sendable {
   }
 }
 
-/// A whole frame as it lies in memory, not decoded yet; it owns nothing.
+/// A complete, undecoded frame that borrows its memory.
 ///
-/// The body is valid until the buffer that it lies in changes: for a frame of a ``FrameSplitter``, until that is asked
-/// for the next one.
+/// The body is valid until its buffer changes: for a frame from a ``FrameSplitter``, until the next frame is requested.
 package struct RawFrame {
-  /// What the header says.
   package var header: FrameHeader
   /// The bytes after the header, as many as that says.
   package var body: UnsafeRawBufferPointer
@@ -53,17 +50,17 @@ package enum WireFrame<State: WireState>: Hashable, Sendable {
   case pong(Pong)
   /// The announcement that a group has quiesced.
   case rest(Rest)
-  /// A message of the protocol.
+  /// A Raft message.
   case message(Envelope)
   /// A client's request.
   case clientRequest(ReplicaRequest<State>)
-  /// A request of whoever moves keys.
+  /// A request that moves shards.
   case shardRequest(State.ShardInput)
-  /// An answer to a client or to whoever moves keys.
+  /// A reply to a client, or to a request that moves shards.
   case clientReply(ReplicaReply<State>)
   /// An administrator's request.
   case adminRequest(AdminRequest)
-  /// An answer to an administrator.
+  /// A reply to an administrator.
   case adminReply(AdminReply)
 }
 

@@ -1,21 +1,19 @@
 import Raft
 import RaftReplica
 
-/// Turns frames into values, and believes no byte of them.
+/// Decodes frames, which are untrusted input.
 ///
-/// Whatever the bytes are, it returns or throws, and takes no more memory than ``FrameLimits`` say. What it lets pass is
-/// a message of the right form; whether its numbers make sense is for the node to judge, which drops a message that does
-/// not. Bytes after the fields that this version knows are fields of a later one: they are skipped.
+/// For any input it returns or throws, and allocates no more than ``FrameLimits`` allow. It checks only that a message
+/// is well-formed; the node validates the values, and drops an invalid message. Bytes after the known fields belong to
+/// a later version and are skipped.
 package struct FrameDecoder: Sendable {
-  /// What is taken at most.
   package let limits: FrameLimits
 
-  /// Makes a decoder that takes what the limits allow.
   package init(limits: FrameLimits = FrameLimits()) { self.limits = limits }
 
-  /// Decodes a message of the protocol; nil for a frame of another kind.
+  /// Decodes a Raft message; nil for a frame of another kind.
   ///
-  /// Each payload is copied once, so that nothing decoded holds on to the memory that the frame lies in.
+  /// Each payload is copied once, so that nothing decoded refers to the frame's memory.
   package func envelope(_ frame: RawFrame) throws(WireError) -> Envelope? {
     var reader = WireReader(frame.body, limits: limits)
     return try envelope(frame.header.kind, from: &reader)
@@ -31,7 +29,9 @@ package struct FrameDecoder: Sendable {
   }
 
   /// Decodes a frame that is neither from nor for a client.
-  package func controlFrame(_ frame: RawFrame) throws(WireError) -> ControlFrame { try self.frame(frame, of: MachineState.self) }
+  package func controlFrame(_ frame: RawFrame) throws(WireError) -> ControlFrame {
+    try self.frame(frame, of: MachineState.self)
+  }
 
   /// Decodes a frame of any kind.
   package func frame<State: WireState>(_ frame: RawFrame, of state: State.Type) throws(WireError) -> WireFrame<State> {

@@ -52,9 +52,11 @@ package enum FrameEncoder {
 
   /// Writes a frame of any kind, and returns its size.
   @discardableResult
-  package static func write(_ frame: WireFrame<some WireState>, group: GroupID, to buffer: UnsafeMutableRawBufferPointer) -> Int {
+  package static func write(
+    _ frame: WireFrame<some WireState>, group: GroupID, to buffer: UnsafeMutableRawBufferPointer
+  ) -> Int {
     if case .message(let envelope) = frame { return write(envelope, group: group, to: buffer) }
-    // The header follows when the body shows how long it is: some bodies are encoded to be measured.
+    // The header is written once the body's length is known: some bodies must be encoded to be measured.
     var writer = WireWriter(UnsafeMutableRawBufferPointer(rebasing: buffer[FrameHeader.size...]))
     switch frame {
     case .hello(let body): body.write(to: &writer)
@@ -92,7 +94,6 @@ package enum FrameEncoder {
 }
 
 extension WireFrame {
-  /// The kind of frame.
   package var kind: FrameKind {
     switch self {
     case .hello: .hello

@@ -2,7 +2,7 @@ import Raft
 
 /// Bytes 0 to 3: the size of the body. Byte 4: the kind. Byte 5: the version of the format. Bytes 6 and 7: the group.
 extension FrameHeader {
-  /// Reads the eight bytes of a header, and refuses a body that is larger than `limits` allow before any of it is there.
+  /// Reads the eight bytes of a header, and rejects a body larger than `limits` allow before any of it has arrived.
   init(reading bytes: UnsafeRawBufferPointer, limits: FrameLimits) throws(WireError) {
     var reader = WireReader(bytes, origin: 0, limits: limits)
     try reader.need(FrameHeader.size, .body)

@@ -1,29 +1,29 @@
-/// What the body of a frame is; the number is the kind's byte on the wire, and is never given to anything else.
+/// The type of a frame's body. The raw value is the byte on the wire, and is never reused.
 package enum FrameKind: UInt8, Hashable, Sendable, CaseIterable {
-  /// The first frame of whoever opened the connection: ``Hello``.
+  /// The opener's handshake: ``Hello``.
   case hello = 0x01
-  /// The first frame of the other end: ``HelloReply``.
+  /// The handshake reply: ``HelloReply``.
   case helloReply = 0x02
-  /// Asks for a sign of life: ``Ping``.
+  /// A keepalive: ``Ping``.
   case ping = 0x03
-  /// Gives it: ``Pong``.
+  /// Its reply: ``Pong``.
   case pong = 0x04
-  /// Says that a group is at rest: ``Rest``.
+  /// Announces that a group has quiesced: ``Rest``.
   case rest = 0x05
 
   /// A client's request.
   case clientRequest = 0x10
-  /// A request of whoever moves keys between groups.
+  /// A request that moves shards between groups.
   case shardRequest = 0x11
-  /// The answer to either.
+  /// The reply to either.
   case clientReply = 0x12
 
   /// An administrator's request: ``AdminRequest``.
   case adminRequest = 0x18
-  /// The answer: ``AdminReply``.
+  /// The reply: ``AdminReply``.
   case adminReply = 0x19
 
-  // What members of a group and their fleet say, one kind for each case of `Message`.
+  // Raft messages between members and their fleet, one kind for each case of `Message`.
   case preVoteRequest = 0x20
   case preVoteResponse = 0x21
   case voteRequest = 0x22

@@ -1,6 +1,6 @@
-/// What a decoder takes at most; whoever sends more is refused before memory is set aside for it.
+/// A decoder's limits. Larger input is rejected before memory is allocated for it.
 ///
-/// Within these bounds, memory for a decoded frame is bounded by the bytes that are really there, see ``memoryPerByte``, and
+/// Within these limits, a decoded frame's memory is bounded by the bytes actually received, see ``memoryPerByte``, and
 /// for a routing by the number of ``groups``, which are placed on a ring.
 package struct FrameLimits: Hashable, Sendable {
   /// The most bytes of a frame's body. It must have room for the largest single entry: a key, a value and what is
@@ -43,6 +43,6 @@ package struct FrameLimits: Hashable, Sendable {
     self.groups = max(1, groups)
   }
 
-  /// What to take from an end that has not introduced itself: nothing that is longer than a ``Hello``.
+  /// The limits before the handshake: nothing longer than a ``Hello``.
   package static let greeting = FrameLimits(bodyBytes: 4_096)
 }

@@ -8,12 +8,12 @@
 /// A frame that lies in one chunk is given back where it lies; one that spans chunks is put together in a buffer of the
 /// splitter, which grows with the bytes that really came and never with what a header claims.
 package struct FrameSplitter: ~Copyable {
-  /// What is taken; a host widens it when the other end has introduced itself.
+  /// The limits; a host raises them after the handshake.
   package var limits: FrameLimits
-  /// The beginning of a frame of which the rest has not come.
+  /// The start of an incomplete frame.
   private var pending: UnsafeMutableRawBufferPointer
   private var pendingCount = 0
-  /// Whether `pending` holds a frame that was given back, to be forgotten with the next call.
+  /// Whether `pending` holds a frame that was returned, to be cleared by the next call.
   private var isSpent = false
   private var failure: WireError?
 
@@ -28,15 +28,15 @@ package struct FrameSplitter: ~Copyable {
 
   deinit { pending.deallocate() }
 
-  /// The bytes that are held back because the frame that they begin is not whole.
+  /// The buffered bytes of an incomplete frame.
   package var heldBytes: Int { isSpent ? 0 : pendingCount }
 
   /// The bytes of memory that the splitter holds.
   package var capacity: Int { pending.count }
 
-  /// The next whole frame, valid until the next call; nil when all of `chunk` is consumed.
+  /// The next complete frame, valid until the next call; nil when all of `chunk` is consumed.
   ///
-  /// Throws as soon as a header is seen that no peer sends, and the same error ever after.
+  /// Throws at the first invalid header, and repeats that error on every later call.
   package mutating func next(
     in chunk: UnsafeRawBufferPointer, from cursor: inout Int
   ) throws(WireError) -> RawFrame? {
@@ -44,7 +44,7 @@ package struct FrameSplitter: ~Copyable {
     if isSpent {
       isSpent = false
       pendingCount = 0
-      // A rare large frame is not to hold its memory for as long as the connection lasts.
+      // A rare large frame must not hold its memory for the connection's lifetime.
       if pending.count > FrameSplitter.keptCapacity { release() }
     }
     do {
@@ -55,7 +55,7 @@ package struct FrameSplitter: ~Copyable {
     }
   }
 
-  /// Takes a frame that begins in the chunk.
+  /// Reads a frame that begins in the chunk.
   @inline(__always)
   private mutating func takeWhole(
     in chunk: UnsafeRawBufferPointer, from cursor: inout Int
@@ -73,7 +73,7 @@ package struct FrameSplitter: ~Copyable {
     return nil
   }
 
-  /// Takes a frame that began in an earlier chunk.
+  /// Continues a frame that began in an earlier chunk.
   private mutating func complete(
     in chunk: UnsafeRawBufferPointer, from cursor: inout Int
   ) throws(WireError) -> RawFrame? {

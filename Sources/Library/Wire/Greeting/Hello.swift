@@ -1,34 +1,33 @@
 import Raft
 
-/// The first frame of whoever opened a connection. No other frame is sent before it is answered.
+/// The handshake: the first frame from the end that opened a connection. No other frame is sent before the reply.
 package struct Hello: Hashable, Sendable {
-  /// The first eight bytes of the body, the letters `eraft` and three zeros: whatever begins otherwise is no peer.
+  /// The magic number in the first eight bytes of the body: the letters `eraft` and three zeros.
   static let magic: UInt64 = 0x0000_0074_6661_7265
 
-  /// The versions that the sender speaks.
+  /// The versions that the sender supports.
   package var versions: ClosedRange<ProtocolVersion>
   /// The cluster that the sender wants to reach.
   package var cluster: ClusterID
-  /// Whom the sender takes the other end for; nil when anyone will do.
+  /// The node that the sender expects to reach; nil for any.
   package var receiver: NodeID?
-  /// Who speaks.
+  /// The sender's identity.
   package var sender: Sender
   /// How many groups the sender has, or knows of.
   package var groupCount: UInt16
-  /// Which process of a member speaks; nil for others, and from members of earlier versions.
+  /// The sender's process, if it is a member; nil for others, and from members of earlier versions.
   package var run: MemberRun?
 
-  /// Who opens a connection.
+  /// The kind of peer that opens a connection.
   package enum Sender: Hashable, Sendable {
     /// A node of the cluster.
     case node(NodeIntroduction)
-    /// A client of the store.
+    /// A client.
     case client
-    /// Whoever administers the cluster, or moves keys between its groups.
+    /// An administrator, or a coordinator that moves shards between groups.
     case administrator
   }
 
-  /// Makes a greeting.
   package init(
     versions: ClosedRange<ProtocolVersion> = ProtocolVersion.supported, cluster: ClusterID, receiver: NodeID?,
     sender: Sender, groupCount: UInt16, run: MemberRun? = nil
@@ -41,10 +40,10 @@ package struct Hello: Hashable, Sendable {
     self.run = run
   }
 
-  /// What a node answers: the version to speak, or why the connection is of no use.
+  /// A node's reply: the negotiated version, or a rejection.
   ///
-  /// It checks the versions, the cluster, whom the sender expects, and that the sender is not the node itself. That the
-  /// sender is known, and entitled to its identity, is for the host to check.
+  /// It checks the versions, the cluster, the expected node, and that the sender is not the node itself. The host
+  /// checks that the sender is known, and authenticates it.
   package func answer(
     by node: NodeIntroduction, of cluster: ClusterID, groupCount: UInt16,
     speaking own: ClosedRange<ProtocolVersion> = ProtocolVersion.supported
@@ -58,26 +57,25 @@ package struct Hello: Hashable, Sendable {
   }
 }
 
-/// The first frame of the end that was called.
+/// The handshake reply: the first frame from the end that accepted the connection.
 package enum HelloReply: Hashable, Sendable {
-  /// The connection is of use.
+  /// The connection is accepted.
   case accepted(Welcome)
-  /// It is not, and is closed after this frame.
+  /// The connection is rejected, and is closed after this frame.
   case refused(HelloRefusal)
 }
 
-/// What a node says of itself to whoever greeted it.
+/// What a node says about itself when it accepts a handshake.
 package struct Welcome: Hashable, Sendable {
-  /// The version that both ends speak from now on.
+  /// The negotiated version.
   package var version: ProtocolVersion
-  /// Who answers.
+  /// The responder's identity.
   package var node: NodeIntroduction
   /// How many groups it has.
   package var groupCount: UInt16
-  /// Which process of a member answers; nil for others, and from members of earlier versions.
+  /// The responder's process, if it is a member; nil for others, and from members of earlier versions.
   package var run: MemberRun?
 
-  /// Makes an answer.
   package init(version: ProtocolVersion, node: NodeIntroduction, groupCount: UInt16, run: MemberRun? = nil) {
     self.version = version
     self.node = node
@@ -86,32 +84,31 @@ package struct Welcome: Hashable, Sendable {
   }
 }
 
-/// Why a connection is of no use.
+/// Why a handshake is rejected.
 package enum HelloRefusal: Error, Hashable, Sendable, CustomStringConvertible {
-  /// There is no version that both ends speak; these are the refuser's.
+  /// The two ends have no version in common; these are the responder's.
   case noCommonVersion(ClosedRange<ProtocolVersion>)
-  /// The refuser belongs to this cluster.
+  /// The responder belongs to this other cluster.
   case otherCluster(ClusterID)
-  /// The refuser is this node, and the sender wanted another one.
+  /// The responder is this node, and the sender expected another.
   case otherNode(NodeID)
-  /// The sender has the refuser's own identifier.
+  /// The sender has the responder's own node ID.
   case ownIdentity(NodeID)
-  /// The sender's incarnation is over: the refuser knows of this later one, or of other storage under the identifier.
+  /// The sender's incarnation is stale: the responder knows this later one, or other storage under the same node ID.
   case staleIncarnation(known: UInt64)
-  /// The refuser does not know the sender, or its certificate is another's.
+  /// The responder does not know the sender, or its certificate names another node.
   case unknownSender
-  /// The refuser has as many connections as it takes.
+  /// The responder has reached its connection limit.
   case tooManyConnections
-  /// The refuser is about to stop.
+  /// The responder is shutting down.
   case stopping
-  /// The sender runs on a copy of a data directory that another process runs on, which was started for the `start`th time
-  /// and is reached at an address. Only a sender that said which process it is gets this answer.
+  /// Another process, with start count `start` and at this address, runs on a copy of the sender's data directory. Sent
+  /// only to a sender that identified its process.
   case copyRuns(start: UInt64, at: String)
-  /// The sender's data directory is an old copy: the refuser has spoken with a process that was started for the `start`th
-  /// time on it, which is no less than the sender's own count. Only a sender that said which process it is gets this answer.
+  /// The sender's data directory is an old copy: the responder has seen start count `start`, which is at least the
+  /// sender's own. Sent only to a sender that identified its process.
   case oldCopy(start: UInt64)
 
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .noCommonVersion(let versions):

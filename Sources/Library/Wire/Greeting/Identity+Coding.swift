@@ -9,7 +9,7 @@ extension ClusterID {
     writer.number(high)
   }
 
-  /// Reads a name whose bytes were asked for before.
+  /// Reads a name whose bytes are already bounds-checked.
   init(from reader: inout WireReader) {
     let low = reader.number(UInt64.self)
     self.init(high: reader.number(UInt64.self), low: low)
@@ -23,7 +23,7 @@ extension ClosedRange<ProtocolVersion> {
     writer.number(upperBound.rawValue)
   }
 
-  /// Reads a range whose bytes were asked for before.
+  /// Reads a range whose bytes are already bounds-checked.
   init(from reader: inout WireReader) throws(WireError) {
     let oldest = ProtocolVersion(reader.number(UInt16.self))
     let newest = ProtocolVersion(reader.number(UInt16.self))
@@ -36,7 +36,7 @@ extension ClosedRange<ProtocolVersion> {
 }
 
 extension StartRole {
-  /// Reads a byte that was asked for before.
+  /// Reads a byte that is already bounds-checked.
   init(from reader: inout WireReader) throws(WireError) {
     let code = reader.byte()
     guard let role = StartRole(rawValue: code) else {
@@ -46,8 +46,8 @@ extension StartRole {
   }
 }
 
-/// What ends a greeting, and its answer, since earlier versions neither write nor read it: a flag whether there is a run, and
-/// the run.
+/// An optional run at the end of a handshake and of its reply: a flag, then the run. Earlier versions neither write nor
+/// read it.
 extension MemberRun? {
   var encodedSize: Int { self == nil ? 1 : 17 }
 

@@ -1,22 +1,20 @@
 import Raft
 
-/// Asks the other end of a connection for a sign of life.
+/// A keepalive request.
 package struct Ping: Hashable, Sendable {
-  /// The sender's clock when it asked.
+  /// The sender's clock when it sent the ping.
   package var sentAt: Instant
 
-  /// Makes the frame.
   package init(sentAt: Instant) { self.sentAt = sentAt }
 }
 
-/// Answers a ``Ping``: from it the asker knows the round trip, and by how much the two clocks differ at most.
+/// The reply to a ``Ping``. It gives the round-trip time, and a bound on the offset between the two clocks.
 package struct Pong: Hashable, Sendable {
-  /// The asker's clock when it asked, as the ping had it.
+  /// The timestamp from the ping.
   package var pingSentAt: Instant
-  /// The answerer's clock when it answered.
+  /// The responder's clock when it replied.
   package var sentAt: Instant
 
-  /// Makes the frame.
   package init(pingSentAt: Instant, sentAt: Instant) {
     self.pingSentAt = pingSentAt
     self.sentAt = sentAt

@@ -98,7 +98,7 @@ enum EntriesSection {
   }
 }
 
-/// The number that stands for what an entry carries; four bytes, so that a payload begins at a multiple of eight.
+/// The tag for an entry's content; four bytes, so that the payload is aligned to eight.
 enum EntryKind: UInt32 {
   case empty = 0
   case command = 1
@@ -154,7 +154,7 @@ extension ConfigurationChange.Step {
     writer.number(code)
   }
 
-  /// Reads a step whose bytes were asked for before.
+  /// Reads a step whose bytes are already bounds-checked.
   init(from reader: inout WireReader) throws(WireError) {
     let node = reader.node()
     let code = reader.number(UInt32.self)

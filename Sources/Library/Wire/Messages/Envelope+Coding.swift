@@ -1,12 +1,12 @@
 import Raft
 
-/// Sender, receiver, and the secretary by whose hands the message goes.
+/// Sender, receiver, and the secretary that relays the message.
 struct EnvelopeHead {
   var from: NodeID
   var to: NodeID
   var via: NodeID?
 
-  /// Reads a head whose bytes were asked for before.
+  /// Reads a head whose bytes are already bounds-checked.
   @inline(__always)
   init(from reader: inout WireReader) {
     from = reader.node()

@@ -69,7 +69,7 @@ extension RelayNotice {
   }
 }
 
-/// Only what followers answer about entries is carried, so that nothing nests.
+/// Only append responses are carried, so that nothing nests.
 extension CarriedResponses {
   /// The bytes of a response before its fields: its size, its kind, and sender, receiver and secretary.
   private static let recordHeadSize = 4 + 1 + Envelope.headSize

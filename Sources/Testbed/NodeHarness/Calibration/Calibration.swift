@@ -10,17 +10,17 @@ import RaftWire
 import RaftWorkload
 import Synchronization
 
-/// Measures the real server on this machine, for the resource model of the simulation.
+/// Benchmarks the real server on this machine, for the simulator's resource model.
 ///
-/// Three voters in this process, each on a thread of its own, with real sockets and a real log, serve loads that differ in
-/// what they cost: many small writes, large ones, linearizable reads. The processor time of each node's loop over the
-/// turns, messages, bytes and operations that it handled gives the costs; the log alone gives those of the disk.
+/// Three voters in this process, each on its own thread, with real sockets and a real log, serve loads with different
+/// costs: many small writes, large writes, and linearizable reads. The costs are fitted from each event loop's CPU time
+/// and the turns, messages, bytes and operations that it handled. The disk is measured with the log alone.
 package struct Calibration: Sendable {
-  /// What a machine like this one takes, under the name `measured`; the network card is not measured and stays unlimited.
+  /// The machine model, named `measured`; the network card is not measured and stays unlimited.
   package private(set) var machine: MachineModel
   /// The median round trip of a frame over a loopback connection.
   package private(set) var roundTrip: TimeSpan
-  /// The largest difference between what a node took and what the costs say, as a share.
+  /// The largest relative error of the fitted costs against a node's measured CPU time.
   package private(set) var largestError: Double
   /// Operations per second of each load.
   package private(set) var rates: [(load: String, perSecond: Double)]

@@ -54,7 +54,7 @@ struct CalibrationGroup {
     for node in nodes { await node.stop() }
   }
 
-  /// Drives the group with closed loops; answers what each node did meanwhile, and the operations per second.
+  /// Drives the group with closed loops; returns each node's work, and the operations per second.
   func drive(
     _ mix: OperationMix, clients: Int, bytes: Int, for span: TimeSpan
   ) async throws -> (works: [NodeWork], perSecond: Double) {

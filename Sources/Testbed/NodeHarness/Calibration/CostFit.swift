@@ -1,13 +1,13 @@
 import Raft
 
-/// The processor time of a turn, of a message, of a KiB and of an operation that explains best what was measured.
+/// Fits the CPU time per turn, message, KiB and operation to the measurements.
 ///
-/// Least squares over `cpu = turns · a + messages · b + KiB · c + operations · d`, every measurement weighted by its own time so that
-/// each counts alike, with no cost below zero: one that would be is left out, and the others are fitted anew.
+/// Non-negative least squares over `cpu = turns · a + messages · b + KiB · c + operations · d`. Each measurement is
+/// normalised by its own time, so that all count equally. A negative cost is dropped, and the others are fitted again.
 struct CostFit: Sendable, Hashable {
   /// The costs in seconds: of a turn, of a message, of a KiB, of an operation.
   private(set) var costs: [Double] = [0, 0, 0, 0]
-  /// The largest difference between a measurement and what the costs say of it, as a share of the measurement.
+  /// The largest relative error of the fit.
   private(set) var largestError = 0.0
 
   init(_ measurements: [NodeWork]) {

@@ -14,7 +14,7 @@ struct DiskCalibration {
 
   /// The median time of a durable write of one small entry.
   private(set) var sync: TimeSpan
-  /// The throughput of large durable writes in bytes per second, their fixed time taken off.
+  /// The throughput of large durable writes in bytes per second, excluding their fixed latency.
   private(set) var bytesPerSecond: Double
 
   /// Measures in a directory, which is made.

@@ -3,13 +3,13 @@ import Raft
 import RaftBase
 import RaftRuntime
 
-/// What a node has done, and the processor time that its loop took for it.
+/// A node's work counters, and the CPU time of its event loop.
 struct NodeWork: Sendable {
-  /// The processor time of the loop's thread.
+  /// The CPU time of the loop's thread.
   var cpu: TimeSpan
   /// Turns of the server.
   var turns: UInt64
-  /// Frames that came and that were sent, of nodes and of clients.
+  /// Frames received and sent, for both nodes and clients.
   var messages: UInt64
   /// Their bytes.
   var bytes: UInt64
@@ -25,7 +25,7 @@ struct NodeWork: Sendable {
 }
 
 extension NodeHost {
-  /// What the node has done so far; to be asked on the loop, whose thread's time it is.
+  /// The node's work so far; call it on the event loop, whose thread's CPU time it reads.
   var work: NodeWork {
     var work = NodeWork(
       cpu: MonotonicClock.ofThread, turns: metrics.turns,

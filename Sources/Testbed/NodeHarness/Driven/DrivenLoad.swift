@@ -7,19 +7,20 @@ import RaftWire
 import RaftWorkload
 import Synchronization
 
-/// The load of one site that a driver started: it waits for the word to begin, reports every command and operation, and
-/// ends with its driver.
+/// The load process of one site. It waits for its driver's start command, reports every command and operation, and
+/// exits with its driver.
 ///
-/// Orders are lines on standard input: `go NANOSECONDS` begins a run that counts from that instant, `node NUMBER SITE
-/// ADDRESS` tells where a node is, `servers` and `readers` list those to ask, nearest first, `group NUMBER` those of any group,
-/// `keys` says which group has which (a frame with such an answer), `there` and `back` set the link to a node and from it (a frame
-/// with ``AdminOrder/setLink(_:)``), `sample` asks what was sent and received so far, and `abandon` ends the load at once.
+/// Control commands are lines on standard input. `go NANOSECONDS` starts a run with that origin. `node NUMBER SITE
+/// ADDRESS` gives a node's address. `servers` and `readers` list the nodes to contact, nearest first, and `group
+/// NUMBER` those of any group. `keys` sets the routing (a reply frame). `there` and `back` set the link to and from a
+/// node (a frame with ``AdminOrder/setLink(_:)``). `sample` requests the traffic counters, and `abandon` ends the load
+/// immediately.
 package struct DrivenLoad: Sendable {
   private let generator: LoadGenerator
   private let duration: TimeSpan
   private let seed: UInt64
   private let reports: LoadReportWriter
-  /// How often the driver is told up to when it knows everything.
+  /// How often the driver is told up to which time the reports are complete.
   private static let beat = Duration.milliseconds(20)
 
   /// Makes the load of a generator's site; without `reportsValues` its commands are reported without their values.
@@ -65,7 +66,7 @@ package struct DrivenLoad: Sendable {
     try? await Task.sleep(for: .seconds(3_600))
   }
 
-  /// Runs clients that write the keys which are to exist at the start, and reports how many are there.
+  /// Runs clients that preload the initial keys, and reports how many exist.
   package func fill(_ clients: SiteClients) async {
     let pipe = DriverPipe()
     defer { DriverPipe.drain() }
@@ -140,7 +141,7 @@ package struct DrivenLoad: Sendable {
 }
 
 extension KeyRouter {
-  /// The order that tells a load process which group has which keys: `keys`, and a frame in hexadecimal digits.
+  /// The command that gives a load process the routing: `keys`, and a frame in hexadecimal digits.
   package var order: String {
     var line = ReportLine()
     line.word("keys")
@@ -152,7 +153,7 @@ extension KeyRouter {
 }
 
 extension LinkUpdate {
-  /// The order that sets a link in a load process: `there` or `back`, and a frame in hexadecimal digits.
+  /// The command that sets a link in a load process: `there` or `back`, and a frame in hexadecimal digits.
   package func order(isBack: Bool) -> String {
     var line = ReportLine()
     line.word(isBack ? "back" : "there")

@@ -4,10 +4,10 @@ import RaftBase
 import RaftNodeConfig
 import RaftRuntime
 
-/// A node that a driver started: it waits for the word to begin, reports what happens to it, and ends with its driver.
+/// A node process under a driver. It waits for the start command, reports its events, and exits with its driver.
 ///
-/// Orders are lines on standard input: `go` begins, `sample` asks for a ``NodeSample``. All else is asked over the node's
-/// port, as any administrator does.
+/// Control commands are lines on standard input: `go` starts it, and `sample` requests a ``NodeSample``. Everything
+/// else goes through the admin protocol on the node's port.
 package struct DrivenNode: Sendable {
   private let configuration: NodeConfiguration
   private let creates: Bool
@@ -29,7 +29,7 @@ package struct DrivenNode: Sendable {
     let startup: NodeStartup
     let reports = ReportWriter(reportsApplied: reportsApplied)
     do throws(NodeRefusal) {
-      // What takes long comes before the word to begin, so that all nodes begin together.
+      // Slow setup comes before the start command, so that all nodes start together.
       startup = try NodeStartup(configuration, creates: creates)
       startup.observer = reports
     } catch {

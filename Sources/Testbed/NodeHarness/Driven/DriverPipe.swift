@@ -3,15 +3,15 @@ import ProcessIntrinsics
 import Raft
 import RaftBase
 
-/// The two ends that a driven process has of its driver: orders come on standard input, reports go to standard output.
+/// A driven process's pipes to its driver: commands arrive on standard input, and reports go to standard output.
 ///
-/// The process ends when its driver does, however that ends: the system kills it with the thread that started it, and
-/// it ends by itself when its standard input is closed.
+/// The process exits with its driver, however that ends: the kernel kills it when the thread that started it exits, and
+/// it exits by itself when its standard input is closed.
 package struct DriverPipe: Sendable {
-  /// The orders, a line each.
+  /// The control commands, one per line.
   package let orders: AsyncStream<String>
 
-  /// Begins to listen; to be made once in a process.
+  /// Starts reading; create only one per process.
   package init() {
     _ = process_dies_with_parent()
     signal(SIGPIPE, SIG_IGN)
@@ -19,7 +19,7 @@ package struct DriverPipe: Sendable {
     orders = stream
     Thread.detachNewThread {
       while let line = readLine() { continuation.yield(line) }
-      // The driver is gone: nobody wants what this process does.
+      // The driver is gone, so this process's work is no longer needed.
       _exit(0)
     }
   }
@@ -33,14 +33,14 @@ package struct DriverPipe: Sendable {
   /// Waits until the driver can read all that was written; for a process that is about to exit.
   static func drain() { output.drain() }
 
-  /// Tells the driver something of a node at once.
+  /// Sends a node's report immediately.
   package static func say(_ report: NodeReport) {
     var line = ReportLine()
     report.write(to: &line)
     write(line.bytes)
   }
 
-  /// Tells the driver something of a load at once.
+  /// Sends a load's report immediately.
   package static func say(_ report: LoadReport) {
     var line = ReportLine()
     report.write(to: &line)

@@ -6,25 +6,25 @@ import RaftRuntime
 import RaftWire
 import RaftWorkload
 
-/// What a load process tells the driver that started it, a line of text each.
+/// A load process's reports to its driver, one line of text each.
 ///
-/// What was asked and answered stands in it as the frames that carry it between processes, in hexadecimal digits.
+/// Requests and replies are encoded as their wire frames, in hexadecimal digits.
 package enum LoadReport: Sendable, Hashable {
-  /// The process runs and waits for the word to begin.
+  /// The process is running and waits for the start command.
   case up
   /// It could not begin.
   case failed(String)
-  /// So many of the keys that are to exist at the start are there.
+  /// This many of the initial keys exist.
   case filled(Int)
   /// A command ended.
   case command(CommandRecord)
   /// An operation ended.
   case operation(OperationRecord)
-  /// What went to each node and came from it so far, as the driver asked; once more before the end.
+  /// The traffic to and from each node so far; sent on request, and once more before the end.
   case traffic([NodeSample.Link])
-  /// All that ended before a moment of the machine's clock has been told.
+  /// Everything that completed before this time, on the machine's clock, has been reported.
   case told(through: Instant)
-  /// It was blocked for so long because the driver did not read its reports.
+  /// It was blocked for this long because the driver did not read its reports.
   case stalled(TimeSpan)
   /// All operations have ended.
   case done
@@ -59,7 +59,8 @@ package enum LoadReport: Sendable, Hashable {
     line.end()
   }
 
-  /// Reads a line; nil for one that is no report. Its times become those of this machine's clock, which the other's is ahead of.
+  /// Parses a line; nil if it is not a report. Its times are converted to this machine's clock by subtracting the
+  /// reporter's offset.
   package init?(line: String, clockAhead: TimeSpan = .zero) {
     var words = ReportWords(line, clockAhead: clockAhead)
     switch words.next() {

@@ -2,9 +2,9 @@ import Raft
 import RaftKeyValue
 import RaftRuntime
 
-/// What a node tells the driver that started it, a line of text each; times are those of the machine's monotonic clock.
+/// A node's reports to its driver, one line of text each; times are on the machine's monotonic clock.
 package enum NodeReport: Sendable, Hashable {
-  /// The process runs and waits for the word to begin.
+  /// The process is running and waits for the start command.
   case up
   /// The node listens.
   case ready(at: Instant)
@@ -16,29 +16,29 @@ package enum NodeReport: Sendable, Hashable {
   case campaign(Campaign, term: Term, at: Instant)
   /// A configuration took effect.
   case configuration(Configuration, index: LogIndex, at: Instant)
-  /// It leads, and a secretary works for it from now on.
+  /// It is the leader, and has enlisted a secretary.
   case hired(NodeID, at: Instant)
-  /// It leads, and a secretary works for it no longer.
+  /// It is the leader, and has released a secretary.
   case lost(NodeID, at: Instant)
-  /// It took a snapshot in the place of its log's beginning.
+  /// It took a snapshot that replaces a prefix of its log.
   case snapshot(last: LogIndex, at: Instant)
   /// A command had an effect on its state.
   case applied(AppliedCommand)
-  /// Its machine's metadata service says that the machine is to go after a time.
+  /// Its machine's metadata service announced an interruption after this time.
   case notice(timeLeft: TimeSpan, at: Instant)
-  /// What it did so far, as the driver asked.
+  /// Its counters so far, on the driver's request.
   case sample(NodeSample)
-  /// It was blocked for so long because the driver did not read its reports.
+  /// It was blocked for this long because the driver did not read its reports.
   case stalled(TimeSpan)
 }
 
-/// What a node did since it started, and how its log stands.
+/// A node's counters since it started, and its log indexes.
 package struct NodeSample: Sendable, Hashable {
-  /// When it was looked at.
+  /// When the sample was taken.
   package var at: Instant
-  /// What went to each other node and came from it.
+  /// The traffic to and from each other node.
   package var links: [Link]
-  /// The processor's time that its process took.
+  /// The CPU time of its process.
   package var processor: TimeSpan
   /// Its role in the term; nil for nodes of the fleet.
   package var role: Role?
@@ -46,22 +46,17 @@ package struct NodeSample: Sendable, Hashable {
   package var last: LogIndex
   /// Its commit index.
   package var commit: LogIndex
-  /// The last entry in its state.
+  /// Its applied index.
   package var applied: LogIndex
   /// A digest of its state; nil for nodes that have none.
   package var digest: UInt64?
 
-  /// What went to another end of the network and came from it.
+  /// The traffic to and from one peer.
   package struct Link: Sendable, Hashable {
-    /// The node at the other end.
     package var node: NodeID
-    /// Frames that were sent.
     package var framesOut: Int
-    /// Bytes that were sent.
     package var bytesOut: Int
-    /// Frames that came.
     package var framesIn: Int
-    /// Bytes that came.
     package var bytesIn: Int
   }
 }
@@ -123,7 +118,8 @@ extension NodeReport {
     nodes.isEmpty ? "-" : nodes.map { "\($0.rawValue)" }.joined(separator: ",")
   }
 
-  /// Reads a line; nil for one that is no report. Its times become those of this machine's clock, which the other's is ahead of.
+  /// Parses a line; nil if it is not a report. Its times are converted to this machine's clock by subtracting the
+  /// reporter's offset.
   package init?(line: String, clockAhead: TimeSpan = .zero) {
     var words = ReportWords(line, clockAhead: clockAhead)
     switch words.next() {

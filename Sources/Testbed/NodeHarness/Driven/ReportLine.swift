@@ -1,6 +1,6 @@
 import RaftBase
 
-/// Builds lines of words and numbers that are set apart by spaces, and nothing else: what driven processes report.
+/// Builds the report lines of driven processes: words and numbers separated by spaces.
 struct ReportLine {
   /// Whole lines, ready to be written.
   private(set) var bytes: [UInt8] = []

@@ -2,10 +2,10 @@ import Raft
 import RaftKeyValue
 import RaftRuntime
 
-/// Takes a report's line apart, word by word.
+/// Splits a report line into words.
 struct ReportWords {
   private var left: Substring
-  /// What the reporting machine's clock shows more than this one's.
+  /// How far the reporting machine's clock is ahead of this one's.
   private let clockAhead: TimeSpan
 
   init(_ line: String, clockAhead: TimeSpan) {
@@ -15,7 +15,7 @@ struct ReportWords {
     self.clockAhead = clockAhead
   }
 
-  /// All that has not been taken.
+  /// The unread rest of the line.
   var rest: String { String(left) }
 
   /// The next word; nil at the line's end.

@@ -13,7 +13,7 @@ struct EgressLimiter<Payload> {
   /// When to call ``popDeparting(at:)`` next, once it has returned nil.
   var nextDeparture: Instant { queue.nextDeparture }
 
-  /// How long the card takes for so many bytes.
+  /// How long the card takes to transmit this many bytes.
   func time(forBytes bytes: Int) -> TimeSpan { rate.time(forPayload: bytes) }
 
   /// Accounts for a frame that can leave immediately; false if it has to be queued.

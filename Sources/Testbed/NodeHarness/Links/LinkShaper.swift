@@ -11,7 +11,7 @@ import RaftWire
 /// segment each in turn. Then it gets the delay, jitter and loss of the simulator's link model, under this node's clock; there is no
 /// congestion window. Frames on an ordered link never overtake each other in flight. The host asks when the next frame is due.
 struct LinkShaper<Payload> {
-  /// A frame on its way.
+  /// A frame in flight.
   struct Frame {
     /// When it leaves.
     var due: Instant
@@ -21,7 +21,7 @@ struct LinkShaper<Payload> {
     var payload: Payload
   }
 
-  /// The way to one peer.
+  /// The emulated path to one peer.
   private struct Line {
     /// Two sites, this node at the first; the bandwidth is not its job.
     var network: Network
@@ -102,7 +102,7 @@ struct LinkShaper<Payload> {
     lines[peer]!.isCut = update.isPartitioned
   }
 
-  /// Forgets what is on its way to a peer, as a connection that broke does.
+  /// Drops the frames in flight to a peer, as a broken connection does.
   mutating func reset(_ peer: Int) {
     guard knows(peer) else { return }
     waiting = Heap(waiting.unordered.filter { $0.frame.peer != peer })
@@ -113,9 +113,9 @@ struct LinkShaper<Payload> {
 
   // MARK: Frames
 
-  /// Takes a frame of `bytes` bytes for a peer; an urgent one overtakes those that wait for bandwidth.
+  /// Accepts a frame of `bytes` bytes for a peer; an urgent one overtakes those that wait for bandwidth.
   ///
-  /// - Returns: Whether the host is to send it at once, as for peers without a line.
+  /// - Returns: Whether the host should send it immediately, as for peers without a line.
   mutating func take(_ payload: Payload, bytes: Int, isUrgent: Bool = false, for peer: Int, at now: Instant) -> Bool {
     guard knows(peer) else { return true }
     guard !lines[peer]!.isCut else { return false }
@@ -156,7 +156,7 @@ struct LinkShaper<Payload> {
     }
   }
 
-  /// When to call ``popDue(at:)`` next; never when no frame is on its way.
+  /// When to call ``popDue(at:)`` next; never if no frame is in flight.
   var nextDue: Instant {
     backlogged.reduce(waiting.min?.frame.due ?? .distantFuture) { min($0, lines[$1]!.queue.nextDeparture) }
   }

@@ -3,7 +3,7 @@ import RaftKeyValueNode
 import RaftNodeConfig
 import RaftRuntime
 
-/// The way from a site's clients to one node.
+/// The connection from a site's clients to one node.
 final class LoadConnection {
   let known: KnownNode
   var connection: OutgoingConnection?
@@ -14,7 +14,7 @@ final class LoadConnection {
   var frames = 0
   var isTouched = false
 
-  /// What may wait for a connection that is being opened: the clients ask again anyway.
+  /// The queue limit while a connection is being opened: the clients retry anyway.
   private static let limit = 4 << 20
 
   init(_ known: KnownNode) { self.known = known }

@@ -17,18 +17,17 @@ package struct LoadGenerator: Sendable {
   package var cluster: ClusterID
   /// The nodes that clients may ask, nearest first.
   package var nodes: [KnownNode]
-  /// The site where the clients stand.
+  /// The clients' site.
   package var site: String
-  /// The names of all sites; a site's place in the list is its number.
+  /// The names of all sites; a site's index in the list is its ID.
   package var sites: [String]
-  /// The links between the sites, both ways of which the clients' side delays; nil for none.
+  /// The links between the sites, which the clients' side emulates in both directions; nil for none.
   package var links: LinkPlan?
   /// The file through which the processes of a run share the links' bandwidth; nil for none.
   package var sharedLinks: String?
   /// The certificate, when the nodes want one.
   package var tls: TLSFiles?
 
-  /// Makes a generator.
   package init(
     cluster: ClusterID, nodes: [KnownNode], site: String, sites: [String], links: LinkPlan? = nil,
     sharedLinks: String? = nil, tls: TLSFiles? = nil
@@ -79,18 +78,18 @@ package struct LoadGenerator: Sendable {
 package struct LoadHandle: Sendable {
   fileprivate let host: LoadHost
 
-  /// Lets no further operation begin; those under way end.
+  /// Starts no further operations, and lets those in flight complete.
   package func stop() { host.loop.execute { host.stop() } }
 
-  /// Ends the load at once: what is under way ends without an answer.
+  /// Ends the load immediately: operations in flight get no reply.
   package func abandon() { host.loop.execute { host.abandon() } }
 
-  /// Tells what went to each node and came from it so far, on the generator's own thread.
+  /// Reports the traffic to and from each node so far, on the generator's own thread.
   func countTraffic(_ tell: @escaping @Sendable ([NodeSample.Link]) -> Void) {
     host.loop.execute { tell(host.traffic) }
   }
 
-  /// Tells a moment on the generator's own thread: what ended before it has been observed.
+  /// Reports a time on the generator's own thread: everything that completed before it has been observed.
   func catchUp(_ tell: @escaping @Sendable (Instant) -> Void) { host.loop.execute { tell(host.catchUp()) } }
 
   /// Adds nodes that may be asked, or replaces where they are.
@@ -101,10 +100,10 @@ package struct LoadHandle: Sendable {
     host.loop.execute { host.change { $0.setServers(nodes, of: group) } }
   }
 
-  /// Tells which group has which keys.
+  /// Sets the routing of keys to groups.
   package func setRouter(_ router: KeyRouter) { host.loop.execute { host.change { $0.setRouter(router) } } }
 
-  /// Replaces the observers to ask first when nothing is to be written.
+  /// Replaces the observers that reads go to first.
   package func setReaders(_ nodes: [NodeID]) { host.loop.execute { host.change { $0.setReaders(nodes) } } }
 
   /// Sets the link to a node anew, or the one back from it.
@@ -122,12 +121,12 @@ final class LoadHost: @unchecked Sendable {
   private let hear: (CommandRecord) -> Void
   private let observe: (OperationRecord) -> Void
   private let ended: ([NodeSample.Link]) -> Void
-  /// What went to each node and came from it, by the slot of its number.
+  /// The traffic to and from each node, by slot.
   private(set) var traffic: [NodeSample.Link] = []
   private var random: RandomSource
   private var connections: ContiguousArray<LoadConnection?> = []
   private var touched: ContiguousArray<LoadConnection> = []
-  /// What is on its way to nodes, and what is on its way back.
+  /// The frames in flight to nodes, and back.
   private var requests: LinkShaper<ByteBuffer>?
   private var replies: LinkShaper<ClientReply>?
   private var isTurnScheduled = false
