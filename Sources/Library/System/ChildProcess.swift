@@ -8,7 +8,7 @@ package enum ProcessEnd: Hashable, Sendable, CustomStringConvertible {
   /// By a signal.
   case signal(Int32)
 
-  /// What it ended with, such as `exit code 1`.
+  /// The exit status as text, such as `exit code 1`.
   package var description: String {
     switch self {
     case .exit(let code): "exit code \(code)"
@@ -17,17 +17,17 @@ package enum ProcessEnd: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// A program that this process started, and has to wait for.
+/// A child process, which must be waited for.
 package struct ChildProcess: Sendable {
-  /// The process's number.
+  /// The process ID.
   package let number: pid_t
 
-  /// Starts a program, looked up as a shell would, with this program's environment and in the network namespace of this thread.
+  /// Starts a program, looked up on the PATH, with this process's environment and in this thread's network namespace.
   ///
-  /// Its standard streams are the descriptors that are given, and else those of this process; `listener` is its descriptor 3,
-  /// and it has no others. With `usualSignals` it starts as from a shell, whatever this program holds off or ignores: no signal is
-  /// held off, and those named do what they usually do. When it leads a process group of its own, a Ctrl-C does not reach it, and
-  /// what it starts can be ended with it.
+  /// Its standard streams are the given descriptors, or else those of this process. `listener` is its descriptor 3, and
+  /// it inherits no others. With `usualSignals` no signal is blocked, and the named ones have their default action,
+  /// whatever this process blocks or ignores. As the leader of its own process group it gets no Ctrl-C from the
+  /// terminal, and can be killed together with its children.
   ///
   /// The error names the program.
   package init(
@@ -45,7 +45,7 @@ package struct ChildProcess: Sendable {
     for (stream, descriptor) in [input, output, errors, listener].enumerated() {
       if let descriptor { posix_spawn_file_actions_adddup2(&actions, descriptor, Int32(stream)) }
     }
-    // Not every library keeps what it opens to this process, and a connection lasts while somebody has it.
+    // Not every library sets close-on-exec, and a connection stays open while any process holds it.
     _ = spawned_program_closes_from(&actions, listener == nil ? 3 : 4)
     var flags = leadsGroup ? Int32(POSIX_SPAWN_SETPGROUP) : 0
     if let usualSignals {
@@ -69,11 +69,11 @@ package struct ChildProcess: Sendable {
   /// Whether it has ended; it still has to be waited for.
   package var hasEnded: Bool {
     var info = siginfo_t()
-    // Where this process ignores how its children end, one that has ended is not there any more.
+    // If this process ignores SIGCHLD, a child that has exited is already reaped.
     return waitid(P_PID, id_t(number), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_signo == SIGCHLD
   }
 
-  /// Waits for its end; to be called once. Where this process ignores how its children end, that counts as exit code 0.
+  /// Waits for it to exit; call it once. If this process ignores SIGCHLD, the result is exit code 0.
   @discardableResult
   package func wait() -> ProcessEnd {
     var status: Int32 = 0
@@ -82,7 +82,7 @@ package struct ChildProcess: Sendable {
     return signal == 0 ? .exit(code: (status >> 8) & 0xFF) : .signal(signal)
   }
 
-  /// What a program came to that was run to its end.
+  /// The result of a program that ran to completion.
   package struct Result: Sendable {
     /// How it ended.
     package let end: ProcessEnd
@@ -90,11 +90,11 @@ package struct ChildProcess: Sendable {
     package let output: String, errors: String
   }
 
-  /// Runs a program to its end, with `input` at its standard input.
+  /// Runs a program to completion, with `input` as its standard input.
   package static func run(
     _ command: [String], input: String = "", usualSignals: [Int32]? = nil, leadsGroup: Bool = true
   ) throws(SystemError) -> Result {
-    // Files in memory and not pipes: whatever the sizes, nobody waits for anybody, and nothing is on a disk.
+    // In-memory files instead of pipes: no size can cause a deadlock, and nothing reaches a disk.
     let streams = (0..<3).map { _ in nameless_file_make() }
     defer { for file in streams where file >= 0 { close(file) } }
     let bytes = Array(input.utf8)

@@ -1,11 +1,11 @@
 import Glibc
 import ProcessIntrinsics
 
-/// Two ends of a pipe, closed in any process that is started without being given them.
+/// The two ends of a close-on-exec pipe.
 package struct PipeEnds {
-  /// Where bytes are read.
+  /// The read end.
   package let read: Int32
-  /// Where bytes are written.
+  /// The write end.
   package let write: Int32
 
   /// Opens a pipe.
@@ -17,7 +17,7 @@ package struct PipeEnds {
   }
 }
 
-/// The few system calls on descriptors that files, and conversations over pipes, need; a signal interrupts none of them.
+/// System calls on the descriptors of files and pipes, retried after EINTR.
 package enum Descriptor {
   /// The same open file under a number above 2, so that setting up a child's standard streams cannot overwrite it.
   static func aboveStandard(_ descriptor: Int32) -> Int32 {
@@ -27,7 +27,7 @@ package enum Descriptor {
     return copy
   }
 
-  /// Makes reads and writes return at once when they would have to wait.
+  /// Makes the descriptor non-blocking.
   package static func makeNonBlocking(_ descriptor: Int32) {
     let flags = fcntl(descriptor, F_GETFL)
     if flags >= 0 { _ = fcntl(descriptor, F_SETFL, flags | O_NONBLOCK) }
@@ -39,13 +39,13 @@ package enum Descriptor {
     descriptor = nil
   }
 
-  /// What a read or a write came to.
+  /// The result of a read or a write.
   package enum Progress: Hashable, Sendable {
-    /// So many bytes.
+    /// This many bytes were transferred.
     case bytes(Int)
-    /// Nothing now.
+    /// The call would block.
     case wouldWait
-    /// The other end is closed, or the descriptor is of no use any more.
+    /// The other end is closed, or the descriptor has failed.
     case closed
   }
 
@@ -70,7 +70,7 @@ package enum Descriptor {
     }
   }
 
-  /// Writes all the bytes to a file, or to a pipe whose broken end this process takes for an error and not for a signal.
+  /// Writes all the bytes to a file, or to a pipe if this process ignores SIGPIPE.
   package static func writeAll(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer) throws(SystemError) {
     var rest = bytes
     while !rest.isEmpty {
@@ -83,7 +83,8 @@ package enum Descriptor {
     }
   }
 
-  /// Writes all the bytes to a pipe, as ``write(_:_:)`` does, and waits until it takes them; false when nobody will.
+  /// Writes all the bytes to a pipe, as ``write(_:_:)`` does, and waits until it accepts them; false if the reader is
+  /// gone.
   @discardableResult
   package static func send(_ bytes: [UInt8], over descriptor: Int32) -> Bool {
     var sent = 0
@@ -94,10 +95,10 @@ package enum Descriptor {
     return true
   }
 
-  /// Writes what the pipe takes now. A reader that is gone is `closed` and raises no signal in this process.
+  /// Writes what the pipe accepts now. If the reader is gone, the result is `closed` and no SIGPIPE is delivered.
   package static func write(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer) -> Progress {
-    // SIGPIPE goes to the writing thread: it is held off, and taken off the thread if this write raised it. The
-    // disposition of the whole process is the program's own business.
+    // SIGPIPE goes to the writing thread, so it is blocked here, and consumed if this write raised it. The process-wide
+    // disposition is left to the application.
     var brokenPipe = sigset_t()
     sigemptyset(&brokenPipe)
     sigaddset(&brokenPipe, SIGPIPE)

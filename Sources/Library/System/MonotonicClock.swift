@@ -3,17 +3,17 @@ import Raft
 
 /// The machine's clocks.
 ///
-/// Hosts read them and pass the instant on: nothing below them looks at a clock.
+/// Hosts read them and pass the time down: no lower layer reads a clock.
 package enum MonotonicClock {
   /// The time since the machine started, the same in all its processes.
   package static var now: Instant { .zero + read(CLOCK_MONOTONIC) }
   /// The time since 1970.
   package static var timeOfDay: TimeSpan { read(CLOCK_REALTIME) }
-  /// The time since 1970 at ``Instant/zero``, which changes when the machine's calendar is set.
+  /// The time since 1970 at ``Instant/zero``, which changes when the wall clock is set.
   package static var calendar: TimeSpan { timeOfDay - read(CLOCK_MONOTONIC) }
-  /// The processor time that the calling thread has taken.
+  /// The CPU time of the calling thread.
   package static var ofThread: TimeSpan { read(CLOCK_THREAD_CPUTIME_ID) }
-  /// The processor time that the process has taken.
+  /// The CPU time of the process.
   package static var ofProcess: TimeSpan { read(CLOCK_PROCESS_CPUTIME_ID) }
 
   private static func read(_ clock: clockid_t) -> TimeSpan {

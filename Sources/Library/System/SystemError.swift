@@ -1,13 +1,13 @@
 import Glibc
 
-/// A call of the system that failed.
+/// A failed system call.
 package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
   /// What failed: a file, a program, or what could not be done.
   package let subject: String
-  /// The system's number for the reason, as in `errno`.
+  /// The `errno` value.
   package let code: Int32
 
-  /// Makes an error; without a code it is that of the call that just failed.
+  /// Creates an error; without a code it uses the current `errno`.
   package init(_ subject: String, _ code: Int32 = errno) {
     self.subject = subject
     self.code = code
@@ -16,7 +16,7 @@ package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
   /// What failed and why, such as `/etc/none: no such file or directory`.
   package var description: String { "\(subject): \(Self.reason(code))" }
 
-  /// The system's words for a number, or for why the last call failed, to stand in a sentence.
+  /// The `strerror` text for a code, or for the current `errno`, for use within a sentence.
   package static func reason(_ code: Int32 = errno) -> String {
     var text = [CChar](repeating: 0, count: 256)
     guard strerror_r(code, &text, text.count) == 0 else { return "error \(code)" }

@@ -1,13 +1,12 @@
 import Glibc
 
-/// A thread of the system, for work that blocks and whose end somebody waits for.
+/// A joinable operating system thread, for blocking work.
 ///
-/// One that nobody waits for is better started with `Thread.detachNewThread` of Foundation.
+/// For a thread that is never joined, use Foundation's `Thread.detachNewThread`.
 package struct SystemThread: Sendable {
   private let thread: pthread_t
 
-  /// Starts a thread, which begins in the network namespace of this one; without `stackBytes` its stack is as large as the
-  /// system has it.
+  /// Starts a thread in the caller's network namespace; without `stackBytes` it has the default stack size.
   package init(stackBytes: Int? = nil, _ body: @escaping @Sendable () -> Void) throws(SystemError) {
     var attributes = pthread_attr_t()
     pthread_attr_init(&attributes)
@@ -28,7 +27,7 @@ package struct SystemThread: Sendable {
     self.thread = thread
   }
 
-  /// Waits for the thread's end; to be called once.
+  /// Joins the thread; call it once.
   package func join() { pthread_join(thread, nil) }
 
   /// What a thread does, behind a pointer.

@@ -1,25 +1,25 @@
 import Glibc
 import Raft
 
-/// Sockets that programs do not inherit which are started; a host is given in digits.
+/// Close-on-exec TCP sockets; hosts are numeric addresses.
 package enum TCPSocket {
   /// A socket that has a port to itself.
   package static func bound(to host: String, port: UInt16) throws(SystemError) -> Int32 {
     try open(host, port) { descriptor, address, length in bind(descriptor, address, length) == 0 }
   }
 
-  /// Closes a socket that never listened, so that a ``listener(at:_:)`` can have its port at once. To close it is not enough: a program
-  /// that another thread is starting has copies of all descriptors until it runs.
+  /// Closes a socket that never listened, so that a ``listener(at:_:)`` can bind its port immediately. `close` alone is
+  /// not enough: a child that another thread is spawning holds copies of all descriptors until it calls exec.
   package static func giveBack(_ descriptor: Int32) {
     set(SO_REUSEADDR, at: SOL_SOCKET, of: descriptor, to: true)
     close(descriptor)
   }
 
-  /// A socket to listen with, at an address that connections of an earlier listener may still have.
+  /// A listening socket, at an address that connections of an earlier listener may still occupy.
   package static func listener(at address: UnsafePointer<sockaddr>, _ length: socklen_t) throws(SystemError) -> Int32 {
     try open(Int32(address.pointee.sa_family), "the address") { descriptor in
       set(SO_REUSEADDR, at: SOL_SOCKET, of: descriptor, to: true)
-      // An address of version 6 that stands for all takes callers of version 4, too.
+      // The IPv6 wildcard address accepts IPv4 connections, too.
       if address.pointee.sa_family == AF_INET6 {
         set(IPV6_V6ONLY, at: Int32(IPPROTO_IPV6), of: descriptor, to: false)
       }
@@ -32,8 +32,8 @@ package enum TCPSocket {
     setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
   }
 
-  /// How long connections to somebody who listens took: a round trip each. The first that fails is the last one, since where
-  /// packets vanish, as behind many firewalls, each takes three seconds.
+  /// The times to connect to a listener: one round trip each. It stops at the first failure, since each attempt takes
+  /// three seconds where packets are dropped, as behind many firewalls.
   package static func roundTrips(to host: String, port: UInt16, count: Int) -> [TimeSpan] {
     var times: [TimeSpan] = []
     while times.count < count {
@@ -53,7 +53,7 @@ package enum TCPSocket {
     return times
   }
 
-  /// A new socket for which `body` could do something with the address.
+  /// A new socket for which `body` succeeded with the address.
   private static func open(
     _ host: String, _ port: UInt16, _ body: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Bool
   ) throws(SystemError) -> Int32 {
@@ -67,7 +67,7 @@ package enum TCPSocket {
     return try open(found.ai_family, host) { body($0, address, found.ai_addrlen) }
   }
 
-  /// A new socket of a family of addresses with which `body` succeeded.
+  /// A new socket of an address family for which `body` succeeded.
   private static func open(_ family: Int32, _ subject: String, _ body: (Int32) -> Bool) throws(SystemError) -> Int32 {
     let descriptor = socket(family, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { throw SystemError(subject) }

@@ -73,7 +73,7 @@ extension AdminOrder {
     }
   }
 
-  /// Reads an order whose kind is already bounds-checked.
+  /// Reads a control command whose kind is already bounds-checked.
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     let tag = reader.byte()
     guard let kind = Kind(rawValue: tag) else {
