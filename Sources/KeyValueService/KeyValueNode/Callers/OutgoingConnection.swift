@@ -11,17 +11,17 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   package typealias InboundIn = ByteBuffer
   package typealias OutboundOut = ByteBuffer
 
-  /// What the caller is told.
+  /// The connection's events.
   package struct Callbacks {
-    /// The node answered the greeting.
+    /// The node accepted the handshake.
     var ready: () -> Void
-    /// A frame came.
+    /// A frame arrived.
     var frame: (Frame, _ bytes: Int) -> Void
-    /// A chunk of input has been looked at.
+    /// A chunk of input has been processed.
     var chunkEnd: () -> Void = {}
-    /// The node refused the greeting; the end of the connection follows.
+    /// The node rejected the handshake; the connection closes next.
     var refused: (HelloRefusal) -> Void = { _ in }
-    /// The connection ended, or never came about; why, when that is known.
+    /// The connection closed or failed to open, with the reason if it is known.
     var closed: (String?) -> Void
 
     package init(ready: @escaping () -> Void, frame: @escaping (Frame, _ bytes: Int) -> Void, chunkEnd: @escaping () -> Void = {}, refused: @escaping (HelloRefusal) -> Void = { _ in }, closed: @escaping (String?) -> Void) {
@@ -65,10 +65,8 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     return connection
   }
 
-  /// Sends frames.
   package func send(_ frames: ByteBuffer) { channel?.writeAndFlush(frames, promise: nil) }
 
-  /// Ends the connection.
   package func close() {
     channel?.close(promise: nil)
     end(nil)
@@ -77,7 +75,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   // MARK: The channel
 
   package func channelActive(context: ChannelHandlerContext) {
-    // Whoever wanted it may have given up meanwhile.
+    // The caller may have given up meanwhile.
     guard !isClosed else { return context.close(promise: nil) }
     channel = context.channel
     var greeting = context.channel.allocator.buffer(capacity: 128)
@@ -85,7 +83,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     send(greeting)
     context.eventLoop.scheduleTask(in: FrameConnection.timeout) { [weak self] in
       guard let self, !self.isReady else { return }
-      self.reason = "no answer to the greeting"
+      self.reason = "no response to the handshake"
       self.close()
     }
   }
@@ -118,7 +116,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     switch frame {
     case .helloReply(.accepted(let welcome)):
       guard isGenuine(welcome.node.node) else {
-        reason = "the other end says that it is \(welcome.node.node), but shows no certificate of it"
+        reason = "the peer claims to be \(welcome.node.node), but has no certificate for that node"
         return close()
       }
       isReady = true
@@ -128,12 +126,12 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
       callbacks.refused(refusal)
       close()
     default:
-      reason = "the other end did not greet"
+      reason = "the peer did not complete the handshake"
       close()
     }
   }
 
-  /// Whether the other end is the node that it says it is, and the one that was to be reached.
+  /// Whether the peer is authenticated, and is the expected node.
   private func isGenuine(_ node: NodeID) -> Bool {
     if let wanted = hello.receiver, wanted != node { return false }
     return security == nil || TransportSecurity.isCertified(node, on: channel)

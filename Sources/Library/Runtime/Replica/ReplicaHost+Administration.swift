@@ -9,7 +9,9 @@ extension ReplicaHost {
       guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }
       return Self.execute(order, on: &server.pointee, at: now)
     }
-    guard let groups, groups.servers.hosts(group) else { return .refused(.notAllowed("the node has no group \(group)")) }
+    guard let groups, groups.servers.hosts(group) else {
+      return .refused(.notAllowed("the node has no group \(group)"))
+    }
     if case .status = order { return .status(memberStatus(groups.servers.server(of: group).pointee)) }
     host.turns.schedule()
     return groups.servers.administer(group, at: now) { Self.execute(order, on: &$0, at: now) }
@@ -25,14 +27,16 @@ extension ReplicaHost {
       } else if let best = server.pointee.successor(among: { host.peers[$0]?.isUp == true }) {
         // Even to a voter that is leaving too: this node is about to stop.
         do { try server.pointee.transferLeadership(to: best, at: now) } catch {
-          host.logNotice("leadership stays here: \(error)")
+          host.logNotice("cannot transfer leadership: \(error)")
         }
       }
       groups?.servers.transferAllLeaderships(at: now)
     }
   }
 
-  private static func execute(_ order: AdminOrder, on server: inout ReplicaServer<State>, at now: Instant) -> AdminAnswer {
+  private static func execute(_ order: AdminOrder, on server: inout ReplicaServer<State>, at now: Instant)
+    -> AdminAnswer
+  {
     switch order {
     case .change(let change):
       do throws(ConfigurationRefusal) {
@@ -51,7 +55,7 @@ extension ReplicaHost {
       server.campaign(at: now)
       return .done
     case .takeSnapshot: return server.takeSnapshot() ? .done : .refused(.busy)
-    default: return .refused(.notAllowed("the order concerns the node, not one of its groups"))
+    default: return .refused(.notAllowed("the command applies to the node, not to one of its groups"))
     }
   }
 }

@@ -30,7 +30,7 @@ extension ReplicaHost {
     let why = "not possible until all nodes of the group run this version, since older ones do not know the command:"
     for member in members where member != host.introduction.node {
       guard let version = host.peers[member]?.version else {
-        return "\(why) node \(member.rawValue) has not been heard of since this one started"
+        return "\(why) node \(member.rawValue) has not connected since this one started"
       }
       if version < .transactions { return "\(why) node \(member.rawValue) runs an older one" }
     }
@@ -41,7 +41,8 @@ extension ReplicaHost {
   /// Rewrites a timed operation for an old leader, or returns the reply that rejects it.
   func adapt(_ operation: inout State.Input, to leader: PeerLink) -> State.Output? {
     guard !leader.knowsTimedOperations else { return nil }
-    let obstacle = "not possible yet: the leader, node \(leader.node.rawValue), runs an older version without the command"
+    let obstacle =
+      "not possible yet: the leader, node \(leader.node.rawValue), runs an older version without the command"
     return State.stamp(&operation, unixMilliseconds: 0, obstacle: obstacle)
   }
 

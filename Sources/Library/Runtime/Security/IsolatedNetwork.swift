@@ -2,7 +2,7 @@ import Glibc
 import RaftNodeConfig
 import RaftSystem
 
-/// Tells whether the network that this process sees is a closed one: that of a testbed, in which plain text harms nobody.
+/// Checks that this process's network is isolated, as in a testbed, where plaintext is harmless.
 enum IsolatedNetwork {
   /// The name that a testbed gives to the one interface of a host.
   static let interface = "wan0"
@@ -10,7 +10,7 @@ enum IsolatedNetwork {
   /// Why the network is not closed; nil when it is.
   static var refusal: String? {
     var list: UnsafeMutablePointer<ifaddrs>?
-    guard getifaddrs(&list) == 0 else { return "the interfaces cannot be listed: \(SystemError.reason())" }
+    guard getifaddrs(&list) == 0 else { return "cannot list the network interfaces: \(SystemError.reason())" }
     defer { freeifaddrs(list) }
     var next = list
     while let entry = next?.pointee {
@@ -38,7 +38,7 @@ enum IsolatedNetwork {
 }
 
 extension NodeConfiguration {
-  /// Refuses a configuration that relies on a closed network where there is none.
+  /// Rejects a configuration that relies on an isolated network where there is none.
   ///
   /// Throws ``NodeRefusal/configuration(_:)`` with what was found.
   package func checkIsolation() throws(NodeRefusal) {

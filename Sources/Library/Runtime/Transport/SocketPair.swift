@@ -1,9 +1,9 @@
 import Glibc
 import RaftSystem
 
-/// Two sockets that are connected with each other, which no program inherits that is started.
+/// A connected pair of close-on-exec sockets.
 struct SocketPair {
-  /// How many bytes one end may be ahead of the other: what waits here can no longer be overtaken.
+  /// The buffer size in bytes, kept small because buffered frames can no longer be overtaken.
   private static let room: Int32 = 64 << 10
 
   let first: CInt
@@ -12,7 +12,7 @@ struct SocketPair {
   init() throws(SystemError) {
     var ends: [CInt] = [-1, -1]
     guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      throw SystemError("no pair of sockets can be made")
+      throw SystemError("cannot create a socket pair")
     }
     (first, second) = (ends[0], ends[1])
     var room = SocketPair.room

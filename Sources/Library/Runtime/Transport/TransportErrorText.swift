@@ -3,8 +3,7 @@ import NIOPosix
 import RaftSystem
 import RaftWire
 
-/// What went wrong with a socket or with TLS, in words for people: errors of the network's libraries are written for
-/// programmers.
+/// Readable messages for socket and TLS errors, whose own descriptions are written for programmers.
 package enum TransportErrorText {
   package static func words(_ error: any Error) -> String {
     switch error {
@@ -13,7 +12,7 @@ package enum TransportErrorText {
     case let error as NIOConnectionError: words(error)
     case let error as ChannelError: words(error)
     case let error as TLSFailure: error.words
-    case is SocketAddressError, is SocketAddressError.UnknownHost: "the host's name is not known"
+    case is SocketAddressError, is SocketAddressError.UnknownHost: "cannot resolve the host name"
     case let error as SecurityRefusal: error.description
     case let error as NodeRefusal: error.description
     case let error as WireError: error.description
@@ -23,7 +22,7 @@ package enum TransportErrorText {
 
   private static func words(_ error: NIOConnectionError) -> String {
     if let last = error.connectionErrors.last { return words(last.error) }
-    return "the name \(error.host) is not known"
+    return "cannot resolve \(error.host)"
   }
 
   private static func words(_ error: ChannelError) -> String {

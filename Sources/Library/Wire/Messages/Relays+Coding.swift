@@ -69,7 +69,7 @@ extension RelayNotice {
   }
 }
 
-/// Only what followers answer about entries is carried, so that nothing nests.
+/// Only append responses are carried, so that nothing nests.
 extension CarriedResponses {
   /// The bytes of a response before its fields: its size, its kind, and sender, receiver and secretary.
   private static let recordHeadSize = 4 + 1 + Envelope.headSize
@@ -84,7 +84,7 @@ extension CarriedResponses {
     switch envelope.message {
     case .appendAccepted: AppendAccepted.encodedSize
     case .appendRejected: AppendRejected.encodedSize
-    default: preconditionFailure("a secretary carries answers about entries and nothing else")
+    default: preconditionFailure("a secretary carries only append responses")
     }
   }
 
@@ -97,7 +97,7 @@ extension CarriedResponses {
       switch envelope.message {
       case .appendAccepted(let message): message.write(to: &writer)
       case .appendRejected(let message): message.write(to: &writer)
-      default: preconditionFailure("a secretary carries answers about entries and nothing else")
+      default: preconditionFailure("a secretary carries only append responses")
       }
     }
   }
