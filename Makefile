@@ -22,7 +22,7 @@ IDS ?=
 AGAINST ?=
 
 # Tests that run real processes, or packets between network namespaces, in real time.
-REAL_TIME_TESTS := ^(RuntimeTests|NodeHarnessTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld|NamespaceWorld|RemoteWorld|RecoveryCommand)Tests|NetnsTests\.(DatagramTrial|NamespaceNetwork|Recording|RunningSwitch)Tests)[./]
+REAL_TIME_TESTS := ^(RuntimeTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld|NamespaceWorld|RemoteWorld|RecoveryCommand)Tests|NetnsTests\.(DatagramTrial|NamespaceNetwork|Recording|RunningSwitch)Tests)[./]
 
 # Where `make install` puts eraft: under DESTDIR followed by PREFIX.
 PREFIX ?= /usr/local

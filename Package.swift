@@ -81,8 +81,9 @@ let modules: [Target] = [
     "Runtime", in: .library,
     uses: ["Raft", "RaftTransport", "System", "Storage", "RaftFiles", "Replica", "Wire", "NodeConfig"],
     and: ["COpenSSL", deques, logging] + nio,
-    testsUse: ["KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Experiment", "NodeHarness"],
-    settings: specialisable, fixtures: ["Released"]),
+    testsUse: [
+      "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Workload", "Experiment", "NodeHarness",
+    ], settings: specialisable, fixtures: ["Released"]),
   module(
     "RaftService", in: .library,
     uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],

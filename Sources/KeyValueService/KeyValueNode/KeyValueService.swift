@@ -29,8 +29,12 @@ package struct KeyValueService: ReplicatedService {
     connection.complete(ticket, with: outcome)
   }
 
-  package static func receive(_ request: ShardRequest, from address: ClientAddress, by replica: ReplicaHost<Self>, at now: Instant) {
-    if replica.host.redirectsClients { return replica.reply(.redirect(to: nil), request.mover, request.sequence, to: address) }
+  package static func receive(
+    _ request: ShardRequest, from address: ClientAddress, by replica: ReplicaHost<Self>, at now: Instant
+  ) {
+    if replica.host.redirectsClients {
+      return replica.reply(.redirect(to: nil), request.mover, request.sequence, to: address)
+    }
     replica.process.receive(request, from: address, at: now)
     replica.host.turns.schedule()
   }

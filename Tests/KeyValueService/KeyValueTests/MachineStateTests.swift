@@ -30,7 +30,8 @@ private struct Journal: StateMachine {
 
   private func reply<State: WireState>(_ outcome: SessionOutcome<State>) -> [UInt8]? {
     outcome.result.map { result in
-      let reply = ReplicaReply<State>(client: ClientID(1), sequence: SequenceNumber(1), outcome: .done(result), role: .leader)
+      let reply = ReplicaReply<State>(
+        client: ClientID(1), sequence: SequenceNumber(1), outcome: .done(result), role: .leader)
       return frame(WireFrame.clientReply(reply))
     }
   }
@@ -48,7 +49,9 @@ private struct Journal: StateMachine {
       let isOversized = index == 60
       let call = MachineCall.submit(isOversized ? [255] : (0..<random.next(below: 5)).map { UInt8($0) })
       // Some are retries, and some are stale.
-      let (client, sequence) = (ClientID(random.next(below: 4)), SequenceNumber(isOversized ? 99 : index / 4 + random.next(below: 3)))
+      let (client, sequence) = (
+        ClientID(random.next(below: 4)), SequenceNumber(isOversized ? 99 : index / 4 + random.next(below: 3))
+      )
       let entry = ReplicaCommand(client: client, sequence: sequence, operation: MachineOperation(call)).encoded()
       #expect(entry == Command(client: client, sequence: sequence, operation: .machine(call)).encoded())
       let own = ReplicaRequest<MachineState>(sessionless: MachineOperation(call), consistency: .bounded)
@@ -70,7 +73,10 @@ private struct Journal: StateMachine {
 
   @Test func keysAreRejectedRatherThanDropped() {
     var store = Store(machine: initial)
-    _ = store.apply(Command(client: .sessionless, sequence: SequenceNumber(0), operation: .put(Key("k"), [1])), at: LogIndex(1))
-    #expect(throws: SnapshotError.refused("the snapshot is of a key-value store")) { try restore(store.snapshot().flatMap { $0 }) }
+    _ = store.apply(
+      Command(client: .sessionless, sequence: SequenceNumber(0), operation: .put(Key("k"), [1])), at: LogIndex(1))
+    #expect(throws: SnapshotError.refused("the snapshot is of a key-value store")) {
+      try restore(store.snapshot().flatMap { $0 })
+    }
   }
 }

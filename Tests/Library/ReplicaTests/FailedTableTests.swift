@@ -1,6 +1,6 @@
 #if RocksDB
   import Foundation
-    import Raft
+  import Raft
   import Testing
 
   @testable import RaftReplica

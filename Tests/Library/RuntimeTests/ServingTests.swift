@@ -105,7 +105,9 @@ import Testing
     for place in texts.indices { try #require(try client.ask("SET", "k\(place)", texts[place]) == .status("OK")) }
     let host = try #require(group.nodes[NodeID(1)]).host
     let areDirect = try await host.loop.submit {
-      host.clients.addresses.endpoints.compactMap { if case .service(let client as RESPHandler) = $0 { client.socket != nil } else { nil } }
+      host.clients.addresses.endpoints.compactMap {
+        if case .service(let client as RESPHandler) = $0 { client.socket != nil } else { nil }
+      }
     }.get()
     #expect(areDirect == [true])
     // The socket stays full, and each question comes just when it has a little room again.

@@ -33,10 +33,12 @@ extension Store: ReplicatedState {
   package var isTimed: Bool { hasTransactions }
 
   /// While there is an obstacle, a transaction is replaced by the plain operation that does the same, if there is one.
-  package static func stamp(_ operation: inout Operation, unixMilliseconds: Int64, obstacle: String?) -> OperationResult? {
+  package static func stamp(_ operation: inout Operation, unixMilliseconds: Int64, obstacle: String?)
+    -> OperationResult?
+  {
     guard case .transaction(var transaction) = operation else { return nil }
     if let obstacle {
-      guard let plain = transaction.plainOperation else { 
+      guard let plain = transaction.plainOperation else {
         var reply = Reply()
         reply.error("ERR \(obstacle)")
         return .reply(reply)

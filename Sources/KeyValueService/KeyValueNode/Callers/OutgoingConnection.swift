@@ -24,7 +24,10 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     /// The connection closed or failed to open, with the reason if it is known.
     var closed: (String?) -> Void
 
-    package init(ready: @escaping () -> Void, frame: @escaping (Frame, _ bytes: Int) -> Void, chunkEnd: @escaping () -> Void = {}, refused: @escaping (HelloRefusal) -> Void = { _ in }, closed: @escaping (String?) -> Void) {
+    package init(
+      ready: @escaping () -> Void, frame: @escaping (Frame, _ bytes: Int) -> Void, chunkEnd: @escaping () -> Void = {},
+      refused: @escaping (HelloRefusal) -> Void = { _ in }, closed: @escaping (String?) -> Void
+    ) {
       (self.ready, self.frame, self.chunkEnd, self.refused, self.closed) = (ready, frame, chunkEnd, refused, closed)
     }
   }

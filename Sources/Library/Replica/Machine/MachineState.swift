@@ -42,9 +42,10 @@ extension InitialMachine: StateSetup {
 
 /// Restores a ``MachineState``. Version 1 is the empty snapshot that a joining node starts from.
 package struct MachineRestorer: SectionRestorer {
+  private let version: UInt8
   private var reader = MachineSectionReader()
 
-  package init(version: UInt8, _ setup: InitialMachine) {}
+  package init(version: UInt8, _ setup: InitialMachine) { self.version = version }
 
   package var extraFrameBytes: Int { 0 }
   package var awaitsFramesBeforeSessions: Bool { false }
@@ -58,7 +59,9 @@ package struct MachineRestorer: SectionRestorer {
 
   package mutating func restore(_ frame: SnapshotFrame, into state: inout MachineState) throws(SnapshotError) {
     guard frame.kind == MachineSection.frameKind else { throw frame.unknownKind }
-    guard frame.followsSessions else { throw .wrongOrder(offset: frame.offset) }
+    guard frame.followsSessions, version == SnapshotFormat.versionWithMachine else {
+      throw .wrongOrder(offset: frame.offset)
+    }
     try reader.restore(frame, into: &state.machine)
   }
 

@@ -56,7 +56,8 @@ extension ReplicaHost {
   /// Whether anything came from a node within an election timeout, or within the time after which it is pinged.
   private func wasHeard(_ node: NodeID) -> Bool {
     guard let connection = host.peers[node]?.connection else { return false }
-    let bound = max(host.configuration.group.raft.electionTimeout.lowerBound, PeerNetwork.quiet + PeerNetwork.careInterval)
+    let bound = max(
+      host.configuration.group.raft.electionTimeout.lowerBound, PeerNetwork.quiet + PeerNetwork.careInterval)
     return MonotonicClock.now - connection.lastHeard <= bound
   }
 

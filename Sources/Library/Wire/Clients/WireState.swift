@@ -36,7 +36,9 @@ extension MachineOperation: WireCodable {
   package init(from reader: inout WireReader) throws(WireError) {
     try reader.need(1, .operation)
     let tag = reader.byte()
-    guard tag == MachineOperation.tag else { throw reader.error(.unknownValue(.operation, found: UInt64(tag)), back: 1) }
+    guard tag == MachineOperation.tag else {
+      throw reader.error(.unknownValue(.operation, found: UInt64(tag)), back: 1)
+    }
     self.init(try MachineCall(from: &reader))
   }
 }

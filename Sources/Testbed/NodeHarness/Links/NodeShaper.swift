@@ -109,7 +109,9 @@ package final class NodeShaper: FrameShaper {
     let now = MonotonicClock.now
     drainEgress(at: now)
     while let frame = shaper.popDue(at: now) {
-      guard let link = host.peers[NodeID(UInt32(frame.peer))], host.peers.isReady(link, isUrgent: frame.payload.isUrgent) else { continue }
+      guard let link = host.peers[NodeID(UInt32(frame.peer))],
+        host.peers.isReady(link, isUrgent: frame.payload.isUrgent)
+      else { continue }
       host.peers.enqueue(frame.payload, for: link)
     }
   }
@@ -156,7 +158,9 @@ extension NodeStartup {
 
 extension RunningNode {
   /// Starts such a node.
-  package static func start(_ configuration: NodeConfiguration, creates: Bool = false, log: Logger) async throws(NodeRefusal) -> RunningNode {
+  package static func start(_ configuration: NodeConfiguration, creates: Bool = false, log: Logger)
+    async throws(NodeRefusal) -> RunningNode
+  {
     try await start(NodeStartup(configuration, creates: creates), log: log)
   }
 }
