@@ -85,7 +85,7 @@ func parse(
       let chunk = UnsafeRawBufferPointer(bytes)
       var offset = 0
       while try parser.next(in: chunk, at: &offset) {
-        requests.append((0..<parser.argumentCount).map { parser.take($0, in: chunk) })
+        requests.append((0..<parser.argumentCount).map { parser.moveArgument($0, in: chunk) })
       }
       precondition(offset == chunk.count)
     }

@@ -101,11 +101,11 @@ struct ReplicaTests {
   func lostAnswers() throws {
     var attempt = Attempt(.seconds(3_600))
     let first = try attempt.timeForAnswer()
-    #expect(try attempt.take(.late) == nil)
+    #expect(try attempt.result(of: .late) == nil)
     #expect(attempt.mayHaveHappened)
     #expect(try first < .seconds(60) && attempt.timeForAnswer() == first * 2)
     var last = Attempt(.zero)
-    #expect(try last.take(.late) == nil)
+    #expect(try last.result(of: .late) == nil)
     #expect(throws: ReplicaError(.deadline, mayHaveHappened: true)) { try last.timeForAnswer() }
   }
 

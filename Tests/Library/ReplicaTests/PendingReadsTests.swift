@@ -26,16 +26,16 @@ import Testing
 
   @Test mutating func anIndexConfirmsItsOwnBatchAndNoOther() {
     let ids = (1...4).map { ask($0) }
-    reads.take(ReadOutcome(id: ids[2], index: LogIndex(1)))
+    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
     #expect(served() == [])
-    reads.take(ReadOutcome(id: ids[0], index: LogIndex(1)))
+    reads.recordOutcome(ReadOutcome(id: ids[0], index: LogIndex(1)))
     #expect(served() == [1])
     // Of a batch that has left, of one that was never asked for, and of other incarnations.
     for id in [ids[0].rawValue, ids[3].rawValue + 1, 1, (2 << 40) + 1, .max] {
-      reads.take(ReadOutcome(id: ReadID(id), index: LogIndex(1)))
+      reads.recordOutcome(ReadOutcome(id: ReadID(id), index: LogIndex(1)))
     }
     #expect(served() == [])
-    reads.take(ReadOutcome(id: ids[1], index: LogIndex(1)))
+    reads.recordOutcome(ReadOutcome(id: ids[1], index: LogIndex(1)))
     #expect(served() == [2, 3])
   }
 }

@@ -16,7 +16,7 @@ struct MetadataInquiryTests {
   private mutating func ask(_ answer: MetadataAnswer) throws -> (asked: String, step: MetadataSession.Step) {
     let request = try #require(inquiry.request(at: now, isHandingOver: false))
     let token = request.fields.first { $0.name == "X-aws-ec2-metadata-token" }?.value
-    let step = inquiry.take(answer, to: request, at: now)
+    let step = inquiry.handleResponse(answer, to: request, at: now)
     return (request.method.rawValue + (token.map { " " + $0 } ?? ""), step)
   }
 
@@ -52,7 +52,7 @@ struct MetadataInquiryTests {
     let request = try #require(inquiry.request(at: now, isHandingOver: false))
     #expect(request.method == .get)
     // The token's renewal falls due before the answer is there.
-    let step = inquiry.take(.response(status: 404), to: request, at: .zero + .seconds(21_001))
+    let step = inquiry.handleResponse(.response(status: 404), to: request, at: .zero + .seconds(21_001))
     #expect(step == .init(pause: .seconds(2)))
   }
 
@@ -98,27 +98,28 @@ struct MetadataInquiryTests {
   func anActionThatIsNotUnderstoodIsNoNotice(text: String) {
     var ec2 = EC2Metadata()
     let request = MetadataRequest(path: "/", fields: [])
-    #expect(ec2.take(.response(status: 200, body: text), to: request, at: .zero) == .trouble(.notUnderstood))
+    #expect(ec2.handleResponse(.response(status: 200, body: text), to: request, at: .zero) == .trouble(.notUnderstood))
   }
 
   @Test func aTagThatIsNoParameterIsNotSentBack() {
     var inquiry = ComputeEngineMetadata()
-    #expect(inquiry.take(.response(status: 200, etag: "a&b", body: "FALSE")) == .nothing)
+    #expect(inquiry.handleResponse(.response(status: 200, etag: "a&b", body: "FALSE")) == .nothing)
     #expect(!inquiry.request.path.contains("?"))
-    #expect(inquiry.take(.response(status: 200, etag: "a7", body: "FALSE\n")) == .nothing)
+    #expect(inquiry.handleResponse(.response(status: 200, etag: "a7", body: "FALSE\n")) == .nothing)
     #expect(inquiry.request.path.hasSuffix("last_etag=a7"))
-    #expect(inquiry.take(.response(status: 503)) == .trouble(.busy))
+    #expect(inquiry.handleResponse(.response(status: 503)) == .trouble(.busy))
     #expect(!inquiry.request.path.contains("?"))
   }
 
   @Test func anEventThatHasBegunIsANoticeWithoutATime() {
     var inquiry = AzureMetadata()
-    #expect(inquiry.take(.response(status: 200, body: "machine")) == .askMore)
+    #expect(inquiry.handleResponse(.response(status: 200, body: "machine")) == .askMore)
     let event = AzureModel.event("A", "Preempt", "machine")
       .replacing("Scheduled", with: "Started").replacing("Mon, 11 Apr 2022 22:26:58 GMT", with: "")
     let document = AzureModel.document([event])
     #expect(
-      inquiry.take(.response(status: 200, body: document)) == .notice(.metadata(action: "preempt", time: nil)))
+      inquiry.handleResponse(.response(status: 200, body: document)) == .notice(.metadata(action: "preempt", time: nil))
+    )
     #expect(inquiry.acknowledgement == nil)
   }
 }

@@ -20,7 +20,7 @@ struct LinkShaperTests {
   @Test func framesLeaveInOrderWhenTheirDelayIsOver() throws {
     var shaper = try shaper()
     for number in 0..<10 {
-      let isSentAtOnce = shaper.take(number, bytes: 100, for: 3, at: Instant(nanoseconds: Int64(number) * 1_000_000))
+      let isSentAtOnce = shaper.admit(number, bytes: 100, for: 3, at: Instant(nanoseconds: Int64(number) * 1_000_000))
       #expect(!isSentAtOnce)
     }
     #expect(shaper.nextDue == Instant(nanoseconds: 40_000_000))
@@ -34,7 +34,7 @@ struct LinkShaperTests {
 
   @Test func aPeerWithoutALineIsSentToAtOnce() throws {
     var shaper = try shaper()
-    let isSentAtOnce = shaper.take(1, bytes: 10, for: 9, at: .zero)
+    let isSentAtOnce = shaper.admit(1, bytes: 10, for: 9, at: .zero)
     #expect(isSentAtOnce)
     #expect(shaper.nextDue == .distantFuture)
   }
@@ -42,7 +42,7 @@ struct LinkShaperTests {
   @Test func bandwidthSpacesFramesOut() throws {
     // 1.2 Mbit/s: 1,448 bytes and their 52 of headers take 10 ms.
     var shaper = try shaper { $0.bandwidth = Bandwidth(bitsPerSecond: 1_200_000) }
-    for number in 0..<3 { _ = shaper.take(number, bytes: 1_448, for: 3, at: .zero) }
+    for number in 0..<3 { _ = shaper.admit(number, bytes: 1_448, for: 3, at: .zero) }
     var due: [Int64] = []
     while let frame = shaper.popDue(at: .distantFuture - .seconds(1)) { due.append(frame.due.nanoseconds) }
     #expect(due == [50_000_000, 60_000_000, 70_000_000])
@@ -50,14 +50,14 @@ struct LinkShaperTests {
 
   @Test func aLineThatIsCutLosesWhatIsOnItAndWhatIsSent() throws {
     var shaper = try shaper()
-    _ = shaper.take(1, bytes: 10, for: 3, at: .zero)
+    _ = shaper.admit(1, bytes: 10, for: 3, at: .zero)
     try shaper.set(LinkUpdate(peer: NodeID(3), delay: .milliseconds(5), isPartitioned: true), at: .zero)
-    let isSentAtOnce = shaper.take(2, bytes: 10, for: 3, at: .zero)
+    let isSentAtOnce = shaper.admit(2, bytes: 10, for: 3, at: .zero)
     #expect(!isSentAtOnce)
     let whileCut = shaper.popDue(at: Instant(nanoseconds: 100_000_000))
     #expect(whileCut?.payload == nil)
     try shaper.set(LinkUpdate(peer: NodeID(3), delay: .milliseconds(5)), at: Instant(nanoseconds: 100_000_000))
-    _ = shaper.take(3, bytes: 10, for: 3, at: Instant(nanoseconds: 100_000_000))
+    _ = shaper.admit(3, bytes: 10, for: 3, at: Instant(nanoseconds: 100_000_000))
     let joined = shaper.popDue(at: Instant(nanoseconds: 200_000_000))
     #expect(joined?.payload == 3)
   }
@@ -65,8 +65,8 @@ struct LinkShaperTests {
   @Test func aConnectionThatBreaksTakesItsFramesWithItAndLeavesOthers() throws {
     var shaper = try shaper()
     try shaper.addPeer(4, over: LinkModel(delay: .milliseconds(10)), now: .zero)
-    _ = shaper.take(1, bytes: 10, for: 3, at: .zero)
-    _ = shaper.take(2, bytes: 10, for: 4, at: .zero)
+    _ = shaper.admit(1, bytes: 10, for: 3, at: .zero)
+    _ = shaper.admit(2, bytes: 10, for: 4, at: .zero)
     shaper.reset(3)
     let left = shaper.popDue(at: .distantFuture - .seconds(1))
     #expect(left?.payload == 2)
@@ -78,7 +78,7 @@ struct LinkShaperTests {
     #expect(throws: NetworkError.self) {
       try shaper.set(LinkUpdate(peer: NodeID(3), delay: .seconds(-1)), at: .zero)
     }
-    _ = shaper.take(1, bytes: 10, for: 3, at: .zero)
+    _ = shaper.admit(1, bytes: 10, for: 3, at: .zero)
     #expect(shaper.nextDue == Instant(nanoseconds: 40_000_000))
   }
 }

@@ -29,7 +29,7 @@ struct SharedBandwidthTests {
   }
 
   private func send(_ frames: Range<Int>, to peer: Int = 1, by shaper: inout LinkShaper<Int>) {
-    for frame in frames { _ = shaper.take(frame, bytes: Self.frameBytes, for: peer, at: .zero) }
+    for frame in frames { _ = shaper.admit(frame, bytes: Self.frameBytes, for: peer, at: .zero) }
   }
 
   /// Polls the senders as their timers would; when each one's frames arrive, in milliseconds.
@@ -62,7 +62,7 @@ struct SharedBandwidthTests {
   @Test func sendersGetEqualBytesWhateverTheSizeOfTheirFrames() throws {
     let reservations = try LinkReservations(siteCount: 3, path: nil)
     var (large, small) = try (sender(reservations), sender(reservations))
-    _ = large.take(0, bytes: 3 * Self.frameBytes, for: 1, at: .zero)
+    _ = large.admit(0, bytes: 3 * Self.frameBytes, for: 1, at: .zero)
     send(0..<3, by: &small)
     #expect(arrivals(of: [large, small]) == [[90], [60, 80, 100]])
   }

@@ -49,7 +49,7 @@ extension Administrator {
         OutgoingConnection.Callbacks(
           ready: { self.askForNext() },
           frame: { frame, _ in
-            if case .adminReply(let reply) = frame { self.take(reply.answer) }
+            if case .adminReply(let reply) = frame { self.receive(reply.answer) }
           },
           closed: { reason in
             self.fail(reason ?? "the connection was closed; a node of an earlier version cannot be copied from")
@@ -71,7 +71,7 @@ extension Administrator {
       }
     }
 
-    private func take(_ answer: AdminAnswer) {
+    private func receive(_ answer: AdminAnswer) {
       switch answer {
       case .state(let part) where part.offset == received:
         guard !part.bytes.isEmpty else { return promise.succeed(part.last) }

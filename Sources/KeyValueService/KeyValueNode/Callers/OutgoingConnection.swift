@@ -103,7 +103,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
       var cursor = 0
       do throws(WireError) {
         while !isClosed, let raw = try splitter.next(in: chunk, from: &cursor) {
-          take(try decoder.frame(raw), bytes: FrameHeader.size + raw.body.count)
+          receive(try decoder.frame(raw), bytes: FrameHeader.size + raw.body.count)
         }
       } catch {
         reason = "\(error)"
@@ -114,7 +114,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
 
   package func channelReadComplete(context: ChannelHandlerContext) { callbacks.chunkEnd() }
 
-  private func take(_ frame: Frame, bytes: Int) {
+  private func receive(_ frame: Frame, bytes: Int) {
     guard !isReady else { return callbacks.frame(frame, bytes) }
     switch frame {
     case .helloReply(.accepted(let welcome)):

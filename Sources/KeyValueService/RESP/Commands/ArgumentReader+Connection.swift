@@ -16,7 +16,7 @@ extension ArgumentReader {
   }
 
   private func expectDefaultUser(_ place: Int, _ request: inout RequestParser) throws(ReplyError) {
-    guard request.take(place, in: chunk).elementsEqual("default".utf8) else { throw .wrongPassword }
+    guard request.moveArgument(place, in: chunk).elementsEqual("default".utf8) else { throw .wrongPassword }
   }
 
   func hello(_ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
@@ -35,7 +35,7 @@ extension ArgumentReader {
         case UppercaseWord("AUTH") where place + 2 < count:
           try expectDefaultUser(place + 1, &request)
           place += 3
-        default: throw .helloSyntax(request.take(place, in: chunk))
+        default: throw .helloSyntax(request.moveArgument(place, in: chunk))
         }
       }
     }
@@ -49,15 +49,15 @@ extension ArgumentReader {
     for consistency in ReadConsistency.allCases where word == UppercaseWord(consistency) {
       return .consistency(consistency)
     }
-    throw .unknownConsistency(request.take(1, in: chunk))
+    throw .unknownConsistency(request.moveArgument(1, in: chunk))
   }
 
   func configuration(_ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
     guard request.word(1, in: chunk) == UppercaseWord("GET") else {
-      throw .unknownSubcommand(.config, request.take(1, in: chunk))
+      throw .unknownSubcommand(.config, request.moveArgument(1, in: chunk))
     }
     guard count > 2 else { throw .wrongArgumentCount(.config, subcommand: StaticWord("get")) }
-    return .configuration((2..<count).map { request.take($0, in: chunk) })
+    return .configuration((2..<count).map { request.moveArgument($0, in: chunk) })
   }
 
   func client(_ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
@@ -84,7 +84,7 @@ extension ArgumentReader {
       try expect(4, "setinfo")
       let option = request.word(2, in: chunk)
       guard option == UppercaseWord("LIB-NAME") || option == UppercaseWord("LIB-VER") else {
-        throw .unknownClientInfo(request.take(2, in: chunk))
+        throw .unknownClientInfo(request.moveArgument(2, in: chunk))
       }
       return .noEffect
     case UppercaseWord("NO-EVICT"), UppercaseWord("NO-TOUCH"):
@@ -92,12 +92,12 @@ extension ArgumentReader {
       let option = request.word(2, in: chunk)
       guard option == UppercaseWord("ON") || option == UppercaseWord("OFF") else { throw .syntax }
       return .noEffect
-    default: throw .unknownSubcommand(.client, request.take(1, in: chunk))
+    default: throw .unknownSubcommand(.client, request.moveArgument(1, in: chunk))
     }
   }
 
   private func clientName(_ place: Int, _ request: inout RequestParser) throws(ReplyError) -> [UInt8] {
-    let name = request.take(place, in: chunk)
+    let name = request.moveArgument(place, in: chunk)
     guard name.allSatisfy({ (0x21...0x7E).contains($0) }) else { throw .malformedClientName }
     return name
   }
@@ -114,7 +114,7 @@ extension ArgumentReader {
       return .commandList
     case UppercaseWord("INFO"): return .commandInfo(count == 2 ? CommandName.allCases : names)
     case UppercaseWord("DOCS"): return .commandDocs(count == 2 ? CommandName.allCases : names.compactMap { $0 })
-    default: throw .unknownSubcommand(.command, request.take(1, in: chunk))
+    default: throw .unknownSubcommand(.command, request.moveArgument(1, in: chunk))
     }
   }
 }

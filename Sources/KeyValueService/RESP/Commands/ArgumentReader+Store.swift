@@ -6,14 +6,14 @@ extension ArgumentReader {
   func data(_ command: DataCommand, _ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
     switch command {
     case .set: return try set(&request)
-    case .append: return .operation(.append(key(1, &request), request.take(2, in: chunk)), .natural)
+    case .append: return .operation(.append(key(1, &request), request.moveArgument(2, in: chunk)), .natural)
     case .strlen: return .operation(.length(key(1, &request)), .natural)
-    case .setnx: return .operation(.exchange(key(1, &request), request.take(2, in: chunk), .ifAbsent), .flag)
-    case .getset: return .operation(.exchange(key(1, &request), request.take(2, in: chunk), .always), .oldValue)
+    case .setnx: return .operation(.exchange(key(1, &request), request.moveArgument(2, in: chunk), .ifAbsent), .flag)
+    case .getset: return .operation(.exchange(key(1, &request), request.moveArgument(2, in: chunk), .always), .oldValue)
     case .cas:
       let key = key(1, &request)
-      let expected = request.take(2, in: chunk)
-      return .operation(.compareAndSwap(key, expected: expected, new: request.take(3, in: chunk)), .flag)
+      let expected = request.moveArgument(2, in: chunk)
+      return .operation(.compareAndSwap(key, expected: expected, new: request.moveArgument(3, in: chunk)), .flag)
     case .incr: return .operation(.increment(key(1, &request), by: 1), .natural)
     case .decr: return .operation(.increment(key(1, &request), by: -1), .natural)
     case .incrby:
@@ -36,7 +36,7 @@ extension ArgumentReader {
   func call(_ command: DataCommand, _ request: inout RequestParser) -> Transaction.Call {
     var arguments: [[UInt8]] = []
     arguments.reserveCapacity(count - 1)
-    for place in 1..<max(1, count) { arguments.append(request.take(place, in: chunk)) }
+    for place in 1..<max(1, count) { arguments.append(request.moveArgument(place, in: chunk)) }
     return Transaction.Call(command, arguments)
   }
 
@@ -62,7 +62,7 @@ extension ArgumentReader {
     let form: ReplyForm = answersOld ? .oldValue : condition == .always ? .natural : .okOrNil
     guard isPlain, !answersOld || condition == .always else { return .call(call(.set, &request), form) }
     let key = key(1, &request)
-    let value = request.take(2, in: chunk)
+    let value = request.moveArgument(2, in: chunk)
     return .operation(form == .natural ? .put(key, value) : .exchange(key, value, condition), form)
   }
 
@@ -79,7 +79,7 @@ extension ArgumentReader {
     var pairs: [KeyedValue] = []
     pairs.reserveCapacity(count / 2)
     for place in stride(from: 1, to: count, by: 2) {
-      pairs.append(KeyedValue(key(place, &request), request.take(place + 1, in: chunk)))
+      pairs.append(KeyedValue(key(place, &request), request.moveArgument(place + 1, in: chunk)))
     }
     guard let list = NonEmpty(pairs) else { throw .syntax }
     return list

@@ -43,8 +43,8 @@ struct ArgumentReader {
     case .data(let command): return try data(command, &request)
     case .ping:
       guard count <= 2 else { throw .wrongArgumentCount(.ping, subcommand: nil) }
-      return .ping(count == 2 ? request.take(1, in: chunk) : nil)
-    case .echo: return .echo(request.take(1, in: chunk))
+      return .ping(count == 2 ? request.moveArgument(1, in: chunk) : nil)
+    case .echo: return .echo(request.moveArgument(1, in: chunk))
     case .select: return try selectDatabase(&request)
     case .auth: return try auth(&request)
     case .hello: return try hello(&request)
@@ -72,7 +72,7 @@ struct ArgumentReader {
   }
 
   func lowercased(_ place: Int, _ request: inout RequestParser) -> String {
-    String(decoding: request.take(place, in: chunk), as: UTF8.self).lowercased()
+    String(decoding: request.moveArgument(place, in: chunk), as: UTF8.self).lowercased()
   }
 
   private func unknownCommand(_ request: inout RequestParser) -> ReplyError {
@@ -80,7 +80,8 @@ struct ArgumentReader {
     if word == ArgumentReader.post || word == ArgumentReader.host { return .webRequest }
     // An error repeats no more than 128 bytes of the arguments, so that further ones need not be copied.
     return .unknownCommand(
-      name: request.take(0, in: chunk), arguments: (1..<min(count, 48)).map { request.take($0, in: chunk) })
+      name: request.moveArgument(0, in: chunk),
+      arguments: (1..<min(count, 48)).map { request.moveArgument($0, in: chunk) })
   }
 
   /// What the lines of a browser's request begin with that are no commands.

@@ -77,7 +77,7 @@ package struct RESPConnection: Sendable {
         answer { $0.error(error) }
         return bytes.count
       }
-      if parser.argumentCount > 0 { take(in: bytes) }
+      if parser.argumentCount > 0 { dispatchRequest(in: bytes) }
     }
     return offset
   }
@@ -86,7 +86,7 @@ package struct RESPConnection: Sendable {
   /// then the connection is finished.
   package mutating func endInput() { isEnding = true }
 
-  private mutating func take(in bytes: UnsafeRawBufferPointer) {
+  private mutating func dispatchRequest(in bytes: UnsafeRawBufferPointer) {
     if queued != nil { return enqueue(in: bytes) }
     do throws(ReplyError) {
       switch try ClientCommand(&parser, in: bytes) {
@@ -94,7 +94,7 @@ package struct RESPConnection: Sendable {
         append(
           .execute(operation, readConsistency), isRead: operation.isRead, form, operation.key,
           bytes: parser.requestBytes)
-      case let command: take(command)
+      case let command: dispatch(command)
       }
     } catch {
       if error == .webRequest { return endSilently() }
@@ -106,7 +106,7 @@ package struct RESPConnection: Sendable {
   /// notice that the client read older data.
   private var readConsistency: ReadConsistency { watched.list.isEmpty ? consistency : .linearizable }
 
-  private mutating func take(_ command: ClientCommand) {
+  private mutating func dispatch(_ command: ClientCommand) {
     switch command {
     case .call(let call, let form):
       let transaction = Transaction(call, seed: random.next())

@@ -19,7 +19,7 @@ extension RequestParser {
   }
 
   /// The bytes of an argument, which may be asked for once.
-  package mutating func take(_ place: Int, in chunk: UnsafeRawBufferPointer) -> [UInt8] {
+  package mutating func moveArgument(_ place: Int, in chunk: UnsafeRawBufferPointer) -> [UInt8] {
     switch arguments[place] {
     case .inChunk(let start, let count):
       return Array(UnsafeRawBufferPointer(rebasing: chunk[start..<start + count]))

@@ -3,7 +3,7 @@ import RaftKeyValue
 /// An incremental parser for the requests of a connection, whose bytes arrive in arbitrary chunks.
 ///
 /// A request is an array of bulk strings, or one line of words (inline). An argument within one chunk is not copied
-/// until ``take(_:in:)``. One that spans chunks is copied once, as its bytes arrive: an announced length alone
+/// until ``moveArgument(_:in:)``. One that spans chunks is copied once, as its bytes arrive: an announced length alone
 /// allocates nothing.
 package struct RequestParser: Sendable {
   /// Where the next byte belongs.

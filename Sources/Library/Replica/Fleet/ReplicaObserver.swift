@@ -127,7 +127,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     effects.messages.append(contentsOf: taken.messages)
     for run in taken.entries { apply(run) }
     for outcome in taken.reads {
-      reads.take(outcome)
+      reads.recordOutcome(outcome)
       #if Mutants
         lastIndex = outcome.index ?? lastIndex
       #endif

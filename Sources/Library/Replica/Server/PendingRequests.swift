@@ -105,7 +105,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     return id
   }
 
-  mutating func take(_ outcome: ReadOutcome) {
+  mutating func recordOutcome(_ outcome: ReadOutcome) {
     // The batches have the most recently assigned IDs, in order.
     let age = nextID &- outcome.id.rawValue
     guard age >= 1, age <= batches.count else { return }

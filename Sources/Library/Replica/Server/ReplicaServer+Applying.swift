@@ -6,7 +6,7 @@ extension ReplicaServer {
     if !node.effects.messages.isEmpty { move(&node.effects.messages, into: &effects.messages) }
     if !node.effects.writes.isEmpty { move(&node.effects.writes, into: &effects.writes) }
     if !node.effects.reads.isEmpty {
-      for outcome in node.effects.reads { reads.take(outcome) }
+      for outcome in node.effects.reads { reads.recordOutcome(outcome) }
       node.effects.reads.removeAll(keepingCapacity: true)
     }
     if !node.effects.snapshotChunkRequests.isEmpty { supplySnapshotChunks(at: now) }

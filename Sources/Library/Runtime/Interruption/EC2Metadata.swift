@@ -49,7 +49,9 @@ struct EC2Metadata: Sendable {
     return token.map { $0.renewal <= now } ?? true
   }
 
-  mutating func take(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant) -> MetadataOutcome {
+  mutating func handleResponse(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant)
+    -> MetadataOutcome
+  {
     request.method == .put ? takeToken(answer, at: now) : takeAction(answer)
   }
 

@@ -49,12 +49,12 @@ final class MetadataPoller: @unchecked Sendable {
     self.exchange = exchange
     exchange.start(on: loop).whenSuccess { answer in
       self.exchange = nil
-      if !self.isStopped { self.take(answer, to: request) }
+      if !self.isStopped { self.handleResponse(answer, to: request) }
     }
   }
 
-  private func take(_ answer: MetadataAnswer, to request: MetadataRequest) {
-    let step = inquiry.take(answer, to: request, at: MonotonicClock.now)
+  private func handleResponse(_ answer: MetadataAnswer, to request: MetadataRequest) {
+    let step = inquiry.handleResponse(answer, to: request, at: MonotonicClock.now)
     if let remark = step.remark { listener.note(remark) }
     if let notice = step.notice { listener.leave(notice) }
     if let pause = step.pause { ask(after: pause) }

@@ -56,7 +56,7 @@ struct MetadataSession: Sendable {
   }
 
   /// Handles the outcome of a request.
-  mutating func take(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant) -> Step {
+  mutating func handleResponse(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant) -> Step {
     if acknowledgement != nil { return takeAcknowledged(answer) }
     switch find(answer, to: request, at: now) {
     case .notice(let notice):
@@ -82,13 +82,13 @@ struct MetadataSession: Sendable {
     switch service {
     case .aws(var inquiry):
       defer { service = .aws(inquiry) }
-      return inquiry.take(answer, to: request, at: now)
+      return inquiry.handleResponse(answer, to: request, at: now)
     case .gcp(var inquiry):
       defer { service = .gcp(inquiry) }
-      return inquiry.take(answer)
+      return inquiry.handleResponse(answer)
     case .azure(var inquiry):
       defer { service = .azure(inquiry) }
-      return inquiry.take(answer)
+      return inquiry.handleResponse(answer)
     }
   }
 

@@ -16,7 +16,7 @@ struct SendQueue {
 
     /// Removes all frames. The caller keeps the bytes, so appending to the same buffer would copy them. The new buffer
     /// is sized for a similar turn.
-    mutating func take(_ allocator: ByteBufferAllocator) -> Portion {
+    mutating func drain(_ allocator: ByteBufferAllocator) -> Portion {
       let taken = self
       self = Portion(bytes: allocator.buffer(capacity: min(taken.bytes.readableBytes, SendQueue.portion)))
       return taken
@@ -106,13 +106,13 @@ struct SendQueue {
 
   /// Takes out all urgent frames; nil when there are none.
   mutating func takeUrgent() -> Portion? {
-    urgent.frames > 0 ? urgent.take(allocator) : nil
+    urgent.frames > 0 ? urgent.drain(allocator) : nil
   }
 
   /// Takes out the next portion of the others; nil when there are none.
   mutating func takeNext() -> Portion? {
     guard waiting > 0 else { return nil }
-    let next = full.isEmpty ? last.take(allocator) : full.removeFirst()
+    let next = full.isEmpty ? last.drain(allocator) : full.removeFirst()
     waiting -= next.bytes.readableBytes
     return next
   }

@@ -24,7 +24,7 @@ package struct BatchEncoder: Sendable {
     let size = FrameHeader.size + Envelope.headSize + envelope.message.fieldsSize
     guard let carried = envelope.message.entries else { return size }
     if carried.isEmpty { return size + EntriesSection.headSize }
-    if !isKnown(carried) { note(carried) }
+    if !isKnown(carried) { remember(carried) }
     return size + sectionSize
   }
 
@@ -36,7 +36,7 @@ package struct BatchEncoder: Sendable {
     guard let carried = envelope.message.entries, !carried.isEmpty else {
       return FrameEncoder.write(envelope, group: group, to: buffer)
     }
-    if !isKnown(carried) { note(carried) }
+    if !isKnown(carried) { remember(carried) }
     var writer = WireWriter(buffer)
     FrameEncoder.writeHead(
       of: envelope, fieldsSize: envelope.message.fieldsSize + sectionSize, group: group, to: &writer)
@@ -52,7 +52,7 @@ package struct BatchEncoder: Sendable {
   }
 
   /// Releases the last entries, which are otherwise retained until others come.
-  package mutating func forget() { note([]) }
+  package mutating func forget() { remember([]) }
 
   private func isKnown(_ carried: [Entry]) -> Bool {
     carried.count == entries.count
@@ -61,7 +61,7 @@ package struct BatchEncoder: Sendable {
       }
   }
 
-  private mutating func note(_ carried: [Entry]) {
+  private mutating func remember(_ carried: [Entry]) {
     entries = carried
     sectionSize = EntriesSection.size(of: carried)
     section.removeAll(keepingCapacity: section.capacity <= BatchEncoder.keptCapacity)

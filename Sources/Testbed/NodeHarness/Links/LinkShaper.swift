@@ -116,7 +116,7 @@ struct LinkShaper<Payload> {
   /// Accepts a frame of `bytes` bytes for a peer; an urgent one overtakes those that wait for bandwidth.
   ///
   /// - Returns: Whether the host should send it immediately, as for peers without a line.
-  mutating func take(_ payload: Payload, bytes: Int, isUrgent: Bool = false, for peer: Int, at now: Instant) -> Bool {
+  mutating func admit(_ payload: Payload, bytes: Int, isUrgent: Bool = false, for peer: Int, at now: Instant) -> Bool {
     guard knows(peer) else { return true }
     guard !lines[peer]!.isCut else { return false }
     if !lines[peer]!.queue.isEmpty {

@@ -141,7 +141,7 @@ package final class NodeShaper: FrameShaper {
     let bytes = frame.bytes.readableBytes
     link.counters.framesOut += 1
     link.counters.bytesOut += UInt64(bytes)
-    guard shaper.take(frame, bytes: bytes, isUrgent: frame.isUrgent, for: link.node.slot, at: departure) else {
+    guard shaper.admit(frame, bytes: bytes, isUrgent: frame.isUrgent, for: link.node.slot, at: departure) else {
       return
     }
     host.peers.enqueue(frame, for: link)

@@ -293,7 +293,7 @@ final class LoadHost: @unchecked Sendable {
     guard requests != nil else { return write(send.request, to: connection, now) }
     var frame = ByteBufferAllocator().buffer(capacity: 256)
     frame.write(Frame.clientRequest(send.request))
-    if requests!.take(frame, bytes: frame.readableBytes, for: send.to.slot, at: now) {
+    if requests!.admit(frame, bytes: frame.readableBytes, for: send.to.slot, at: now) {
       write(send.request, to: connection, now)
     }
   }
@@ -351,7 +351,7 @@ final class LoadHost: @unchecked Sendable {
           self.flush(connection)
         },
         frame: { frame, bytes in
-          if case .clientReply(let reply) = frame { self.take(reply, from: node, bytes: bytes) }
+          if case .clientReply(let reply) = frame { self.receive(reply, from: node, bytes: bytes) }
         },
         chunkEnd: { self.scheduleTurn() },
         closed: { _ in
@@ -364,13 +364,13 @@ final class LoadHost: @unchecked Sendable {
 
   // MARK: From nodes
 
-  private func take(_ reply: ClientReply, from node: NodeID, bytes: Int) {
+  private func receive(_ reply: ClientReply, from node: NodeID, bytes: Int) {
     count(node) { link in
       link.framesIn += 1
       link.bytesIn += bytes
     }
     let now = MonotonicClock.now
-    if replies == nil || replies!.take(reply, bytes: bytes, for: node.slot, at: now) {
+    if replies == nil || replies!.admit(reply, bytes: bytes, for: node.slot, at: now) {
       clients.receive(reply, from: node, at: now)
     }
   }
