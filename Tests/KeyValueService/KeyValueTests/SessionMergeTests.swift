@@ -5,7 +5,7 @@ import Testing
 @testable import RaftReplica
 
 @Suite("Sessions that move with keys") struct SessionMergeTests {
-  static func remembered(_ table: SessionTable) -> MovedPart.Sessions {
+  static func remembered(_ table: SessionTable<OperationResult>) -> MovedPart.Sessions {
     MovedPart.Sessions(watermark: table.watermark, sessions: table.inOrderOfUse)
   }
 
@@ -14,7 +14,10 @@ import Testing
     arguments: 1...200 as ClosedRange<UInt64>)
   func safety(seed: UInt64) {
     var random = RandomSource(seed: seed)
-    var tables = [SessionTable(capacity: 4), SessionTable(capacity: 1 + Int(random.next(below: 6)))]
+    var tables = [
+      SessionTable<OperationResult>(capacity: 4),
+      SessionTable<OperationResult>(capacity: 1 + Int(random.next(below: 6))),
+    ]
     var executed: [(ClientID, SequenceNumber)] = []
     // Clients number their commands over both groups, and leave numbers out now and then.
     var last = [UInt64](repeating: 0, count: 8)
@@ -39,7 +42,7 @@ import Testing
 
   @Test("Without expiry every client's last result survives, the more recently used after the others")
   func results() {
-    var (left, right) = (SessionTable(capacity: 10), SessionTable(capacity: 10))
+    var (left, right) = (SessionTable<OperationResult>(capacity: 10), SessionTable<OperationResult>(capacity: 10))
     for client in 1...3 as ClosedRange<UInt64> {
       left.remember(ClientID(client), SequenceNumber(10), .incremented(Int64(client)), at: LogIndex(client))
     }

@@ -52,7 +52,7 @@ struct SnapshotTests {
     var mostWaiting = 0
     for chunk in test.store.snapshot(chunkBytes: 100) {
       try restorer.consume(chunk)
-      mostWaiting = max(mostWaiting, restorer.entries.count)
+      mostWaiting = max(mostWaiting, (restorer.sections?.entries ?? []).count)
     }
     #expect((mostWaiting > 0) == waits)
     #expect(try restorer.finish().digest == test.store.digest)

@@ -9,6 +9,7 @@ extension Operation.Kind {
 /// An operation in the log: the key, or the number of keys and the keys, and what the kind needs.
 extension Operation {
   package var tag: UInt8 { kind.rawValue }
+  package static func isKnown(tag: UInt8) -> Bool { Kind(rawValue: tag) != nil }
 
   package init(tag: UInt8, from reader: inout ByteReader) throws(CodingError) {
     guard let kind = Kind(rawValue: tag) else { throw .unknownKind(tag) }

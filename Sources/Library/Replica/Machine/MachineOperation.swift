@@ -23,6 +23,7 @@ package struct MachineOperation: StateInput {
   package var isTimed: Bool { false }
 
   package var tag: UInt8 { MachineOperation.tag }
+  package static func isKnown(tag: UInt8) -> Bool { tag == MachineOperation.tag }
   package var encodedSize: Int { 1 + ByteWriter.size(ofBytes: call!.bytes) }
 
   package func write(to writer: inout ByteWriter) {
@@ -31,7 +32,6 @@ package struct MachineOperation: StateInput {
   }
 
   package init(tag: UInt8, from reader: inout ByteReader) throws(CodingError) {
-    guard tag == MachineOperation.tag else { throw .unknownKind(tag) }
     let kind = try reader.byte()
     call = MachineCall(tag: kind, try reader.bytes())
     if call == nil { throw .unknownKind(kind) }

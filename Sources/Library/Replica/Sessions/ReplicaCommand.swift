@@ -40,6 +40,7 @@ package struct ReplicaCommand<Input: StateInput>: Hashable, Sendable {
     let version = try reader.byte()
     guard version == Self.encodingVersion else { throw .unknownVersion(version) }
     let tag = try reader.byte()
+    guard Input.isKnown(tag: tag) else { throw .unknownKind(tag) }
     client = ClientID(try reader.varint())
     sequence = SequenceNumber(try reader.varint())
     operation = try Input(tag: tag, from: &reader)

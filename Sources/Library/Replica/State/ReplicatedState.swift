@@ -102,6 +102,7 @@ package protocol StateInput: Hashable, Sendable {
   var isTimed: Bool { get }
 
   var tag: UInt8 { get }
+  static func isKnown(tag: UInt8) -> Bool
   /// The number of bytes that `write(to:)` writes.
   var encodedSize: Int { get }
   func write(to writer: inout ByteWriter)
