@@ -105,8 +105,8 @@ let modules: [Target] = [
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
   module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"]),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
+  module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
-  module("Policies", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Records", in: .testbed, uses: ["Raft", "KeyValue", "Base"], hasTests: false),
   module("LinkPlans", in: .testbed, uses: ["Raft", "NodeConfig", "Base", "NetworkModel"], hasTests: false),
   module(
@@ -130,7 +130,7 @@ let modules: [Target] = [
   module(
     "Experiment", in: .testbed,
     uses: [
-      "Raft", "NodeConfig", "KeyValue", "NodeFiles", "Base", "NetworkModel", "Cloud", "Policies", "LinkPlans",
+      "Raft", "NodeConfig", "KeyValue", "NodeFiles", "Base", "NetworkModel", "Policies", "Cloud", "LinkPlans",
       "Workload",
     ], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
@@ -148,7 +148,7 @@ let modules: [Target] = [
   module(
     "ExperimentEngine", in: .testbed,
     uses: [
-      "Raft", "KeyValue", "Base", "NetworkModel", "Cloud", "Policies", "Verification", "Workload", "Traces",
+      "Raft", "KeyValue", "Base", "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces",
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
   module(
@@ -164,7 +164,7 @@ let modules: [Target] = [
   module(
     "ProcessWorlds", in: .testbed,
     uses: [
-      "Raft", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel", "Cloud", "Policies",
+      "Raft", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel", "Policies", "Cloud",
       "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine", "NodeHarness",
     ], and: [heaps]),
 ].flatMap { $0 }
@@ -199,9 +199,9 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel", "Cloud",
-        "Policies", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing", "Experiment", "TraceImport",
-        "Recomputation", "ExperimentEngine", "Sweeps", "NodeHarness", "ProcessWorlds",
+        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel",
+        "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing", "Experiment",
+        "TraceImport", "Recomputation", "ExperimentEngine", "Sweeps", "NodeHarness", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
     ),

@@ -4,6 +4,7 @@
   import Testing
 
   @testable import RaftKeyValue
+  @testable import RaftReplica
 
   @Suite("Keys in RocksDB") struct RocksTableTests {
     let directory = NSTemporaryDirectory() + "eraft-rocks-\(UUID().uuidString)"

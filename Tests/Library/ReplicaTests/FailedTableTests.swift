@@ -3,6 +3,7 @@
   import Raft
   import Testing
 
+  @testable import RaftKeyValue
   @testable import RaftReplica
 
   @Suite("A server whose keys can no longer be kept") struct FailedTableTests {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// `spot-hedge`: SpotHedge of SkyServe (Mao et al., EuroSys 2025), for the observers of each site.
 ///

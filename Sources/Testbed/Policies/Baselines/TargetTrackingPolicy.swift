@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// `target-tracking` and `on-demand`: the rule of the Kubernetes Horizontal Pod Autoscaler, per site.
 ///

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// The market that a policy keeps voters in.
 package enum VoterMarket: String, Hashable, Sendable, CaseIterable {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// The actions of an external policy: one line, a JSON list of objects.
 ///

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// Reads one action out of a JSON object, and says exactly what is wrong with it.
 struct ActionReader {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// An observation as one line of JSON for an external policy: what `experiments/policies/README.md` describes.
 package enum ObservationJSON {

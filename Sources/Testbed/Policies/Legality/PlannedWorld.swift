@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// The observed world with the allowed actions carried out.
 struct PlannedWorld {

@@ -1,5 +1,4 @@
 import RaftBase
-import RaftNetworkModel
 
 /// How many epochs to come a policy asks to be told about.
 package enum Lookahead: Hashable, Sendable {

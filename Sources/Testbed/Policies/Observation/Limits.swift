@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// The four systems that are compared.
 package enum SystemKind: String, Hashable, Sendable, CaseIterable {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// The stateless roles that come and go.
 package enum FleetRole: String, Hashable, Sendable, CaseIterable {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// All that a policy is told for one decision. The same in every world.
 ///

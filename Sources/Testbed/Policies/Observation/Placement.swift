@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// A pool of like capacity, from which an instance is taken: one fault domain.
 package struct Placement: Hashable, Comparable, Sendable {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// What the clients of one site asked and got in the last epoch, for one kind of operation.
 package struct OperationObservation: Hashable, Sendable {

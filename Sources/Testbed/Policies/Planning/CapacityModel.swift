@@ -1,5 +1,5 @@
 import Raft
-import RaftNetworkModel
+import RaftBase
 
 /// How much one server of reads and the leader can do within the SLO, estimated from how busy they were.
 ///

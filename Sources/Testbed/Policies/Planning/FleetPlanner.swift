@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// A secretary or observer that a plan wants.
 struct PlannedUnit: Hashable {

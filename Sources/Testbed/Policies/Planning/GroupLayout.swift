@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// Where a group's members and its fleet are: what the size of a fleet depends on.
 struct GroupLayout {

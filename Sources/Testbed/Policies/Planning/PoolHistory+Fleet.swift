@@ -1,5 +1,4 @@
 import RaftBase
-import RaftNetworkModel
 
 /// How a policy chooses among spot pools; by default the cheapest, and running nodes stay where they are.
 struct PoolPreference {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// Remembers which spot pools rejected a request or revoked an instance, and avoids them for a while.
 struct PoolHistory {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// How many fully busy nodes the reads of a site need, by the last epoch.
 struct ReadDemand {

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// Keeps one secretary at each site with many replicas, or where it would relieve a busy member.
 ///

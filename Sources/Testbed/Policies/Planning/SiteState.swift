@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// One site while a plan for an epoch grows.
 struct SiteState {

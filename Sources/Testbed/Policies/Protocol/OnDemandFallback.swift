@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// Lets a policy that knows nothing of rejections use on-demand instances while a spot pool is empty.
 ///

@@ -1,5 +1,4 @@
 import RaftBase
-import RaftNetworkModel
 
 /// The policies that can be chosen by name: those that come with eraft, and those that a program adds.
 ///

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// `follow-load`: moves leadership to the site that most writes come from, so that they start near their leader.
 ///

@@ -1,5 +1,4 @@
 import RaftBase
-import RaftNetworkModel
 
 /// `predictive`: plans as `budget` does for a load that it forecasts from the epochs it has seen, site by site and for
 /// reads and writes apart. Prices are taken to stay.

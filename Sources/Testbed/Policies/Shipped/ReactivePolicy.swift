@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// `reactive`: thresholds on how busy the leader and each site's servers of reads were in the last epoch (paper 3.4).
 ///

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// `risk-aware`: sizes each site for the load that it will have when a new node can serve, and hedges only where it pays.
 ///

@@ -1,6 +1,5 @@
 import Raft
 import RaftBase
-import RaftNetworkModel
 
 /// `spot-diversified`: as many secretaries and observers as the load asks for, spread over each site's zones and types.
 ///
