@@ -45,7 +45,7 @@ struct CostTests {
     return (MonotonicClock.ofProcess - before).seconds * 1e6 / Double(CostTests.clients * CostTests.writesPerClient)
   }
 
-  @Test("Processor time of a write through the library, and of one to the key-value store, in turns on a log each")
+  @Test("CPU time of a write through the library")
   func cost() async throws {
     let directory = NSTemporaryDirectory() + "eraft-cost-\(UUID().uuidString)"
     defer { try? FileManager.default.removeItem(atPath: directory) }
