@@ -1,8 +1,8 @@
 import Raft
 
-/// Keys that move between groups: what is asked for that, and what clients are told meanwhile.
+/// The requests that move keys between groups.
 extension Server {
-  /// Takes a request of whoever moves keys; the answer goes to `address`.
+  /// Handles a request of the key mover; the reply goes to `address`.
   package mutating func receive(_ request: ShardRequest, from address: ClientAddress, at now: Instant) {
     guard node.fault == nil else { return }
     guard node.role == .leader else {

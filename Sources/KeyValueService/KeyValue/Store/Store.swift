@@ -37,8 +37,8 @@ package struct Store: Sendable {
     sessions = SessionTable(capacity: limits.sessions)
   }
 
-  /// Why the store can no longer read or write its keys; nil while it can. From then on what it answers is worth nothing,
-  /// and its server stops before it says so to anybody.
+  /// Why the store can no longer read or write its keys; nil while it can. Its results are invalid from then on,
+  /// and its server stops before it sends any of them.
   package var failure: StateFailure? { table.failure ?? records?.failure }
   /// How many keys hold something.
   package var keyCount: Int { table.count + (prepared?.untouched ?? 0) + (records?.collectionCount ?? 0) }

@@ -59,7 +59,7 @@ package protocol HostedReplica: AnyObject {
   func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant)
   func connectionOpened(to node: NodeID)
   func connectionLost(to node: NodeID)
-  /// Passes on where all known nodes are; `sources` ranks them for an observer.
+  /// Tells the server where all known nodes are; `sources` ranks them for an observer.
   func placesChanged(_ places: [NodeIntroduction], sources: () -> [NodeID])
   /// Hands the node's work to others, because it is stopping or has had an interruption notice.
   func handOver(isStopping: Bool, at now: Instant)
