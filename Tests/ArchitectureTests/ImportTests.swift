@@ -31,12 +31,18 @@ import Testing
   }
 
   private static func importedModule(in line: Substring) -> String? {
-    let words = line.utf8.split(separator: 32, maxSplits: 4).map { String(Substring($0)) }
-    guard let place = words.firstIndex(of: "import"), place == words.count - 2, !words[0].hasPrefix("//") else {
-      return nil
-    }
-    return words.last
+    let words = line.utf8.split(separator: 32, maxSplits: 5).lazy.map { String(Substring($0)) }
+    let modifiers = ["public", "package", "internal", "fileprivate", "private"]
+    let statement = words.drop { $0.hasPrefix("@") || modifiers.contains($0) }
+    guard statement.first == "import" else { return nil }
+    let kinds = ["struct", "class", "enum", "protocol", "typealias", "func", "var", "let"]
+    return statement.dropFirst().first { !kinds.contains($0) }.map { String($0.prefix { $0 != "." }) }
   }
+
+  @Test(arguments: [
+    "import Glibc", "  import Glibc // why", "@_exported public import Glibc", "import struct Glibc.timespec",
+  ])
+  func everyFormOfImportIsFound(line: String) { #expect(Self.importedModule(in: line[...]) == "Glibc") }
 
   @Test func noModuleImportsAPartAboveIt() {
     #expect(modules["RaftService"]?.imports.contains("RaftRuntime") == true)
