@@ -97,6 +97,9 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var isStorageSlow = false
   /// Whether the follower's machine is about to be shut down.
   public var isLeaving = false
+  /// For how long after this round the follower neither votes nor campaigns, even if it restarts. Zero unless it is
+  /// configured for leases, and then it does not count towards the leader's lease.
+  public var leasePromise = TimeSpan.zero
 
   /// Creates the response of a follower with healthy storage.
   @inlinable

@@ -23,10 +23,16 @@ extension RaftNode {
   }
 
   /// Starts a campaign now, as if the election timeout had passed. Does nothing while the node has a leader.
+  ///
+  /// With leases, the campaign waits until any lease that this node may have granted has expired.
   public mutating func campaign(at now: Instant) {
     guard fault == nil, role == .follower, leader == nil else { return }
     observe(now)
-    campaignIfPromotable()
+    if leasePromise > .zero, self.now < stickyUntil {
+      electionDeadline = stickyUntil
+    } else {
+      campaignIfPromotable()
+    }
   }
 
   mutating func campaign(_ campaign: Campaign) {
@@ -127,12 +133,14 @@ extension RaftNode {
 
   /// Votes for the first candidate of a term whose log is at least as up to date (thesis, 3.6.1).
   mutating func onVoteRequest(_ message: VoteRequest, from: NodeID) {
+    // Not even the term is taken from an ignored candidate, or a removed server could depose the leader. The term may
+    // also have been raised by another message, which does not release this node from a lease.
+    let needsNewVote = message.term > term || (message.term == term && vote == nil && leader == nil)
+    if needsNewVote, isSticky, !message.isTransfer {
+      counters.campaignsIgnored += 1
+      return
+    }
     if message.term > term {
-      // Not even the term is taken from whom leader stickiness ignores: a removed server would depose.
-      if isSticky && !message.isTransfer {
-        counters.campaignsIgnored += 1
-        return
-      }
       becomeFollower(term: message.term, leader: nil)
     } else if message.term < term {
       send(VoteResponse(term: term, isGranted: false, committed: committed), to: from)

@@ -40,6 +40,7 @@ extension RaftNode {
       }
       var response = HeartbeatResponse(term: term, round: message.round, storage: storageCondition)
       (response.isStorageSlow, response.isLeaving) = (mayStorageBeSlow, isLeaving)
+      response.leasePromise = leasePromise
       send(response, to: from)
     } else if fault == nil {
       // An old leader, or one whose followers moved on while it was away, learns the term from this.

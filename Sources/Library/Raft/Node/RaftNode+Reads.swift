@@ -141,24 +141,4 @@ extension RaftNode {
       send(ReadIndexResponse(term: term, id: read.id, index: index), to: read.from)
     }
   }
-
-  // MARK: Lease
-
-  /// Whether reads need no round: a quorum acknowledged one so recently that none of its members can have voted for
-  /// another node since (thesis, 6.4.1).
-  var holdsLease: Bool {
-    mutating get {
-      guard case .lease(let drift) = settings.readConfirmation, settings.checksQuorum else { return false }
-      guard (leadership.transfer == nil && !leadership.isLeaseForfeited) || plays(.leaseDuringTransfer) else {
-        return false
-      }
-      progress[id.slot].acknowledgedRound = leadership.round
-      let confirmed = Round(reached { $0[$1].acknowledgedRound.rawValue })
-      guard confirmed > .zero, var sent = leadership.rounds.sent(atMost: confirmed) else { return false }
-      if plays(.leaseFromReceipt) { sent = quorumHeard }
-      let promise = settings.electionTimeout.lowerBound.nanoseconds
-      let drifted = promise - promise / 1_000_000 * Int64(drift) - 1
-      return now < sent + TimeSpan(nanoseconds: max(0, drifted))
-    }
-  }
 }

@@ -249,6 +249,7 @@ extension RaftNode {
     let slot = from.slot
     progress[slot].handicap = LeaderHandicap(
       storage: message.storage, isStorageSlow: message.isStorageSlow, isLeaving: message.isLeaving)
+    if message.leasePromise > .zero { extendLease(from: slot, by: message) }
     if case .snapshot = progress[slot].state {
       retrySnapshot(to: slot)
       return

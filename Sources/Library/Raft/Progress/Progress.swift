@@ -25,6 +25,8 @@ struct Progress: Sendable {
   var sentCommit: LogIndex = .zero
   /// The highest round that the member acknowledged in this term.
   var acknowledgedRound: Round = .zero
+  /// Until when the member has promised not to vote, by the leader's clock.
+  var leaseExpiry: Instant = .zero
   /// When the last message with entries, or a probe, was sent, and the wave that was current then.
   var lastSent: Instant = .zero
   var lastSentRound: Round = .zero

@@ -90,12 +90,14 @@ extension HeartbeatResponse {
   private static let numbersSize = 16
   private static let slowStorageBit: UInt8 = 1
   private static let leavingBit: UInt8 = 2
+  private static let promiseBit: UInt8 = 4
 
   /// With the byte on the storage and, unless it is zero, a byte of flags. Earlier versions neither write nor read them.
-  var encodedSize: Int { HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) }
+  var encodedSize: Int { HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) + (leasePromise > .zero ? 8 : 0) }
 
   private var flags: UInt8 {
     (isStorageSlow ? HeartbeatResponse.slowStorageBit : 0) | (isLeaving ? HeartbeatResponse.leavingBit : 0)
+      | (leasePromise > .zero ? HeartbeatResponse.promiseBit : 0)
   }
 
   @inline(__always)
@@ -104,6 +106,7 @@ extension HeartbeatResponse {
     writer.round(round)
     writer.byte(storage.rawValue)
     if flags != 0 { writer.byte(flags) }
+    if leasePromise > .zero { writer.number(UInt64(leasePromise.nanoseconds)) }
   }
 
   @inline(__always)
@@ -121,5 +124,8 @@ extension HeartbeatResponse {
     let flags = reader.byte()
     isStorageSlow = flags & HeartbeatResponse.slowStorageBit != 0
     isLeaving = flags & HeartbeatResponse.leavingBit != 0
+    guard flags & HeartbeatResponse.promiseBit != 0 else { return }
+    try reader.need(8, .fields)
+    leasePromise = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
   }
 }
