@@ -92,6 +92,15 @@ extension ReplicaProcess {
     }
   }
 
+  /// Whether it has caught up and does the work of its role. A new member or observer rejects reads until then.
+  package var isReady: Bool {
+    switch self {
+    case .member(let server): server.pointee.node.appliedIndex > .zero && server.pointee.node.incomingSnapshot == nil
+    case .secretary: true
+    case .observer(let server): server.pointee.applied.index > .zero && server.pointee.incomingSnapshot == nil
+    }
+  }
+
   /// Whether requests are blocked on the disk or on another node.
   package var awaitsAnswer: Bool {
     switch self {

@@ -135,6 +135,7 @@ extension Simulation {
   private mutating func start(_ slot: Int) {
     machines[slot].status = .running
     machines[slot].isLeaving = false
+    machines[slot].bytesInAtLaunch = machines[slot].counters.bytesIn
     machines[slot].incarnation += 1
     closeConnections(of: machines[slot].endpoint)
     machines[slot].timerArmed = .distantFuture
@@ -202,6 +203,11 @@ extension Simulation {
       case .member: break
       }
     }
+    refreshReaders()
+  }
+
+  /// Tells each site's clients which observers serve reads, as a load balancer's health check would.
+  mutating func refreshReaders() {
     let readers = observersAtWork
     for slot in clients.indices {
       let site = clients[slot].site
@@ -213,7 +219,7 @@ extension Simulation {
   private var observersAtWork: [NodeID] {
     fleet.filter { id in
       guard case .observer = machines[id.slot].fleetRole else { return false }
-      return machines[id.slot].isUp && !machines[id.slot].isLeaving
+      return machines[id.slot].isUp && !machines[id.slot].isLeaving && machines[id.slot].bytesInAtLaunch == nil
     }
   }
 

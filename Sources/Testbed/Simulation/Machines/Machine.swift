@@ -35,6 +35,8 @@ struct Machine {
   var fleetRole: FleetMachineRole?
   /// Whether a machine of the fleet knows that it is to go.
   var isLeaving = false
+  /// What `counters.bytesIn` was at the launch, while the process is not yet ready; nil from then on.
+  var bytesInAtLaunch: Int? = 0
   var disk: SimulatedDisk
   var status = MachineStatus.running
   /// Why the machine failed.

@@ -23,6 +23,15 @@ package struct LagObservation: Hashable, Sendable {
   package var progress: MemberProgress
 }
 
+/// A machine whose process has caught up for the first time since it was launched, and does the work of its role.
+package struct ReadyObservation: Hashable, Sendable {
+  /// When, in virtual time.
+  package var at: Instant
+  package var node: NodeID
+  /// The bytes that it received until then.
+  package var bytesReceived: Int
+}
+
 /// How a group lost the leader that worked, or got one.
 package enum LeadershipChange: Hashable, Sendable {
   /// The leader stopped working.
@@ -103,6 +112,8 @@ package struct Observations: Sendable {
   package var groupChanges: ContiguousArray<GroupChange> = []
   /// Members that fell further behind, or have caught up, in order.
   package var lags: ContiguousArray<LagObservation> = []
+  /// Machines that became ready, in order.
+  package var ready: ContiguousArray<ReadyObservation> = []
   /// Applied commands, when servers report them.
   package var applied: ContiguousArray<AppliedObservation> = []
 
@@ -117,6 +128,7 @@ package struct Observations: Sendable {
     leadership.removeAll(keepingCapacity: true)
     groupChanges.removeAll(keepingCapacity: true)
     lags.removeAll(keepingCapacity: true)
+    ready.removeAll(keepingCapacity: true)
     applied.removeAll(keepingCapacity: true)
   }
 }

@@ -8,6 +8,7 @@ import RaftVerification
 extension Simulation {
   @inline(__always)
   mutating func observe(_ slot: Int) {
+    if let before = machines[slot].bytesInAtLaunch, machines[slot].process.isReady { reportReady(slot, since: before) }
     if machines[slot].process.isFleet { return observeFleet(slot) }
     if !machines[slot].process.server.effects.events.isEmpty { observeEvents(slot) }
     if !machines[slot].process.server.effects.lags.isEmpty {
@@ -21,6 +22,14 @@ extension Simulation {
       }
     }
     if setup.checksEveryStep { checkInvariants(slot) }
+  }
+
+  @inline(never)
+  private mutating func reportReady(_ slot: Int, since bytesIn: Int) {
+    machines[slot].bytesInAtLaunch = nil
+    observations.ready.append(
+      ReadyObservation(at: now, node: machines[slot].id, bytesReceived: machines[slot].counters.bytesIn - bytesIn))
+    if machines[slot].process.isFleet { refreshReaders() }
   }
 
   private mutating func observeEvents(_ slot: Int) {
