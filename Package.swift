@@ -104,7 +104,7 @@ let modules: [Target] = [
     and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
   module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"]),
-  module("NetworkModel", in: .testbed, uses: ["Raft", "Base"]),
+  module("NetworkModel", in: .testbed, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
   module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
   module("Records", in: .testbed, uses: ["Raft", "KeyValue", "Base"], hasTests: false),

@@ -78,10 +78,14 @@ package enum GroupSettingsKeys {
         "How many entries before a snapshot stay in the log for slow followers."),
       Field(
         "max_retained", .positiveSize, \.maximumRetainedBytes,
-        "The most payload that stays in the log beyond `keep_entries`, for members and observers that are catching up."),
+        "The most payload that stays in the log beyond `keep_entries`, for members and observers that lag. One that is "
+          + "catching up may keep twice the snapshot's size if that is more."),
       Field(
         "snapshot_chunk", .positiveSize, \.raft.snapshotChunkBytes,
-        "The size of the chunks in which a snapshot is sent."),
+        "The maximum size of a snapshot chunk. Chunks are smaller on slower paths."),
+      Field(
+        "max_transfers", .integer(1...1_000), \.raft.maximumConcurrentTransfers,
+        "How many members and observers may receive their state from one node concurrently."),
       Field(
         "promotion_lag", .integer(0...1_000_000_000), \.raft.promotionLag,
         "A learner is promoted once it lags the leader by at most this many entries."),

@@ -95,9 +95,27 @@ extension ReplicaProcess {
   /// Whether it has caught up and does the work of its role. A new member or observer rejects reads until then.
   package var isReady: Bool {
     switch self {
-    case .member(let server): server.pointee.node.appliedIndex > .zero && server.pointee.node.incomingSnapshot == nil
+    case .member(let server): !server.pointee.node.isJoining
     case .secretary: true
-    case .observer(let server): server.pointee.applied.index > .zero && server.pointee.incomingSnapshot == nil
+    case .observer(let server): server.pointee.node.isReady
+    }
+  }
+
+  /// Whether a replica is catching up from it. The host then calls ``setEgressStatus(_:)`` before it ends a turn.
+  @inline(__always)
+  package var isTransferringState: Bool {
+    switch self {
+    case .member(let server): server.pointee.node.isTransferringState
+    case .secretary(let server): server.pointee.node.isTransferringState
+    case .observer(let server): server.pointee.node.isTransferringState
+    }
+  }
+
+  package func setEgressStatus(_ status: EgressStatus) {
+    switch self {
+    case .member(let server): server.pointee.setEgressStatus(status)
+    case .secretary(let server): server.pointee.setEgressStatus(status)
+    case .observer(let server): server.pointee.setEgressStatus(status)
     }
   }
 

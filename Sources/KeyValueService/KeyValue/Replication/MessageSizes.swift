@@ -37,10 +37,11 @@ package enum MessageSizes {
     case .enlistment(let message):
       return frame + (message.feed == nil ? 24 : 48) + (message.survey.map { 8 + 12 * $0.paths.count } ?? 0)
     case .enlistmentAnswer(let message): return frame + (message.asked == nil ? 16 : 24)
-    case .feedRequest: return frame + 32
+    case .feedRequest: return frame + 36
     case .feedEntries(let message): return frame + 44 + bytes(of: message.entries)
     case .feedSnapshot(let message): return frame + 96 + message.bytes.count
-    case .feedRefusal, .quorumReadRequest: return frame + 8
+    case .feedRefusal: return frame + 12
+    case .quorumReadRequest: return frame + 8
     case .quorumReadResponse(let message):
       return frame + 24 + 8 * (message.configuration?.members.count ?? 0)
     }

@@ -11,4 +11,6 @@ extension Store {
     let framing = 2 + 2 * ByteWriter.size(ofVarint: UInt64(bytes / max(1, keyCount)))
     return headerBytes + bytes + framing * keyCount + sessionBytes * sessionCount + (shard?.encoded().count ?? 0)
   }
+
+  package var knownSnapshotBytes: Int { estimatedSnapshotBytes }
 }

@@ -9,12 +9,16 @@ public struct ObserverEffects: Sendable {
   public var snapshotChunks: ContiguousArray<FeedSnapshot> = []
   /// Reads that have their index or were rejected.
   public var reads: ContiguousArray<ReadOutcome> = []
+  /// Chunks of the host's own snapshots that another observer is to get.
+  package var snapshotChunkRequests: ContiguousArray<SnapshotChunkRequest> = []
 
   /// No effects.
   public init() {}
 
   /// Whether there is nothing to do.
-  public var isEmpty: Bool { messages.isEmpty && entries.isEmpty && snapshotChunks.isEmpty && reads.isEmpty }
+  public var isEmpty: Bool {
+    messages.isEmpty && entries.isEmpty && snapshotChunks.isEmpty && reads.isEmpty && snapshotChunkRequests.isEmpty
+  }
 }
 
 /// Consecutive committed entries.

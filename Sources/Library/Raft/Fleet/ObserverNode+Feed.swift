@@ -3,14 +3,31 @@ extension ObserverNode {
   /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
   /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
-    if from == source { checkSource(by: message) }
+    if from == trial?.node, message.stream == trial?.stream { judgeTrial(by: message) }
+    if from == source, isUseful(message) { recordResponse() }
     observeTerm(message.term, leader: message.leader)
     if case .some = arriving { return }
-    guard message.lastIndex > last.index else { return }
+    let isOwnStream = from == source && message.stream == upstream?.stream
     guard message.previous.index <= last.index else {
-      if from == source, message.stream == stream { hasGap = true }
+      if isOwnStream { hasGap = true }
       return
     }
+    if message.lastIndex > last.index { append(message) }
+    guard isOwnStream, !isContradicted else { return }
+    let isCatchingUp = message.progress?.isCatchingUp ?? false
+    // An earlier version sends position zero while it prepares a snapshot.
+    isCaughtUp = !isCatchingUp && message.lastIndex > .zero
+    isReady = isReady || isCaughtUp
+    depth = min(message.progress?.depth ?? 1, .max - 1) + 1
+    // More is asked for before the source runs out of room, in entries or in bytes.
+    if last.index - askedFrom >= (isCatchingUp ? 1 : max(1, Int(settings.window) / 2))
+      || unaskedBytes >= ObserverNode.bytesForRequest
+    {
+      request()
+    }
+  }
+
+  private mutating func append(_ message: FeedEntries) {
     let skipped = last.index - message.previous.index
     let joint = skipped == 0 ? message.previous.term : message.entries[skipped - 1].term
     guard joint == last.term else {
@@ -21,16 +38,22 @@ extension ObserverNode {
     effects.entries.append(run)
     last = LogPosition(index: message.lastIndex, term: message.entries[message.entries.count - 1].term)
     resolveQuorumRead()
-    // More is asked for before the source runs out of room, in entries or in bytes.
-    unaskedBytes += run.entries.cost
-    if last.index - askedFrom >= Int(settings.window) / 2 || unaskedBytes >= ObserverNode.bytesForRequest { request() }
+    let bytes = run.entries.cost
+    unaskedBytes += bytes
+    guard feeds != nil else { return }
+    log.append(contentsOf: skipped == 0 ? message.entries : Array(run.entries))
+    bytesSinceTrim += bytes
   }
 
   mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
-    guard from == source, message.stream == stream else { return }
+    if from == trial?.node, message.stream == trial?.stream {
+      if trial!.isImprovement { rejectTrial() } else { adoptTrial() }
+    }
+    guard from == source, message.stream == upstream?.stream else { return }
     recordResponse()
     let description = message.snapshot.value
     guard description.last.index > last.index else { return }
+    isCaughtUp = false
     var snapshot = Arriving(description: description)
     if let arriving {
       if arriving.description == description {
@@ -73,6 +96,7 @@ extension ObserverNode {
     guard arriving?.description == snapshot else { return }
     arriving = nil
     last = snapshot.last
+    log.reset(after: last)
     resolveQuorumRead()
     counters.snapshots += 1
     restartStream()
@@ -83,29 +107,26 @@ extension ObserverNode {
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
     guard arriving?.description == snapshot else { return }
-    changeSource()
+    abandonSource()
   }
 
   /// A member that was removed without learning of it, or is cut off from the leader, keeps replying that it has nothing new.
   /// Such replies must not keep the observer with it.
-  private mutating func checkSource(by message: FeedEntries) {
+  private func isUseful(_ message: FeedEntries) -> Bool {
     // Position zero is sent while a snapshot is being prepared.
-    guard message.entries.isEmpty, message.previous.index > .zero, message.previous.index <= last.index else {
-      return recordResponse()
-    }
-    if isTryingNearerSource, !hasAnswered, message.leader == nil, leader != nil, message.term <= term {
-      changeSource()
-    } else if last.index >= knownCommit {
-      recordResponse()
-    }
+    !message.entries.isEmpty || message.previous.index == .zero || message.previous.index > last.index
+      || last.index >= knownCommit || message.progress?.isCatchingUp == true
   }
 
-  private mutating func recordResponse() {
-    heard = now
-    hasAnswered = true
-    sourceTimeout = settings.sourceTimeout
-    guard let place = sources.firstIndex(where: { $0.node == source }) else { return }
-    sources[place].failures = 0
+  /// A source that works is not left for one that knows no leader, or that would have to send a snapshot.
+  private mutating func judgeTrial(by message: FeedEntries) {
+    let isCutOff = message.leader == nil && leader != nil && message.term <= term
+    if trial!.isImprovement, isCutOff || message.lastIndex == .zero { rejectTrial() } else { adoptTrial() }
+  }
+
+  private mutating func rejectTrial() {
+    sources.recordFailure(of: trial!.node, at: now)
+    endTrial()
   }
 
   private mutating func observeTerm(_ newTerm: Term, leader newLeader: NodeID?) {
@@ -119,80 +140,38 @@ extension ObserverNode {
 
   // MARK: Asking
 
+  var wantedEntries: FeedRequest.Want { .entries(after: last, window: max(1, settings.window)) }
+
   /// Asks the source for what follows.
   mutating func request() {
-    requestDeadline = now + settings.requestInterval
-    guard let source else { return }
-    let want: FeedRequest.Want
-    if let arriving {
-      want = .snapshot(last: arriving.description.last.index, offset: arriving.received)
-    } else {
-      want = .entries(after: last, window: settings.window)
-      askedFrom = last.index
-      unaskedBytes = 0
-    }
-    send(.feedRequest(FeedRequest(stream: stream, want: want)), to: source)
+    // Acknowledgements do not put off the timer, which also supervises the sources.
+    if requestDeadline <= now { requestDeadline = now + settings.requestInterval }
+    guard let upstream else { return }
+    (askedFrom, unaskedBytes) = (last.index, 0)
+    let rest = arriving.map { FeedRequest.Want.snapshot(last: $0.description.last.index, offset: $0.received) }
+    request(from: upstream, want: rest ?? wantedEntries)
+  }
+
+  mutating func request(from source: Upstream, want: FeedRequest.Want) {
+    var request = FeedRequest(stream: source.stream, want: want)
+    // An observer that feeds nobody yet can form no cycle. Conditions matter only until the source has accepted.
+    request.conditions =
+      source.accepted == nil
+      ? sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)
+      : FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
+    send(.feedRequest(request), to: source.node)
   }
 
   /// Starts a new stream from the current position, which makes messages in flight stale.
   mutating func restartStream() {
-    stream = FeedStream(stream.rawValue + 1)
-    hasGap = false
-    arriving = nil
+    let stream = nextStream()
+    upstream?.stream = stream
+    (arriving, hasGap) = (nil, false)
     counters.streamsRestarted += 1
   }
 
-  /// Switches to a better source or, after a timeout or rejection, to the one with the fewest consecutive failures.
-  ///
-  /// The backoff doubles with each failure. Otherwise the observer could cycle for ever through a few dead or lagging
-  /// nearby sources, each of whose backoffs expires while it waits for the others.
-  mutating func changeSource() {
-    let wasSilent = now >= heard + settings.sourceTimeout
-    let makesRoom = !wasSilent && hasBetterSource
-    // Back off: if the round trip exceeds the timeout, no source would ever respond in time.
-    if wasSilent { sourceTimeout = min(sourceTimeout * 2, settings.sourceTimeout * ObserverNode.longestTimeout) }
-    // Who makes room for a better source has done nothing wrong, unless it was silent.
-    if let old = sources.firstIndex(where: { $0.node == source }), !makesRoom {
-      let factor = min(1 << Int64(min(sources[old].failures, 62)), ObserverNode.longestAvoidance)
-      sources[old].avoidedUntil = now + settings.sourceAvoidance * factor
-      sources[old].failures += 1
-    }
-    source = makesRoom ? nearestSource : soundestSource
-    isTryingNearerSource = makesRoom
-    counters.sourceChanges += 1
-    heard = now
-    hasAnswered = false
-    restartStream()
-    request()
-  }
-
-  /// Whether a preferred source may be retried. The current source gets time to respond first.
-  var hasBetterSource: Bool {
-    guard hasAnswered, case .none = arriving, let best = nearestSource, best != source else { return false }
-    guard let current = sources.first(where: { $0.node == source }) else { return true }
-    return current.avoidedUntil <= now
-  }
-
-  /// The first source that was neither silent nor refused lately.
-  private var nearestSource: NodeID? {
-    if settings.feed == .leader, let leader, mayAsk(leader) { return leader }
-    return sources.first { $0.avoidedUntil <= now }?.node ?? longestAvoided
-  }
-
-  /// Of the sources that were neither silent nor refused lately, the first of those that were so least often.
-  private var soundestSource: NodeID? {
-    if settings.feed == .leader, let leader, mayAsk(leader) { return leader }
-    var soundest: Source?
-    for candidate in sources where candidate.avoidedUntil <= now && candidate.failures < soundest?.failures ?? .max {
-      soundest = candidate
-    }
-    return soundest?.node ?? longestAvoided
-  }
-
-  private var longestAvoided: NodeID? { sources.min { $0.avoidedUntil < $1.avoidedUntil }?.node }
-
-  /// Whether a node that is believed to lead may be asked: one that the host no longer lists is gone.
-  private func mayAsk(_ node: NodeID) -> Bool {
-    sources.contains { $0.node == node && $0.avoidedUntil <= now }
+  mutating func nextStream() -> FeedStream {
+    stream = FeedStream(stream.rawValue + 1)
+    return stream
   }
 }

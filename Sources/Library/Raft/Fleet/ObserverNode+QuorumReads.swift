@@ -26,7 +26,7 @@ struct QuorumRead: Sendable {
 /// configurations overlap. So the observer need not know the voters itself.
 extension ObserverNode {
   mutating func askQuorum(_ id: ReadID) {
-    let asked = knownVoters.isEmpty ? sources.map(\.node) : knownVoters
+    let asked = knownVoters.isEmpty ? sources.members : knownVoters
     guard !asked.isEmpty else { return askLeader(id) }
     quorumReads.append(QuorumRead(id: id, asked: asked, since: now))
     for node in asked { send(.quorumReadRequest(QuorumReadRequest(id: id)), to: node) }

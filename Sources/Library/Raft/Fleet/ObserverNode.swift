@@ -13,36 +13,48 @@ public struct ObserverNode: Sendable {
   /// The highest term seen.
   public internal(set) var term: Term = .zero
   /// The leader of that term, if known.
-  public internal(set) var leader: NodeID?
+  public internal(set) var leader: NodeID? {
+    didSet { if let leader { sources.leader = leader } }
+  }
   /// The last entry handed to the host.
   public internal(set) var last: LogPosition = .zero
   /// Statistics since the start.
   public internal(set) var counters = ObserverCounters()
   /// Whether its sources disagreed about committed entries. If so, it accepts no more entries.
   public internal(set) var isContradicted = false
+  /// Whether it has caught up with a source since its start. Until then its state is too old to serve reads.
+  public internal(set) var isReady = false
+  /// Whether its source has no backlog for it at present.
+  package internal(set) var isCaughtUp = false
 
-  /// The current source of the feed.
-  public internal(set) var source: NodeID?
-  var sources: ContiguousArray<Source> = []
+  var sources: SourceTable
+  /// The subscription in use, and one at another source that is to replace it.
+  var upstream: Upstream?
+  var trial: Upstream?
+  /// The newest stream ID.
   var stream: FeedStream
   var arriving: Arriving?
   /// Whether entries came that do not follow on what is here, since the last request.
   var hasGap = false
-  /// When the source was last heard from, and up to where entries were asked for.
-  var heard: Instant
-  /// Whether the source at work has sent anything since it was chosen.
-  var hasAnswered = false
-  /// Whether the source was chosen because it is nearer than the previous one, which worked.
-  var isTryingNearerSource = false
   /// The highest read index received: a source that has less is lagging.
   var knownCommit = LogIndex.zero
-  /// How long the source may be silent: longer after each one that was.
-  var sourceTimeout: TimeSpan
+  /// How long a new source may take to respond: longer after each one that did not.
+  var firstTimeout: TimeSpan
+  /// How many hops it is from the leader.
+  var depth = UInt8.max
+  /// The position of the last request.
   var askedFrom: LogIndex = .zero
   /// The bytes of entries that came since.
   var unaskedBytes = 0
   var requestDeadline: Instant
   var now: Instant
+  let started: Instant
+  /// The observers that it feeds, and the entries that it keeps for them; nil unless the host enables that.
+  var feeds: FeedSource?
+  var log = RaftLog(after: .zero)
+  var retainedBytes = 0
+  var bytesSinceTrim = 0
+  var isLeaving = false
   /// The reads that wait for a quorum, oldest first, and the voters when one answered last.
   var quorumReads: ContiguousArray<QuorumRead> = []
   var knownVoters: [NodeID] = []
@@ -50,19 +62,6 @@ public struct ObserverNode: Sendable {
     /// A mutant: counts any majority of the voters asked as a quorum, whatever configuration they report.
     package var trustsAnyVoter = false
   #endif
-
-  /// A node that may have a feed.
-  struct Source: Sendable {
-    var node: NodeID
-    var avoidedUntil = Instant.zero
-    /// How many times in a row it was silent or refused.
-    var failures = 0
-  }
-
-  /// How many times as long as at first a source is passed over at most.
-  static let longestAvoidance: Int64 = 64
-  /// How many times as long as at first a source may be silent at most.
-  static let longestTimeout: Int64 = 8
 
   /// The observer reports its progress after this many bytes of entries, often enough to keep the link busy.
   static let bytesForRequest = 128 << 10
@@ -84,24 +83,20 @@ public struct ObserverNode: Sendable {
     self.settings = settings
     self.now = now
     stream = FeedStream(incarnation.rawValue << 32)
-    heard = now
-    sourceTimeout = settings.sourceTimeout
+    started = now
+    self.sources = SourceTable(settings)
+    firstTimeout = settings.sourceTimeout
     requestDeadline = now
     setSources(sources)
   }
 
   /// When ``advance(to:)`` is to be called next.
-  public var nextDeadline: Instant { requestDeadline }
+  @inline(__always)
+  public var nextDeadline: Instant { min(requestDeadline, feeds?.deadline ?? .distantFuture) }
 
-  /// Replaces the feed sources, nearest first. Sources that remain keep their state.
-  public mutating func setSources(_ nodes: [NodeID]) {
-    let known = sources
-    sources = ContiguousArray(nodes.map { node in known.first { $0.node == node } ?? Source(node: node) })
-    if let source, !nodes.contains(source) {
-      self.source = nil
-      requestDeadline = now
-    }
-  }
+  /// The current source of the feed.
+  @inline(__always)
+  public var source: NodeID? { upstream?.node }
 
   /// Processes a message. Malformed messages, and those not meant for an observer, are dropped.
   public mutating func receive(_ envelope: Envelope, at now: Instant) {
@@ -110,8 +105,8 @@ public struct ObserverNode: Sendable {
     switch envelope.message {
     case .feedEntries(let message): handleFeedEntries(message, from: envelope.from)
     case .feedSnapshot(let message): handleFeedSnapshot(message, from: envelope.from)
-    case .feedRefusal(let message):
-      if message.stream == stream, envelope.from == source { changeSource() }
+    case .feedRefusal(let message): handleRefusal(message, from: envelope.from)
+    case .feedRequest(let message): handleFeedRequest(message, from: envelope.from)
     case .readIndexResponse(let message):
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
       if let index = message.index { knownCommit = max(knownCommit, index) }
@@ -126,12 +121,7 @@ public struct ObserverNode: Sendable {
     observe(now)
     guard self.now >= requestDeadline, !isContradicted else { return }
     giveUpQuorum()
-    if source == nil || self.now >= heard + sourceTimeout || hasBetterSource {
-      changeSource()
-    } else {
-      if hasGap { restartStream() }
-      request()
-    }
+    superviseSources()
   }
 
   /// Requests a read index for linearizable reads. The result appears in `effects.reads`.
@@ -151,19 +141,6 @@ public struct ObserverNode: Sendable {
       return
     }
     send(.readIndexRequest(ReadIndexRequest(term: term, id: id)), to: leader)
-  }
-
-  /// Reports that reads timed out, which suggests a stale leader or feed source.
-  public mutating func noteLagging(at now: Instant) {
-    observe(now)
-    leader = nil
-    changeSource()
-  }
-
-  /// Reports that the connection to a node is closed: if it is the source, the next one is asked immediately.
-  package mutating func connectionLost(to node: NodeID, at now: Instant) {
-    observe(now)
-    if node == source, !isContradicted { changeSource() }
   }
 
   mutating func observe(_ now: Instant) {

@@ -7,7 +7,7 @@ public struct ObserverSettings: Sendable, Hashable {
   /// How long the observer avoids a source that timed out or rejected it.
   public var sourceAvoidance: TimeSpan = .seconds(2)
   /// How many entries a source may send ahead of the next request.
-  public var window: UInt32 = 4_096
+  public var window: UInt32 = 65_536
   /// The preferred source of the feed.
   public var feed: FeedPreference = .nearest
 
@@ -26,7 +26,7 @@ public struct ObserverSettings: Sendable, Hashable {
 
   /// The preferred source of an observer's feed.
   public enum FeedPreference: Sendable, Hashable {
-    /// The first source that responds. Hosts list sources nearest first.
+    /// The nearest source; among equally near ones the least loaded, and the leader last.
     case nearest
     /// The leader, and others only while none is known.
     case leader

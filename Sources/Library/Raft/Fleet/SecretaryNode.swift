@@ -26,8 +26,7 @@ public struct SecretaryNode: Sendable {
   var seenAssignment: UInt32 = 0
   var carried: [Envelope] = []
   var tail: CommittedTail
-  var feeds: FeedSubscriptions
-  var fed = LogIndex.zero
+  var feeds: FeedSource
   /// Until when observers are taken to want a feed, be it that they had to be turned away: what they need comes only
   /// once the leader knows that they are there.
   var feedWantedUntil = Instant.zero
@@ -65,9 +64,11 @@ public struct SecretaryNode: Sendable {
     self.contacts = contacts
     self.now = now
     tail = CommittedTail(capacity: settings.feedCapacity)
-    feeds = FeedSubscriptions(
-      limits: SendingWindow.Limits(bytes: settings.maximumInflightBytes, queueing: settings.enlistmentInterval * 2),
-      bulkEntries: 1_024)
+    var limits = TransferLimits(Settings())
+    (limits.messageBytes, limits.inflightBytes) = (settings.maximumBytesPerMessage, settings.maximumInflightBytes)
+    feeds = FeedSource(id: id, limits: limits, expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
+    // Members and observers have snapshots; a secretary has none.
+    feeds.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
     enlistmentDeadline = now
     // Two questions are to be over before the leader gives a follower up: that is three intervals.
     paths = MemberPaths(timeout: settings.enlistmentInterval / 3, firstTimeout: settings.longestHold)
@@ -78,7 +79,7 @@ public struct SecretaryNode: Sendable {
   public var held: (end: LogIndex, committed: LogIndex) { (tail.end, tail.lastCommitted) }
 
   /// When ``advance(to:)`` is to be called next.
-  public var nextDeadline: Instant { min(enlistmentDeadline, paths.deadline) }
+  public var nextDeadline: Instant { min(enlistmentDeadline, paths.deadline, feeds.deadline) }
 
   /// Replaces the members that the secretary may ask for the leader.
   public mutating func setContacts(_ nodes: [NodeID]) {
@@ -122,7 +123,7 @@ public struct SecretaryNode: Sendable {
     observe(now)
     passOn()
     deliverCarried()
-    if fed < tail.lastCommitted { pushFeeds() }
+    if feeds.isCatchingUp || (!feeds.isEmpty && feeds.pushed != tail.lastCommitted) { pushFeeds() }
   }
 
   /// Retires the secretary: it notifies the leader immediately and keeps relaying what still arrives (rule R7).
@@ -186,7 +187,6 @@ public struct SecretaryNode: Sendable {
       seenAssignment = 0
       dropQueue()
       tail.forget()
-      fed = .zero
     } else if term == seenTerm, let newLeader {
       leader = newLeader
     }

@@ -1,6 +1,6 @@
 /// The replicated log as one node holds it: what follows `base`, and the snapshot that stands for the rest.
 ///
-/// Invariant: `base.index <= snapshot.last.index`, and terms never decrease with the index.
+/// Invariant: terms never decrease with the index, and in a member `base.index <= snapshot.last.index`.
 @usableFromInline
 struct RaftLog: Sendable {
   /// The latest snapshot.
@@ -25,6 +25,12 @@ struct RaftLog: Sendable {
     for start in stride(from: 0, to: entries.count, by: RaftLog.pieceLength) {
       append(contentsOf: Array(entries[start..<min(entries.count, start + RaftLog.pieceLength)]))
     }
+  }
+
+  /// An empty log without a snapshot, for the entries after a position that the fleet holds.
+  init(after position: LogPosition) {
+    self.init(snapshot: SnapshotDescription(last: .zero, configuration: Configuration(voters: [])), entries: [])
+    reset(after: position)
   }
 
   @inlinable
@@ -137,7 +143,11 @@ struct RaftLog: Sendable {
   /// Notes a newer snapshot and forgets the entries before `first`, at most what the snapshot covers.
   mutating func compact(to snapshot: SnapshotDescription, keepingFrom first: LogIndex) {
     self.snapshot = snapshot
-    let newBase = min(first.previous, snapshot.last.index)
+    removeEntries(through: min(first.previous, snapshot.last.index))
+  }
+
+  /// Forgets the entries up to one that is held.
+  mutating func removeEntries(through newBase: LogIndex) {
     guard newBase > base.index, let term = term(at: newBase) else { return }
     base = LogPosition(index: newBase, term: term)
     batches.removeFirst(through: newBase)
@@ -146,8 +156,13 @@ struct RaftLog: Sendable {
   /// Forgets everything in favour of a snapshot from the leader.
   mutating func reset(to snapshot: SnapshotDescription) {
     self.snapshot = snapshot
-    base = snapshot.last
-    last = snapshot.last
+    reset(after: snapshot.last)
+  }
+
+  /// Forgets all entries, and continues after a position.
+  mutating func reset(after position: LogPosition) {
+    base = position
+    last = position
     lastTermStart = last.index
     batches.removeAll()
   }

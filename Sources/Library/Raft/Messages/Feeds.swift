@@ -11,6 +11,9 @@ public struct FeedStream: Hashable, Comparable, Sendable {
   /// Orders by number.
   @inlinable
   public static func < (left: FeedStream, right: FeedStream) -> Bool { left.rawValue < right.rawValue }
+
+  /// The upper half, which is the same in all streams of one process.
+  var incarnation: UInt64 { rawValue >> 32 }
 }
 
 /// An observer's request for committed entries, repeated to keep the feed active (elastic Raft, 4.3).
@@ -19,6 +22,9 @@ public struct FeedRequest: Sendable, Hashable {
   public var stream: FeedStream
   /// What the observer wants.
   public var want: Want
+  /// What the source must meet to accept a new subscription; nil from earlier versions. With conditions, a window of zero
+  /// ends the subscription.
+  public var conditions: FeedConditions?
 
   /// What an observer wants of a source.
   public enum Want: Sendable, Hashable {
@@ -35,6 +41,57 @@ public struct FeedRequest: Sendable, Hashable {
   }
 }
 
+/// What a subscriber expects of a new source. A source that does not meet it replies with its ``SourceLoad``.
+public struct FeedConditions: Sendable, Hashable {
+  /// The most other feeds that the source may have.
+  public var mostFeeds: UInt16
+  /// The subscriber's own depth. An observer feeds only deeper ones, so that feeds form no cycle.
+  public var depth: UInt8
+  /// Whether the source may be the leader.
+  public var acceptsLeader: Bool
+  /// Whether the subscriber is a member that wants only a snapshot beyond its position.
+  public var needsSnapshot: Bool
+
+  /// Creates the conditions.
+  public init(mostFeeds: UInt16, depth: UInt8, acceptsLeader: Bool, needsSnapshot: Bool = false) {
+    self.mostFeeds = mostFeeds
+    self.depth = depth
+    self.acceptsLeader = acceptsLeader
+    self.needsSnapshot = needsSnapshot
+  }
+}
+
+/// The state of a feed, as its source sees it.
+public struct FeedProgress: Sendable, Hashable {
+  /// How many hops the source is from the leader.
+  public var depth: UInt8
+  /// Whether the source has a backlog for the observer, which is then to acknowledge every message.
+  public var isCatchingUp: Bool
+
+  /// Creates the state.
+  public init(depth: UInt8, isCatchingUp: Bool) {
+    self.depth = depth
+    self.isCatchingUp = isCatchingUp
+  }
+}
+
+/// The load of a source that rejects a feed although it could serve it, now or soon.
+public struct SourceLoad: Sendable, Hashable {
+  /// How many observers it feeds.
+  public var feeds: UInt16
+  /// How many hops it is from the leader.
+  public var depth: UInt8
+  /// Whether it cannot start another transfer at present, or is still receiving its own state.
+  public var isBusy: Bool
+
+  /// Creates the load.
+  public init(feeds: UInt16, depth: UInt8, isBusy: Bool) {
+    self.feeds = feeds
+    self.depth = depth
+    self.isBusy = isBusy
+  }
+}
+
 /// Committed entries for an observer. Without entries, a keepalive that says the source has nothing newer.
 public struct FeedEntries: Sendable, Hashable {
   /// The stream that the entries belong to.
@@ -47,6 +104,8 @@ public struct FeedEntries: Sendable, Hashable {
   public var entries: [Entry]
   /// The leader of the source's term as far as the source knows.
   public var leader: NodeID?
+  /// The state of the feed; nil from earlier versions.
+  public var progress: FeedProgress?
 
   /// Creates the message.
   public init(stream: FeedStream, term: Term, previous: LogPosition, entries: [Entry], leader: NodeID?) {
@@ -88,11 +147,14 @@ public struct FeedSnapshot: Sendable, Hashable {
 public struct FeedRefusal: Sendable, Hashable {
   /// The rejected stream.
   public var stream: FeedStream
+  /// Nil if the sender cannot serve the feed at all, and from earlier versions.
+  public var load: SourceLoad?
 
   /// Creates the message.
   public init(stream: FeedStream) { self.stream = stream }
 }
 
+extension FeedRequest: Announcement { var wrapped: Message { .feedRequest(self) } }
 extension FeedEntries: Announcement { var wrapped: Message { .feedEntries(self) } }
 extension FeedSnapshot: Announcement { var wrapped: Message { .feedSnapshot(self) } }
 extension FeedRefusal: Announcement { var wrapped: Message { .feedRefusal(self) } }

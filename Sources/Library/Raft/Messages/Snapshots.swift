@@ -26,6 +26,14 @@ public struct InstallSnapshot: Sendable, Hashable {
   public var bytes: [UInt8]
   /// Whether this is the last chunk.
   public var isLast: Bool
+  /// The delegate's ID, or a sentinel: an optional would enlarge every message.
+  private var delegateID = UInt32.max
+
+  /// A member that the follower may fetch a snapshot from instead, which spares the leader.
+  public var delegate: NodeID? {
+    get { delegateID == .max ? nil : NodeID(delegateID) }
+    set { delegateID = newValue?.rawValue ?? .max }
+  }
 
   /// Creates the message.
   public init(
@@ -62,6 +70,8 @@ public struct SnapshotReceived: Sendable, Hashable {
   public var last: LogIndex
   /// The state of the transfer.
   public var progress: Progress
+  /// Whether the follower is fetching from the leader's delegate. `last` and `progress` then describe that transfer.
+  public var isDelegated = false
 
   /// The state of a snapshot transfer.
   public enum Progress: Sendable, Hashable {

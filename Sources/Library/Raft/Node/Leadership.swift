@@ -47,6 +47,9 @@ struct Leadership: Sendable {
 
   @usableFromInline var thrift = Thrift()
 
+  /// The members that are catching up.
+  var catchUps: ContiguousArray<MemberCatchUp> = []
+
   /// The secretaries at work.
   @usableFromInline var fleet = Fleet()
 

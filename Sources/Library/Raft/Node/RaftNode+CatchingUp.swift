@@ -1,88 +1,133 @@
-/// Catch-up of members and observers: the data in flight to them, and the entries to retain for them.
+/// Background catch-up of members that are new, were down or were sent a snapshot.
+///
+/// A member that merely lags under load is not catching up: replication to it stays foreground traffic.
 extension RaftNode {
-  /// Whether the bulk data in flight to all nodes fills one window. Urgent messages share the link with it. Only data
-  /// for nodes that lag by more than one message counts, and only those nodes are throttled.
-  var isCrowded: Bool { feeds.isCrowded(upTo: feedEnd, besides: bulkToMembers) }
-
-  /// The bulk that is on its way to members.
-  var bulkToMembers: Int {
-    guard role == .leader else { return 0 }
-    var bytes = 0
-    for slot in peers where isSentBulk(slot) { bytes += progress[slot].inFlight }
-    return bytes
-  }
-
-  private func isSentBulk(_ slot: Int) -> Bool {
-    if case .snapshot = progress[slot].state { return true }
-    return log.lastIndex - progress[slot].next.previous > settings.maximumEntriesPerMessage
-  }
-
-  /// Whether a member must wait for an answer before it is sent more entries, since many are far behind.
-  @inline(__always)
-  mutating func isHeldBack(_ slot: Int) -> Bool {
-    progress[slot].inflights.bytes >= settings.maximumBytesPerMessage && isLateInCrowd(slot)
-  }
-
-  // It changes nothing; if it could not, it would be called with a copy of the whole node.
-  private mutating func isLateInCrowd(_ slot: Int) -> Bool { isSentBulk(slot) && isCrowded }
-
-  /// Whether the snapshot that ends at this index is being sent, in which case the host must keep it.
-  public func isSending(snapshotAt last: LogIndex) -> Bool {
-    func isIt(_ transfer: SnapshotTransfer) -> Bool { transfer.last == last }
-    if role == .leader {
-      for slot in peers {
-        if case .snapshot(let transfer) = progress[slot].state, isIt(transfer) { return true }
-      }
-    }
-    return feeds.all.contains { if case .snapshot(let transfer) = $0.state { isIt(transfer) } else { false } }
-  }
-
-  /// The first log index that a host with a snapshot up to `last` should keep for lagging nodes; the index after `last`
-  /// if none needs any.
+  /// Tells the node about its host's network interface. While ``isTransferringState``, call it before each ``endTurn(at:)``.
   ///
-  /// A node that is receiving a snapshot needs the entries after it, and a node that is receiving entries needs its
-  /// next one. They are retained up to `maximumBytes`; beyond that, the node gets a new snapshot. For an unresponsive
-  /// member, they are retained only while they are no larger than the `snapshotBytes` that it would be sent instead.
-  public func firstIndexNeeded(behind last: LogIndex, maximumBytes: Int, snapshotBytes: Int) -> LogIndex {
-    var needs: ContiguousArray<(first: LogIndex, isSilent: Bool)> = []
-    func need(_ first: LogIndex, isSilent: Bool) {
-      if first >= log.firstIndex, first <= last { needs.append((first, isSilent)) }
+  /// Without it, transfers yield only to queues that show in their own round-trip times.
+  public mutating func setEgressStatus(_ status: EgressStatus) { feeds.egress = status }
+
+  /// Lets the node choose between the log, the latest snapshot and a new one; see ``wantsSnapshot``.
+  package mutating func setSnapshotSizes(_ sizes: SnapshotSizes) { feeds.snapshotSizes = sizes }
+
+  /// Whether a replica waits for the host to take a snapshot.
+  package var wantsSnapshot: Bool {
+    mutating get {
+      let latest = log.snapshot.last.index
+      return feeds.wantsSnapshot(after: latest) || leadership.catchUps.contains { $0.waits(forSnapshotAfter: latest) }
     }
-    if role == .leader {
-      for slot in peers { need(progress[slot].firstNeeded, isSilent: isSilent(slot)) }
-    }
-    for feed in feeds.all {
-      if case .snapshot(let transfer) = feed.state {
-        need(transfer.last.next, isSilent: false)
-      } else {
-        need(feed.received.next, isSilent: false)
-      }
-    }
-    guard let lowest = needs.lazy.map({ $0.first }).min() else { return last.next }
-    let bound = log.start(ofLast: maximumBytes, through: last, notBefore: lowest)
-    let silentBound = log.start(ofLast: min(snapshotBytes, maximumBytes), through: last, notBefore: lowest)
-    // A node needs all of its missing entries, so retain all or none.
-    return needs.lazy.filter { $0.first >= ($0.isSilent ? silentBound : bound) }.map { $0.first }.min() ?? last.next
   }
 
-  /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; not before `floor` or the
-  /// log's first entry.
-  package func firstIndex(ofLast maximumBytes: Int, through last: LogIndex, notBefore floor: LogIndex) -> LogIndex {
-    log.start(ofLast: maximumBytes, through: last, notBefore: max(floor, log.firstIndex))
+  /// How many members are being sent a snapshot by this node.
+  var memberTransferCount: Int {
+    mutating get {
+      var count = 0
+      for index in leadership.catchUps.indices {
+        let slot = leadership.catchUps[index].slot
+        if case .snapshot = progress[slot].state, leadership.catchUps[index].delegate == nil, !isSilent(slot) {
+          count += 1
+        }
+      }
+      return count
+    }
   }
 
   /// Whether a member has been silent long enough to count as down.
+  @inline(__always)
   func isSilent(_ slot: Int) -> Bool { now >= progress[slot].lastHeard + settings.electionTimeout.upperBound }
-}
 
-extension Progress {
-  /// The bytes on their way to the member.
-  fileprivate var inFlight: Int {
-    if case .snapshot(let transfer) = state { transfer.inFlight } else { inflights.bytes }
+  @inline(__always)
+  func catchUpIndex(of slot: Int) -> Int? { leadership.catchUps.firstIndex { $0.slot == slot } }
+
+  /// Moves replication to a member to the background, and returns the index of its state.
+  @discardableResult
+  mutating func beginCatchUp(of slot: Int) -> Int {
+    progress[slot].isCatchingUp = true
+    isTransferringState = true
+    if let index = catchUpIndex(of: slot) { return index }
+    leadership.catchUps.append(MemberCatchUp(slot: slot))
+    return leadership.catchUps.count - 1
   }
 
-  /// The first entry that the member lacks, or will lack once it has the snapshot that it is being given.
-  fileprivate var firstNeeded: LogIndex {
-    if case .snapshot(let transfer) = state { transfer.last.next } else { match.next }
+  /// Sends members and observers what their pacers allow.
+  @inline(never)
+  mutating func continueTransfers() {
+    leadership.catchUps.removeAll { [progress] in !progress[$0.slot].isCatchingUp || !progress[$0.slot].isMember }
+    for index in leadership.catchUps.indices { continueCatchUp(index) }
+    pushFeeds()
+  }
+
+  mutating func updateTransferDeadline() {
+    transferDeadline = feeds.deadline
+    isTransferringState = feeds.isCatchingUp || !leadership.catchUps.isEmpty
+    for index in leadership.catchUps.indices where progress[leadership.catchUps[index].slot].isCatchingUp {
+      transferDeadline = min(transferDeadline, leadership.catchUps[index].pacer.deadline)
+    }
+  }
+
+  /// Whether commits or a leadership transfer wait for this voter, so that nothing should go before it.
+  mutating func isNeededForQuorum(_ slot: Int) -> Bool {
+    guard configuration.isVoter(NodeID(UInt32(slot))) else { return false }
+    if leadership.transfer?.target.slot == slot { return true }
+    let (own, earliest) = (id.slot, now - settings.electionTimeout.lowerBound)
+    return reached { $1 == own || ($1 != slot && !$0[$1].isCatchingUp && $0[$1].lastHeard > earliest) ? 1 : 0 } == 0
+  }
+
+  /// Returns a member to foreground replication if little is left to send, or commits wait for it.
+  @discardableResult
+  mutating func endCatchUpIfSmall(_ index: Int) -> Bool {
+    let slot = leadership.catchUps[index].slot
+    let sent = progress[slot].next.previous
+    guard sent >= log.base.index else { return false }
+    let isSmall =
+      log.start(ofLast: feeds.limits.foregroundBytes, through: log.lastIndex, notBefore: sent.next) <= sent.next
+    guard isSmall || isNeededForQuorum(slot) else { return false }
+    progress[slot].isCatchingUp = false
+    leadership.catchUps[index].awaitsSnapshot = false
+    return true
+  }
+
+  private mutating func continueCatchUp(_ index: Int) {
+    let slot = leadership.catchUps[index].slot
+    var egress = feeds.egress
+    if egress.isBusy, isNeededForQuorum(slot) { egress.isBusy = false }
+    leadership.catchUps[index].pacer.update(log, end: log.lastIndex, egress: egress, at: now)
+    if case .snapshot = progress[slot].state { return requestSnapshotChunk(index) }
+    if isSilent(slot) {
+      // It starts again when the member responds.
+      progress[slot].isCatchingUp = false
+    } else if leadership.catchUps[index].awaitsSnapshot {
+      startSnapshotIfPossible(index)
+    } else if case .replicate = progress[slot].state {
+      sendPacedEntries(index)
+    } else {
+      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+    }
+  }
+
+  private mutating func sendPacedEntries(_ index: Int) {
+    let slot = leadership.catchUps[index].slot
+    let limit = settings.maximumInflightBytes
+    leadership.catchUps[index].pacer.acknowledge(through: progress[slot].match.rawValue, limit: limit, at: now)
+    while !endCatchUpIfSmall(index) {
+      let position = progress[slot].next.previous
+      guard let previousTerm = log.term(at: position) else { return startSnapshot(to: slot) }
+      if !leadership.catchUps[index].isPlanned {
+        leadership.catchUps[index].isPlanned = true
+        let plan = CatchUpPlan.cheapest(
+          after: position, through: commitIndex, in: log, sizes: feeds.snapshotSizes, feeds.limits)
+        if plan != .log { return awaitSnapshot(for: slot, isNew: plan == .newSnapshot) }
+      }
+      guard !isWindowFull(slot),
+        let grant = leadership.catchUps[index].pacer.grant(
+          largest: settings.maximumBytesPerMessage, limit: limit, at: now)
+      else { return }
+      let (entries, bytes) = log.cut(
+        from: position.next, maximumCount: settings.maximumEntriesPerMessage, maximumBytes: grant.bytes)
+      send(append(entries, after: LogPosition(index: position, term: previousTerm)), to: NodeID(UInt32(slot)))
+      recordSent(to: slot, count: entries.count, bytes: bytes)
+      leadership.catchUps[index].pacer.sent(bytes, through: (position + entries.count).rawValue, under: grant, at: now)
+    }
+    sendBacklog(to: slot)
   }
 }

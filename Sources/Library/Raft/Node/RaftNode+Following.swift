@@ -42,6 +42,7 @@ extension RaftNode {
       (response.isStorageSlow, response.isLeaving) = (mayStorageBeSlow, isLeaving)
       response.leasePromise = leasePromise
       send(response, to: from)
+      if case .fetching = delegation { superviseFetch() }
     } else if fault == nil {
       // An old leader, or one whose followers moved on while it was away, learns the term from this.
       send(HeartbeatResponse(term: term, round: .zero), to: from)
@@ -177,6 +178,7 @@ extension RaftNode {
   private mutating func accept(
     through last: LogIndex, commit: LogIndex, round: Round, from: NodeID, via secretary: NodeID?
   ) {
+    if isJoining, commit <= last { isJoining = false }
     let beyond = plays(.commitsOneBeyond) ? 1 : 0
     advanceCommit(to: min(commit + beyond, beyond == 0 ? last : log.lastIndex))
     acknowledge(through: last, round: round, from: from, via: secretary)

@@ -15,7 +15,7 @@ extension RaftNode {
     guard fault == nil else { return }
     observe(now)
     if role == .leader { endLeadersTurn() }
-    if hasUnfedEntries { pushFeeds() }
+    if isTransferringState { continueTransfers() } else if hasUnfedEntries { pushFeeds() }
     flushHardState()
   }
 

@@ -6,12 +6,9 @@ extension RaftNode {
       return nil
     }
     let known = progress[member.slot]
-    let replication: Replication =
-      switch known.state {
-      case .probe: .probing
-      case .replicate: .replicating
-      case .snapshot(let transfer): .snapshot(last: transfer.last, received: transfer.received)
-      }
+    var replication = Replication.probing
+    if case .replicate = known.state { replication = .replicating }
+    if let (last, received) = snapshotInTransit(to: member.slot) { replication = .snapshot(last: last, received: received) }
     return MemberProgress(
       member: member, match: known.match, next: known.next, behind: distance(to: member.slot), replication: replication)
   }

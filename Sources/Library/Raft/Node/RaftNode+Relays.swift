@@ -4,7 +4,7 @@ extension RaftNode {
   @inline(__always)
   func relay(of slot: Int) -> Int? {
     guard !leadership.fleet.isEmpty, let place = leadership.fleet.route(of: slot),
-      case .replicate = progress[slot].state, progress[slot].relaySnooze <= now
+      case .replicate = progress[slot].state, progress[slot].relaySnooze <= now, !progress[slot].isCatchingUp
     else { return nil }
     return place
   }

@@ -146,7 +146,8 @@ extension RaftNode {
       return
     }
     let previous = LogPosition(index: next.previous, term: previousTerm)
-    if next <= log.lastIndex, !isWindowFull(slot), !isHeldBack(slot) {
+    // A member that is catching up gets its entries from its pacer, except for probes.
+    if next <= log.lastIndex, !isWindowFull(slot), !progress[slot].isCatchingUp || !isReplicating(slot) {
       cutSlice(from: next)
       send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
       recordSent(to: slot, count: leadership.slice.count)
@@ -174,7 +175,7 @@ extension RaftNode {
   }
 
   @inline(__always)
-  private mutating func recordSent(to slot: Int, count: Int, bytes: Int, via secretary: NodeID? = nil) {
+  mutating func recordSent(to slot: Int, count: Int, bytes: Int, via secretary: NodeID? = nil) {
     progress[slot].sent(
       count: count, bytes: bytes, commit: commitIndex, round: leadership.round, at: now,
       inflightLimit: settings.maximumInflightMessages, byteLimit: settings.maximumInflightBytes, via: secretary)
@@ -239,6 +240,7 @@ extension RaftNode {
     guard role == .leader, messageTerm == term, from.slot < progress.count, progress[from.slot].isMember else {
       return false
     }
+    if isSilent(from.slot), progress[from.slot].match < commitIndex { beginCatchUp(of: from.slot) }
     let isNews = progress[from.slot].heard(round, atMost: leadership.round, at: now)
     if isNews, leadership.assignedReads > 0 { confirmReads(from: from.slot) }
     return role == .leader
@@ -281,6 +283,7 @@ extension RaftNode {
     progress[slot].isProbeDoubted = true
   }
 
+  @inline(__always)
   private func isReplicating(_ slot: Int) -> Bool {
     if case .replicate = progress[slot].state { true } else { false }
   }
@@ -329,6 +332,7 @@ extension RaftNode {
       startSnapshot(to: slot)
       return
     }
+    if progress[slot].match == .zero, !progress[slot].votes { beginCatchUp(of: slot) }
     let match = log.latestPossibleMatch(at: message.hint.index, term: message.hint.term)
     if case .replicate = progress[slot].state, progress[slot].isGap(after: message.previous) { snoozeRelay(of: slot) }
     guard progress[slot].reject(message.previous, possibleMatch: match.index) else { return }

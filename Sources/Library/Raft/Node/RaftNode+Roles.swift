@@ -10,7 +10,8 @@ extension RaftNode {
       vote = nil
       writes.isHardStateDirty = true
       seenRound = .zero
-      dropStagedChunks()
+      // The source of a delegated snapshot is the same under the next leader.
+      if delegation.fetch == nil { dropStagedChunks() }
     }
     if role != .follower {
       // A leader has no timer running. A rejected candidate keeps its own (Raft paper, figure 2): restarting it on a
@@ -37,6 +38,7 @@ extension RaftNode {
     vote = id
     writes.isHardStateDirty = true
     seenRound = .zero
+    dropStagedChunks()
     changeToCampaigner(.candidate)
     effects.events.append(.campaignStarted(campaign, term: term))
   }
@@ -49,7 +51,6 @@ extension RaftNode {
       effects.events.append(.leaderChanged(nil, term: term))
     }
     for slot in ballots.indices { ballots[slot] = .missing }
-    dropStagedChunks()
     effects.events.append(.roleChanged(newRole, term: term))
     restartElectionTimer()
   }
@@ -59,6 +60,7 @@ extension RaftNode {
     precondition(role == .candidate, "only a candidate wins")
     role = .leader
     leader = id
+    isJoining = false
     leadership = Leadership()
     for slot in progress.indices {
       var fresh = Progress()

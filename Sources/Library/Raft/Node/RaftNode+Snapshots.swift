@@ -54,26 +54,31 @@ extension RaftNode {
       if fault == nil { send(HeartbeatResponse(term: term, round: .zero), to: from) }
       return
     }
-    let description = message.snapshot.value
-    let last = description.last
+    let last = message.snapshot.value.last
     if case .installing = arriving?.state { return }
-    if !isBlank, last.index <= commitIndex || log.contains(last) {
-      // The log has all of it: only the commit index is news.
-      counters.snapshotsUnneeded += 1
-      advanceCommit(to: last.index)
-      arriving = nil
-      answerSnapshot(last.index, .installed, to: from, round: message.round)
-      return
-    }
+    if skipSnapshotIfHeld(last) { return answerSnapshot(last.index, .installed, to: from, round: message.round) }
+    if fetchesElsewhere(offeredBy: message) { return }
     // A configuration that lacks this node is from before it was added: the entry that adds it follows, and until it
     // is applied the node does not vote for itself. Refusing would wait for a newer snapshot for ever.
-    stage(message, from: from)
+    let received = stage(message, from: from)
+    // A description without bytes is acknowledged once it is installed, and not before.
+    if case .installing = arriving?.state, received == 0 { return }
+    answerSnapshot(last.index, .wanted(offset: received), to: from, round: message.round)
   }
 
-  private mutating func stage(_ message: InstallSnapshot, from: NodeID) {
-    let last = message.snapshot.value.last.index
+  /// Whether the log has all that a snapshot covers, so that only its commit index is news.
+  mutating func skipSnapshotIfHeld(_ last: LogPosition) -> Bool {
+    guard !isBlank, last.index <= commitIndex || log.contains(last) else { return false }
+    counters.snapshotsUnneeded += 1
+    advanceCommit(to: last.index)
+    dropStagedChunks()
+    return true
+  }
+
+  /// Passes a chunk to the host when it is due, and returns how many bytes of its snapshot have arrived in order.
+  mutating func stage(_ message: InstallSnapshot, from: NodeID) -> Int {
     guard var snapshot = removeStaged(for: message, from: from), case .staging(var received) = snapshot.state else {
-      return answerSnapshot(last, .wanted(offset: 0), to: from, round: message.round)
+      return 0
     }
     if message.offset > received { snapshot.early.keep(message, limit: settings.maximumInflightBytes) }
     var chunk = message.offset == received ? message : nil
@@ -85,10 +90,7 @@ extension RaftNode {
     }
     (snapshot.from, snapshot.round) = (from, message.round)
     arriving = snapshot
-    // A description without bytes is acknowledged once it is installed, and not before.
-    if case .installing = snapshot.state, received == 0 { return }
-    // What is staged stays; the leader goes on from there.
-    answerSnapshot(last, .wanted(offset: received), to: from, round: message.round)
+    return received
   }
 
   /// Removes and returns the staged snapshot that a chunk belongs to, or starts one. Returns nil, and removes nothing,
@@ -105,9 +107,9 @@ extension RaftNode {
     return ArrivingSnapshot(description: description, state: .staging(received: 0), from: from, round: chunk.round)
   }
 
-  /// Drops an incomplete snapshot. The next leader may encode the same state differently, and a leader that died during
-  /// the transfer must not keep this node from campaigning.
+  /// Drops an incomplete snapshot, since another source may encode the same state differently.
   mutating func dropStagedChunks() {
+    endFetch(hasFailed: false)
     if case .staging = arriving?.state { arriving = nil }
   }
 
@@ -123,7 +125,7 @@ extension RaftNode {
     observe(now)
     arriving = nil
     log.reset(to: snapshot)
-    fed = max(fed, snapshot.last.index)
+    delegation = .none
     writes.reset(to: snapshot.last.index)
     pendingConfigurations.removeAll()
     earlierConfigurations.removeAll()
@@ -143,6 +145,7 @@ extension RaftNode {
     guard fault == nil, let arrived = arriving, arrived.description == snapshot else { return }
     observe(now)
     arriving = nil
+    if case .fetched = delegation { delegation = .failed }
     // In the newest round, which tells this from late words about the first chunk.
     if leader == arrived.from {
       answerSnapshot(snapshot.last.index, .wanted(offset: 0), to: arrived.from, round: seenRound)

@@ -74,6 +74,10 @@ public struct RaftNode: Sendable {
   var ballots: ContiguousArray<Ballot> = []
   /// The snapshot that is arriving, and how many of its bytes are here.
   var arriving: ArrivingSnapshot?
+  /// The snapshot that is being fetched from another member than the leader.
+  var delegation = SnapshotDelegation.none
+  /// Whether the node started empty and has not yet caught up with a leader.
+  package internal(set) var isJoining: Bool
 
   // What leaders keep.
 
@@ -89,9 +93,12 @@ public struct RaftNode: Sendable {
 
   // What feeds observers.
 
-  /// Who takes a committed feed from this node, and the commit index up to which they were sent entries.
-  var feeds: FeedSubscriptions
-  var fed: LogIndex = .zero
+  /// The observers that take a committed feed from this node.
+  var feeds: FeedSource
+  /// Whether a member or an observer is catching up from this node; see ``setEgressStatus(_:)``.
+  public internal(set) var isTransferringState = false
+  /// When a paced message of such a transfer is due.
+  @usableFromInline var transferDeadline = Instant.distantFuture
 
   /// The term of the entry at `index`; nil when it is compacted away or beyond the end.
   public func term(at index: LogIndex) -> Term? { log.term(at: index) }
@@ -143,7 +150,7 @@ public struct RaftNode: Sendable {
   @inline(__always)
   public var nextDeadline: Instant {
     if fault != nil { return .distantFuture }
-    return role == .leader ? leadership.nextDeadline : electionDeadline
+    return min(role == .leader ? leadership.nextDeadline : electionDeadline, transferDeadline)
   }
 
   /// Starts a node from its persistent state.
@@ -171,9 +178,9 @@ public struct RaftNode: Sendable {
     commitIndex = max(state.hardState.commit, state.snapshot.last.index)
     appliedIndex = state.snapshot.last.index
     writes = WriteTracker(durableIndex: log.lastIndex, durableCommit: commitIndex)
-    feeds = FeedSubscriptions(
-      limits: SendingWindow.Limits(bytes: settings.maximumInflightBytes, queueing: settings.heartbeatInterval * 2),
-      bulkEntries: settings.maximumEntriesPerMessage)
+    feeds = FeedSource(
+      id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
+    isJoining = state.snapshot.configuration.voters.isEmpty
     electionTimeout = .zero
     electionDeadline = now
     for (offset, entry) in state.entries.enumerated() where entry.isConfiguration {

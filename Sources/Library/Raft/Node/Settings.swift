@@ -16,14 +16,14 @@ public struct Settings: Sendable, Hashable {
   /// The maximum number of append messages in flight to one follower.
   public var maximumInflightMessages = 256
   /// The maximum bytes of entries or snapshot data in flight to one member or observer, plus one message. Set it to at
-  /// least the link's bandwidth-delay product, or catch-up cannot fill the link. Members and observers that are far
-  /// behind share one such window, plus a small allowance each, so that heartbeats do not queue for long however many
-  /// there are.
+  /// least the link's bandwidth-delay product, or catch-up cannot fill the link.
   public var maximumInflightBytes = 16 << 20
   /// The maximum uncommitted bytes; beyond it proposals are rejected.
   public var maximumUncommittedBytes = 64 << 20
-  /// The size of a snapshot chunk in bytes. Several chunks are in flight at a time.
+  /// The maximum size of a snapshot chunk in bytes. Chunks are smaller on slower paths, and several are in flight at a time.
   public var snapshotChunkBytes = 256 << 10
+  /// How many members and observers may receive their state from this node concurrently. Others wait, or go elsewhere.
+  public var maximumConcurrentTransfers = 2
   /// A learner may be promoted when it lags the leader by at most this many entries, by default one full message. Under
   /// load, even a learner that keeps up lags by the entries in flight.
   public var promotionLag = 1_024

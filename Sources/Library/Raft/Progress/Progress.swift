@@ -43,6 +43,8 @@ struct Progress: Sendable {
   /// Until when the member is served directly, and for how long it was the last time.
   var relaySnooze: Instant = .zero
   var relayBackoff: TimeSpan = .zero
+  /// Whether its entries or its snapshot are background traffic; see ``MemberCatchUp``.
+  var isCatchingUp = false
   /// Whether the learner's catching up was reported.
   var wasReportedCaughtUp = false
   /// How far behind the member was when that was told last; zero when it has caught up since.
@@ -109,6 +111,7 @@ struct Progress: Sendable {
 
   mutating func becomeSnapshot(_ transfer: SnapshotTransfer) {
     inflights.removeAll()
+    via = nil
     relayedSince = .distantFuture
     state = .snapshot(transfer)
   }

@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// An observer that answers reads: its side of the protocol and a copy of the committed state (elastic Raft, 4.3).
 ///
@@ -19,6 +20,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   var reads: PendingReads<State.Input.Read>
   var arriving: RestoringSnapshot<State>?
+  var source: ObserverSnapshots
   /// The core's effects while they are processed; kept for its buffers.
   private var taken = ObserverEffects()
   #if Mutants
@@ -27,16 +29,18 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     var lastIndex: LogIndex?
   #endif
 
-  /// Starts an observer with nothing; `incarnation` must differ between starts.
+  /// Starts an observer with nothing; `incarnation` must differ between starts. `raft` bounds what it sends to other
+  /// observers.
   package init(
     id: NodeID, incarnation: Incarnation, observer: ObserverSettings, settings: ReplicaSettings<State>,
-    sources: [NodeID],
-    now: Instant
+    raft: Settings = Settings(), sources: [NodeID], now: Instant
   ) {
     self.settings = settings
     store = State(settings.state.inMemory)
     reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40)
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
+    node.serveFeeds(raft, retaining: settings.maximumRetainedBytes)
+    source = ObserverSnapshots(SnapshotShelf(model: settings.snapshotModel, capacity: settings.maximumSnapshots))
     nextDeadline = node.nextDeadline
   }
 
@@ -52,8 +56,26 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   package mutating func receive(_ envelope: Envelope, at now: Instant) { node.receive(envelope, at: now) }
 
-  /// Replaces the nodes to take a feed from, nearest first.
-  package mutating func setSources(_ nodes: [NodeID]) { node.setSources(nodes) }
+  /// Replaces the nodes to take a feed from. Among equals, it starts at one that depends on its ID, so that observers which
+  /// start together do not all ask the same.
+  package mutating func setCandidates(_ candidates: [FeedCandidate]) {
+    let first = node.id.slot % max(1, candidates.count)
+    node.setCandidates(Array(candidates[first...] + candidates[..<first]))
+    nextDeadline = min(nextDeadline, node.nextDeadline)
+  }
+
+  package mutating func setEgressStatus(_ status: EgressStatus) { node.setEgressStatus(status) }
+
+  /// Reports that a state of `effects.frozen` was encoded; nil if that failed.
+  package mutating func snapshotEncoded(_ save: SnapshotSave?, at now: Instant) {
+    source.finish(save, &node, discarding: &effects.discarded, at: now)
+  }
+
+  /// Drops the entries before `first`: observers that lack them get a snapshot.
+  package mutating func dropEntries(before first: LogIndex) { node.dropEntries(before: first) }
+
+  /// Sends the observers that it feeds elsewhere, because it is about to be shut down.
+  package mutating func retire() { node.stopServingFeeds() }
 
   /// Reports that the connection to a node is closed, so that reads need not wait for the source timeout.
   package mutating func connectionLost(to source: NodeID, at now: Instant) { node.connectionLost(to: source, at: now) }
@@ -70,7 +92,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   /// Handles a client's request; the reply goes to `address`. Writes are for the leader.
   package mutating func receive(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
-    guard let query = request.operation.query, applied.index > .zero else {
+    guard let query = request.operation.query, node.isReady else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
     if store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: query)) {
@@ -78,7 +100,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     }
     if mayServeAtOnce(request, at: now) { return serve(query, to: address, request.client, request.sequence) }
     // The read would wait for the whole transfer, while other replicas can answer now.
-    guard node.incomingSnapshot == nil else {
+    guard node.isCaughtUp else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
     guard reads.count < settings.maximumPending else {
@@ -98,6 +120,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
   package mutating func endTurn(at now: Instant) {
+    node.endTurn(at: now)
     // An index that arrived in this turn lets the next request leave.
     repeat {
       if nextReadIndexRequest <= now,
@@ -108,6 +131,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
       while !node.effects.isEmpty { drainNodeEffects(at: now) }
       answerReads()
     } while nextReadIndexRequest <= now
+    if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
     nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
   }
 
@@ -133,6 +157,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
       #endif
     }
     for chunk in taken.snapshotChunks { stage(chunk, at: now) }
+    for request in taken.snapshotChunkRequests { source.supply(request, to: &node, at: now) }
+    if !taken.snapshotChunkRequests.isEmpty { taken.snapshotChunkRequests.removeAll(keepingCapacity: true) }
     if !taken.messages.isEmpty { taken.messages.removeAll(keepingCapacity: true) }
     if !taken.entries.isEmpty { taken.entries.removeAll(keepingCapacity: true) }
     if !taken.reads.isEmpty { taken.reads.removeAll(keepingCapacity: true) }
@@ -236,16 +262,5 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     effects.replies.append(
       RoutedReply<State>(
         to: address, reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .observer)))
-  }
-}
-
-/// The order in which an observer tries its sources.
-package enum SourceOrder {
-  /// Rotates the first `count` sources, the nearest secretaries, by the observer's ID. With one order for all, a site's observers
-  /// would saturate one secretary while the others are idle.
-  package static func spread(_ sources: [NodeID], overFirst count: Int, for observer: NodeID) -> [NodeID] {
-    guard count > 1 else { return sources }
-    let first = observer.slot % count
-    return Array(sources[first..<count] + sources[..<first] + sources[count...])
   }
 }

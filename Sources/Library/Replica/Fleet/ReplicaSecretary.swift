@@ -35,6 +35,8 @@ package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
   /// Drops the committed entries before `first`: observers that lack them must ask a member.
   package mutating func dropEntries(before first: LogIndex) { node.dropEntries(before: first) }
 
+  package mutating func setEgressStatus(_ status: EgressStatus) { node.setEgressStatus(status) }
+
   /// Makes the secretary leave.
   package mutating func retire(at now: Instant) { node.retire(at: now) }
 

@@ -108,8 +108,10 @@ extension ReplicaServer {
     node.plays(.readBeforeApplied) ? LogIndex(.max) : node.appliedIndex
   }
 
-  mutating func answerReads() {
-    while let (count, isServed) = reads.endReadyBatch(applied: readableIndex) {
+  /// Answers whole batches of reads until the turn's budget is used up.
+  mutating func answerReads(upTo budget: inout Int) {
+    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readableIndex) {
+      budget -= count
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

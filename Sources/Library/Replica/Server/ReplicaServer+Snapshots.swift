@@ -58,7 +58,7 @@ extension ReplicaServer {
   /// Inlined, since a call would copy the whole server in every turn.
   @inline(__always)
   private var isLogLarge: Bool {
-    bytesSinceSnapshot >= settings.snapshotAfterBytes && bytesSinceSnapshot >= snapshots.last?.content.count ?? 0
+    bytesSinceSnapshot >= settings.snapshotAfterBytes && bytesSinceSnapshot >= snapshots.latest?.content.count ?? 0
   }
 
   /// Whether the leader is sending a snapshot.
@@ -132,25 +132,27 @@ extension ReplicaServer {
     if isFull { nextSnapshot = node.appliedIndex + max(1, settings.snapshotEvery / 10) }
   }
 
-  /// Keeps the newest snapshot, and older ones that are still being transferred.
   private mutating func keep(_ save: SnapshotSave) {
-    snapshots.append(save)
-    for old in snapshots.dropLast() where !node.isSending(snapshotAt: old.description.last.index) {
-      discardSnapshot(at: old.description.last.index)
+    for old in snapshots.add(save, isSending: { [node] in node.isSending(snapshotAt: $0) }) {
+      effects.discarded.append(old)
     }
-    while snapshots.count > max(1, settings.maximumSnapshots) {
-      effects.discarded.append(snapshots.removeFirst())
-    }
-  }
-
-  private mutating func discardSnapshot(at last: LogIndex) {
-    guard let place = snapshots.firstIndex(where: { $0.description.last.index == last }) else { return }
-    effects.discarded.append(snapshots.remove(at: place))
+    node.setSnapshotSizes(snapshots.sizes(of: settings.snapshotEvery > 0 ? store : nil))
   }
 
   /// How many bytes the snapshot up to an entry takes; nil when it is not kept.
-  package func snapshotSize(at last: LogIndex) -> Int? {
-    snapshots.last { $0.description.last.index == last }?.content.count
+  package func snapshotSize(at last: LogIndex) -> Int? { snapshots[last]?.content.count }
+
+  /// Takes a snapshot if a lagging replica waits for one, and keeps the node's sizes current.
+  @inline(never)
+  mutating func attendToTransfers(at now: Instant) {
+    var mayTake = settings.snapshotEvery > 0 && node.appliedIndex >= nextSnapshot
+    if mayTake, node.wantsSnapshot, !isSavingSnapshot, !takeSnapshot() {
+      mayTake = false
+    } else if now < nextSizeReport {
+      return
+    }
+    nextSizeReport = now + SnapshotShelf.sizeReportInterval
+    node.setSnapshotSizes(snapshots.sizes(of: mayTake ? store : nil))
   }
 
   mutating func supplySnapshotChunks(at now: Instant) {
@@ -160,21 +162,13 @@ extension ReplicaServer {
       var requests: ContiguousArray<SnapshotChunkRequest> = []
       swap(&requests, &node.effects.snapshotChunkRequests)
       for request in requests {
-        guard let save = snapshots.last(where: { $0.description.last.index == request.last }) else { continue }
-        if let model = settings.snapshotModel, let state = save.content.modelledState {
-          let chunk = model.chunk(of: state, for: request)
-          node.supplySnapshotChunk(request, bytes: chunk.bytes, isLast: chunk.isLast, at: now)
-          continue
-        }
-        let bytes: [UInt8]
         do throws(StorageError) {
-          bytes = try save.content.part(from: request.offset, limit: request.limit)
+          guard let (bytes, isLast) = try snapshots.chunk(for: request) else { continue }
+          node.supplySnapshotChunk(request, bytes: bytes, isLast: isLast, at: now)
         } catch {
           snapshotFailure = "\(error)"
           return
         }
-        let isLast = bytes.count >= save.content.count - request.offset
-        node.supplySnapshotChunk(request, bytes: bytes, isLast: isLast, at: now)
       }
     }
     effects.messages.append(contentsOf: node.effects.messages)

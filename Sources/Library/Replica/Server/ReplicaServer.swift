@@ -29,8 +29,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   var reads: PendingReads<State.Input.Read>
   /// Commands that a user's state machine is about to be given; empty between turns.
   var batch = MachineBatch()
-  /// The snapshot for lagging members, after any older ones that are still being transferred.
-  var snapshots: [SnapshotSave] = []
+  var snapshots: SnapshotShelf
+  /// When the node is next told the sizes of the state and of the latest snapshot.
+  var nextSizeReport = Instant(nanoseconds: .min)
   /// The bytes of the commands that were applied since a snapshot was taken last.
   var bytesSinceSnapshot = 0
   /// No snapshot is taken before this entry was applied.
@@ -58,12 +59,13 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     self.settings = settings
     mayFail = settings.state.mayFail
     clock = now
+    snapshots = SnapshotShelf(model: settings.snapshotModel, capacity: settings.maximumSnapshots)
     writes = PendingWrites(maximumQueueing: settings.maximumQueueing)
     reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
     if let snapshot {
       let save = SnapshotSave(description: state.snapshot, content: snapshot, replacesLog: false)
       store = try Self.restore(save.content, settings)
-      snapshots = [save]
+      _ = snapshots.add(save) { _ in false }
     } else {
       guard state.snapshot.last.index == .zero else { throw .snapshotMissing(last: state.snapshot.last.index) }
       store = State(settings.state)
@@ -85,6 +87,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   /// Sets the members' localities, by slot.
   package mutating func setLocalities(_ localities: ContiguousArray<Locality?>) { node.setLocalities(localities) }
+
+  /// Reports the state of the host's network interface; see `RaftNode.setEgressStatus(_:)`.
+  package mutating func setEgressStatus(_ status: EgressStatus) { node.setEgressStatus(status) }
 
   /// Checks the node's own invariants in place.
   package mutating func check(with invariants: inout Invariants) -> String? { node.check(with: &invariants) }
@@ -153,15 +158,18 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     }
     if store.isTimed { passTimeIfDue(at: now) }
     node.endTurn(at: now)
+    let lastOfTurn = node.appliedIndex + settings.operationsPerTurn
+    var readsLeft = settings.operationsPerTurn
     while true {
       drainNodeEffects(at: now)
-      let (before, applicable) = (node.appliedIndex, node.applicableIndex)
+      let (before, applicable) = (node.appliedIndex, min(node.applicableIndex, lastOfTurn))
       if applicable > before { applyCommitted(through: applicable, at: now) }
-      if reads.mayHaveReady { answerReads() }
+      if reads.mayHaveReady { answerReads(upTo: &readsLeft) }
       if node.appliedIndex == before && !node.hasOwnEffects { break }
       node.endTurn(at: now)
     }
     snapshotIfDue()
+    if now >= nextSizeReport || node.isTransferringState { attendToTransfers(at: now) }
     if store.isTimed, !isSealed { isSealed = takeSnapshot() }
     if (mayFail && storeFailure != nil) || snapshotFailure != nil {
       // Before any effect leaves that depends on a state that could not be read or written.
@@ -169,6 +177,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return fallSilent()
     }
     nextDeadline = min(node.nextDeadline, reads.deadline)
+    if node.appliedIndex == lastOfTurn || readsLeft <= 0 { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }
 
@@ -200,8 +209,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: query)) {
       return reply(refusal, to: address, request.client, request.sequence)
     }
-    // A node that joins has no state to read until the leader has sent it one.
-    if node.appliedIndex == .zero, node.isBlank {
+    // A node that joins has no state to read, or a very old one.
+    if node.isJoining {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
     if reads.mayServeAtOnce(request.consistency, settings: settings, at: now) || node.plays(.readsWithoutIndex) {

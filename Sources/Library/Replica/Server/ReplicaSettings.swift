@@ -17,6 +17,9 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   package var maximumSnapshots = 3
   /// The most pending requests; further ones are rejected as busy.
   package var maximumPending = 65_536
+  /// The most entries that one turn applies, and about the most waiting reads that it serves. The rest waits for the next
+  /// turn, so that a burst does not hold up heartbeats.
+  package var operationsPerTurn = 16_384
   /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
   /// of writes, and a host to its own queues.
   package var maximumQueueing: TimeSpan?

@@ -33,8 +33,8 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
 
   /// The states that a server or a disk still has.
   private var states: [LogIndex: Registered] = [:]
-  /// One buffer for all full chunks.
-  private var filler: [UInt8] = []
+  /// A buffer for each size of chunk. Sizes are rounded down to four significant bits, so that there are few.
+  private var fillers: [Int: [UInt8]] = [:]
 
   /// A model without snapshots.
   package init() {}
@@ -58,8 +58,10 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     if request.last <= skipIndex { size = missedLogBytes[request.to] ?? size + skippedTailBytes }
     let left = max(0, size - request.offset)
     guard left > request.limit else { return ([UInt8](repeating: 0, count: left), true) }
-    if filler.count != request.limit { filler = [UInt8](repeating: 0, count: request.limit) }
-    return (filler, false)
+    let dropped = max(0, Int.bitWidth - request.limit.leadingZeroBitCount - 4)
+    let count = (request.limit >> dropped) << dropped
+    if fillers[count] == nil { fillers[count] = [UInt8](repeating: 0, count: count) }
+    return (fillers[count]!, false)
   }
 
   /// Models are equal only to themselves.

@@ -38,6 +38,8 @@ package protocol ReplicatedState: Sendable {
   var snapshotLayout: SnapshotLayout { get }
   /// The size of a snapshot, for simulations that do not encode it.
   var estimatedSnapshotBytes: Int { get }
+  /// As much of that as is known without encoding anything.
+  var knownSnapshotBytes: Int { get }
 
   // MARK: Batches
 
@@ -72,6 +74,7 @@ extension ReplicatedState {
   package func prefetch(_ query: Input.Read) {}
   package var failure: StateFailure? { nil }
   package var estimatedSnapshotBytes: Int { snapshot().reduce(0) { $0 + $1.count } }
+  package var knownSnapshotBytes: Int { 0 }
   package var isSharded: Bool { false }
   package func place(of operation: Input) -> ShardPlace<Router> { .here }
   package func place(of query: Input.Read) -> ShardPlace<Router> { .here }

@@ -161,7 +161,7 @@ package final class NodeStartup: @unchecked Sendable {
       return .observer(
         ReplicaObserver(
           id: configuration.node, incarnation: Incarnation(start), observer: observer,
-          settings: settings, sources: configuration.members, now: now))
+          settings: settings, raft: configuration.group.settings, sources: configuration.members, now: now))
     }
   }
 

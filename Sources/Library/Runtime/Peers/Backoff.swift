@@ -14,6 +14,9 @@ package struct Backoff {
 
   package init() {}
 
+  /// Whether the last attempt failed.
+  var hasFailed: Bool { span > Backoff.shortest }
+
   /// Whether it is time to try.
   package func isOver(at now: Instant) -> Bool { now >= until }
 

@@ -19,23 +19,27 @@ extension PeerNetwork {
     shaper?.placesChanged(places)
   }
 
-  /// The possible feed sources, nearest first: by link delay if there is a link model, otherwise the own site first. At
-  /// equal distance secretaries come before members.
-  private func sources(_ places: [NodeIntroduction]) -> [NodeID] {
-    func distance(_ place: NodeIntroduction) -> Int64 {
-      guard place.locality != introduction.locality else { return 0 }
-      return max(1, shaper?.delay(from: place.locality)?.nanoseconds ?? 1)
+  /// Another observer has connected or gone, which changes an observer's sources.
+  func observersChanged() {
+    if introduction.role == .observer, host.replica != nil, !host.hasEnded { placesChanged() }
+  }
+
+  /// The possible feed sources. Their distance is the link delay if there is a link model; otherwise all other sites are equally
+  /// far.
+  private func sources(_ places: [NodeIntroduction]) -> [FeedCandidate] {
+    places.compactMap { place in
+      let isLocal = place.locality == introduction.locality
+      guard place.role != .observer || (isLocal && mayFeed(observer: place.node)) else { return nil }
+      let distance = isLocal ? 0 : max(1, shaper?.delay(from: place.locality)?.nanoseconds ?? 1)
+      let kind: FeedCandidate.Kind = place.role.isMember ? .member : place.role == .secretary ? .secretary : .observer
+      return FeedCandidate(node: place.node, distance: distance, kind: kind)
     }
-    let ranked =
-      places.filter { $0.role != .observer && $0.node != introduction.node }
-      .map { (place: $0, distance: distance($0)) }
-      .sorted { left, right in
-        if left.distance != right.distance { return left.distance < right.distance }
-        let (first, second) = (left.place.role == .secretary, right.place.role == .secretary)
-        return first != second ? first : left.place.node < right.place.node
-      }
-      .map(\.place)
-    let secretaries = ranked.prefix { $0.role == .secretary && $0.locality == ranked[0].locality }
-    return SourceOrder.spread(ranked.map(\.node), overFirst: secretaries.count, for: introduction.node)
+  }
+
+  /// Links to observers that are long gone stay in the table, and each would cost a timeout.
+  private func mayFeed(observer node: NodeID) -> Bool {
+    guard let link = table[node] else { return false }
+    guard let version = link.version else { return !link.pause.hasFailed }
+    return link.isUp && version >= .observerFeeds
   }
 }

@@ -38,6 +38,8 @@ package final class PeerNetwork: @unchecked Sendable {
   var connectionLimit = DescriptorLimit.connections
   /// Encodes entries that go to several nodes once.
   var batches = BatchEncoder()
+  /// Is told of all that the node sends, to peers and to clients.
+  package var egress = EgressProbe()
   private var random: RandomSource
 
   init(host: NodeHost, _ startup: NodeStartup, security: TransportSecurity?) {
@@ -137,6 +139,7 @@ package final class PeerNetwork: @unchecked Sendable {
 
   private func write(_ portion: SendQueue.Portion, to channel: any Channel, of link: PeerLink) {
     channel.write(portion.bytes, promise: nil)
+    egress.recordWrite(of: portion.bytes.readableBytes, to: channel)
     // What went over an emulated link was counted when it was sent.
     guard shaper == nil else { return }
     link.counters.framesOut += UInt64(portion.frames)
@@ -177,6 +180,7 @@ package final class PeerNetwork: @unchecked Sendable {
       guard case .welcome = connection.stage, connection.channel == nil else { return }
       link.isDialling = false
       link.pause.fail(at: MonotonicClock.now, &self.random)
+      if link.introduction?.role == .observer { self.observersChanged() }
     }
   }
 
@@ -189,6 +193,7 @@ package final class PeerNetwork: @unchecked Sendable {
     link.pause.succeed()
     connection.holdLittle()
     host.replica.connectionOpened(to: link.node)
+    if link.introduction?.role == .observer { observersChanged() }
     // The peer may not know this node's addresses of others yet.
     writeDirectly(to: link) { $0.writeFrame(.adminRequest(AdminRequest(id: 0, order: .introduce(knownAddresses)))) }
   }
@@ -218,6 +223,7 @@ package final class PeerNetwork: @unchecked Sendable {
         shaper?.dropFrames(to: link)
         link.pause.fail(at: MonotonicClock.now, &random)
         host.replica?.connectionLost(to: link.node)
+        if link.introduction?.role == .observer { observersChanged() }
       }
       goOnWithRival(of: link)
     case .rival(let link): if link.rival?.connection === connection { link.rival = nil }

@@ -20,7 +20,7 @@ extension ReplicaHost {
   package func handOver(isStopping: Bool, at now: Instant) {
     switch process {
     case .secretary(let server): server.pointee.retire(at: now)
-    case .observer: break
+    case .observer(let server): server.pointee.retire()
     case .member(let server):
       if !isStopping {
         server.pointee.prepareToLeave(at: now)

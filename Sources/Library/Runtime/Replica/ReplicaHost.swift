@@ -38,18 +38,40 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
 
   private func endTurn(at now: Instant) -> Instant {
     if now >= process.deadline { process.advance(to: now) }
+    if process.isTransferringState { process.setEgressStatus(egressStatus(at: now)) }
     process.endTurn(at: now)
+    host.peers.egress.isActive = process.isTransferringState
     executeEffects(at: now)
     guard let groups else { return process.deadline }
     groups.endTurn(at: now)
     return min(process.deadline, groups.servers.nextDeadline)
   }
 
+  private func egressStatus(at now: Instant) -> EgressStatus {
+    host.peers.shaper?.egressStatus(at: now) ?? host.peers.egress.status()
+  }
+
+  /// Encodes a snapshot off-thread: a member's for its disk, an observer's for other observers.
+  private func encode(_ state: FrozenState) {
+    guard case .observer = process else {
+      return host.storage.encode(state, in: process.server.settings.snapshotDirectory)
+    }
+    host.storage.sideThread.encode(state) { [host] result in
+      host.loop.execute {
+        guard !host.hasEnded, case .observer(let server) = self.process else { return }
+        // Without a directory there is no storage error; nil stands for a state that could not be read.
+        let save: SnapshotSave? = if case .success(let save) = result { save } else { nil }
+        server.pointee.snapshotEncoded(save, at: host.turns.time())
+        host.turns.schedule()
+      }
+    }
+  }
+
   private func executeEffects(at now: Instant) {
     let host = host
     swap(&effects, &process.effects)
     if !effects.isEmpty {
-      for state in effects.frozen { host.storage.encode(state, in: process.server.settings.snapshotDirectory) }
+      for state in effects.frozen { encode(state) }
       host.storage.submit(effects.writes, effects.snapshots)
       for envelope in effects.messages { host.peers.send(envelope) }
       host.peers.batches.forget()
@@ -115,7 +137,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
     host.turns.schedule()
   }
 
-  package func placesChanged(_ places: [NodeIntroduction], sources: () -> [NodeID]) {
+  package func placesChanged(_ places: [NodeIntroduction], sources: () -> [FeedCandidate]) {
     switch process {
     case .member:
       var localities = ContiguousArray<Locality?>()
@@ -125,7 +147,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
       }
       process.server.setLocalities(localities)
     case .secretary(let server): server.pointee.setContacts(places.filter { $0.role.isMember }.map(\.node))
-    case .observer(let server): server.pointee.setSources(sources())
+    case .observer(let server): server.pointee.setCandidates(sources())
     }
   }
 

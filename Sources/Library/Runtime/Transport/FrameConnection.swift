@@ -167,6 +167,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     guard outgoing.readableBytes > 0 else { return }
     guard let channel else { return outgoing.clear() }
     let size = outgoing.readableBytes
+    host.peers.egress.recordWrite(of: size, to: channel)
     channel.writeAndFlush(outgoing, promise: nil)
     // The channel holds the bytes now; appending to the same buffer would copy them.
     outgoing = channel.allocator.buffer(capacity: min(size, PeerNetwork.largestReserve))

@@ -48,6 +48,7 @@ package struct BatchEncoder: Sendable {
     } else {
       writer.raw(section)
     }
+    envelope.message.writeTrailer(to: &writer)
     return writer.offset
   }
 

@@ -26,6 +26,7 @@ package enum FrameEncoder {
     let entriesSize = entries.map(EntriesSection.size(of:)) ?? 0
     writeHead(of: envelope, fieldsSize: fieldsSize + entriesSize, group: group, to: &writer)
     if let entries { EntriesSection.write(entries, size: entriesSize, to: &writer) }
+    envelope.message.writeTrailer(to: &writer)
     return writer.offset
   }
 

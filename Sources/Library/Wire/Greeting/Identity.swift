@@ -11,8 +11,10 @@ package struct ProtocolVersion: Hashable, Comparable, Sendable, CustomStringConv
 
   /// The first version with transactions: as requests, as log entries and in snapshots.
   package static let transactions = ProtocolVersion(2)
+  /// The first version whose observers feed other observers.
+  package static let observerFeeds = ProtocolVersion(3)
   /// The newest version that this code speaks.
-  package static let current = transactions
+  package static let current = observerFeeds
   /// All versions that this code speaks.
   package static let supported = ProtocolVersion(1)...current
 

@@ -75,7 +75,7 @@ extension Message {
     case .voteRequest: VoteRequest.encodedSize
     case .voteResponse: VoteResponse.encodedSize
     case .installSnapshot(let message): message.encodedSize
-    case .snapshotReceived: SnapshotReceived.encodedSize
+    case .snapshotReceived(let message): message.encodedSize
     case .timeoutNow: TimeoutNow.encodedSize
     case .readIndexRequest: ReadIndexRequest.encodedSize
     case .readIndexResponse: ReadIndexResponse.encodedSize
@@ -84,10 +84,10 @@ extension Message {
     case .carriedResponses(let message): message.encodedSize
     case .enlistment(let message): message.encodedSize
     case .enlistmentAnswer(let message): message.encodedSize
-    case .feedRequest: FeedRequest.encodedSize
-    case .feedEntries: FeedEntries.headSize
+    case .feedRequest(let message): message.encodedSize
+    case .feedEntries(let message): FeedEntries.headSize + message.trailerSize
     case .feedSnapshot(let message): message.encodedSize
-    case .feedRefusal: FeedRefusal.encodedSize
+    case .feedRefusal(let message): message.encodedSize
     case .quorumReadRequest: QuorumReadRequest.encodedSize
     case .quorumReadResponse(let message): message.encodedSize
     }
@@ -104,7 +104,13 @@ extension Message {
     }
   }
 
-  /// Writes the fields without the section of entries.
+  /// Writes the fields that follow the section of entries.
+  @inline(__always)
+  func writeTrailer(to writer: inout WireWriter) {
+    if case .feedEntries(let message) = self { message.writeTrailer(to: &writer) }
+  }
+
+  /// Writes the fields before the section of entries.
   @inline(__always)
   func writeFields(to writer: inout WireWriter) {
     switch self {

@@ -1,7 +1,10 @@
 import Raft
 
 extension FeedRequest {
-  static let encodedSize = 29
+  private static let fixedSize = 29
+  private static let conditionsSize = 4
+
+  var encodedSize: Int { FeedRequest.fixedSize + (conditions == nil ? 0 : FeedRequest.conditionsSize) }
 
   func write(to writer: inout WireWriter) {
     writer.number(stream.rawValue)
@@ -16,10 +19,14 @@ extension FeedRequest {
       writer.number(UInt64(offset))
       writer.number(UInt32(0))
     }
+    guard let conditions else { return }
+    writer.number(conditions.mostFeeds)
+    writer.byte(conditions.depth)
+    writer.byte((conditions.acceptsLeader ? 1 : 0) | (conditions.needsSnapshot ? 2 : 0))
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(FeedRequest.encodedSize, .fields)
+    try reader.need(FeedRequest.fixedSize, .fields)
     let stream = FeedStream(reader.number(UInt64.self))
     let tag = reader.byte()
     let want: Want
@@ -34,12 +41,26 @@ extension FeedRequest {
     default: throw reader.error(.unknownValue(.want, found: UInt64(tag)), back: 1)
     }
     self.init(stream: stream, want: want)
+    guard reader.remaining >= FeedRequest.conditionsSize else { return }
+    let (mostFeeds, depth, flags) = (reader.number(UInt16.self), reader.byte(), reader.byte())
+    conditions = FeedConditions(
+      mostFeeds: mostFeeds, depth: depth, acceptsLeader: flags & 1 != 0, needsSnapshot: flags & 2 != 0)
   }
 }
 
 extension FeedEntries {
   /// The bytes before the section of entries.
   static let headSize = 36
+  private static let progressSize = 2
+
+  /// The bytes after the section of entries.
+  var trailerSize: Int { progress == nil ? 0 : FeedEntries.progressSize }
+
+  func writeTrailer(to writer: inout WireWriter) {
+    guard let progress else { return }
+    writer.byte(progress.depth)
+    writer.byte(progress.isCatchingUp ? 1 : 0)
+  }
 
   func writeHead(to writer: inout WireWriter) {
     writer.number(stream.rawValue)
@@ -56,6 +77,8 @@ extension FeedEntries {
     let leader = reader.optionalNode()
     self.init(
       stream: stream, term: term, previous: previous, entries: try EntriesSection.read(from: &reader), leader: leader)
+    guard reader.remaining >= FeedEntries.progressSize else { return }
+    progress = FeedProgress(depth: reader.byte(), isCatchingUp: reader.byte() & 1 != 0)
   }
 }
 
@@ -83,12 +106,22 @@ extension FeedSnapshot {
 }
 
 extension FeedRefusal {
-  static let encodedSize = 8
+  private static let loadSize = 4
 
-  func write(to writer: inout WireWriter) { writer.number(stream.rawValue) }
+  var encodedSize: Int { 8 + (load == nil ? 0 : FeedRefusal.loadSize) }
+
+  func write(to writer: inout WireWriter) {
+    writer.number(stream.rawValue)
+    guard let load else { return }
+    writer.number(load.feeds)
+    writer.byte(load.depth)
+    writer.byte(load.isBusy ? 1 : 0)
+  }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(FeedRefusal.encodedSize, .fields)
+    try reader.need(8, .fields)
     self.init(stream: FeedStream(reader.number(UInt64.self)))
+    guard reader.remaining >= FeedRefusal.loadSize else { return }
+    load = SourceLoad(feeds: reader.number(UInt16.self), depth: reader.byte(), isBusy: reader.byte() & 1 != 0)
   }
 }

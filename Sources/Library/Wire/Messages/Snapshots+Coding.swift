@@ -1,7 +1,7 @@
 import Raft
 
 extension InstallSnapshot {
-  var encodedSize: Int { 25 + snapshot.value.encodedSize + 4 + bytes.count }
+  var encodedSize: Int { 25 + snapshot.value.encodedSize + 4 + bytes.count + (delegate == nil ? 0 : 4) }
 
   func write(to writer: inout WireWriter) {
     writer.term(term)
@@ -10,6 +10,7 @@ extension InstallSnapshot {
     writer.flag(isLast)
     snapshot.value.write(to: &writer)
     writer.bytes(bytes)
+    if let delegate { writer.node(delegate) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -22,11 +23,14 @@ extension InstallSnapshot {
     self.init(
       term: term, round: round, snapshot: snapshot, offset: offset,
       bytes: try reader.bytes(.chunk, limit: reader.limits.snapshotChunkBytes), isLast: isLast)
+    if reader.remaining >= 4 { delegate = reader.optionalNode() }
   }
 }
 
 extension SnapshotReceived {
-  static let encodedSize = 33
+  private static let fixedSize = 33
+
+  var encodedSize: Int { SnapshotReceived.fixedSize + (isDelegated ? 1 : 0) }
 
   func write(to writer: inout WireWriter) {
     writer.term(term)
@@ -40,10 +44,11 @@ extension SnapshotReceived {
       writer.byte(2)
       writer.number(UInt64(0))
     }
+    if isDelegated { writer.byte(1) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(SnapshotReceived.encodedSize, .fields)
+    try reader.need(SnapshotReceived.fixedSize, .fields)
     let term = reader.term()
     let round = reader.round()
     let last = reader.index()
@@ -57,5 +62,6 @@ extension SnapshotReceived {
     default: throw reader.error(.unknownValue(.progress, found: UInt64(tag)), back: 1)
     }
     self.init(term: term, round: round, last: last, progress: progress)
+    if reader.remaining > 0 { isDelegated = reader.byte() & 1 != 0 }
   }
 }

@@ -27,7 +27,6 @@ struct Validation {
     if let links = checkLinks() { checkTimeouts(links) }
     checkWorkload()
     checkRates()
-    checkSnapshotChunk()
     checkFaults()
     checkElastic()
     checkRealWorld()

@@ -52,6 +52,8 @@ package final class NodeShaper: FrameShaper {
     return egress!.time(forBytes: bytes)
   }
 
+  package func egressStatus(at now: Instant) -> EgressStatus? { egress?.status(at: now) }
+
   package func delay(from locality: Locality) -> TimeSpan? {
     linkTable?[siteID(locality), siteID(host.introduction.locality)].delay
   }
@@ -88,7 +90,8 @@ package final class NodeShaper: FrameShaper {
   package func shape(_ frame: ShapedFrame, to link: PeerLink) {
     let now = MonotonicClock.now
     guard egress != nil else { return enterLink(frame, to: link, at: now) }
-    egress!.append(.peer(link, frame), bytes: frame.bytes.readableBytes, isUrgent: frame.isUrgent, at: now)
+    egress!.append(
+      .peer(link, frame), bytes: frame.bytes.readableBytes, connection: link.node.slot, isUrgent: frame.isUrgent, at: now)
     drainEgress(at: now)
   }
 
@@ -100,7 +103,7 @@ package final class NodeShaper: FrameShaper {
     let frame = ByteBufferAllocator().buffer(bytes: connection.outgoing.readableBytesView.suffix(bytes))
     connection.outgoing.moveWriterIndex(to: start)
     guard egress!.hasCapacity else { return }
-    egress!.append(.client(connection, frame), bytes: bytes, isUrgent: false, at: now)
+    egress!.append(.client(connection, frame), bytes: bytes, connection: Int(bitPattern: ObjectIdentifier(connection)), isUrgent: false, at: now)
     egress!.replyBytes += bytes
   }
 
@@ -119,10 +122,7 @@ package final class NodeShaper: FrameShaper {
   /// Drops what is queued or in flight to a peer whose connection closed.
   package func dropFrames(to link: PeerLink) {
     shaper.reset(link.node.slot)
-    guard egress != nil, !host.hasEnded else { return }
-    egress!.removeAll { if case .peer(let target, _) = $0 { target === link } else { false } }
-    // The turn starts the card's next frame.
-    host.turns.schedule()
+    egress?.removeAll(of: link.node.slot)
   }
 
   private func drainEgress(at now: Instant) {

@@ -2,7 +2,7 @@ import DequeModule
 import Raft
 import RaftNetworkModel
 
-/// Frames that wait for a medium of limited bandwidth: a network card, or one connection's share of a link.
+/// Frames that wait for one connection's share of a link.
 ///
 /// One frame is transmitted at a time, urgent ones first. The medium is reserved one quantum of bytes at a time, when its turn comes.
 /// So queues that share a medium get equal bytes whatever their frames' sizes, waiting bytes see the bandwidth of that moment, and a
@@ -46,16 +46,6 @@ struct TransmitQueue<Payload> {
     waitingBytes += bytes
     let frame = Frame(payload: payload, bytes: bytes, ready: now)
     if isUrgent { urgent.append(frame) } else { others.append(frame) }
-  }
-
-  /// Accounts for a frame that takes `span` on an unshared medium, if it would be handed out immediately.
-  ///
-  /// - Returns: False if the frame has to be queued.
-  mutating func bypass(taking span: TimeSpan, at now: Instant) -> Bool {
-    let end = max(now, departure) + span
-    guard isEmpty, end <= now + Self.horizon else { return false }
-    departure = end
-    return true
   }
 
   /// Removes the next frame that departs within the horizon. `reserve` books the medium for a number of bytes from a start time on,

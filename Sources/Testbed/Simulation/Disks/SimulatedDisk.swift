@@ -78,17 +78,20 @@ package struct SimulatedDisk {
   }
 
   /// Writes a member's own snapshot without holding up its log, as real nodes do on another thread. It becomes durable with
-  /// the first write that starts after `end`.
+  /// an fsync in the first turn after `end`.
   mutating func writeInBackground(_ save: SnapshotSave, until end: Instant) {
     (background, backgroundEnd) = (save, end)
   }
 
+  @inline(__always)
+  mutating func finishBackgroundWrite(at time: Instant) {
+    guard time >= backgroundEnd, let save = background.take() else { return }
+    backgroundEnd = .distantFuture
+    waiting.append(.snapshot(save))
+  }
+
   /// Starts to make durable all that waits, at a moment; how long it takes.
   mutating func start(_ times: ServiceTimes, at time: Instant) -> TimeSpan {
-    if time >= backgroundEnd, let save = background.take() {
-      backgroundEnd = .distantFuture
-      waiting.append(.snapshot(save))
-    }
     swap(&waiting, &underWay)
     isIdle = false
     let span = times.disk(bytes: waitingBytes) + extraDelay

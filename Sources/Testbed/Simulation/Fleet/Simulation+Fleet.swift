@@ -42,28 +42,33 @@ extension Simulation {
       to: Machine(
         id: id, site: site, endpoint: endpoint, model: machine, process: process(role, id, site, 1), role: role))
     fleetCount += 1
-    if fleetCount == 1 { placeMembers() }
     start(id.slot)
     return id
   }
 
-  /// Lets a machine of the fleet know that it is to go: a secretary tells its leader, and works on.
+  /// Lets a machine of the fleet know that it is to go: a secretary tells its leader, and an observer
+  /// sends its own observers elsewhere.
   @discardableResult
   package mutating func noticeRevocation(_ node: NodeID) -> Bool {
     guard isFleet(node), machines[node.slot].isUp, !machines[node.slot].isLeaving else { return false }
     machines[node.slot].isLeaving = true
     // A paused machine handles the notice when it resumes.
-    if machines[node.slot].status == .running, deliverRevocationNotice(node.slot) { endTurn(node.slot) }
+    if machines[node.slot].status == .running {
+      deliverRevocationNotice(node.slot)
+      endTurn(node.slot)
+    }
     refreshFleet()
     return true
   }
 
-  /// Makes a secretary that is to go retire; false for machines that need not be told.
-  @discardableResult
-  mutating func deliverRevocationNotice(_ slot: Int) -> Bool {
-    guard machines[slot].isLeaving, case .secretary(let server) = machines[slot].process else { return false }
-    server.pointee.retire(at: machines[slot].clock.local(now))
-    return true
+  /// Makes a machine that is to go hand its work over.
+  mutating func deliverRevocationNotice(_ slot: Int) {
+    guard machines[slot].isLeaving else { return }
+    switch machines[slot].process {
+    case .secretary(let server): server.pointee.retire(at: machines[slot].clock.local(now))
+    case .observer(let server): server.pointee.retire()
+    case .member: break
+    }
   }
 
   /// Ends a machine of the fleet at once, and all that it holds.
@@ -116,8 +121,8 @@ extension Simulation {
       return .secretary(server)
     case .observer(let settings):
       var server = ObserverServer(
-        id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings,
-        sources: spread(ranked(feeders, from: site), for: id), now: now)
+        id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings, raft: setup.raft,
+        sources: [], now: now)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }
       #endif
@@ -141,7 +146,8 @@ extension Simulation {
     machines[slot].timerArmed = .distantFuture
     machines[slot].clock = LocalClock()
     refreshFleet()
-    endTurn(slot)
+    // Observers that start in the same instant are to know of each other before they choose a source.
+    if case .observer = machines[slot].process { armTimer(slot) } else { endTurn(slot) }
   }
 
   private mutating func retireFleetCounters(_ slot: Int) {
@@ -157,29 +163,21 @@ extension Simulation {
   /// The machines of the first group's members that have not failed permanently.
   var members: [NodeID] { groups[GroupID.first.slot].members.filter { machines[$0.slot].status != .failed } }
 
-  /// Whom observers may ask for a feed: secretaries, then members.
-  private var feeders: [NodeID] {
-    let secretaries = fleet.filter { id in
-      guard case .secretary = machines[id.slot].fleetRole else { return false }
-      return machines[id.slot].status == .running && !machines[id.slot].isLeaving
+  /// Whom the observers of a site may ask for a feed: secretaries, members, and each other.
+  private func feedCandidates(at site: SiteID) -> [FeedCandidate] {
+    func candidate(_ node: NodeID, _ kind: FeedCandidate.Kind) -> FeedCandidate {
+      let there = machines[node.slot].site
+      return FeedCandidate(node: node, distance: there == site ? 0 : max(1, delay(from: there, to: site).nanoseconds), kind: kind)
     }
-    return secretaries + members
-  }
-
-  /// Nodes as seen from a site, nearest first, and otherwise in the order given.
-  private func ranked(_ nodes: [NodeID], from site: SiteID) -> [NodeID] {
-    nodes.enumerated()
-      .map { (order: $0.offset, node: $0.element, delay: delay(from: machines[$0.element.slot].site, to: site)) }
-      .sorted { ($0.delay, $0.order) < ($1.delay, $1.order) }
-      .map(\.node)
-  }
-
-  private func spread(_ ranked: [NodeID], for observer: NodeID) -> [NodeID] {
-    let secretaries = ranked.prefix { id in
-      guard case .secretary = machines[id.slot].fleetRole else { return false }
-      return machines[id.slot].site == machines[ranked[0].slot].site
+    var candidates = members.map { candidate($0, .member) }
+    for id in fleet where machines[id.slot].status == .running && !machines[id.slot].isLeaving {
+      if case .secretary = machines[id.slot].fleetRole {
+        candidates.append(candidate(id, .secretary))
+      } else if machines[id.slot].site == site {
+        candidates.append(candidate(id, .observer))
+      }
     }
-    return SourceOrder.spread(ranked, overFirst: secretaries.count, for: observer)
+    return candidates
   }
 
   func delay(from: SiteID, to: SiteID) -> TimeSpan {
@@ -190,16 +188,17 @@ extension Simulation {
   mutating func refreshFleet() {
     guard fleetCount > 0 else { return }
     let contacts = members
-    let feeders = feeders
-    var sources = [[NodeID]?](repeating: nil, count: setup.links.siteCount)
+    var sources = [[FeedCandidate]?](repeating: nil, count: setup.links.siteCount)
     for id in fleet where machines[id.slot].isUp {
       switch machines[id.slot].process {
       case .secretary(let server): server.pointee.setContacts(contacts)
       case .observer(let server):
         let site = machines[id.slot].site
-        let nearest = sources[site.slot] ?? ranked(feeders, from: site)
-        sources[site.slot] = nearest
-        server.pointee.setSources(spread(nearest, for: id))
+        let candidates = sources[site.slot] ?? feedCandidates(at: site)
+        sources[site.slot] = candidates
+        server.pointee.setCandidates(candidates)
+        // One whose source is gone looks for the next without waiting for its timer.
+        if machines[id.slot].status == .running { armTimer(id.slot) }
       case .member: break
       }
     }
@@ -223,7 +222,7 @@ extension Simulation {
     }
   }
 
-  /// Tells members where each of them stands, so that secretaries serve those near them.
+  /// Tells members where each of them stands, so that secretaries and snapshots come from nearby.
   mutating func placeMembers() {
     var localities = ContiguousArray<Locality?>()
     for slot in 0..<machineCount { localities.append(Locality(machines[slot].site.rawValue)) }

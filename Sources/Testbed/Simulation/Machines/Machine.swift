@@ -55,6 +55,8 @@ struct Machine {
   var reported = WriteSequence(0)
   /// Snapshots that are durable and the server is to be told of.
   var saved: ContiguousArray<SnapshotSave> = []
+  /// The snapshot that an observer is encoding on another thread.
+  var encoding: SnapshotSave?
   /// Whether a durable write failed and the server is to be told so.
   var hasWriteFailure = false
   /// Whether the machine has reached the point at which it is to crash.

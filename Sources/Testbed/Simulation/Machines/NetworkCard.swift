@@ -1,10 +1,8 @@
-import DequeModule
 import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// A machine's network card: messages leave it one after the other, urgent ones before all others that wait. A message that
-/// has begun to leave is not interrupted.
+/// A machine's network card: messages leave it in the order of an ``RaftNetworkModel/InterfaceQueue``.
 ///
 /// What leaves within the ``horizon`` is given to the network at once, with the time at which it leaves: an idle card costs
 /// no event. Everything else waits here for its turn, so that urgent messages overtake it and a crash loses it.
@@ -17,17 +15,18 @@ struct NetworkCard {
     var event: SimulatedEvent
     var target: EndpointID
     var bytes: Int
-    /// When the CPU is done with it.
-    var ready: Instant
     /// See ``Simulation/sendingTag``.
     var traceTag = -1
   }
 
-  /// A message that was given to the network before it has left.
+  typealias Part = InterfaceQueue<QueuedMessage>.Part
+
+  /// A part that was counted before it has left.
   struct Departure: Sendable {
     var at: Instant
     /// For how many nanoseconds it occupies the card: less than the horizon.
     var span: UInt32
+    /// The size of the message that it completes, if any.
     var bytes: UInt32
     var site: SiteID
   }
@@ -36,10 +35,9 @@ struct NetworkCard {
   var free = Instant.zero
   /// Whether a message leaves that the network is to get when it has left.
   private(set) var isSending = false
-  private var sending: QueuedMessage?
+  private var sending: Part?
   private var sendingSince = Instant.zero
-  private var urgent = Deque<QueuedMessage>()
-  private var others = Deque<QueuedMessage>()
+  private var queue = InterfaceQueue<QueuedMessage>()
   /// The bytes of the replies to clients that wait.
   private(set) var replyBytes = 0
   /// In the order in which they leave; those that have left are forgotten now and then.
@@ -47,33 +45,32 @@ struct NetworkCard {
 
   // MARK: Waiting
 
-  mutating func add(_ message: consuming QueuedMessage) {
-    if message.event.answered != nil { replyBytes += message.bytes }
-    if message.event.isUrgent { urgent.append(message) } else { others.append(message) }
+  /// Queues a message that the CPU is done with at `ready`.
+  mutating func add(_ message: consuming QueuedMessage, ready: Instant) {
+    let (bytes, connection, isUrgent) = (message.bytes, message.target.slot, message.event.isUrgent)
+    if message.event.answered != nil { replyBytes += bytes }
+    queue.append(message, bytes: bytes, connection: connection, isUrgent: isUrgent, ready: ready)
   }
 
-  /// Takes out the message that leaves next: of those that could begin first, an urgent one.
-  mutating func next() -> QueuedMessage? {
-    guard let first = urgent.first else { return popOther() }
-    guard let other = others.first, max(other.ready, free) < max(first.ready, free) else { return urgent.popFirst() }
-    return popOther()
+  /// Takes out the part that leaves next.
+  mutating func next() -> Part? {
+    let part = queue.popNext(after: free)
+    if part?.payload?.event.answered != nil { replyBytes -= part?.payload?.bytes ?? 0 }
+    return part
   }
 
-  private mutating func popOther() -> QueuedMessage? {
-    guard let message = others.popFirst() else { return nil }
-    if message.event.answered != nil { replyBytes -= message.bytes }
-    return message
-  }
+  /// Whether anything waits for the card, or is leaving it.
+  func isBusy(at now: Instant) -> Bool { isSending || free > now }
 
-  /// A message begins to leave.
-  mutating func begin(_ message: consuming QueuedMessage, at start: Instant) {
-    sending = message
+  /// A part begins to leave.
+  mutating func begin(_ part: consuming Part, at start: Instant) {
+    sending = part
     sendingSince = start
     isSending = true
   }
 
-  /// The message that began to leave has left.
-  mutating func end() -> QueuedMessage? {
+  /// The part that began to leave has left.
+  mutating func end() -> Part? {
     isSending = false
     defer { sending = nil }
     return sending
@@ -83,8 +80,7 @@ struct NetworkCard {
   mutating func crash(at now: Instant) -> TimeSpan {
     let worked = isSending ? max(.zero, now - sendingSince) : .zero
     _ = end()
-    urgent.removeAll()
-    others.removeAll()
+    queue = InterfaceQueue()
     replyBytes = 0
     return worked
   }
@@ -111,7 +107,7 @@ struct NetworkCard {
     for departure in departures.reversed() {
       let ahead = departure.at - now
       guard ahead > .zero else { break }
-      counters.messagesOut -= 1
+      if departure.bytes > 0 { counters.messagesOut -= 1 }
       counters.bytesOut -= Int(departure.bytes)
       if departure.site == site {
         counters.localBytesOut -= Int(departure.bytes)

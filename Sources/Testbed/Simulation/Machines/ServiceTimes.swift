@@ -9,6 +9,8 @@ struct ServiceTimes: Sendable {
   private let perKibibyte: Int64
   /// CPU time of one executed operation.
   let perOperation: Int64
+  /// How many operations take 25 ms, which is about what a real node's longest turn executes.
+  let operationsPerTurn: Int
   /// Whether the CPU takes no time for turns and messages.
   let hasInstantCPU: Bool
   private let egress: Bandwidth?
@@ -20,6 +22,7 @@ struct ServiceTimes: Sendable {
     perMessage = max(0, model.cpuPerMessage.nanoseconds)
     perKibibyte = max(0, model.cpuPerKibibyte.nanoseconds)
     perOperation = max(0, model.cpuPerOperation.nanoseconds)
+    operationsPerTurn = max(1, Int(25_000_000 / max(1, perOperation)))
     hasInstantCPU = perTurn == 0 && perMessage == 0 && perKibibyte == 0
     egress = model.egress
     sync = max(.zero, model.diskSync)

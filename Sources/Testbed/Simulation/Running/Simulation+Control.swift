@@ -40,6 +40,7 @@ extension Simulation {
     machines[slot].durable = WriteSequence(0)
     machines[slot].reported = WriteSequence(0)
     machines[slot].saved.removeAll()
+    machines[slot].encoding = nil
     machines[slot].isDoomed = false
     network.resetConnections(of: machines[slot].endpoint)
     closeConnections(of: machines[slot].endpoint)
@@ -67,7 +68,7 @@ extension Simulation {
     }
     retiredCounters = retiredCounters + counted
     machines[slot].status = .running
-    if fleetCount > 0 { placeMembers() }
+    placeMembers()
     checkers[slot] = Invariants()
     checkedConfigurations[slot] = machines[slot].process.server.node.configuration
     tellRoom(slot)

@@ -14,7 +14,7 @@ extension Simulation {
     let span = cardTime(slot, bytes: bytes)
     let departure = max(ready, machine.pointee.card.free) + TimeSpan(nanoseconds: span)
     if machine.pointee.card.isSending || departure.nanoseconds - now.nanoseconds > NetworkCard.horizon {
-      wait(NetworkCard.QueuedMessage(event: event, target: target, bytes: bytes, ready: ready), slot)
+      wait(NetworkCard.QueuedMessage(event: event, target: target, bytes: bytes), slot, ready: ready)
     } else {
       leave(event, slot, to: target, bytes, span, at: departure)
     }
@@ -28,34 +28,54 @@ extension Simulation {
 
   /// Lets a message wait for the card.
   @inline(never)
-  private mutating func wait(_ message: consuming NetworkCard.QueuedMessage, _ slot: Int) {
+  private mutating func wait(_ message: consuming NetworkCard.QueuedMessage, _ slot: Int, ready: Instant) {
     if isTracing { message.traceTag = sendingTag }
-    machines[slot].card.add(message)
+    machines[slot].card.add(message, ready: ready)
     if !machines[slot].card.isSending { sendWaiting(slot) }
   }
 
-  /// The message that was leaving has left: the next ones follow.
+  /// The part that was leaving has left: the next ones follow.
   mutating func depart(_ slot: Int) {
-    guard let message = machines[slot].card.end() else { return }
-    let span = cardTime(slot, bytes: message.bytes)
-    if isTracing { sendingTag = message.traceTag }
-    leave(message.event, slot, to: message.target, message.bytes, span, at: now)
+    guard let part = machines[slot].card.end() else { return }
+    leave(part, slot, at: now)
     sendWaiting(slot)
   }
 
   private mutating func sendWaiting(_ slot: Int) {
     let machine = machines + slot
-    while let message = machine.pointee.card.next() {
-      let span = cardTime(slot, bytes: message.bytes)
-      let start = max(message.ready, machine.pointee.card.free)
-      let departure = start + TimeSpan(nanoseconds: span)
+    while let part = machine.pointee.card.next() {
+      let start = max(part.ready, machine.pointee.card.free)
+      let departure = start + TimeSpan(nanoseconds: cardTime(slot, bytes: part.bytes))
       if departure.nanoseconds - now.nanoseconds > NetworkCard.horizon {
-        machine.pointee.card.begin(message, at: start)
+        machine.pointee.card.begin(part, at: start)
         return queue.schedule(at: departure, .depart(slot, incarnation: machine.pointee.incarnation))
       }
-      if isTracing { sendingTag = message.traceTag }
-      leave(message.event, slot, to: message.target, message.bytes, span, at: departure)
+      leave(part, slot, at: departure)
     }
+  }
+
+  private mutating func leave(_ part: consuming NetworkCard.Part, _ slot: Int, at departure: Instant) {
+    let span = cardTime(slot, bytes: part.bytes)
+    guard let message = part.payload else {
+      return occupyCard(slot, for: span, until: departure, completing: 0, to: machines[slot].site)
+    }
+    if isTracing { sendingTag = message.traceTag }
+    leave(message.event, slot, to: message.target, message.bytes, span, at: departure)
+  }
+
+  /// Books the card for a part, which may complete a message of `bytes`.
+  @inline(__always)
+  private mutating func occupyCard(
+    _ slot: Int, for span: Int64, until departure: Instant, completing bytes: Int, to site: SiteID
+  ) {
+    let machine = machines + slot
+    machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
+    machine.pointee.card.free = departure
+    guard departure > now else { return }
+    machine.pointee.card.recordDeparture(
+      NetworkCard.Departure(
+        at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: site),
+      at: now)
   }
 
   /// Counts a message that leaves the card, and gives it to the network.
@@ -75,15 +95,8 @@ extension Simulation {
       machine.pointee.counters.wanBytesOut += bytes
     }
     transferred[from.slot * network.siteCount + to.slot] += bytes
-    machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
-    machine.pointee.card.free = departure
-    if departure > now {
-      machine.pointee.card.recordDeparture(
-        NetworkCard.Departure(
-          at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: to),
-        at: now)
-    }
-    if isTracing { traceSending { $0.leaving = departure - TimeSpan(nanoseconds: span) } }
+    occupyCard(slot, for: span, until: departure, completing: bytes, to: to)
+    if isTracing { traceSending { [time = cardTime(slot, bytes: bytes)] in $0.leaving = departure - .nanoseconds(time) } }
     transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
   }
 

@@ -59,7 +59,10 @@ extension Simulation {
     let tail = skipped.tailEntries(at: commit, stateBytes: stateBytes, setup.server)
     // Without snapshots the tail is the whole log, which has the inserts.
     model.skippedStateBytes = setup.server.snapshotEvery > 0 ? Self.byteCount(skipped.insertedBytes) : 0
-    model.skippedTailBytes = Self.byteCount(tail * skipped.entryBytes)
+    // Rather than send a longer tail, a source takes a new snapshot.
+    let longestTail = max(stateBytes / 2, Double(setup.raft.snapshotChunkBytes * 4))
+    let isTailSent = setup.server.snapshotEvery == 0 || tail * skipped.entryBytes <= longestTail
+    model.skippedTailBytes = isTailSent ? Self.byteCount(tail * skipped.entryBytes) : 0
     model.skipIndex = commit
 
     var current: [NodeID] = []
@@ -107,7 +110,11 @@ extension Simulation {
     }
     guard group == .first else { return }
     for node in fleet {
-      if case .secretary(let server) = machines[node.slot].process { server.pointee.dropEntries(before: first) }
+      switch machines[node.slot].process {
+      case .secretary(let server): server.pointee.dropEntries(before: first)
+      case .observer(let server): server.pointee.dropEntries(before: first)
+      case .member: break
+      }
     }
   }
 

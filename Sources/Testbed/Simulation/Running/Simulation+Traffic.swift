@@ -75,12 +75,13 @@ extension Simulation {
     if !effects.pointee.writes.isEmpty || !effects.pointee.frozen.isEmpty || !effects.pointee.snapshots.isEmpty {
       submitWrites(slot)
     }
+    machines[slot].disk.finishBackgroundWrite(at: time)
     if machines[slot].disk.hasWork { startDisk(slot, at: time) }
   }
 
   mutating func submitWrites(_ slot: Int) {
     let machine = machines + slot
-    if machine.pointee.process.isFleet { return }
+    if machine.pointee.process.isFleet { return encodeObserverSnapshot(slot) }
     for place in machine.pointee.process.server.effects.writes.indices {
       machine.pointee.disk.submit(.write(machine.pointee.process.server.effects.writes[place]))
     }

@@ -15,7 +15,7 @@ extension Simulation {
   mutating func serve(_ slot: Int) {
     let machine = machines + slot
     while machine.pointee.status == .running, !machine.pointee.isTurnScheduled {
-      let size = min(machine.pointee.inbox.count, Simulation.batchLimit)
+      let size = min(machine.pointee.inbox.count, Simulation.batchLimit, machine.pointee.times.operationsPerTurn)
       var service: Int64 = 0
       if !machine.pointee.times.hasInstantCPU {
         service = machine.pointee.times.perTurn
@@ -89,6 +89,10 @@ extension Simulation {
     if machine.pointee.process.deadline <= local {
       if isTracing { traceTimeout(slot) }
       machine.pointee.process.advance(to: local)
+    }
+    if machine.pointee.process.isTransferringState {
+      machine.pointee.process.setEgressStatus(
+        EgressStatus(isBusy: machine.pointee.card.isBusy(at: now), bytesSent: machine.pointee.counters.bytesOut))
     }
     machine.pointee.process.endTurn(at: local)
     emit(slot)

@@ -256,7 +256,8 @@ package struct Simulation: ~Copyable {
     let initial = configuration.flatMap { initialSnapshot(of: group, $0) }
     var state = DurableState(bootstrap: bootstrap)
     if let initial { state.snapshot = initial.description }
-    let server = try makeServer(id, of: group, state, snapshot: initial?.content, incarnation: 1, now: now)
+    let server = try makeServer(
+      id, of: group, on: node.machine, state, snapshot: initial?.content, incarnation: 1, now: now)
     // Storages are numbered as they are set up, so that no two have one number.
     let identity = StorageIdentity(cluster: ClusterID(high: 0, low: 0), node: id, incarnation: UInt64(slot) + 1)
     let files = try setup.storage.map {
@@ -273,16 +274,19 @@ package struct Simulation: ~Copyable {
     checkers.append(Invariants())
     checkedConfigurations.append(server.node.configuration)
     armTimer(slot)
-    if fleetCount > 0 { placeMembers() }
+    placeMembers()
     refreshFleet()
     return id
   }
 
   func makeServer(
-    _ id: NodeID, of group: GroupID, _ state: DurableState, snapshot: SnapshotBytes?, incarnation: UInt32, now: Instant
+    _ id: NodeID, of group: GroupID, on machine: MachineModel, _ state: DurableState, snapshot: SnapshotBytes?,
+    incarnation: UInt32, now: Instant
   ) throws(ServerRefusal) -> Server {
+    var settings = serverSettings(of: group)
+    settings.operationsPerTurn = min(settings.operationsPerTurn, ServiceTimes(machine).operationsPerTurn)
     var server = try Server(
-      id: id, state: state, snapshot: snapshot, raft: setup.raft, settings: serverSettings(of: group),
+      id: id, state: state, snapshot: snapshot, raft: setup.raft, settings: settings,
       random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | UInt64(incarnation)),
       incarnation: UInt64(incarnation), now: now)
     #if Mutants
@@ -409,7 +413,7 @@ package struct Simulation: ~Copyable {
       fingerprintEvent(6, slot)
       // The disk of a failed machine is never read again.
       guard machines[slot].incarnation == incarnation, machines[slot].isUp else { return }
-      completeDisk(slot)
+      if machines[slot].process.isFleet { finishObserverSnapshot(slot) } else { completeDisk(slot) }
     case .clients(let slot):
       fingerprintEvent(7, slot)
       guard clientArmed[slot] == now else { return }

@@ -1,0 +1,73 @@
+/// One observer's feed at its source: soft state that expires.
+struct FeedSubscription: Sendable {
+  enum State: Sendable {
+    /// The next entry to send, and the last one that the observer has room for.
+    case entries(next: LogIndex, limit: LogIndex)
+    /// It waits for a free transfer, and for a snapshot that is newer than `stale` if that is set.
+    case awaitingSnapshot(stale: LogIndex?)
+    indirect case snapshot(SnapshotTransfer)
+  }
+
+  let observer: NodeID
+  var stream: FeedStream
+  var state: State
+  /// When the feed lapses without another request.
+  var expires: Instant
+  /// The last entry that the observer said it has.
+  var received: LogIndex
+  /// The messages with entries in flight.
+  var inflights = Inflights()
+  /// Paces the feed while the observer is catching up; nil once it has been sent everything.
+  var pacer: TransferPacer?
+  /// The end of the log when an empty observer subscribed. Until it has that much, the feed counts as a transfer.
+  var initialEnd = LogIndex.zero
+  /// Whether the observer acknowledges every message while it catches up, which pacing entries needs.
+  var acknowledgesPromptly = false
+  /// Whether the subscriber is a member that fetches only a snapshot.
+  var needsSnapshot = false
+
+  init(observer: NodeID, stream: FeedStream, after received: LogIndex, expires: Instant) {
+    self.observer = observer
+    self.stream = stream
+    self.received = received
+    self.expires = expires
+    state = .entries(next: received.next, limit: received)
+  }
+
+  var transfer: SnapshotTransfer? { if case .snapshot(let transfer) = state { transfer } else { nil } }
+
+  /// The first entry that the observer is missing, or will be after its snapshot; nil while that is not known.
+  var firstNeeded: LogIndex? {
+    switch state {
+    case .entries: received.next
+    case .awaitingSnapshot: nil
+    case .snapshot(let transfer): transfer.last.next
+    }
+  }
+
+  /// Whether a state is being sent.
+  var isTransferring: Bool {
+    switch state {
+    case .entries: pacer != nil && received < initialEnd
+    case .awaitingSnapshot: false
+    case .snapshot: true
+    }
+  }
+
+  /// Continues with the entries after a position; whatever is in flight is obsolete.
+  mutating func restart(after position: LogIndex) {
+    received = position
+    state = .entries(next: position.next, limit: position)
+    inflights.removeAll()
+    pacer?.forgetFlights(areLost: false)
+  }
+
+  /// Records the observer's position and its window in entries.
+  mutating func acknowledge(_ position: LogIndex, window: Int, _ limits: TransferLimits, at now: Instant) {
+    guard case .entries(let next, _) = state else { return }
+    received = position
+    inflights.free(through: position)
+    pacer?.acknowledge(through: position.rawValue, limit: limits.inflightBytes, at: now)
+    state = .entries(next: max(next, position.next), limit: position + window)
+  }
+}

@@ -1,0 +1,161 @@
+/// A node that an observer may ask for a feed.
+package struct FeedCandidate: Sendable, Hashable {
+  /// At equal distance and load, observers prefer the kinds in this order.
+  package enum Kind: Sendable, Comparable {
+    case secretary, member, observer
+  }
+
+  package var node: NodeID
+  /// Any measure that is equal for the nodes of one site, and larger for sites that are further away.
+  package var distance: Int64
+  package var kind: Kind
+
+  package init(node: NodeID, distance: Int64, kind: Kind) {
+    self.node = node
+    self.distance = distance
+    self.kind = kind
+  }
+}
+
+/// What an observer knows of its possible sources, and their order: by distance, the leader last, then by load.
+///
+/// A source counts as idle until it rejects a request with its load, so the observer finds the least loaded by asking.
+struct SourceTable: Sendable {
+  /// Sources with this many feeds give way to idle ones that are further from the leader, so that feeds form a tree.
+  static var fanOut: UInt16 { 2 }
+  /// How many times as long as at first a source is avoided at most.
+  private static var longestAvoidance: Int64 { 64 }
+
+  struct Source: Sendable {
+    var candidate: FeedCandidate
+    var avoidedUntil = Instant.zero
+    /// How many times in a row it was silent or could not serve.
+    var failures = 0
+    /// Its last reported load, and until when that is believed.
+    var load: SourceLoad?
+    var loadExpires = Instant.zero
+
+    var node: NodeID { candidate.node }
+  }
+
+  /// The position of a source in the order; lower is better.
+  struct Rank: Comparable {
+    var distance: Int64
+    var isLeader: Bool
+    var feeds: UInt16
+    var kind: FeedCandidate.Kind
+    var depth: UInt8
+
+    /// The part of the order that is worth waiting for.
+    var tier: (Int64, Int, UInt16) { (distance, isLeader ? 1 : 0, feeds / SourceTable.fanOut) }
+
+    static func < (left: Rank, right: Rank) -> Bool {
+      guard left.tier == right.tier else { return left.tier < right.tier }
+      return (left.kind, left.depth, left.feeds) < (right.kind, right.depth, right.feeds)
+    }
+  }
+
+  /// The leader, if known.
+  var leader: NodeID?
+  private var sources: ContiguousArray<Source> = []
+  private let settings: ObserverSettings
+
+  init(_ settings: ObserverSettings) { self.settings = settings }
+
+  var members: [NodeID] { sources.filter { $0.candidate.kind == .member }.map(\.node) }
+
+  func contains(_ node: NodeID) -> Bool { index(of: node) != nil }
+
+  func isAvailable(_ node: NodeID, at now: Instant) -> Bool {
+    index(of: node).map { sources[$0].avoidedUntil <= now } ?? false
+  }
+
+  /// Replaces the candidates. Those that remain keep their state; among equals, earlier ones are preferred.
+  mutating func replace(with candidates: [FeedCandidate]) {
+    let known = Dictionary(sources.map { ($0.node, $0) }) { first, _ in first }
+    sources = ContiguousArray(
+      candidates.map { candidate in
+        var source = known[candidate.node] ?? Source(candidate: candidate)
+        source.candidate = candidate
+        return source
+      })
+  }
+
+  // MARK: Choosing
+
+  /// The source to ask when there is none that works, other than `current`; nil means to wait.
+  ///
+  /// Sources that failed less often go first. Otherwise the observer could cycle for ever through a few dead nearby ones,
+  /// each of whose backoffs expires while it waits for the others. With `waitsForBusy`, a busy source is not passed over for
+  /// one of a worse tier: that is how a site fetches one copy of the state, and the leader sends at most one.
+  func best(besides current: NodeID?, waitsForBusy: Bool, at now: Instant) -> NodeID? {
+    let others = sources.lazy.filter { $0.node != current }
+    let available = others.filter { $0.avoidedUntil <= now }.min {
+      $0.failures != $1.failures ? $0.failures < $1.failures : rank(of: $0, at: now) < rank(of: $1, at: now)
+    }
+    let busy = others.filter { $0.avoidedUntil > now && $0.failures == 0 }.map { rank(of: $0, at: now) }.min()
+    guard let available else {
+      return busy == nil && current == nil ? sources.min { $0.avoidedUntil < $1.avoidedUntil }?.node : nil
+    }
+    if waitsForBusy, let busy, busy.tier < rank(of: available, at: now).tier { return nil }
+    return available.node
+  }
+
+  /// A source that is worth leaving `current` for: it is nearer, spares the leader, or is a secretary with room.
+  func improvement(on current: NodeID, at now: Instant) -> NodeID? {
+    guard let index = index(of: current) else { return nil }
+    let own = rank(of: sources[index], at: now)
+    var best: (node: NodeID, rank: Rank)?
+    for source in sources where source.avoidedUntil <= now && source.node != current {
+      let other = rank(of: source, at: now)
+      let isBetter =
+        other.distance != own.distance || other.isLeader != own.isLeader
+        ? other < own : other.kind == .secretary && own.kind != .secretary && other.feeds < Self.fanOut
+      if isBetter, best.map({ other < $0.rank }) ?? true { best = (source.node, other) }
+    }
+    return best?.node
+  }
+
+  /// What to demand of a source: that it is no worse than it was taken to be when it was chosen.
+  func conditions(for node: NodeID, depth: UInt8, at now: Instant) -> FeedConditions {
+    guard settings.feed == .nearest, sources.count > 1, let index = index(of: node) else {
+      return FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
+    }
+    let rank = rank(of: sources[index], at: now)
+    return FeedConditions(mostFeeds: rank.feeds, depth: depth, acceptsLeader: rank.isLeader)
+  }
+
+  private func rank(of source: Source, at now: Instant) -> Rank {
+    let load = source.loadExpires > now ? source.load : nil
+    var rank = Rank(
+      distance: source.candidate.distance, isLeader: load.map { $0.depth == 0 } ?? (source.node == leader),
+      feeds: load?.feeds ?? 0, kind: source.candidate.kind, depth: load?.depth ?? 0)
+    if settings.feed == .leader, source.node == leader { rank.distance = .min }
+    return rank
+  }
+
+  // MARK: Outcomes
+
+  mutating func recordResponse(of node: NodeID) {
+    guard let index = index(of: node) else { return }
+    (sources[index].failures, sources[index].avoidedUntil) = (0, .zero)
+  }
+
+  /// Avoids a source that was silent or cannot serve, twice as long each time.
+  mutating func recordFailure(of node: NodeID, at now: Instant) {
+    guard let index = index(of: node) else { return }
+    let factor = min(1 << Int64(min(sources[index].failures, 62)), Self.longestAvoidance)
+    sources[index].avoidedUntil = now + settings.sourceAvoidance * factor
+    sources[index].failures += 1
+  }
+
+  mutating func record(_ load: SourceLoad, of node: NodeID, at now: Instant) {
+    guard let index = index(of: node) else { return }
+    // Every waiting observer of a site polls every busy one, so the interval grows with their number.
+    let pause = load.isBusy ? settings.requestInterval * Int64(1 + sources.count / 16) : .zero
+    (sources[index].load, sources[index].loadExpires) = (load, now + pause + settings.sourceAvoidance * 4)
+    (sources[index].failures, sources[index].avoidedUntil) = (0, now + pause)
+  }
+
+  private func index(of node: NodeID) -> Int? { sources.firstIndex { $0.node == node } }
+}

@@ -1,0 +1,111 @@
+/// An observer as a source of the state and the feed for other observers.
+extension ObserverNode {
+  /// An observer this far from the leader feeds no others. That also breaks a cycle, in which depths keep rising.
+  private static var deepestSource: UInt8 { 12 }
+  /// The log that is kept for observers that change their source.
+  private static var keptBytes: Int { 4 << 20 }
+
+  /// Lets the observer feed others. Its host must then call ``endTurn(at:)``, take the snapshots that it
+  /// ``wantsSnapshot``, and supply their chunks.
+  package mutating func serveFeeds(_ settings: Settings, retaining bytes: Int) {
+    feeds = FeedSource(id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
+    feeds?.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
+    retainedBytes = bytes
+  }
+
+  /// Sends its observers elsewhere, because it is about to be shut down.
+  package mutating func stopServingFeeds() {
+    isLeaving = true
+    feeds?.rejectAll()
+    drainFeeds()
+  }
+
+  // These queries are mutating, since the node would be copied otherwise.
+
+  /// Whether another observer is catching up from this one.
+  package var isTransferringState: Bool { mutating get { feeds?.isCatchingUp ?? false } }
+
+  /// Whether another observer waits for the host to take a snapshot.
+  package var wantsSnapshot: Bool { mutating get { feeds?.wantsSnapshot(after: log.snapshot.last.index) ?? false } }
+
+  /// The last entry of the latest snapshot.
+  package var snapshotIndex: LogIndex { mutating get { log.snapshot.last.index } }
+
+  package mutating func isSending(snapshotAt last: LogIndex) -> Bool { feeds?.isSending(snapshotAt: last) ?? false }
+
+  package mutating func setEgressStatus(_ status: EgressStatus) { feeds?.egress = status }
+
+  package mutating func setSnapshotSizes(_ sizes: SnapshotSizes) { feeds?.snapshotSizes = sizes }
+
+  /// The description of a snapshot at an applied position. Observers ignore configurations, so it has a placeholder.
+  package func snapshotDescription(at position: LogPosition) -> SnapshotDescription {
+    SnapshotDescription(last: position, configuration: Configuration(voters: [id]))
+  }
+
+  /// Reports that the host has a snapshot to send.
+  package mutating func snapshotTaken(_ snapshot: SnapshotDescription) {
+    if snapshot.last.index >= log.snapshot.last.index { log.compact(to: snapshot, keepingFrom: log.firstIndex) }
+  }
+
+  /// Supplies a chunk requested in `effects.snapshotChunkRequests`.
+  package mutating func supplySnapshotChunk(
+    _ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant
+  ) {
+    observe(now)
+    _ = feeds?.supply(request, bytes: bytes, isLast: isLast, at: self.now)
+    drainFeeds()
+  }
+
+  /// Drops the entries before `first`.
+  package mutating func dropEntries(before first: LogIndex) { log.removeEntries(through: min(first.previous, last.index)) }
+
+  /// Passes on what arrived in this turn; call after the last input of a turn.
+  package mutating func endTurn(at now: Instant) {
+    guard feeds != nil else { return }
+    observe(now)
+    if !feeds!.isEmpty, depth >= Self.deepestSource || arriving != nil || isContradicted { feeds!.rejectAll() }
+    if feeds!.isCatchingUp || (!feeds!.isEmpty && feeds!.pushed < last.index) { feeds!.push(log, feedContext) }
+    drainFeeds()
+    if bytesSinceTrim >= Self.keptBytes / 4 { trimLog() }
+  }
+
+  mutating func handleFeedRequest(_ request: FeedRequest, from: NodeID) {
+    guard feeds != nil, let conditions = request.conditions else { return }
+    let hasFeed = upstream.map { $0.accepted != nil && !$0.isSilent(at: now) } ?? false
+    let isAbove = (depth, id) < (conditions.depth, from) && depth < Self.deepestSource
+    if feeds!.hasSubscription(of: from) || (isCaughtUp && hasFeed && isAbove && !isLeaving && !conditions.needsSnapshot) {
+      feeds!.receive(request, from: from, log, feedContext)
+    } else if case .entries(_, 0) = request.want {
+      return
+    } else {
+      // Of observers that start together, the one with the lowest ID fetches the state for all.
+      let isWorthWaiting = !isReady && !isLeaving && (hasFeed || (id < from && now < started + settings.sourceAvoidance * 2))
+      feeds!.reject(request.stream, of: from, load: isWorthWaiting ? SourceLoad(feeds: 0, depth: .max, isBusy: true) : nil)
+    }
+    drainFeeds()
+  }
+
+  private var feedContext: FeedSource.Context {
+    FeedSource.Context(term: term, leader: leader, depth: depth, end: last.index, now: now)
+  }
+
+  private mutating func drainFeeds() {
+    guard feeds != nil, !feeds!.messages.isEmpty || !feeds!.chunkRequests.isEmpty else { return }
+    effects.messages.append(contentsOf: feeds!.messages)
+    effects.snapshotChunkRequests.append(contentsOf: feeds!.chunkRequests)
+    feeds!.messages.removeAll(keepingCapacity: true)
+    feeds!.chunkRequests.removeAll(keepingCapacity: true)
+  }
+
+  /// Keeps a short tail, and what subscribers need up to the retention limit.
+  private mutating func trimLog() {
+    bytesSinceTrim = 0
+    // A snapshot that is being taken will need the entries from now on.
+    let needed = feeds!.subscriptions.lazy.map { [log] in $0.firstNeeded ?? log.firstIndex }.min() ?? last.index
+    let usual = log.start(ofLast: Self.keptBytes, through: last.index, notBefore: log.firstIndex)
+    var first = max(min(usual, needed), log.firstIndex)
+    let limit = max(retainedBytes, 2 * (feeds!.snapshotSizes?.new ?? 0))
+    if first < usual, log.cost(from: first, through: last.index) > limit { first = usual }
+    log.removeEntries(through: first.previous)
+  }
+}

@@ -1,0 +1,157 @@
+/// Choosing and changing the source of the feed.
+///
+/// A source that has answered is kept until another accepts: one that is only slow, or cut off for a while, then continues where
+/// it was.
+extension ObserverNode {
+  /// Replaces the feed sources, nearest first. Sources that remain keep their state.
+  public mutating func setSources(_ nodes: [NodeID]) {
+    setCandidates(nodes.enumerated().map { FeedCandidate(node: $1, distance: Int64($0), kind: .member) })
+  }
+
+  /// Replaces the feed sources, which the observer ranks by distance and load.
+  package mutating func setCandidates(_ candidates: [FeedCandidate]) {
+    sources.replace(with: candidates.filter { $0.node != id })
+    if let node = trial?.node, !sources.contains(node) { endTrial() }
+    if let node = upstream?.node, !sources.contains(node) {
+      upstream = nil
+      requestDeadline = now
+    }
+  }
+
+  /// Reports that reads timed out, which suggests a stale leader or feed source.
+  public mutating func noteLagging(at now: Instant) {
+    observe(now)
+    leader = nil
+    abandonSource()
+  }
+
+  /// Reports that the connection to a node is closed: if it is the source, the next one is asked immediately.
+  package mutating func connectionLost(to node: NodeID, at now: Instant) {
+    observe(now)
+    guard node == source, !isContradicted else { return }
+    // A transfer continues if the connection comes back before another source accepts.
+    if arriving == nil { return abandonSource() }
+    upstream!.heard = self.now - upstream!.timeout
+    requestDeadline = self.now
+  }
+
+  /// Keeps the feed active, and looks for another source if there is a reason to.
+  mutating func superviseSources() {
+    if let silent = trial, silent.isSilent(at: now) {
+      recordSilence(of: silent)
+      endTrial()
+    }
+    guard let current = upstream else { return subscribeToBestSource() }
+    if current.accepted == nil {
+      if current.isSilent(at: now) {
+        recordSilence(of: current)
+        return subscribeToBestSource()
+      }
+      // The host has found a nearer source in the meantime.
+      if let better = sources.improvement(on: current.node, at: now), better == bestSource(besides: nil) {
+        return subscribeToBestSource()
+      }
+    } else if trial == nil {
+      startTrial(besides: current)
+    }
+    if hasGap { restartStream() }
+    request()
+    if let trial { request(from: trial, want: wantedEntries) }
+  }
+
+  /// Gives up the source, and subscribes to the next.
+  mutating func abandonSource() {
+    if let source { sources.recordFailure(of: source, at: now) }
+    subscribeToBestSource()
+  }
+
+  mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
+    let isTrial = trial?.node == from && trial?.stream == refusal.stream
+    guard isTrial || (from == source && upstream?.stream == refusal.stream) else { return }
+    if let load = refusal.load { sources.record(load, of: from, at: now) } else { sources.recordFailure(of: from, at: now) }
+    guard isTrial else {
+      upstream = nil
+      // Without a pause, sources that all reject would be asked at the speed of the network.
+      return subscribeToBestSource(onlyIfAvailable: true)
+    }
+    trial = nil
+    guard let upstream else { return }
+    startTrial(besides: upstream)
+    if let trial { request(from: trial, want: wantedEntries) }
+  }
+
+  /// Records that the source on trial has accepted, and switches to it unless the old one may still finish a snapshot.
+  mutating func adoptTrial() {
+    guard var next = trial else { return }
+    (next.heard, next.accepted) = (now, next.accepted ?? now)
+    trial = next
+    // When a partition heals, both sources reply at about the same time.
+    if arriving != nil, let upstream, now < next.accepted! + settings.sourceTimeout || !upstream.isSilent(at: now) {
+      return
+    }
+    if let old = upstream {
+      if !next.isImprovement { sources.recordFailure(of: old.node, at: now) }
+      unsubscribe(from: old)
+    }
+    (upstream, trial, arriving, hasGap) = (next, nil, nil, false)
+    counters.sourceChanges += 1
+  }
+
+  /// Records that the source is alive and useful.
+  mutating func recordResponse() {
+    guard var current = upstream else { return }
+    if current.isSilent(at: now), current.accepted != nil {
+      // It was slow, not dead.
+      current.timeout = min(current.timeout * 2, settings.sourceTimeout * Upstream.longestTimeout)
+    }
+    if current.accepted == nil {
+      (current.accepted, current.timeout, firstTimeout) = (now, settings.sourceTimeout, settings.sourceTimeout)
+      sources.recordResponse(of: current.node)
+    }
+    current.heard = now
+    upstream = current
+    if trial?.isImprovement == false { endTrial() }
+  }
+
+  mutating func endTrial() {
+    if let trial = trial.take() { unsubscribe(from: trial) }
+  }
+
+  private mutating func startTrial(besides current: Upstream) {
+    if current.isSilent(at: now) {
+      // A transfer that has made progress gets longer, because another source would start over.
+      guard arriving == nil || now >= current.heard + settings.sourceTimeout * 4 else { return }
+      trial = bestSource(besides: current.node).map { newUpstream(at: $0) }
+    } else if isCaughtUp, let better = sources.improvement(on: current.node, at: now) {
+      trial = newUpstream(at: better)
+      trial?.isImprovement = true
+    }
+  }
+
+  private mutating func subscribeToBestSource(onlyIfAvailable: Bool = false) {
+    if let old = upstream.take() { unsubscribe(from: old) }
+    endTrial()
+    (arriving, hasGap) = (nil, false)
+    requestDeadline = now + settings.requestInterval
+    guard let node = bestSource(besides: nil), !onlyIfAvailable || sources.isAvailable(node, at: now) else { return }
+    upstream = newUpstream(at: node)
+    counters.sourceChanges += 1
+    request()
+  }
+
+  private func bestSource(besides current: NodeID?) -> NodeID? {
+    sources.best(besides: current, waitsForBusy: !isReady, at: now)
+  }
+
+  /// Backs off: if the round trip exceeds the timeout, no source would ever respond in time.
+  private mutating func recordSilence(of silent: Upstream) {
+    sources.recordFailure(of: silent.node, at: now)
+    firstTimeout = min(firstTimeout * 2, settings.sourceTimeout * Upstream.longestTimeout)
+  }
+
+  private mutating func newUpstream(at node: NodeID) -> Upstream {
+    Upstream(node: node, stream: nextStream(), heard: now, timeout: firstTimeout)
+  }
+
+  private mutating func unsubscribe(from old: Upstream) { request(from: old, want: .entries(after: last, window: 0)) }
+}

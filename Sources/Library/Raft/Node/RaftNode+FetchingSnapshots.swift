@@ -1,0 +1,94 @@
+/// Fetching a snapshot from the member that the leader names, with the messages of a feed.
+///
+/// A snapshot holds only committed entries, so it is the same from any member. The leader keeps offering its own, which the
+/// node accepts if the delegate fails.
+extension RaftNode {
+  /// The requests, one per heartbeat interval, after which a silent delegate is given up: at first, and with progress to lose.
+  private static var mostUnanswered: (initially: Int, later: Int) { (4, 32) }
+
+  /// Whether the node leaves the leader's chunk aside, because it is fetching from a delegate or starts to.
+  mutating func fetchesElsewhere(offeredBy chunk: InstallSnapshot) -> Bool {
+    if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
+      // The clock makes the stream newer than those of an earlier process.
+      let stream = FeedStream(UInt64(max(0, now.nanoseconds)))
+      delegation = .fetching(.init(source: source, stream: stream, needed: chunk.snapshot.value.last.index, nextRequest: now))
+      superviseFetch()
+    }
+    return delegation.fetch != nil
+  }
+
+  /// Repeats the request, and reports the progress to the leader. Heartbeats are its timer.
+  @inline(never)
+  mutating func superviseFetch() {
+    guard var fetch = delegation.fetch, now >= fetch.nextRequest else { return }
+    guard fetch.unanswered < (arriving == nil ? Self.mostUnanswered.initially : Self.mostUnanswered.later) else {
+      return endFetch(hasFailed: true)
+    }
+    fetch.unanswered += 1
+    fetch.nextRequest = now + settings.heartbeatInterval * 3 / 4
+    delegation = .fetching(fetch)
+    request(fetch)
+    guard let leader, let (last, received) = fetchProgress else { return }
+    var report = SnapshotReceived(term: term, round: seenRound, last: last, progress: .wanted(offset: received))
+    report.isDelegated = true
+    send(report, to: leader)
+  }
+
+  mutating func onFetchedChunk(_ message: FeedSnapshot, from: NodeID) {
+    guard let fetch = recordFetchResponse(from: from, message.stream) else { return }
+    let description = message.snapshot.value
+    // The log must not get ahead of the term; the chunk is sent again.
+    guard description.last.term <= term, role == .follower else { return }
+    guard description.last.index >= fetch.needed else { return endFetch(hasFailed: true) }
+    guard !skipSnapshotIfHeld(description.last) else { return }
+    let chunk = InstallSnapshot(
+      term: term, round: seenRound, snapshot: description, offset: message.offset, bytes: message.bytes,
+      isLast: message.isLast)
+    _ = stage(chunk, from: leader ?? from)
+    guard case .installing = arriving?.state else { return request(fetch) }
+    endFetch(hasFailed: false)
+    delegation = .fetched
+  }
+
+  mutating func onFetchKeepalive(_ message: FeedEntries, from: NodeID) {
+    guard recordFetchResponse(from: from, message.stream) != nil else { return }
+    // An earlier version feeds entries instead.
+    if message.previous != .zero || !message.entries.isEmpty { endFetch(hasFailed: true) }
+  }
+
+  mutating func onFetchRefusal(_ message: FeedRefusal, from: NodeID) {
+    if recordFetchResponse(from: from, message.stream) != nil, message.load == nil { endFetch(hasFailed: true) }
+  }
+
+  /// Ends the subscription at the delegate, and drops what is incomplete.
+  mutating func endFetch(hasFailed: Bool) {
+    guard let fetch = delegation.fetch else { return }
+    send(feedRequest(.entries(after: .zero, window: 0), fetch), to: fetch.source)
+    delegation = hasFailed ? .failed : .none
+    if case .staging = arriving?.state { arriving = nil }
+  }
+
+  private var fetchProgress: (last: LogIndex, received: Int)? {
+    guard let arriving, case .staging(let received) = arriving.state else { return nil }
+    return (arriving.description.last.index, received)
+  }
+
+  private mutating func recordFetchResponse(from: NodeID, _ stream: FeedStream) -> SnapshotDelegation.Fetch? {
+    guard var fetch = delegation.fetch, fetch.source == from, fetch.stream == stream else { return nil }
+    fetch.unanswered = 0
+    delegation = .fetching(fetch)
+    return fetch
+  }
+
+  private mutating func request(_ fetch: SnapshotDelegation.Fetch) {
+    let position = LogPosition(index: fetch.needed > .zero ? fetch.needed.previous : .zero, term: .zero)
+    let want = fetchProgress.map { FeedRequest.Want.snapshot(last: $0.last, offset: $0.received) }
+    send(feedRequest(want ?? .entries(after: position, window: 1), fetch), to: fetch.source)
+  }
+
+  private func feedRequest(_ want: FeedRequest.Want, _ fetch: SnapshotDelegation.Fetch) -> FeedRequest {
+    var request = FeedRequest(stream: fetch.stream, want: want)
+    request.conditions = FeedConditions(mostFeeds: .max, depth: .max, acceptsLeader: true, needsSnapshot: true)
+    return request
+  }
+}

@@ -1,0 +1,173 @@
+/// Sending a snapshot to a member (Raft thesis, 5.3).
+extension RaftNode {
+  /// Arranges a snapshot for a member that needs one, because its next entry is compacted or it has no configuration.
+  mutating func startSnapshot(to slot: Int) {
+    // A member that is not there would only waste it.
+    guard !isSilent(slot), !(catchUpIndex(of: slot).map { leadership.catchUps[$0].awaitsSnapshot } ?? false) else {
+      return
+    }
+    // At position zero the latest snapshot is only a configuration, and the whole log follows it.
+    let plan = CatchUpPlan.cheapest(
+      after: .zero, through: commitIndex, needsSnapshot: log.snapshot.last != .zero, in: log,
+      sizes: feeds.snapshotSizes, feeds.limits)
+    awaitSnapshot(for: slot, isNew: plan == .newSnapshot)
+  }
+
+  /// Queues a member for the latest snapshot, or for a new one.
+  mutating func awaitSnapshot(for slot: Int, isNew: Bool) {
+    let index = beginCatchUp(of: slot)
+    leadership.catchUps[index].awaitsSnapshot = true
+    leadership.catchUps[index].staleSnapshot = isNew ? log.snapshot.last.index : nil
+    leadership.catchUps[index].delegate = nil
+    leadership.catchUps[index].fetched = nil
+    // The offer must be of a snapshot that the member lacks.
+    if progress[slot].match == .zero || progress[slot].next <= log.snapshot.last.index {
+      leadership.catchUps[index].delegate = snapshotDelegate(for: slot)
+    }
+    startSnapshotIfPossible(index)
+  }
+
+  /// The member that is a better source of a large snapshot than this leader: nearest first, then the least loaded.
+  private mutating func snapshotDelegate(for slot: Int) -> NodeID? {
+    guard let sizes = feeds.snapshotSizes, max(sizes.latest ?? 0, sizes.new ?? 0) > feeds.limits.significantBytes,
+      !isNeededForQuorum(slot)
+    else { return nil }
+    func distance(to source: Int) -> Int {
+      max(slot, source) < localities.count && localities[slot] != nil && localities[slot] == localities[source] ? 0 : 1
+    }
+    func rank(_ source: Int) -> (Int, Int) {
+      (distance(to: source), leadership.catchUps.count { $0.delegate?.slot == source })
+    }
+    let best = peers.filter { source in
+      guard source != slot, case .replicate = progress[source].state else { return false }
+      return !progress[source].isCatchingUp && !progress[source].handicap.isLeaving
+        && now < progress[source].lastHeard + settings.electionTimeout.lowerBound
+        && progress[source].match >= log.snapshot.last.index
+    }.min { rank($0) < rank($1) }
+    guard let best, distance(to: best) <= distance(to: id.slot) else { return nil }
+    return NodeID(UInt32(best))
+  }
+
+  /// Starts the transfer that a member waits for, once its snapshot exists and it is the member's turn.
+  mutating func startSnapshotIfPossible(_ index: Int) {
+    let slot = leadership.catchUps[index].slot
+    if leadership.catchUps[index].delegate == nil, !isNeededForQuorum(slot) {
+      if leadership.catchUps[index].waits(forSnapshotAfter: log.snapshot.last.index), feeds.snapshotSizes?.new != nil {
+        return
+      }
+      guard memberTransferCount + feeds.transferCount(at: now) < feeds.limits.concurrentTransfers else { return }
+    }
+    leadership.catchUps[index].awaitsSnapshot = false
+    // A member whose log reaches beyond the snapshot continues from its log.
+    if progress[slot].match > .zero, progress[slot].match >= log.snapshot.last.index { return }
+    leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+    let transfer = SnapshotTransfer(log.snapshot, at: now)
+    progress[slot].becomeSnapshot(transfer)
+    effects.events.append(.snapshotStarted(NodeID(UInt32(slot)), last: transfer.last))
+    requestSnapshotChunk(index)
+  }
+
+  /// Asks the host for the next chunk if the pacer allows one.
+  mutating func requestSnapshotChunk(_ index: Int) {
+    let slot = leadership.catchUps[index].slot
+    // While the member fetches elsewhere, only retransmissions repeat the offer.
+    guard case .snapshot(var transfer) = progress[slot].state,
+      leadership.catchUps[index].delegate == nil || transfer.next == 0,
+      let request = transfer.nextChunk(
+        for: NodeID(UInt32(slot)), &leadership.catchUps[index].pacer, feeds.limits, at: now)
+    else { return }
+    progress[slot].state = .snapshot(transfer)
+    if transfer.last == .zero {
+      // Nothing was applied at position zero: the description is all there is to send.
+      sendSnapshotChunk(request, bytes: [], isLast: true)
+    } else {
+      effects.snapshotChunkRequests.append(request)
+    }
+  }
+
+  /// Retransmits what seems lost, or restarts with the newest snapshot if the host no longer has the current one. A
+  /// newer snapshot does not interrupt a transfer that makes progress.
+  mutating func retrySnapshot(to slot: Int) {
+    guard case .snapshot(var transfer) = progress[slot].state, let index = catchUpIndex(of: slot),
+      transfer.hasTimedOut(leadership.catchUps[index].pacer, feeds.limits, at: now)
+    else { return }
+    if transfer.waitsForHost, transfer.last != log.snapshot.last.index {
+      progress[slot].becomeProbe()
+      return startSnapshot(to: slot)
+    }
+    transfer.retransmit(&leadership.catchUps[index].pacer, at: now)
+    progress[slot].state = .snapshot(transfer)
+    requestSnapshotChunk(index)
+  }
+
+  /// Supplies a chunk requested in `effects.snapshotChunkRequests`. A chunk that is no longer needed is ignored.
+  ///
+  /// Chunks are pipelined, so `effects` may hold the next request immediately after this call.
+  public mutating func supplySnapshotChunk(
+    _ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant
+  ) {
+    guard fault == nil else { return }
+    observe(now)
+    if !feeds.supply(request, bytes: bytes, isLast: isLast, at: self.now) {
+      sendSnapshotChunk(request, bytes: bytes, isLast: isLast)
+    }
+    drainFeeds()
+  }
+
+  private mutating func sendSnapshotChunk(_ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool) {
+    guard role == .leader, let index = catchUpIndex(of: request.to.slot),
+      case .snapshot(var transfer) = progress[request.to.slot].state,
+      transfer.supplied(bytes.count, for: request, isLast: isLast, &leadership.catchUps[index].pacer, at: now)
+    else { return }
+    progress[request.to.slot].state = .snapshot(transfer)
+    var chunk = InstallSnapshot(
+      term: term, round: leadership.round, snapshot: transfer.snapshot.value, offset: request.offset, bytes: bytes,
+      isLast: isLast)
+    chunk.delegate = leadership.catchUps[index].delegate
+    send(chunk, to: request.to)
+    requestSnapshotChunk(index)
+  }
+
+  mutating func onSnapshotReceived(_ message: SnapshotReceived, from: NodeID) {
+    guard message.term >= term else { return }
+    if message.term > term {
+      becomeFollower(term: message.term, leader: nil)
+      return
+    }
+    guard role == .leader, from.slot < progress.count, progress[from.slot].isMember else { return }
+    let slot = from.slot
+    progress[slot].lastHeard = now
+    guard case .snapshot(var transfer) = progress[slot].state, let index = catchUpIndex(of: slot) else { return }
+    switch message.progress {
+    case .wanted(let offset) where message.isDelegated:
+      leadership.catchUps[index].fetched = (message.last, offset)
+    case .wanted(let offset):
+      guard transfer.last == message.last,
+        transfer.acknowledge(offset, in: message.round, &leadership.catchUps[index].pacer, feeds.limits, at: now)
+      else { return }
+      progress[slot].state = .snapshot(transfer)
+      (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil)
+    case .installed:
+      let before = progress[slot].match
+      // An older snapshot counts, too: a member that was slow to install it continues from there.
+      guard message.last == transfer.last || (message.last > before && message.last <= commitIndex) else { return }
+      _ = progress[slot].accept(message.last)
+      progress[slot].becomeProbe()
+      progress[slot].becomeReplicate()
+      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+      leadership.catchUps[index].isPlanned = message.last > .zero || leadership.catchUps[index].isPlanned
+      (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil)
+      endCatchUpIfSmall(index)
+      handleMatchAfterSnapshot(of: slot, from: before)
+      reportCaughtUpLearner(slot)
+      sendAppend(to: slot, evenIfEmpty: true)
+      sendBacklog(to: slot)
+    }
+  }
+
+  private mutating func handleMatchAfterSnapshot(of slot: Int, from before: LogIndex) {
+    guard progress[slot].match > before else { return }
+    recountAhead()
+    commitByCounting()
+  }
+}

@@ -1,0 +1,19 @@
+/// A leader's state for a member that is brought up to date in the background.
+struct MemberCatchUp: Sendable {
+  let slot: Int
+  var pacer = TransferPacer()
+  /// Whether the choice between log and snapshot was made. It is made once, or a busy log could cause snapshot after snapshot.
+  var isPlanned = false
+  /// Whether the member waits for a snapshot transfer to start.
+  var awaitsSnapshot = false
+  /// The snapshot that it waits for must be newer than this one.
+  var staleSnapshot: LogIndex?
+  /// The member that it was advised to fetch the snapshot from; nil once it accepts the leader's.
+  var delegate: NodeID?
+  /// The snapshot that it is fetching there, and how many bytes have arrived.
+  var fetched: (last: LogIndex, received: Int)?
+
+  func waits(forSnapshotAfter latest: LogIndex) -> Bool {
+    awaitsSnapshot && staleSnapshot.map { $0 >= latest } ?? false
+  }
+}

@@ -1,0 +1,94 @@
+/// A pipelined snapshot transfer to a member or an observer.
+///
+/// Acknowledgements are cumulative, and everything after the last one is retransmitted on a timeout (go-back-N). This
+/// also works for receivers that accept chunks only in order, or do not acknowledge the last one.
+struct SnapshotTransfer: Sendable {
+  /// The state of reading the next chunk from the host.
+  private enum Reading: Sendable {
+    case idle
+    case requested(TransferPacer.Grant)
+    /// The last chunk was sent.
+    case ended
+  }
+
+  /// The snapshot, pinned: chunks of two snapshots never mix.
+  let snapshot: SnapshotBox
+  /// Up to where the receiver has everything, in bytes.
+  private(set) var received = 0
+  /// Where the next chunk begins.
+  private(set) var next = 0
+  /// When the retransmission timer started, and how often it has expired without progress.
+  private var timerStart: Instant
+  private var timeouts = 0
+  private var reading = Reading.idle
+  /// The newest round in which the receiver made progress.
+  private var round = Round.zero
+
+  init(_ snapshot: SnapshotDescription, at now: Instant) {
+    self.snapshot = .description(snapshot)
+    timerStart = now
+  }
+
+  /// The last entry that the snapshot covers.
+  var last: LogIndex { snapshot.value.last.index }
+
+  /// Whether the host has been asked for a chunk and has not supplied it.
+  var waitsForHost: Bool { if case .requested = reading { true } else { false } }
+
+  /// The chunk to request from the host, if the pacer allows one.
+  mutating func nextChunk(
+    for receiver: NodeID, _ pacer: inout TransferPacer, _ limits: TransferLimits, at now: Instant
+  ) -> SnapshotChunkRequest? {
+    guard case .idle = reading,
+      let grant = pacer.grant(largest: limits.chunkBytes, limit: limits.inflightBytes, at: now)
+    else { return nil }
+    reading = .requested(grant)
+    if next == received { timerStart = now }
+    return SnapshotChunkRequest(to: receiver, last: last, offset: next, limit: grant.bytes)
+  }
+
+  /// Records a chunk that the host supplied. Returns whether it is the one that was requested last.
+  mutating func supplied(
+    _ count: Int, for request: SnapshotChunkRequest, isLast: Bool, _ pacer: inout TransferPacer, at now: Instant
+  ) -> Bool {
+    guard case .requested(let grant) = reading, request.last == last, request.offset == next else { return false }
+    next += count
+    reading = isLast || count == 0 ? .ended : .idle
+    pacer.sent(count, through: UInt64(next), under: grant, at: now)
+    return true
+  }
+
+  /// Records a cumulative acknowledgement, with its round if any. Returns whether it is new.
+  mutating func acknowledge(
+    _ offset: Int, in answered: Round?, _ pacer: inout TransferPacer, _ limits: TransferLimits, at now: Instant
+  ) -> Bool {
+    if offset > received {
+      pacer.acknowledge(through: UInt64(offset), limit: limits.inflightBytes, at: now)
+      received = offset
+      // A retransmission was not needed.
+      if next < offset { (next, reading) = (offset, .idle) }
+    } else if offset == 0, received > 0, let answered, answered > round {
+      // The receiver lost what it had. An acknowledgement of the same round or an older one may only be late.
+      received = 0
+      retransmit(&pacer, at: now)
+    } else {
+      return false
+    }
+    (timerStart, timeouts) = (now, 0)
+    if let answered { round = max(round, answered) }
+    return true
+  }
+
+  /// Whether the receiver or the host has been awaited for too long. The timeout backs off, since a chunk may only be slow.
+  func hasTimedOut(_ pacer: TransferPacer, _ limits: TransferLimits, at now: Instant) -> Bool {
+    if case .idle = reading, next == received { return false }
+    return now >= timerStart + max(limits.retransmissionTimeout, pacer.roundTrip * 2) * Int64(1 + min(timeouts / 2, 3))
+  }
+
+  /// Continues from the last acknowledgement.
+  mutating func retransmit(_ pacer: inout TransferPacer, at now: Instant) {
+    (next, reading, timerStart) = (received, .idle, now)
+    timeouts += 1
+    pacer.forgetFlights(areLost: true)
+  }
+}

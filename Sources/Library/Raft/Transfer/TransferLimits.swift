@@ -1,0 +1,25 @@
+/// The bounds on what a source sends to one replica.
+struct TransferLimits: Sendable {
+  var chunkBytes: Int
+  var messageBytes: Int
+  var messageEntries: Int
+  var inflightBytes: Int
+  /// The shortest time after which unacknowledged chunks are sent again.
+  var retransmissionTimeout: TimeSpan
+  /// How many replicas may receive their state concurrently.
+  var concurrentTransfers: Int
+
+  /// A backlog up to this size is sent as foreground traffic.
+  var foregroundBytes: Int { chunkBytes / 4 }
+  /// Saving fewer bytes than this is not worth a new snapshot, or asking another node.
+  var significantBytes: Int { chunkBytes * 4 }
+
+  init(_ settings: Settings) {
+    chunkBytes = settings.snapshotChunkBytes
+    messageBytes = settings.maximumBytesPerMessage
+    messageEntries = settings.maximumEntriesPerMessage
+    inflightBytes = settings.maximumInflightBytes
+    retransmissionTimeout = settings.electionTimeout.lowerBound
+    concurrentTransfers = max(1, settings.maximumConcurrentTransfers)
+  }
+}

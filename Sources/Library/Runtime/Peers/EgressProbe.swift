@@ -1,0 +1,57 @@
+import NIOCore
+import Raft
+
+/// Finds out whether a node's data is waiting for the network interface, so that state transfers can yield to it.
+///
+/// The kernel charges a socket for its packets until they have left the queueing discipline and the driver. Unlike unsent bytes,
+/// that does not include data that waits for a slow peer or a congestion window.
+package struct EgressProbe {
+  /// The most sockets that are asked in one turn. With more than that backlogged, any of them shows it.
+  private static let mostWatched = 32
+  /// `SO_MEMINFO`, which Swift does not import.
+  private static let memoryOption: SocketOptionName = 55
+  /// A bare TCP acknowledgement is charged less than this.
+  private static let leastPacketBytes: UInt32 = 256
+
+  /// The first fields of `SO_MEMINFO`.
+  private struct SocketMemory {
+    var received: UInt32
+    var receiveLimit: UInt32
+    var queuedForInterface: UInt32
+  }
+
+  /// Whether sockets are watched, which costs system calls.
+  var isActive = false {
+    didSet { if !isActive, !watched.isEmpty { watched.removeAll() } }
+  }
+  private var bytesSent = 0
+  /// The sockets that were written to since their queue was last seen empty.
+  private var watched: ContiguousArray<any Channel> = []
+
+  /// Records bytes that were handed to a socket.
+  @inline(__always)
+  package mutating func recordWrite(of bytes: Int, to channel: @autoclosure () -> any Channel) {
+    bytesSent &+= bytes
+    if isActive { watch(channel()) }
+  }
+
+  mutating func status() -> EgressStatus {
+    while let channel = watched.last, !Self.hasQueuedPackets(channel) { watched.removeLast() }
+    return EgressStatus(isBusy: !watched.isEmpty, bytesSent: bytesSent)
+  }
+
+  private mutating func watch(_ channel: any Channel) {
+    if watched.count < Self.mostWatched, !watched.contains(where: { $0 === channel }) { watched.append(channel) }
+  }
+
+  /// False for a channel that is closed or is no socket.
+  private static func hasQueuedPackets(_ channel: any Channel) -> Bool {
+    guard let socket = channel as? any SocketOptionProvider else { return false }
+    var isQueued = false
+    let memory: EventLoopFuture<SocketMemory> = socket.unsafeGetSocketOption(
+      level: SocketOptionLevel(NIOBSDSocket.OptionLevel.socket.rawValue), name: memoryOption)
+    // On the channel's own loop the result is there already.
+    memory.assumeIsolated().whenSuccess { isQueued = $0.queuedForInterface >= leastPacketBytes }
+    return isQueued
+  }
+}
