@@ -46,6 +46,8 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case readBeforeApplied = "read-before-applied"
   case leaseFromReceipt = "lease-from-receipt"
   case leaseDuringTransfer = "lease-during-transfer"
+  /// A voter whose term was raised by another message skips the stickiness check for vote requests of that term.
+  case raisedTermEndsPromise = "raised-term-ends-promise"
 
   // Clients.
 
@@ -94,7 +96,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   package var concern: Concern {
     switch self {
     case .readsWithoutIndex, .readBeforeFirstCommit, .readWithoutRound, .readBeforeApplied, .leaseFromReceipt,
-      .leaseDuringTransfer:
+      .leaseDuringTransfer, .raisedTermEndsPromise:
       .reads
     case .twoChangesAtOnce, .entriesWithoutCommit, .campaignsUnderOldConfiguration, .jointNeverLeft,
       .outgoingHalfIgnored:
@@ -134,6 +136,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
     case .readBeforeApplied: "reads are served before their index is applied"
     case .leaseFromReceipt: "leases start when responses arrive, not when the round is sent"
     case .leaseDuringTransfer: "leases are trusted during a transfer"
+    case .raisedTermEndsPromise: "a voter whose term was raised without a vote breaks its lease promise"
     case .duplicateExecuted: "a retried command is executed again"
     case .answersOverwritten: "a write that was overwritten is acknowledged"
     case .relayAdoptsTerm: "a secretary sends old batches under a higher term"

@@ -135,7 +135,8 @@ extension RaftNode {
   mutating func onVoteRequest(_ message: VoteRequest, from: NodeID) {
     // Not even the term is taken from an ignored candidate, or a removed server could depose the leader. The term may
     // also have been raised by another message, which does not release this node from a lease.
-    let needsNewVote = message.term > term || (message.term == term && vote == nil && leader == nil)
+    let isVoteOpen = message.term == term && vote == nil && leader == nil && !plays(.raisedTermEndsPromise)
+    let needsNewVote = message.term > term || isVoteOpen
     if needsNewVote, isSticky, !message.isTransfer {
       counters.campaignsIgnored += 1
       return

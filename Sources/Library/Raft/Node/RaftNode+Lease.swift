@@ -27,7 +27,38 @@ extension RaftNode {
         return false
       }
       progress[id.slot].leaseExpiry = .distantFuture
-      return now < Instant(nanoseconds: Int64(reached { UInt64(max(0, $0[$1].leaseExpiry.nanoseconds)) }))
+      let expiry = reached { UInt64(max(0, $0[$1].leaseExpiry.nanoseconds)) }
+      // Zero stands for no promise, also on a clock that starts below zero.
+      return expiry > 0 && now.nanoseconds < Int64(clamping: expiry)
     }
+  }
+
+  /// What a leader relies on at one instant, for checkers.
+  package struct Lease: Sendable, Hashable {
+    /// The leader.
+    package var holder: NodeID
+    /// The leader's term.
+    package var term: Term
+    /// The other members whose promises have not expired, by the leader's clock.
+    package var promisers: [NodeID]
+    /// Whether the leader would serve a read without a round.
+    package var isValid: Bool
+
+    /// Creates a description of a lease.
+    package init(holder: NodeID, term: Term, promisers: [NodeID], isValid: Bool) {
+      self.holder = holder
+      self.term = term
+      self.promisers = promisers
+      self.isValid = isValid
+    }
+  }
+
+  /// The lease when this node's clock shows `now`; nil unless the node leads with leases. Copies the node.
+  package func lease(at now: Instant) -> Lease? {
+    guard role == .leader, fault == nil, leasePromise > .zero else { return nil }
+    var node = self
+    node.observe(now)
+    let promisers = peers.filter { node.now < progress[$0].leaseExpiry }.map { NodeID(UInt32($0)) }
+    return Lease(holder: id, term: term, promisers: promisers, isValid: node.holdsLease)
   }
 }

@@ -61,8 +61,20 @@ extension Simulation {
     guard violation == nil else { return }
     let id = machines[slot].id
     let group = machines[slot].group.slot
+    let (machines, count, now) = (machines, machineCount, now)
+    func leases() -> [RaftNode.Lease] {
+      (0..<count).compactMap { other in
+        guard machines[other].group.slot == group, machines[other].isUp, !machines[other].process.isFleet else {
+          return nil
+        }
+        let local = machines[other].clock.local(now)
+        return machines[other].process.server.withNode { $0.pointee.lease(at: local) }
+      }
+    }
     for place in machines[slot].process.server.effects.messages.indices {
-      if let found = groups[group].checker.observe(sent: machines[slot].process.server.effects.messages[place]) {
+      if let found = groups[group].checker.observe(
+        sent: machines[slot].process.server.effects.messages[place], leases: leases)
+      {
         return halt(InvariantBreach(found, at: now))
       }
     }
@@ -70,6 +82,10 @@ extension Simulation {
     var jumps = false
     for place in machines[slot].process.server.effects.events.indices {
       switch machines[slot].process.server.effects.events[place] {
+      case .roleChanged(.leader, let term):
+        if let found = groups[group].checker.observe(elected: id, in: term, leases: leases()) {
+          return halt(InvariantBreach(found, at: now))
+        }
       case .snapshotInstalled:
         // The configuration that follows may be many changes away.
         jumps = true
@@ -83,7 +99,6 @@ extension Simulation {
       default: break
       }
     }
-    let (machines, count) = (machines, machineCount)
     let incarnation = Int(machines[slot].incarnation)
     let found = machines[slot].process.server.withNode { node in
       groups[group].checker.observe(node, incarnation: incarnation, configurations: configurations) { voter, position in

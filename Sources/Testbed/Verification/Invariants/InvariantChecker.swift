@@ -13,6 +13,7 @@ package struct InvariantChecker: Sendable {
   private var leaderCompleteness = LeaderCompleteness()
   private var oneVotePerTerm = OneVotePerTerm()
   private var durableAcknowledgement = DurableAcknowledgement()
+  private var leaseSafety = LeaseSafety()
   private var logMatching: LogMatching
   var relayHonesty = RelayIntegrity()
   var sentMatches = AcknowledgedMatches()
@@ -52,16 +53,27 @@ package struct InvariantChecker: Sendable {
     }
   }
 
-  /// Looks at a message as it leaves its sender.
-  package mutating func observe(sent envelope: Envelope) -> InvariantViolation? {
+  /// Checks an election against the leases of the group's leaders, each by its own clock.
+  package func observe(elected leader: NodeID, in term: Term, leases: [RaftNode.Lease]) -> InvariantViolation? {
+    leaseSafety.checkElection(of: leader, in: term, leases: leases)
+  }
+
+  /// Looks at a message as it leaves its sender. `leases` returns those of the group's leaders, and is called only for
+  /// votes.
+  package mutating func observe(
+    sent envelope: Envelope, leases: () -> [RaftNode.Lease] = { [] }
+  ) -> InvariantViolation? {
     let node = envelope.from
     switch envelope.message {
     case .voteResponse(let response) where response.isGranted:
       promise(node, response.term)
       return oneVotePerTerm.checkSent(by: node, for: envelope.to, in: response.term)
+        ?? leaseSafety.checkVote(by: node, for: envelope.to, in: response.term, leases: leases())
     case .voteRequest(let request):
       promise(node, request.term)
+      if request.isTransfer { leaseSafety.recordTransfer(to: node, in: request.term) }
       return oneVotePerTerm.checkSent(by: node, for: node, in: request.term)
+        ?? leaseSafety.checkVote(by: node, for: node, in: request.term, leases: leases())
     case .appendAccepted(let accepted):
       promise(node, accepted.term)
       acknowledge(node, accepted.match, in: accepted.term)

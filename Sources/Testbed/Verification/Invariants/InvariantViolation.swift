@@ -24,6 +24,8 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case commitRule = "commit rule"
   /// What a node acknowledged is in its log after a restart.
   case durableAcknowledgement = "durable acknowledgement"
+  /// No member votes while a leader counts on its promise not to, and no later leader is elected during a lease.
+  case leaseSafety = "lease safety"
   /// A secretary relays what the leader gave it and what followers accepted or rejected, and nothing else.
   case relayHonesty = "relay honesty"
   /// Secretaries and observers never vote, acknowledge or lead.

@@ -17,6 +17,7 @@ struct Story: Sendable, CustomTestStringConvertible {
 
   static let all =
     leaders + logs + commits + counting + configurations + votes + restarts + relays + fleetWords + feeds + countedWords
+    + leases
 
   static let leaders: [Story] = [
     Story("a settled group", breaks: nil) { Watch.settled().watch.violation },
