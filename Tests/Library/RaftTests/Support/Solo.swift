@@ -145,6 +145,13 @@ func beaten(_ term: UInt64, round: UInt64 = 0) -> Message {
   .heartbeatResponse(HeartbeatResponse(term: Term(term), round: Round(round)))
 }
 
+/// The heartbeat response of a follower that is configured for leases.
+func promised(_ term: UInt64, round: UInt64, for promise: TimeSpan = .seconds(1)) -> Message {
+  var response = HeartbeatResponse(term: Term(term), round: Round(round))
+  response.leasePromise = promise
+  return .heartbeatResponse(response)
+}
+
 func accepted(_ term: UInt64, _ match: UInt64, round: UInt64 = 0) -> Message {
   .appendAccepted(AppendAccepted(term: Term(term), round: Round(round), match: LogIndex(match)))
 }

@@ -26,7 +26,7 @@ import Testing
       $0.readConfirmation = .lease(clockDriftPartsPerMillion: 0)
     }
     leader.lead()
-    leader.receive(beaten(2, round: 1))
+    leader.receive(promised(2, round: 1))
     _ = read(&leader, 1)
     #expect(leader.reads.isEmpty)
     leader.receive(accepted(2, 3))
@@ -96,7 +96,7 @@ import Testing
     let sent = leader.now
     // The answer arrives late; the lease counts from when the round was sent.
     leader.now = sent + .milliseconds(140)
-    leader.receive(beaten(1, round: 1))
+    leader.receive(promised(1, round: 1))
     _ = read(&leader, 1)
     #expect(leader.reads.count == 1)
     leader.now = sent + .milliseconds(980)

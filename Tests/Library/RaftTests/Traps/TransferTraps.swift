@@ -17,7 +17,7 @@ import Testing
     var leader = Solo(voters: 3) { $0.readConfirmation = .lease(clockDriftPartsPerMillion: 0) }
     leader.lead()
     leader.receive(accepted(1, 1, round: 1))
-    leader.receive(beaten(1, round: 1))
+    leader.receive(promised(1, round: 1))
     let id = ReadID(1)
     leader.turn { node, now in node.requestReadIndex(id, at: now) }
     #expect(leader.reads.map(\.id) == [id], "the lease holds at first")
@@ -31,7 +31,7 @@ import Testing
       leader.timeOut()
     }
     leader.wait(.milliseconds(200))
-    leader.receive(beaten(1, round: leader.node.leadership.round.rawValue))
+    leader.receive(promised(1, round: leader.node.leadership.round.rawValue))
     leader.wait(.milliseconds(500))
     #expect(leader.node.leadership.transfer == nil && leader.node.role == .leader)
     let before = leader.reads.count

@@ -61,7 +61,7 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "handicap", "isSpareForWrites", "isSpareForReads",
+        "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry",
         // Nothing is in them without secretaries.
         "via", "relayedSince", "relaySnooze", "relayBackoff",
       ])
