@@ -142,7 +142,7 @@ DRIFT = """
 #include <unistd.h>
 int clock_gettime(clockid_t clock, struct timespec *time) {
   if (syscall(SYS_clock_gettime, clock, time) != 0) return -1;
-  if (clock != CLOCK_MONOTONIC) return 0;
+  if (clock != CLOCK_BOOTTIME) return 0;
   long long now = time->tv_sec * 1000000000LL + time->tv_nsec;
   now += (now - SINCE) * PPM / 1000000;
   *time = (struct timespec){now / 1000000000, now % 1000000000};
@@ -155,7 +155,7 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
 def test_clock_drift_causes_no_violation(hosts, ppm):
     library = hosts.lab.directory / f"drift{ppm}.so"
     library.with_suffix(".c").write_text(DRIFT)
-    values = [f"-DPPM={ppm}", f"-DSINCE={time.monotonic_ns()}LL"]
+    values = [f"-DPPM={ppm}", f"-DSINCE={time.clock_gettime_ns(time.CLOCK_BOOTTIME)}LL"]
     hosts.lab.run(shutil.which("cc") or "clang", "-shared", "-fPIC", *values, "-o", library, library.with_suffix(".c"))
     workload = [{"mix": "ycsb-a", "rate": "200/s", "keys": {"count": 1}}]
     output = hosts.run(hosts.usual, hosts.server(f"SetEnv LD_PRELOAD={library}"), duration="8s", workload=workload)

@@ -65,12 +65,16 @@ final class LocalClient: ClientConnection, @unchecked Sendable {
   private func drainInbox(_ host: NodeHost) {
     let replica = unsafeDowncast(host.replica, to: ReplicaHost<MachineService>.self)
     inbox.drain(into: &arrivals)
-    for arrival in arrivals { route(arrival, to: replica, host) }
+    // After draining, so that no request is stamped before it arrived.
+    let now = host.turns.time()
+    for arrival in arrivals { route(arrival, to: replica, host, at: now) }
     arrivals.removeAll(keepingCapacity: true)
   }
 
-  private func route(_ arrival: LocalInbox.Arrival, to replica: ReplicaHost<MachineService>, _ host: NodeHost) {
-    let (now, local) = (host.turns.time(), arrival.local)
+  private func route(
+    _ arrival: LocalInbox.Arrival, to replica: ReplicaHost<MachineService>, _ host: NodeHost, at now: Instant
+  ) {
+    let local = arrival.local
     guard !host.hasEnded else { return local.end(.stopped) }
     if requests.slot == nil { requests.slot = host.clients.addresses.add(.service(self)) }
     guard let slot = requests.slot else { return local.end(.answered(.busy)) }

@@ -86,6 +86,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     var bytes = unwrapInboundIn(data)
+    let now = host.turns.time()
     if unread != nil {
       unread!.writeBuffer(&bytes)
       return
@@ -96,7 +97,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
       unread = bytes
       pause(true)
     }
-    handOver()
+    handOver(at: now)
     // A request that waits for its answer leaves nothing to do until that comes.
     if connection.output.count > 0 || unread != nil || connection.isFinished { host.clients.touch(self) }
   }
@@ -119,14 +120,15 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
 
   // MARK: Requests and completions
 
-  private func handOver() {
+  /// Passes on the requests that are ready. `arrival` is the time of a chunk that has just been read.
+  private func handOver(at arrival: Instant? = nil) {
     // A request that completes immediately re-enters through `complete` while it is still in the list. The requests
     // that it unblocks are appended, and the loop below handles them. Restarting would execute requests twice, without
     // end.
     guard !isHandingOver, !connection.requests.isEmpty else { return }
     isHandingOver = true
     defer { isHandingOver = false }
-    let now = host.turns.time()
+    let now = arrival ?? host.turns.timeOfBufferedInput()
     var place = 0
     while place < connection.requests.count {
       let request = connection.requests[place]

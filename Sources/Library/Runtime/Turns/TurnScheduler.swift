@@ -22,11 +22,18 @@ package final class TurnScheduler: @unchecked Sendable {
 
   init(host: NodeHost) { self.host = host }
 
-  /// The time to stamp input with.
+  /// Reads the clock, for input that has just arrived. Call it once for each chunk of input.
+  ///
+  /// The start of the turn would be too early, because the process can be paused between two chunks. A read would then
+  /// pass a lease that has expired, and a follower's promise would end before the lease that counts on it.
   package func time() -> Instant {
-    if !isScheduled { now = MonotonicClock.now }
+    now = MonotonicClock.now
     return now
   }
+
+  /// The time for input that ``time()`` was already called for, such as a pipelined request that had to wait. Does not
+  /// read the clock while a turn is scheduled.
+  package func timeOfBufferedInput() -> Instant { isScheduled ? now : time() }
 
   /// Makes sure that the turn ends once the loop has polled all sockets.
   package func schedule() {

@@ -95,6 +95,6 @@ final class DatagramTrial {
   private static func sleep(until time: Instant) {
     var target = timespec(
       tv_sec: Int(time.nanoseconds / 1_000_000_000), tv_nsec: Int(time.nanoseconds % 1_000_000_000))
-    while clock_nanosleep(CLOCK_MONOTONIC, Int32(TIMER_ABSTIME), &target, nil) == EINTR {}
+    while clock_nanosleep(CLOCK_BOOTTIME, Int32(TIMER_ABSTIME), &target, nil) == EINTR {}
   }
 }
