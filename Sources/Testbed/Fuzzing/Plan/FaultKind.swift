@@ -36,6 +36,8 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case strandLeader = "strand-leader"
   /// The leader hands over and hears the other nodes no more from then on, while they and clients hear it.
   case deafenAfterTransfer = "deafen-after-transfer"
+  /// An election starts while the leader is paused. The candidate is held up until the leader has renewed its lease.
+  case delayCandidate = "delay-candidate"
   /// Links lose and delay messages.
   case disturbLinks = "disturb-links"
   /// A change of the configuration, direct or joint.
@@ -71,7 +73,7 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   var concernsGroups: Bool { self == .addGroup || self == .removeGroup }
 
   /// Whether the kind belongs to a profile of its own.
-  var isSpecial: Bool { concernsFleet || concernsFiles || concernsGroups || self == .manage }
+  var isSpecial: Bool { concernsFleet || concernsFiles || concernsGroups || self == .manage || self == .delayCandidate }
 
   /// Whether the kind concerns disks of files, which only profiles with such disks have.
   var concernsFiles: Bool { self == .crashInsideWrite }

@@ -108,7 +108,7 @@ package struct FuzzProfile: Sendable, Hashable {
       "reads", "reads: leases, followers and rounds among partitions, pauses, clocks and transfers",
       [
         (.crash, 2), (.pause, 4), (.skewClock, 5), (.split, 4), (.isolate, 5), (.oneWay, 4), (.bridge, 3),
-        (.transfer, 4), (.strandLeader, 8), (.deafenAfterTransfer, 8),
+        (.transfer, 4), (.strandLeader, 8), (.deafenAfterTransfer, 8), (.delayCandidate, 6),
       ])
     profile.leases = 0.7
     profile.presence = 0.7
@@ -182,7 +182,7 @@ extension FaultKind {
     case .crash, .crashAtWrite, .crashInsideWrite, .change, .manage: 8
     case .split, .isolate, .oneWay, .bridge, .transfer: 5
     case .pause, .skewClock, .disturbLinks: 4
-    case .slowDisk, .stallDisk, .fillDisk, .cutSites, .strandLeader, .deafenAfterTransfer: 3
+    case .slowDisk, .stallDisk, .fillDisk, .cutSites, .strandLeader, .deafenAfterTransfer, .delayCandidate: 3
     case .failWrite, .corrupt, .wipe: 2
     case .hire, .revoke, .pauseFleet, .cutOffFleet: 6
     case .revokeWithNotice: 4

@@ -19,6 +19,8 @@ struct FaultSchedule {
     case cutOff(NodeID, TimeSpan)
     /// Keep a node from hearing the other nodes for a while.
     case deafen(NodeID, TimeSpan)
+    /// Take the next step of a `delay-candidate` fault.
+    case delayCandidate(DelayedCandidacy)
     /// End a partition.
     case heal(PartitionID)
     /// Make the links as they were drawn.

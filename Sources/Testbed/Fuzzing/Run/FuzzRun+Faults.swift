@@ -24,6 +24,7 @@ extension FuzzRun {
     case .resume(let node): simulation.resume(node)
     case .cutOff(let node, let span): cutOff(node, for: span)
     case .deafen(let node, let span): cutOff(node, for: span, onlyHearing: true)
+    case .delayCandidate(let fault): takeStep(of: fault)
     case .heal(let partition): simulation.heal(partition)
     case .restoreLinks: _ = try? simulation.apply(LinkChange(.all, .restore))
     case .restoreDisk(let node):
@@ -80,6 +81,7 @@ extension FuzzRun {
     case .split, .isolate, .oneWay, .bridge, .cutSites: return cut(fault, node, &random)
     case .strandLeader: return strandLeader(for: fault.span, &random)
     case .deafenAfterTransfer: return deafenAfterTransfer(to: successor(&random) ?? node, for: fault.span, &random)
+    case .delayCandidate: return delayCandidate(for: fault.span, &random)
     case .disturbLinks: return disturbLinks(for: fault.span, &random)
     case .change: return changeMembership(&random)
     case .manage: return requestChange(&random)
