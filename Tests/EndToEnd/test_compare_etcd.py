@@ -15,28 +15,19 @@ TMPDIR (default: /tmp) must be on a disk, not in memory. Missing programs are in
 
 import argparse
 import json
-import os
 import re
-import secrets
-import shutil
-import subprocess
 import sys
-from pathlib import Path
 from statistics import median
 
-import pytest
-
+from harness.etcd import ETCD_PACKAGES, EtcdGroup, etcd_version, grpc_request
+from harness.load import Operation
 from harness.options import Parser, integers
-from harness.processes import capture, cpu_seconds, run, wait_until
+from harness.processes import cpu_seconds, install_missing_programs, run
+from harness.reports import MachineLoad, print_columns, require_disk
 
 KEY = "key:__rand_int__"
 VALUE_BYTES = 128
-PACKAGES = {
-    "etcd": "etcd-server",
-    "etcdctl": "etcd-client",
-    "h2load": "nghttp2-client",
-    "redis-benchmark": "redis-tools",
-}
+PACKAGES = ETCD_PACKAGES | {"h2load": "nghttp2-client", "redis-benchmark": "redis-tools"}
 #: With their formats in the table.
 METRICS = {"per_second": ".0f", "p50_ms": ".3f", "p99_ms": ".3f", "cpu_us_per_operation": ".1f"}
 DIFFERENCES = [
@@ -65,14 +56,6 @@ def parse(arguments):
     return parser.parse_args(arguments)
 
 
-def install_missing_programs():
-    if missing := [package for program, package in PACKAGES.items() if not shutil.which(program)]:
-        command = f"apt-get update && apt-get install -y --no-install-recommends {' '.join(missing)}"
-        print(f"installing {', '.join(missing)}", file=sys.stderr)
-        if subprocess.call(command, shell=True, stdout=2, env=os.environ | {"DEBIAN_FRONTEND": "noninteractive"}) != 0:
-            pytest.skip(f"programs are missing. On Debian and Ubuntu, run as root: {command}")
-
-
 class RespServer:
     def __init__(self, port, processes):
         self.port, self.processes = port, processes
@@ -84,41 +67,14 @@ class RespServer:
         return float(fields[1]), float(fields[4]), float(fields[6])
 
 
-def protobuf_field(number, data):
-    length, rest = b"", len(data)
-    while rest > 127:
-        length += bytes([rest & 127 | 128])
-        rest >>= 7
-    return bytes([number << 3 | 2]) + length + bytes([rest]) + data
-
-
-class Etcd:
+class Etcd(EtcdGroup):
     def __init__(self, cluster):
+        super().__init__(cluster)
         self.directory = cluster.directory
-        # eraft's nodes have the first three ports of each ten.
-        peers = {f"m{member}": f"http://127.0.0.1:{cluster.peer_port(member) + 3}" for member in (1, 2, 3)}
-        self.endpoints = [f"http://127.0.0.1:{cluster.peer_port(member) + 4}" for member in (1, 2, 3)]
-        common = ["--log-level", "error", "--logger", "zap", "--initial-cluster-token", secrets.token_hex(4)]
-        common += ["--initial-cluster", ",".join(map("=".join, peers.items())), "--initial-cluster-state", "new"]
-        self.processes = []
-        for (name, peer), endpoint in zip(peers.items(), self.endpoints, strict=True):
-            own = ["--name", name, "--data-dir", self.directory / f"etcd-{name}"]
-            own += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
-            own += ["--listen-client-urls", endpoint, "--advertise-client-urls", endpoint]
-            self.processes.append(cluster.spawn(f"etcd-{name}", "etcd", *own, *common))
-        self.etcdctl = ["env", "ETCDCTL_API=3", "etcdctl", "--endpoints", ",".join(self.endpoints)]
-        self.leader = wait_until(self.find_leader, "etcd has no leader", 20, 0.1)
-        # PutRequest{1: key, 2: value}, and RangeRequest{1: key}, which is linearizable by default. A gRPC message is a
-        # zero byte, a four-byte length, and the request.
-        key = protobuf_field(1, KEY.encode())
-        for call, request in {"Put": key + protobuf_field(2, b"x" * VALUE_BYTES), "Range": key}.items():
-            (self.directory / f"{call}.grpc").write_bytes(b"\0" + len(request).to_bytes(4, "big") + request)
-
-    def find_leader(self):
-        # The columns are endpoint, ID, version, size, is leader.
-        code, output, _ = capture(*self.etcdctl, "endpoint", "status")
-        rows = [line.split(", ") for line in output.splitlines()] if code == 0 else []
-        return next((row[0] for row in rows if row[4:5] == ["true"]), None)
+        self.leader = self.client_url(self.wait_for_leader())
+        for value in (b"x" * VALUE_BYTES, None):
+            call, message = grpc_request(Operation(KEY.encode(), value))
+            (self.directory / f"{call}.grpc").write_bytes(message)
 
     def revision(self):
         return json.loads(run(*self.etcdctl, "get", "revision-only", "-w", "json"))["header"]["revision"]
@@ -189,25 +145,12 @@ def print_table(loads):
             cells += [format(load[side][metric], form) for side in ("ours", "etcd")]
             cells.append("-" if ratio is None else f"{ratio:.2f}")
         rows.append([*cells, f"{load['redis']['per_second']:.0f}", f"{load['redis']['cpu_us_per_operation']:.1f}"])
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    for row in rows:
-        print("  ".join(map(str.rjust, row, widths)))
-
-
-def load_average():
-    return " ".join(f"{load:.2f}" for load in os.getloadavg())
-
-
-def machine_ticks():
-    """The machine's steal time and total CPU time."""
-    ticks = [int(word) for word in Path("/proc/stat").read_text().split()[1:9]]
-    return ticks[7], sum(ticks)
+    print_columns(rows)
 
 
 def test_against_etcd(cluster, options):
-    install_missing_programs()
-    if run("stat", "-f", "-c", "%T", cluster.directory) in ("tmpfs", "ramfs"):
-        pytest.skip(f"{cluster.directory} is in memory: set TMPDIR to a directory on a disk")
+    install_missing_programs(PACKAGES)
+    require_disk(cluster.directory)
     cluster.create("--voters", 3)
     lease = options.lease and f"{{lease: {options.lease}}}"
     settings = {"read_batch": options.read_batch, "busy_poll": options.busy_poll, "read_confirmation": lease}
@@ -216,16 +159,14 @@ def test_against_etcd(cluster, options):
     ours = RespServer(cluster.client_port(cluster.wait_for_leader()), list(cluster.nodes.values()))
     etcd = Etcd(cluster)
     redis = RespServer(cluster.redis_port, [cluster.start_redis("--appendonly", "yes", "--appendfsync", "always")])
-    machine = f"{len(os.sched_getaffinity(0))} CPUs, load {load_average()} before"
-    versions = f"eraft{' with leases' if lease else ''} against etcd {run('etcd', '--version').split()[2]}"
+    versions = f"eraft{' with leases' if lease else ''} against etcd {etcd_version()}"
 
     etcd.drive("write", 1, 10)
     assert run(*etcd.etcdctl, "get", KEY, "--print-value-only") == "x" * VALUE_BYTES, "etcd does not have the value"
-    before = machine_ticks()
+    machine_load = MachineLoad()
     sides = {"ours": ours, "etcd": etcd, "redis": redis}
     loads = [compare(sides, operation, count, options) for operation in ("write", "read") for count in options.clients]
-    stolen, total = (now - then for now, then in zip(machine_ticks(), before, strict=True))
-    machine += f", {load_average()} after; steal time {100 * stolen / total:.0f} %"
+    machine = machine_load.describe()
 
     results = {"machine": machine, "versions": versions, "seconds": options.seconds, "rounds": options.rounds}
     results |= {"value_bytes": VALUE_BYTES, "differences": DIFFERENCES, "loads": loads}

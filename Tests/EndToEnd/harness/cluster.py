@@ -14,7 +14,7 @@ from typing import Any, Self
 
 import pytest
 
-from harness.connection import Connection, http_get
+from harness.connection import LOOPBACK, Connection, http_get
 from harness.processes import ERAFT, Background, CommandError, ShouldFinish, Word, capture, run, wait_until
 
 MAX_NODES = 9
@@ -63,6 +63,13 @@ class Cluster:
             process.kill()
         for process in self._processes:
             process.wait()
+
+    def host(self, node: int) -> str:
+        return LOOPBACK
+
+    def command_prefix(self, node: int) -> list[Word]:
+        """The words that make a command run on the node's host."""
+        return []
 
     def peer_port(self, node: int) -> int:
         return self.base + 10 * node
@@ -121,7 +128,8 @@ class Cluster:
 
     def start(self, *nodes: int, create: bool = False, options: tuple[str, ...] = (), program: Path = ERAFT) -> None:
         for node in nodes:
-            command = [program, "node", "--config", self.node_file(node), *["--create"] * create, *options]
+            command = [*self.command_prefix(node), program, "node", "--config", self.node_file(node)]
+            command += [*["--create"] * create, *options]
             self.nodes[node] = self.spawn(f"node-{node}", *map(str, command), ready='"ready":true')
 
     def start_redis(self, *options: str) -> Process:
@@ -158,10 +166,14 @@ class Cluster:
     def admin(self, command: str, *arguments: Word) -> str:
         return run(ERAFT, "admin", command, "--config", self.node_file(1), *arguments)
 
+    def http_get(self, node: int, port: int, path: str) -> str:
+        """A page that is served on the loopback of the node's host."""
+        return http_get(port, path)
+
     def status(self, node: int) -> dict[str, Any]:
         """The node's status page; empty if the node does not respond."""
         try:
-            return dict(json.loads(http_get(self.status_port(node), "/status")))
+            return dict(json.loads(self.http_get(node, self.status_port(node), "/status")))
         except OSError:
             return {}
 
@@ -203,7 +215,7 @@ class Cluster:
     def request(self, node: int, *words: str, timeout: float = 5) -> str:
         """A node's reply as text. An error, or the lack of a reply, starts with a minus sign."""
         try:
-            with contextlib.closing(Connection(self.client_port(node), timeout)) as connection:
+            with contextlib.closing(Connection(self.client_port(node), timeout, host=self.host(node))) as connection:
                 kind, text = connection.request(*words)
         except OSError as error:
             return f"-no reply ({error})"

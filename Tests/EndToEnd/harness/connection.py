@@ -1,20 +1,29 @@
-"""Minimal clients for a node's RESP port and HTTP status port, on loopback."""
+"""Minimal clients for a node's RESP port and HTTP status port."""
 
 import socket
+
+LOOPBACK = "127.0.0.1"
+
+
+def encode(*words: str | bytes) -> bytes:
+    """A RESP request."""
+    encoded = (word.encode() if isinstance(word, str) else word for word in words)
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(it), it) for it in encoded)
 
 
 class Connection:
     """A blocking RESP connection. Its methods raise OSError on a timeout or when the server closes it."""
 
-    def __init__(self, port: int, timeout: float = 60, connect_timeout: float | None = None) -> None:
-        self._socket = socket.create_connection(("127.0.0.1", port), timeout=connect_timeout or timeout)
+    def __init__(
+        self, port: int, timeout: float = 60, connect_timeout: float | None = None, host: str = LOOPBACK
+    ) -> None:
+        self._socket = socket.create_connection((host, port), timeout=connect_timeout or timeout)
         self._socket.settimeout(timeout)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._input = self._socket.makefile("rb")
 
     def send(self, *words: str) -> None:
-        encoded = (word.encode() for word in words)
-        self._socket.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(it), it) for it in encoded))
+        self._socket.sendall(encode(*words))
 
     def receive(self) -> tuple[str, str | None]:
         """The type byte and text of the next reply. The text is None for nil, and the length for an array."""
@@ -46,7 +55,7 @@ class Connection:
 
 def http_get(port: int, path: str) -> str:
     """The body of a page. Raises OSError unless the status is 200."""
-    with socket.create_connection(("127.0.0.1", port), timeout=5) as connection, connection.makefile("rb") as reply:
+    with socket.create_connection((LOOPBACK, port), timeout=5) as connection, connection.makefile("rb") as reply:
         connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
         head, _, body = reply.read().decode().partition("\r\n\r\n")
     if head.split()[1:2] != ["200"]:

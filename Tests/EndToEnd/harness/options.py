@@ -1,6 +1,7 @@
 """Command lines of the tests that are also commands."""
 
 import argparse
+import os
 import re
 from collections.abc import Callable
 from pathlib import Path
@@ -49,6 +50,12 @@ def output_file(text: str) -> Path:
     return path
 
 
+def executable_file(text: str) -> Path:
+    if not (Path(text).is_file() and os.access(text, os.X_OK)):
+        raise argparse.ArgumentTypeError(f"found '{text}', expected an executable")
+    return Path(text).resolve()
+
+
 class Parser(argparse.ArgumentParser):
     def __init__(self, description: str, epilog: str = EPILOG, usage: str | None = None) -> None:
         formatter = argparse.RawDescriptionHelpFormatter
@@ -61,6 +68,10 @@ class Parser(argparse.ArgumentParser):
     def add_json(self, required: bool = False) -> None:
         text = "write the results to FILE as JSON"
         self.add_argument("--json", type=output_file, required=required, metavar="FILE", help=text)
+
+    def add_congestion(self) -> None:
+        text = "the TCP congestion control in the namespaces (default: %(default)s)"
+        self.add_argument("--congestion", choices=["cubic", "reno", "bbr"], default="cubic", help=text)
 
 
 def parse_spec_and_run_options(description: str, arguments: list[str], default: str) -> argparse.Namespace:

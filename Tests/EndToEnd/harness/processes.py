@@ -7,6 +7,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 import time
 import traceback
 from collections.abc import Callable
@@ -47,6 +48,15 @@ def require(*programs: str, remedy: str) -> None:
     """Skips the test unless the programs are installed."""
     if missing := [program for program in programs if not shutil.which(program)]:
         pytest.skip(f"cannot find {', '.join(missing)}: {remedy}")
+
+
+def install_missing_programs(packages: dict[str, str]) -> None:
+    """Installs the apt package of each program that is missing, or skips the test."""
+    if missing := [package for program, package in packages.items() if not shutil.which(program)]:
+        command = f"apt-get update && apt-get install -y --no-install-recommends {' '.join(missing)}"
+        print(f"installing {', '.join(missing)}", file=sys.stderr)
+        if subprocess.call(command, shell=True, stdout=2, env=os.environ | {"DEBIAN_FRONTEND": "noninteractive"}) != 0:
+            pytest.skip(f"programs are missing. On Debian and Ubuntu, run as root: {command}")
 
 
 def wait_until(
