@@ -3,7 +3,8 @@
 Three voters and the joiner each run in a network namespace, with egress shaped by the kernel (`tc-tbf`) and default
 settings. Unshaped clients send an open loop of Poisson arrivals that fills half of the leader's NIC: 98 % linearizable
 reads, spread evenly over the voters, and 2 % writes to the leader. After an undisturbed period an observer joins; it is
-stopped again, and a learner joins. etcd has no observers, and only adds a learner. The systems run one after another.
+stopped again, and a learner joins. etcd has no observers, and only adds a learner, which gets the log rather than a
+snapshot: by default etcd does not compact so few entries. The systems run one after another.
 
   p99    of the operations that were due between the request to join and readiness, from their intended start; an error
          or 5 s without a reply is a failure, and counts as 5 s
@@ -14,11 +15,12 @@ stopped again, and a learner joins. etcd has no observers, and only adds a learn
          beyond the foreground load
 
 The aims are a p99 within 1.5 times the undisturbed one, and readiness within twice the ideal time. They are reported,
-and do not affect the exit code. A smoke test: --megabytes 5 --mbit 50 --seconds 2
+and do not affect the exit code. A smoke test: --megabytes 5 --mbit 100 --seconds 2
 
 Needs root and iproute2. TMPDIR (default: /tmp) must be on a disk, not in memory. etcd is installed with apt if missing.
 """
 
+import gc
 import json
 import os
 import random
@@ -63,7 +65,7 @@ class Eraft:
     roles = ("observer", "learner")
 
     def __init__(self, cluster, program):
-        self.cluster, self.program = cluster, program
+        self.cluster, self.program, self.admin = cluster, program, None
         cluster.create("--voters", 3, "--observers", 1, "--spares", 1, program=program)
         cluster.start(*VOTERS, create=True, program=program)
         self.version = run(program, "--version")
@@ -72,7 +74,7 @@ class Eraft:
         return RespClient(self.cluster.host(node), self.cluster.client_port(node))
 
     def wait_for_leader(self):
-        return self.cluster.wait_for_leader()
+        return self.cluster.wait_for_leader(60)
 
     def committed(self, node):
         return self.cluster.status(node).get("commit_index", 0)
@@ -90,15 +92,18 @@ class Eraft:
             # The command runs until the learner has caught up.
             add = [self.program, "admin", "add", "--config", cluster.node_file(1), "--learner"]
             address = f"{cluster.host(node)}:{cluster.peer_port(node)}"
-            cluster.spawn("admin-add", *cluster.command_prefix(node), *add, node, address)
+            self.admin = cluster.spawn("admin-add", *cluster.command_prefix(node), *add, node, address)
 
-    def has_exited(self, node):
-        return self.cluster.nodes[node].poll() is not None
+    def join_failure(self, node):
+        if self.cluster.nodes[node].poll() is not None:
+            return "exited"
+        return "rejected" if self.admin and self.admin.poll() else None
 
     def stop(self, node):
         process = self.cluster.nodes.pop(node)
         process.kill()
         process.wait()
+        self.cluster.assert_running()
 
 
 class Etcd(EtcdGroup):
@@ -106,7 +111,7 @@ class Etcd(EtcdGroup):
 
     def __init__(self, cluster):
         super().__init__(cluster)
-        self.version = etcd_version()
+        self.version, self.learner = etcd_version(), None
 
     def connect(self, node):
         return GrpcClient(self.cluster.host(node), self.client_port(node))
@@ -121,13 +126,17 @@ class Etcd(EtcdGroup):
         return max(self.metric(node, "leader_changes_seen_total") for node in VOTERS)
 
     def join(self, role, node):
-        self.add_learner(node)
+        if self.add_learner(node):
+            self.learner = self.processes[-1]
 
-    def has_exited(self, node):
-        return self.processes[-1].poll() is not None
+    def join_failure(self, node):
+        if not self.learner:
+            return "rejected"
+        return None if self.learner.poll() is None else "exited"
 
     def stop(self, node):
-        self.processes[-1].kill()
+        if self.learner:
+            self.learner.kill()
 
 
 def key(number):
@@ -171,6 +180,8 @@ class Benchmark:
 
     def start_load(self, leader):
         def load(should_finish):
+            # A collection would delay arrivals.
+            gc.disable()
             # A RESP read waits for the earlier writes of its connection, so writes have their own.
             readers, writer = [self.system.connect(node) for node in VOTERS], self.system.connect(leader)
             generator = random.Random(2)
@@ -202,8 +213,8 @@ class Benchmark:
     def wait_until_ready(self, node, index, deadline):
         """Returns the outcome."""
         while self.system.applied(node) < index:
-            if self.system.has_exited(node):
-                return "exited"
+            if failure := self.system.join_failure(node):
+                return failure
             if time.monotonic() > deadline:
                 return "timed out"
             time.sleep(POLL_SECONDS)
@@ -278,9 +289,7 @@ def print_tables(systems):
         )
     print_columns(table)
 
-    print(
-        f"\nDuring the join. Aims: p99 within {P99_AIM} times the undisturbed one, ready within {READY_AIM} times the ideal"
-    )
+    print(f"\nDuring the join. Aims: a p99 ratio of at most {P99_AIM}, and a time ratio of at most {READY_AIM}")
     table = [["system", "joiner", "p50 ms", "p99 ms", "ratio", "aim", "failures", "elections"]]
     table[0] += ["ready s", "ideal s", "ratio", "aim", "source", "received MB"]
     for system in systems:

@@ -177,11 +177,11 @@ class Cluster:
         except OSError:
             return {}
 
-    def wait_for_leader(self) -> int:
+    def wait_for_leader(self, seconds: float = 10) -> int:
         def leader() -> int | None:
             return next((node for node in self.nodes if self.status(node).get("part") == "leader"), None)
 
-        return wait_until(leader, "there is no leader", 10, 0.02)
+        return wait_until(leader, "there is no leader", seconds, 0.02)
 
     def wait_until_equal(self, node: int, other: int) -> None:
         """Waits until two nodes have the same applied index."""

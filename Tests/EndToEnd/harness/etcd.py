@@ -3,6 +3,7 @@
 import re
 import secrets
 import struct
+import sys
 from collections import deque
 from collections.abc import Iterator
 
@@ -73,12 +74,15 @@ class EtcdGroup:
         program = [*self.cluster.command_prefix(member), *ENVIRONMENT, "etcd"]
         self.processes.append(self.cluster.spawn(f"etcd-{name}", *program, *options))
 
-    def add_learner(self, member: int) -> None:
-        """Adds and starts a learner. etcd rejects this until the voters have been connected for 5 s."""
+    def add_learner(self, member: int) -> bool:
+        """Adds and starts a learner, unless etcd rejects it: the voters must have been connected for 5 s."""
         command = [*self.etcdctl, "member", "add", f"m{member}", "--learner", "--peer-urls", self._peer_url(member)]
         code, _, errors = capture(*command, timeout=30)
-        assert code == 0, f"etcd did not add the learner: {errors}"
-        self._start(member, (*VOTERS, member), "existing")
+        if code == 0:
+            self._start(member, (*VOTERS, member), "existing")
+        else:
+            print(f"etcd did not add the learner: {errors}", file=sys.stderr)
+        return code == 0
 
     def metric(self, member: int, name: str) -> int:
         """The metric etcd_server_NAME; 0 if the member does not respond. A learner serves it during catch-up too."""
@@ -97,7 +101,7 @@ class EtcdGroup:
             leaders = [row[0] for row in rows if row[4:5] == ["true"]]
             return next((member for member in VOTERS if self.client_url(member) in leaders), None)
 
-        return wait_until(leader, "etcd has no leader", 20, 0.1)
+        return wait_until(leader, "etcd has no leader", 60, 0.1)
 
 
 # HTTP/2 (RFC 9113): frame types, flags and limits.

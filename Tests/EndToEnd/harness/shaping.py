@@ -57,7 +57,7 @@ class ShapedCluster(Cluster):
     """
 
     def __init__(self, directory: Path, hosts: int, mbit: int, congestion: str) -> None:
-        require("ip", "tc", "ss", "nsenter", "setpriv", remedy="install iproute2 and util-linux")
+        require("ip", "tc", "nsenter", "setpriv", remedy="install iproute2 and util-linux")
         directory.mkdir(exist_ok=True)
         super().__init__(directory)
         self.hosts, self.mbit, self.congestion = range(1, hosts + 1), mbit, congestion
