@@ -180,6 +180,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
   private func writeReplies(to context: ChannelHandlerContext) -> Bool {
     let count = connection.output.count
     guard count > 0, isWritable else { return false }
+    host.peers.egress.recordWrite(of: count, to: context.channel)
     let sent = sendDirectly()
     if sent == count {
       connection.written(count)

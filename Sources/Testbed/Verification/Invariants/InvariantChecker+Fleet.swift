@@ -20,7 +20,8 @@ extension InvariantChecker {
         if let found { return found }
       }
       return nil
-    case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedRefusal, .readIndexRequest, .quorumReadRequest:
+    case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .readIndexRequest,
+      .quorumReadRequest:
       if envelope.from == node { return nil }
     default: break
     }
