@@ -115,7 +115,7 @@ let modules: [Target] = [
     "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records"], and: ["ProcessIntrinsics"]),
   module(
     "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
-    fixtures: ["Format1", "Format2"]),
+    fixtures: ["Format1", "Format2", "Format3"]),
   module(
     "Netns", in: .testbed, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel", "Traces"],
     and: ["PacketIntrinsics", heaps]),

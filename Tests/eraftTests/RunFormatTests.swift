@@ -9,7 +9,7 @@ import Testing
 @testable import RaftTraces
 @testable import eraft
 
-@Suite("Run directories of formats 2 and 3")
+@Suite("Run directories of format 2 and later")
 struct RunFormatTests {
   private static let fixtures = Checkout.path("Tests/Testbed/TracesTests/Format2")
 
@@ -23,6 +23,18 @@ struct RunFormatTests {
     #expect(manifest.format == .second && manifest.summary != nil && manifest.summary?.sampling == nil)
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
     #expect(operations.count == manifest.files[0].rows && operations.allSatisfy { $0.weight == 1 })
+  }
+
+  @Test("Runs of 0.3.0 open whole, and are recomputed", arguments: ["full", "sampled"])
+  func format3(name: String) throws {
+    let directory = Checkout.path("Tests/Testbed/TracesTests/Format3/\(name)")
+    let outcome = try CheckCommand.parse([directory]).outcome()
+    #expect(outcome.code == .success, "\(outcome)")
+    #expect(outcome.output.contains("recomputed: 13 of 13 files are consistent with the raw data"), "\(outcome)")
+    let manifest = try Manifest(directory: directory)
+    #expect(manifest.format == .third && (manifest.summary?.sampling != nil) == (name == "sampled"))
+    let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
+    #expect(operations.reduce(0) { $0 + $1.weight } >= manifest.summary?.total?.offered ?? .max)
   }
 
   @Test("A sampled run is recomputed with its weights, and a wrong weight in any file is found")

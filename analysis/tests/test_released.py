@@ -1,4 +1,4 @@
-"""What releases 0.1.0 and 0.2.0 recorded is read whole, by the command lines that they had."""
+"""What releases 0.1.0 to 0.3.0 recorded is read whole, by the command lines that they had."""
 
 from __future__ import annotations
 
@@ -14,18 +14,19 @@ from eraft_analysis.totals import Totals
 RECORDED = Path(__file__).parents[2] / "Tests/Testbed/TracesTests"
 
 
-@pytest.fixture(params=["Format1", "Format2/full", "Format2/sampled"])
+@pytest.fixture(params=["Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])
 def run(tmp_path: Path, request: pytest.FixtureRequest) -> Path:
     return Path(shutil.copytree(RECORDED / request.param, tmp_path / "run"))
 
 
-@pytest.mark.parametrize("name", ["full", "sampled"])
+@pytest.mark.parametrize("name", ["Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])
 def test_totals_are_those_that_the_release_recorded(name: str) -> None:
-    run = Run(RECORDED / "Format2" / name)
+    run = Run(RECORDED / name)
     totals, recorded = Totals(run), run.manifest.summary
     assert recorded is not None
     assert totals.whole is not None
-    assert (run.has_gaps, run.is_weighted, totals.source) == (name == "sampled", False, "latency.csv")
+    assert (run.has_gaps, run.is_weighted) == (name == "Format2/sampled", name == "Format3/sampled")
+    assert totals.source == "latency.csv"
     (every,) = [row for row in recorded["operations"] if row["site"] == row["operation"] == "all"]
     assert (totals.whole.offered, totals.whole.good) == (every["offered"], every["good"])
     assert totals.goodput(totals.whole) == pytest.approx(every["goodput_per_s"], abs=0.001)

@@ -51,7 +51,7 @@ private struct GrownRow: TraceRow {
   }
 
   /// Released files pin every column's position and format, which a round trip through one declaration cannot.
-  @Test(arguments: ["Format1", "Format2/full", "Format2/sampled"])
+  @Test(arguments: ["Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])
   func rewritingReleasedFilesKeepsTheirBytes(fixture: String) throws {
     let scratch = try Scratch()
     func check<Row: TraceRow>(_: Row.Type) throws {
@@ -71,6 +71,17 @@ private struct GrownRow: TraceRow {
     ]
     for type in types { try check(type) }
     if fixture != "Format1" { try check(PriceRow.self) }
+    if fixture == "Format3/sampled" { try check(SegmentRow.self) }
+  }
+
+  @Test(arguments: ["full", "sampled"])
+  func rewritingAManifestOfFormat3KeepsItsBytes(name: String) throws {
+    let scratch = try Scratch()
+    try FileManager.default.copyItem(
+      atPath: Checkout.path("Tests/Testbed/TracesTests/Format3/\(name)"), toPath: scratch.file("run"))
+    let before = try scratch.read("run/manifest.json")
+    try RunDirectory(ended: scratch.file("run")).replace(manifest: Manifest(directory: scratch.file("run")))
+    #expect(try scratch.read("run/manifest.json") == before)
   }
 
   @Test func whatIsAddedLeavesTheFormatAsItIs() throws {
