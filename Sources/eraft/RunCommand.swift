@@ -126,7 +126,8 @@ struct RunCommand: ParsableCommand {
     _ outcome: RunOutcome, _ links: LinkFindings?, _ spec: ExperimentSpec, wallSeconds: Double
   ) -> CommandOutcome {
     let virtual = outcome.summary.end - Instant.zero
-    var lines = [Render.summary(outcome.summary)] + Render.economics(outcome.summary, outcome.totals, spec) + [""]
+    var lines = [Render.summary(outcome.summary)] + Render.economics(outcome.summary, outcome.totals, spec)
+    lines += Render.readiness(outcome.totals.newNodes) + [""]
     lines.append(
       "faults: \(outcome.faults.injected) of \(outcome.faults.due) injected; \(spec.world.isReal ? "ran" : "simulated") "
         + "\(Render.seconds(virtual, decimals: 1)) s in \(Render.number(wallSeconds, decimals: 2)) s, "

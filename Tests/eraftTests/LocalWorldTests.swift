@@ -74,6 +74,9 @@ import Testing
     let revocations = try run.rows(RevocationRow.self)
     #expect(revocations.map(\.node) == ["us-east-2.s0", "us-east-1.o0"])
     #expect(revocations.first?.noticed != nil && revocations.last?.noticed == nil)
+    let instances = try run.rows(InstanceRow.self)
+    #expect(instances.map(\.role) == [.secretary, .observer, .voter] && instances.allSatisfy(\.hasServed))
+    #expect(instances.dropFirst().allSatisfy { $0.bytesReceived ?? 0 > 0 })
     let changes = try run.rows(MembershipRow.self).filter { $0.change != .initial }
     #expect(changes.contains { $0.change == .hire && $0.role == .secretary })
     #expect(changes.contains { $0.change == .addVoter && $0.node == "us-east-2.1" })

@@ -86,7 +86,8 @@ struct RenderTests {
       return Summary.Line(
         site: site, operation: operation, ok: ok, failed: failed, unknown: unknown, good: ok,
         latencies: ok == 0
-          ? nil : .init(p50: span, p90: span * 2, p95: span * 3, p99: span * 4, p999: span * 5, max: span * 6))
+          ? nil : .init(p50: span, p90: span * 2, p95: span * 3, p99: span * 4, p999: span * 5, max: span * 6),
+        shed: failed / 2)
     }
     let summary = Summary(
       start: .zero + .seconds(5), loadEnd: .zero + .seconds(15), end: .zero + .seconds(21),
@@ -99,21 +100,37 @@ struct RenderTests {
       unavailable: .seconds(3), late: 0, readsFoundValues: true, stragglers: [])
     #expect(
       Render.summary(summary) == """
-        site       operation  operations     ok  failed  unknown  goodput/s  p50 ms  p95 ms  p99 ms
-        -------------------------------------------------------------------------------------------
-        us-east-1  read            1,500  1,500       0        0      150.0    12.3    37.0    49.4
-                   all             1,500  1,500       0        0      150.0    12.3    37.0    49.4
-        -------------------------------------------------------------------------------------------
-        eu-west-1  read                5      0       2        3        0.0       -       -       -
-                   all                 5      0       2        3        0.0       -       -       -
-        -------------------------------------------------------------------------------------------
-        all        read            1,505  1,500       2        3      150.0    12.3    37.0    49.4
-                   all             1,505  1,500       2        3      150.0    12.3    37.0    49.4
+        site       operation  operations     ok  failed  shed  unknown  goodput/s  p50 ms  p95 ms  p99 ms
+        -------------------------------------------------------------------------------------------------
+        us-east-1  read            1,500  1,500       0     0        0      150.0    12.3    37.0    49.4
+                   all             1,500  1,500       0     0        0      150.0    12.3    37.0    49.4
+        -------------------------------------------------------------------------------------------------
+        eu-west-1  read                5      0       2     1        3        0.0       -       -       -
+                   all                 5      0       2     1        3        0.0       -       -       -
+        -------------------------------------------------------------------------------------------------
+        all        read            1,505  1,500       2     1        3      150.0    12.3    37.0    49.4
+                   all             1,505  1,500       2     1        3      150.0    12.3    37.0    49.4
 
         measured     10.000 s of load after the warm-up of 5.000 s
         elections    2 won in the whole run; without a leader for 1.250 s
         unavailable  3.000 s (reads 1.000 s, writes 2.000 s)
+        shed         1 of the failed operations, which the load generator never sent
         """)
+  }
+
+  @Test("One line gives the time to ready of new nodes")
+  func readiness() {
+    func node(ready: Int64?) -> InstanceRow {
+      var row = InstanceRow.blank
+      (row.requested, row.started) = (.zero + .seconds(10), .zero + .seconds(40))
+      (row.ready, row.bytesReceived) = (ready.map { .zero + .seconds($0) }, ready.map { Int($0) * 100_000 })
+      return row
+    }
+    #expect(Render.readiness([]) == [])
+    #expect(Render.readiness([node(ready: nil)]) == ["ready        0 of 1 new node"])
+    #expect(
+      Render.readiness([45, nil, 41, 52].map(node))
+        == ["ready        3 of 4 new nodes; time to ready: median 35.0 s, max 42.0 s; catch-up: max 12.0 s, 5.2 MB"])
   }
 
   @Test("A run that ended in its warm-up has a table too")

@@ -8,7 +8,7 @@ from eraft_analysis.manifest import OLD
 from eraft_analysis.run import Run
 from eraft_analysis.totals import SHARES, Line, Totals, dollars, percentile
 
-_HEADER = ("operation", "site", "offered", "ok", "failed", "unknown", "goodput/s", "p50 ms", "p95 ms", "p99 ms")
+_HEADER = ("operation", "site", "offered", "ok", "failed", "shed", "unknown", "goodput/s", "p50 ms", "p95 ms", "p99 ms")
 _NOTHING = "-"
 #: The standard errors of a sampled run: the name in the manifest, the text, and the factor to its unit.
 _ERRORS = (
@@ -38,7 +38,7 @@ def summarise(run: Run) -> str:
     lines += ["", *_table([_cells(totals, line) for line in totals.lines])]
     if totals.lines and totals.source != "latency.csv":
         lines.append(f"counted from {totals.source}: latency.csv does not hold all operations")
-    lines += ["", _slo(run, totals), _cost(totals), _revocations(run)]
+    lines += ["", _slo(run, totals), _cost(totals), _revocations(run), *_readiness(run)]
     lines += [_elections(run, totals), _outages(run, totals), _faults(run)]
     if run.has("links"):
         lines.append(_links(run))
@@ -51,10 +51,9 @@ def summarise(run: Run) -> str:
 
 
 def _cells(totals: Totals, line: Line) -> tuple[str, ...]:
-    counts = [f"{count:,}" for count in (line.offered, line.ok, line.failed, line.unknown)]
     goodput = totals.goodput(line)
     latencies = [f"{line.latencies[name]:,.1f}" if name in line.latencies else _NOTHING for name in SHARES]
-    return (line.operation, line.site, *counts, _NOTHING if goodput is None else f"{goodput:,.1f}", *latencies)
+    return (line.operation, line.site, *line.counts, _NOTHING if goodput is None else f"{goodput:,.1f}", *latencies)
 
 
 def _table(rows: list[tuple[str, ...]]) -> list[str]:
@@ -106,6 +105,19 @@ def _revocations(run: Run) -> str:
     roles = ", ".join(f"{role} {count:,}" for role, count in rows.group_by("role", maintain_order=True).len().rows())
     count = f"{len(rows):,} spot instance{'s' * (len(rows) > 1)}"
     return f"revoked    {count} ({roles}), {rows['noticed_s'].null_count():,} without notice"
+
+
+def _readiness(run: Run) -> list[str]:
+    """How long new nodes took to become ready; no line if none started."""
+    started = run.trace("instances").drop_nulls("started_s")
+    ready = started.drop_nulls("ready_s")
+    line = f"ready      {len(ready):,} of {len(started):,} new node{'s' * (len(started) > 1)}"
+    if len(ready):
+        times = ready["time_to_ready_s"].sort()
+        catch_up, size = max(ready["ready_s"] - ready["started_s"]), max(ready["bytes_to_ready"].fill_null(0))
+        line += f"; time to ready: median {percentile(times, 0.5):,.1f} s, max {times[-1]:,.1f} s"
+        line += f"; catch-up: max {catch_up:,.1f} s, {size / 1e6:,.1f} MB"
+    return [line] if len(started) else []
 
 
 def _elections(run: Run, totals: Totals) -> str:

@@ -32,6 +32,14 @@ class Line:
     good: int
     #: By the names of `SHARES`, of those that ended well; empty when their latencies were not recorded.
     latencies: Mapping[str, float]
+    #: The failed ones that the load generator never sent; None when that was not recorded.
+    shed: int | None = None
+
+    @property
+    def counts(self) -> list[str]:
+        """The table's cells for offered, ok, failed, shed and unknown."""
+        counts = (self.offered, self.ok, self.failed, self.shed, self.unknown)
+        return ["-" if count is None else f"{count:,}" for count in counts]
 
 
 def percentile(ordered: Sequence[float] | pl.Series, share: float) -> float:
@@ -129,8 +137,8 @@ class Totals:
         return rows > 0 and (offered.is_empty() or rows == offered["offered"].sum())
 
     def _raw(self) -> Iterator[Line]:
-        rows = self.run.trace("latency", ["intended_s", "site", "operation", "latency_ms", "outcome", "weight"])
-        rows = rows.filter(pl.col("intended_s") >= self.run.manifest.warmup_s)
+        columns = ["intended_s", "site", "operation", "latency_ms", "attempts", "outcome", "weight"]
+        rows = self.run.trace("latency", columns).filter(pl.col("intended_s") >= self.run.manifest.warmup_s)
         for site, operation, part in self._parts(rows):
             ended = part.filter(pl.col("outcome") == "ok")
             ok, failed, unknown = (_count(part, pl.col("outcome") == name) for name in ("ok", "failed", "unknown"))
@@ -141,7 +149,8 @@ class Totals:
             )
             values = weighted_percentiles(ended, list(SHARES.values())).tolist() if len(ended) else []
             latencies = dict(zip(SHARES, values, strict=False))
-            yield Line(site, operation, ok + failed + unknown, ok, failed, unknown, good, latencies)
+            shed = _count(part, (pl.col("outcome") == "failed") & (pl.col("attempts") == 0))
+            yield Line(site, operation, ok + failed + unknown, ok, failed, unknown, good, latencies, shed)
 
     def _windows(self) -> Iterator[Line]:
         """Without latencies: of windows that begin after the warm-up."""
@@ -167,7 +176,7 @@ class Totals:
             if row is not None and row["offered"]:
                 offered, ok, failed, unknown, good = (row[name] for name in _COUNTS)
                 latencies = {name: row[name] for name in SHARES if name in row}
-                yield Line(site, operation, offered, ok, failed, unknown, good, latencies)
+                yield Line(site, operation, offered, ok, failed, unknown, good, latencies, row.get("shed"))
 
     def _parts(self, rows: pl.DataFrame) -> Iterator[tuple[str, str, pl.DataFrame]]:
         """The operations of each line that has any."""

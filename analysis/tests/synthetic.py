@@ -30,7 +30,7 @@ HEADERS = {
     "latency": "intended_s,started_s,site,client,operation,consistency,group,server,role,latency_ms,attempts,outcome,"
     "weight",
     "latency_windows": "start_s,end_s,site,operation,count,p50_ms,p90_ms,p95_ms,p99_ms,p999_ms,max_ms,goodput_per_s,"
-    "weight",
+    "weight,shed",
     "elections": "group,term,trigger,old_leader,old_site,new_leader,new_site,lost_s,started_s,won_s,rounds,"
     "leaderless_ms,weight",
     "availability": "start_s,end_s,site,operation,offered,ok,failed,unknown,success_ratio,within_slo_ratio,weight",
@@ -45,6 +45,8 @@ HEADERS = {
     "actions": "epoch,at_s,policy,action,target,reason,outcome,refusal",
     "cost": "kind,item,role,site,detail,market,start_s,end_s,ended_by,billed_s,bytes,cost_usd,zone,cross_zone_bytes",
     "prices": "at_s,site,instance,market,price_per_hour_usd,zone,source",
+    "instances": "instance,node,role,group,site,market,requested_s,launched_s,started_s,ready_s,time_to_ready_s,"
+    "bytes_to_ready,draining_s,end_s,ended_by",
     "segments": "start_s,end_s,resume_s,weight",
     "switch": "at_s,order",
     "links": "from,to,packets,delay_ms,p50_ms,p90_ms,p99_ms,max_ms,error_p50_us,error_p99_us,loss,lost,loss_measured,"

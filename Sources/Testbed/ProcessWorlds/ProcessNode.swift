@@ -21,6 +21,8 @@ struct ProcessNode {
   var child: PipedProcess?
   /// How often its process was started.
   var lives: UInt64 = 0
+  /// Whether its current process has caught up.
+  var hasCaughtUp = false
   /// Whether it was told that it goes.
   var isLeaving = false
   /// Whether its machine's provider said so.

@@ -92,10 +92,12 @@ extension ProcessWorld {
     tellLinks()
   }
 
-  /// Tells the clients of a site which observers there are at it.
+  /// Tells the clients of a site which of its observers serve reads.
   func tellReaders(_ site: SiteID) {
     guard let load = loads.first(where: { $0.site == site }) else { return }
-    let readers = nodes.filter { $0.role == .observer && $0.site == site && $0.status.isUp && !$0.isLeaving }
+    let readers = nodes.filter {
+      $0.role == .observer && $0.site == site && $0.status.isUp && $0.hasCaughtUp && !$0.isLeaving
+    }
     load.child.send("readers \(readers.map { "\($0.id.rawValue)" }.joined(separator: " "))")
   }
 

@@ -19,11 +19,4 @@ extension ProcessWorld {
       completion(LeaderProbe(view: view, stateBytes: bytes))
     }
   }
-
-  func probeObserver(_ node: NodeID, completion: @escaping (LogIndex?) -> Void) {
-    ask(.status, of: node.slot) { _, answer in
-      guard case .success(.status(let status)) = answer else { return completion(nil) }
-      completion(status.appliedIndex)
-    }
-  }
 }

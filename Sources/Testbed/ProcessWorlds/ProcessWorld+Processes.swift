@@ -66,6 +66,7 @@ extension ProcessWorld {
     let child = try testbed.start(command, errors: "\(directory.path)/node-\(id.rawValue).log", for: .node(id))
     nodes[id.slot].child = child
     nodes[id.slot].status = .starting
+    nodes[id.slot].hasCaughtUp = false
     nodes[id.slot].lives += 1
     if !waits { child.send("go") }
   }
@@ -152,6 +153,7 @@ extension ProcessWorld {
     let id = nodes[slot].id
     switch report {
     case .ready: handleReady(slot)
+    case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
     case .failed(let reason): failures.append("\(nodes[slot].name): \(reason)")
     case .role(let role, let term, _): memberGroups[nodes[slot].group.place].recordRole(role, of: id, in: term)
@@ -211,6 +213,13 @@ extension ProcessWorld {
       tellLoads(of: nodes[slot])
       tellReaders(nodes[slot].site)
     }
+  }
+
+  /// A node has caught up: clients may read from it.
+  private func handleCatchUp(_ slot: Int, bytesReceived: Int, at moment: Instant) {
+    nodes[slot].hasCaughtUp = true
+    events.append(.ready(nodes[slot].id, at: moment, bytesReceived: bytesReceived))
+    if nodes[slot].role == .observer { tellReaders(nodes[slot].site) }
   }
 
   /// A node can no longer lead.

@@ -125,7 +125,7 @@ struct ReportMerger {
       }
     case .sample(let sample): samples.ingest(sample, of: node, life: life)
     case .role(_, _, let at), .campaign(_, _, let at), .configuration(_, _, let at): add(at, .report(node, report))
-    case .ready, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
+    case .ready, .caughtUp, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
     }
   }
 

@@ -82,6 +82,10 @@ package struct DerivedFilesCheck {
         let nodes = try MembershipHistory.names(path: path(.membership))
         try CostCheck.check(path: $0, traffic: path(.traffic), nodes: nodes, prices: try prices(), facts)
       },
+      check(.instances, from: [.membership, .revocations, .cost]) {
+        try InstanceCheck(membership: path(.membership), revocations: path(.revocations))
+          .check(path: $0, cost: facts.billing == nil ? nil : path(.cost))
+      },
     ]
   }
 

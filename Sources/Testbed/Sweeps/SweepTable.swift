@@ -98,7 +98,13 @@ package struct SweepTable {
       Metric(column: Column("simulated_s", .seconds, optional: true, "sampled runs only: time simulated")) {
         $0.summary.sampling.map { fixed($0.simulated, decimals: 6) } ?? ""
       },
-    ] + standardErrors
+    ] + standardErrors + [shed]
+
+  private static let shed = Metric(
+    column: Column("shed", .count, optional: true, "the part of `failed` that the load generator never sent")
+  ) {
+    $0.summary.total?.shed.map { String($0) } ?? ""
+  }
 
   private static let standardErrors = EstimatedMetric.allCases.filter { ![.p50, .p95, .p99].contains($0) }.map {
     metric in

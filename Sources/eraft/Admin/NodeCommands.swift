@@ -60,7 +60,7 @@ struct NoticeCommand: GroupCommand {
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var target: TargetOptions
-  @Option(help: "The seconds until termination; the node logs this value.")
+  @Option(help: "The seconds until termination. An observer serves until 5 s before it.")
   var seconds: UInt32 = 120
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {

@@ -14,7 +14,8 @@ extension Render {
   /// The table of operations, a block per site.
   private static func operations(_ summary: Summary) -> String {
     var table = TextTable([
-      .left("site"), .left("operation"), .right("operations"), .right("ok"), .right("failed"), .right("unknown"),
+      .left("site"), .left("operation"), .right("operations"), .right("ok"), .right("failed"), .right("shed"),
+      .right("unknown"),
       .right("goodput/s"), .right("p50 ms"), .right("p95 ms"), .right("p99 ms"),
     ])
     let total = summary.lines.count - 1
@@ -30,7 +31,8 @@ extension Render {
   private static func cells(of line: Summary.Line, in summary: Summary, siteIsNew: Bool) -> [String] {
     [
       siteIsNew ? line.site : "", line.operation, count(line.offered), count(line.ok), count(line.failed),
-      count(line.unknown), rate(line.good, in: summary.measured), milliseconds(line.latencies?.p50),
+      line.shed.map { count($0) } ?? "-", count(line.unknown), rate(line.good, in: summary.measured),
+      milliseconds(line.latencies?.p50),
       milliseconds(line.latencies?.p95), milliseconds(line.latencies?.p99),
     ]
   }
@@ -51,6 +53,22 @@ extension Render {
       lines.append("revocations  \(count(totals.revocations))")
     }
     return lines
+  }
+
+  /// How long new nodes took to become ready; no line if none started.
+  static func readiness(_ newNodes: [InstanceRow]) -> [String] {
+    guard !newNodes.isEmpty else { return [] }
+    let times = newNodes.compactMap(\.timeToReady).sorted()
+    let head =
+      "ready        \(count(times.count)) of \(count(newNodes.count)) new node\(newNodes.count == 1 ? "" : "s")"
+    guard let longest = times.last else { return [head] }
+    let catchUp = newNodes.compactMap { row in row.ready.map { $0 - (row.started ?? $0) } }.max() ?? .zero
+    let bytes = newNodes.compactMap(\.bytesReceived).max() ?? 0
+    return [
+      "\(head); time to ready: median \(seconds(times[(times.count - 1) / 2], decimals: 1)) s, max "
+        + "\(seconds(longest, decimals: 1)) s; catch-up: max \(seconds(catchUp, decimals: 1)) s, "
+        + "\(number(Double(bytes) / 1e6, decimals: 1)) MB"
+    ]
   }
 
   private static func estimates(_ sampling: Summary.Sampling, of summary: Summary) -> [String] {
@@ -78,6 +96,9 @@ extension Render {
         + "\(seconds(summary.writesUnavailable)))",
     ]
     if let sampling = summary.sampling { lines += estimates(sampling, of: summary) }
+    if let shed = summary.total?.shed, shed > 0 {
+      lines.append("shed         \(count(shed)) of the failed operations, which the load generator never sent")
+    }
     if summary.late > 0 {
       lines.append("late         \(count(summary.late)) operations ended after their availability window was written")
     }

@@ -86,6 +86,24 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func anObserverServesUntilShortlyBeforeItsTermination() async throws {
+    let group = try await TestGroup.voters(1)
+    #expect(try RESPClient(group.clients(of: await group.leader())).ask("SET", "a", "1") == .status("OK"))
+    let (early, late) = (NodeID(11), NodeID(12))
+    for (node, timeLeft) in [(early, NodeHost.drainTime + .milliseconds(200)), (late, .seconds(120))] {
+      try await group.start(node, .observer)
+      let notice = InterruptionNotice(action: .terminate, timeLeft: timeLeft)
+      #expect(try await group.ask(.interrupt(notice), of: node) == .done)
+    }
+    try await eventually("the observer never drains") { try await group.status(of: early).isRetiring }
+    let reader = try RESPClient(group.clients(of: late))
+    try await eventually("the observer does not answer") { (try? reader.ask("GET", "a")) == .bulk("1") }
+    // A dismissal does not wait for the announced time.
+    #expect(try await group.ask(.retire, of: late) == .done)
+    #expect(try await group.status(of: late).isRetiring)
+    await group.stopAll()
+  }
+
   @Test func ordersThatARoleDoesNotKnowAreRefused() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()

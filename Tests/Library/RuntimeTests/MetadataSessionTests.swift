@@ -30,6 +30,8 @@ struct MetadataInquiryTests {
     let now = Date(timeIntervalSince1970: 1_505_722_800)  // 2017-09-18T08:20:00Z
     #expect(InterruptionNoticeSource.metadata(action: action, time: time).timeLeft(at: now) == .seconds(seconds))
     #expect(InterruptionNoticeSource.administrator.timeLeft(at: now) == nil)
+    let announced = InterruptionNoticeSource.metadata(action: action, time: time).announcedTimeLeft(at: now)
+    #expect(announced == nil || (time != nil && announced == .seconds(seconds)))
   }
 
   @Test mutating func aTokenIsKeptAndRenewedBeforeItsEnd() throws {

@@ -123,10 +123,10 @@ final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {
     #expect(policy.seen.count { $0.events.contains { $0.kind == .leaderChange } } == 2)
   }
 
-  @Test("With fleet.drain, an observer serves during its notice period")
+  @Test("An observer serves during its notice period, unless fleet.drain covers it")
   func drain() throws {
     let scratch = try Scratch()
-    for (drain, serves) in [("fleet.market=spot", false), ("fleet.drain=5s", true)] {
+    for (drain, serves) in [("fleet.market=spot", true), ("fleet.drain=5s", true), ("fleet.drain=120s", false)] {
       let policy = RecordingPolicy()
       _ = try policy.run(
         "fleet: {observers: {us-east-1: 1}}\nspot: {notice: 120s, \(Self.drought)}",

@@ -27,7 +27,8 @@ import Testing
       processor: .milliseconds(5), role: .preCandidate, last: LogIndex(9), commit: LogIndex(8), applied: LogIndex(7),
       digest: .max)
     let reports: [NodeReport] = [
-      .up, .ready(at: at), .failed("cannot listen: in use"), .role(.leader, term: Term(3), at: at),
+      .up, .ready(at: at), .caughtUp(bytesReceived: 5_000_000_000, at: at), .failed("cannot listen: in use"),
+      .role(.leader, term: Term(3), at: at),
       .role(.preCandidate, term: Term(3), at: at), .campaign(.transfer, term: Term(4), at: at),
       .campaign(.preVote, term: Term(4), at: at), .configuration(configuration, index: LogIndex(12), at: at),
       .hired(NodeID(5), at: at), .lost(NodeID(5), at: at), .snapshot(last: LogIndex(100), at: at),

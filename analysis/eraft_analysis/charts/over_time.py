@@ -14,7 +14,7 @@ from eraft_analysis.charts.curves import main_operations
 from eraft_analysis.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.charts.view import View
 from eraft_analysis.errors import NothingToDrawError
-from eraft_analysis.fleet import time_averages
+from eraft_analysis.fleet import SERVING, STATES, phases, time_averages
 from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.run import ALL, READS, Run
 from eraft_analysis.timeline import Clock, time_span
@@ -24,6 +24,8 @@ _MOST_BINS = 200
 _MOST_FAULTS = 20
 _MOST_TICKS = 60
 _MOST_PRICES = 6
+#: The series number of each state in which a node does not serve.
+_STATE_NUMBERS = dict(zip(STATES, (6, 2, 1), strict=True))
 
 
 class _Grid:
@@ -120,24 +122,39 @@ def elastic(view: View) -> Chart:
     ]
     panels = [
         Panel("load", grid.label, "Load (ops/s)", [*load, *faults]),
-        Panel("fleet", grid.label, "Instances", list(_instances(bill, grid))),
+        Panel("fleet", grid.label, "Instances", list(_instances(run, bill, grid))),
         Panel("revocations", grid.label, "Revoked", _revocations(run, grid)),
         Panel("price", grid.label, "Spot ($/h)", list(_prices(run, grid))),
         Panel("latency", grid.label, "p99 (ms)", tails, y_log=is_wide([one.y for one in tails], 8)),
     ]
     caption = (
         f"Rates and latencies are in bins of {time_span(grid.width)}. Instances count while they are billed,"
-        " and a price is the mean of a site's zones."
+        f"{' by role only while they serve,' if run.has('instances') else ''} and a price is the mean of a site's zones."
     )
     shown = [panel for panel in panels if panel.has_values]
     return Chart("Load, fleet, prices and latency", caption, shown, is_stacked=True)
 
 
-def _instances(bill: pl.DataFrame, grid: _Grid) -> Iterator[Series]:
-    parts = [cost.part(role, market) for role, market in bill.select("role", "market").iter_rows()]
-    start, end = bill["start_s"].to_numpy(), bill["end_s"].to_numpy()
+def _billed_phases(run: Run, bill: pl.DataFrame) -> pl.DataFrame:
+    """The bill's instances, split by `state`. It lists the initial members first, which always count as serving."""
+    initial = bill.head(max(len(bill) - run.trace("instances")["launched_s"].count(), 0))
+    new = phases(run).drop_nulls("launched_s")
+    new = new.with_columns(start_s=pl.max_horizontal("from_s", "launched_s"), end_s=pl.min_horizontal("until_s", "end_s"))
+    columns = ("role", "market", "state", "start_s", "end_s")
+    new = new.filter(pl.col("start_s") < pl.col("end_s"))
+    return pl.concat([initial.with_columns(state=pl.lit(SERVING)).select(columns), new.select(columns)])
+
+
+def _instances(run: Run, bill: pl.DataFrame, grid: _Grid) -> Iterator[Series]:
+    rows = _billed_phases(run, bill)
+    parts = [
+        cost.part(role, market) if state == SERVING else (state, _STATE_NUMBERS[state], False)
+        for role, market, state in rows.select("role", "market", "state").iter_rows()
+    ]
+    start, end = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
     times = np.unique(np.concatenate([[0.0], start, end]))
-    kinds = cost.ordered(set(parts))
+    kinds = cost.ordered({part for part in parts if part[0] not in STATES})
+    kinds += [(state, number, False) for state, number in _STATE_NUMBERS.items() if state in rows["state"]]
     counts = [
         np.searchsorted(np.sort(start[same]), times, "right") - np.searchsorted(np.sort(end[same]), times, "right")
         for same in (np.array([one == kind for one in parts]) for kind in kinds)

@@ -24,6 +24,8 @@ TITLE = "Load, fleet and latency"
 _OFFERED: dict[str, Any] = {"color": theme.BLACK, "linewidth": 0.9, "linestyle": (0, (4, 1.2))}
 _GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.2}
 _ROLES = {"voters": theme.GREY, "learners": theme.PURPLE, "secretaries": theme.ORANGE, "observers": theme.SKY}
+#: Nodes that do not serve are hatched, above those that do.
+_STATES = {"starting": (theme.GREY, "...."), "catching up": (theme.BLUE, "/////"), "draining": (theme.VERMILLION, "xxxx")}
 _PERCENTILES: dict[str, dict[str, Any]] = {"p99": {"linewidth": 1.2}, "p50": {"linewidth": 0.7, "alpha": 0.55}}
 #: More revocations than this would hide the fleet: they become a row of ticks above it.
 _MOST_CROSSES = 60
@@ -83,7 +85,7 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
     handles: list[Artist] = []
     below = np.zeros(heights.shape[1])
     for role, height in zip(roles, heights, strict=True):
-        style = {"fill": True, "facecolor": (_ROLES[role], 0.4 if role == "voters" else 0.65), "linewidth": 0}
+        style = {"fill": True, "linewidth": 0, **_area(role)}
         handles.append(panel.stairs(below + height, edges / unit, baseline=below, label=role, gid=role, **style))
         below = below + height
     top = below.max()
@@ -103,6 +105,13 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
             mark["alpha"] = float(np.clip(500 / len(revoked), 0.05, 1))
         panel.plot(revoked / unit, places, color=theme.VERMILLION, linestyle="", gid="revocation", zorder=3, **mark)
     return handles
+
+
+def _area(name: str) -> dict[str, Any]:
+    if name in _ROLES:
+        return {"facecolor": (_ROLES[name], 0.4 if name == "voters" else 0.65)}
+    colour, hatch = _STATES[name]
+    return {"facecolor": (colour, 0.1), "edgecolor": colour, "hatch": hatch}
 
 
 def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:

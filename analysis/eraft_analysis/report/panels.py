@@ -139,12 +139,12 @@ def _rates(
 
 
 def _fleet(run: Run) -> dict[str, Any] | None:
-    """How many members of each role there were."""
+    """How many nodes served in each role, and how many were starting, catching up or draining."""
     sizes = fleet_sizes(run)
     if len(sizes.columns) < 2:
         return None
     made = _steps(run, sizes["at_s"].to_list(), [(role, sizes[role].to_numpy()) for role in sizes.columns[1:]])
-    return _panel("fleet", "Members", "", steps=True, choices={ALL: made})
+    return _panel("fleet", "Nodes", "", steps=True, choices={ALL: made})
 
 
 def _prices(run: Run) -> dict[str, Any] | None:

@@ -280,8 +280,7 @@ def _headline_lines(lines: dict[str, Line]) -> list[Line]:
 def _cells(totals: Totals, line: Line) -> tuple[str, ...]:
     goodput = totals.goodput(line)
     latencies = [f"{line.latencies[name]:,.1f}" if name in line.latencies else "-" for name in SHARES]
-    counts = [f"{count:,}" for count in (line.offered, line.ok, line.failed, line.unknown)]
-    return (line.operation, line.site, *counts, "-" if goodput is None else f"{goodput:,.1f}", *latencies)
+    return (line.operation, line.site, *line.counts, "-" if goodput is None else f"{goodput:,.1f}", *latencies)
 
 
 def plural(role: str) -> str:

@@ -13,6 +13,9 @@ import RaftWire
 /// The host has the node's identity and life cycle; each of its components owns the state of one job. All of them are confined to
 /// the loop, and other threads report by a task on it.
 package final class NodeHost: @unchecked Sendable {
+  /// How long before its announced termination an observer stops serving.
+  static let drainTime = TimeSpan.seconds(5)
+
   package let loop: any EventLoop
   package let configuration: NodeConfiguration
   /// The node's identity.
@@ -34,6 +37,8 @@ package final class NodeHost: @unchecked Sendable {
   /// Whether the node has ended: it takes no more turns.
   package private(set) var hasEnded = false
   /// Whether the machine has received an interruption notice.
+  private var hasNotice = false
+  /// Whether the node has started to hand its work over because of a notice.
   private(set) var isLeaving = false
   /// Called when the server or its disk has failed permanently; the first call counts.
   var onFailure: (String) -> Void = { _ in }
@@ -126,14 +131,34 @@ package final class NodeHost: @unchecked Sendable {
     onFailure(reason)
   }
 
-  /// Handles an interruption notice: a secretary hands its work over (rule R7), an observer accepts no more requests, so that its
-  /// clients go elsewhere, and a member leads only while no voter that stays can.
+  /// Handles an interruption notice. An observer serves until ``drainTime`` before the announced termination; other nodes,
+  /// and an observer whose notice names no time, start to leave immediately.
   func leave(_ notice: InterruptionNoticeSource, at now: Instant) {
     guard !isLeaving else { return }
-    isLeaving = true
-    metrics.notices += 1
+    if !hasNotice { metrics.notices += 1 }
+    hasNotice = true
     logNotice("interruption notice from \(notice)")
-    if let timeLeft = notice.timeLeft(at: Date()) { observer?.interruptionAnnounced(timeLeft: timeLeft, at: now) }
+    let date = Date()
+    if let timeLeft = notice.timeLeft(at: date) { observer?.interruptionAnnounced(timeLeft: timeLeft, at: now) }
+    guard introduction.role == .observer else { return startLeaving(at: now) }
+    if observer?.isExperiment == true {
+      // The engine has just been told of the provider's notice, and sends its own when the observer is to stop serving.
+      if case .metadata = notice { return }
+    } else if let timeLeft = notice.announcedTimeLeft(at: date), timeLeft > Self.drainTime {
+      loop.scheduleTask(in: .nanoseconds((timeLeft - Self.drainTime).nanoseconds)) {
+        self.startLeaving(at: MonotonicClock.now)
+      }
+      return
+    }
+    startLeaving(at: now)
+  }
+
+  /// A secretary hands its work over (rule R7), an observer accepts no more requests, so that its clients go elsewhere, and a
+  /// member leads only while no voter that stays can.
+  private func startLeaving(at now: Instant) {
+    guard !isLeaving, !hasEnded else { return }
+    isLeaving = true
+    if introduction.role == .observer { logNotice("draining: clients are redirected") }
     replica.handOver(isStopping: false, at: now)
     turns.schedule()
   }
@@ -160,9 +185,10 @@ package final class NodeHost: @unchecked Sendable {
     loop.scheduleTask(in: .milliseconds(5)) { self.waitForSuccessor(until: limit, done) }
   }
 
-  /// Whether the node leads and a connected voter could take over.
+  /// Whether the node leads and a connected voter could take over, or is an observer that still serves after its notice.
   var isHandingOver: Bool {
-    isLeading && replica.member!.configuration.voters.contains { peers[$0]?.isUp == true }
+    if hasNotice, !isLeaving, !isStopping { return true }
+    return isLeading && replica.member!.configuration.voters.contains { peers[$0]?.isUp == true }
   }
 
   /// Closes all connections; no more effects are executed.

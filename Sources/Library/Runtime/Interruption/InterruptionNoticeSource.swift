@@ -24,6 +24,15 @@ enum InterruptionNoticeSource: Sendable, Hashable, CustomStringConvertible {
     return .milliseconds(Int64(max(0, end.timeIntervalSince(now)) * 1_000))
   }
 
+  /// The time left according to the notice itself; nil if it names no valid time.
+  func announcedTimeLeft(at now: Date) -> TimeSpan? {
+    switch self {
+    case .metadata(_, let text): text.flatMap(Self.time) == nil ? nil : timeLeft(at: now)
+    case .order(let notice): notice.timeLeft
+    case .signal, .administrator: nil
+    }
+  }
+
   /// Reads a time as EC2 writes it, `2017-09-18T08:22:00Z`, or as Azure does, `Mon, 19 Sep 2016 18:29:47 GMT`.
   private static func time(_ text: String) -> Date? {
     let reader = DateFormatter()

@@ -15,6 +15,8 @@ extension ReplicaHost {
     }
   }
 
+  package var isReady: Bool { process.isReady }
+
   /// The status of a group's server.
   func memberStatus(_ server: ReplicaServer<State>) -> NodeStatus {
     var status = NodeStatus(node: host.introduction, part: .member(server.node.role))

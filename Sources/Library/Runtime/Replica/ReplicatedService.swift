@@ -40,6 +40,8 @@ package protocol HostedReplica: AnyObject {
   var status: NodeStatus { get }
   /// A member's state of this moment; nil when nothing was ever applied.
   var frozen: FrozenState? { get }
+  /// Whether it has caught up and does the work of its role.
+  var isReady: Bool { get }
   /// Whether requests cannot proceed until a disk or another node replies.
   var awaitsAnswer: Bool { get }
   /// How many groups the node has after its first one, and how many of them are quiescent.

@@ -27,7 +27,8 @@ enum FleetKeys {
         "feed", NodeKeys.feed, \.feed,
         "The source of an observer's feed: the nearest secretary or member, or always the leader."),
       Field(
-        "drain", Codec<TimeSpan>.duration.optional(), \.drain, fallback: "the whole notice period",
+        "drain", Codec<TimeSpan>.duration.optional(), \.drain,
+        fallback: "1s for an observer, the whole notice period for a secretary",
         "How long before its revocation a secretary or observer with a notice stops taking work."),
     ])
   }

@@ -16,8 +16,12 @@ package struct FleetPlan: Hashable, Sendable {
   package var capacity = 64
   /// Whom observers take their feed from.
   package var feed = ObserverSettings.FeedPreference.nearest
-  /// How long before its revocation a node stops taking work; nil for the whole notice period.
+  /// How long before its revocation a node stops taking work; nil for the default of its role, which for a secretary is the
+  /// whole notice period.
   package var drain: TimeSpan?
+
+  /// How long before its revocation an observer stops serving. The default lets its requests in flight complete.
+  package var observerDrain: TimeSpan { drain ?? .seconds(1) }
 
   /// Whether the run starts with secretaries or observers.
   package var isEmpty: Bool { (secretaries + observers).allSatisfy { $0.count == 0 } }

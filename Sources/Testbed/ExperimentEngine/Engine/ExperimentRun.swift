@@ -104,13 +104,15 @@ package final class ExperimentRun {
     }
     try collectEvents(through: .distantFuture)
     try closeBooks()
+    let instances = instanceRows
+    traces.recorder.rows.instances += instances
     faults.finish(at: now, in: traces)
     let (report, worldRemarks) = try world.check()
     let remarks = plan.spec.ignoredSettings.map(\.remark) + actions.remarks + worldRemarks + priceRemarks
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {
-      RunRemarks.on($0) + faults.remarks + remarks
+      RunRemarks.on($0) + RunRemarks.on(instances) + faults.remarks + remarks
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,
@@ -130,6 +132,7 @@ package final class ExperimentRun {
   private func handle(_ event: WorldEvent) {
     switch event {
     case .started(let node): beginService(of: node)
+    case .ready(let node, let at, let bytes): recordCatchUp(of: node, at: at, bytesReceived: bytes)
     case .elected(let node, let group, let at):
       seen(.leads(node), at: at)
       pinFirstLeader()

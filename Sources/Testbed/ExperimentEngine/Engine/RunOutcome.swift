@@ -63,5 +63,5 @@ package struct RunOutcome: Sendable {
 /// The version of this program, written to manifests.
 package enum Version {
   /// The version.
-  package static let current = "0.3.0"
+  package static let current = "0.4.0"
 }

@@ -125,7 +125,7 @@ extension ExperimentRun {
     (seen.revokedAt, seen.rebalanceAt) = (fleetInstance.revokedAt, fleetInstance.rebalanceAt)
     (seen.instanceID, seen.reason, seen.replaces) = (place, fleetInstance.reason, fleetInstance.replaces)
     seen.readyAfter = fleetInstance.readyAt.map { $0 - instance.requested }
-    seen.isCatchingUp = fleetInstance.readyAt == nil && !fleetInstance.hasJoined
+    seen.isCatchingUp = fleetInstance.isCatchingUp || (fleetInstance.isMember && !fleetInstance.hasJoined)
     seen.isDismissed = fleetInstance.leaves != nil
     if fleetInstance.hasJoined {
       let isMember = groups.contains { $0.id == seen.group && $0.configuration.members.contains(seen.id) }

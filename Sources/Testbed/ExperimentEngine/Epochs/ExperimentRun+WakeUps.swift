@@ -51,13 +51,6 @@ extension ExperimentRun {
     if due > now { timeline.add(.wakePolicy, at: due) }
   }
 
-  /// A new node does the work of its role.
-  func markReady(_ place: Int) {
-    guard fleet.fleetInstances[place].readyAt == nil else { return }
-    fleet.fleetInstances[place].readyAt = now
-    notifyPolicy(.ready, of: place)
-  }
-
   /// Probes the members, and asks the policy if an event that it wakes for has occurred.
   func reviewMembers() {
     guard epochs?.policy != nil, now < loadEnd else { return }
@@ -81,24 +74,16 @@ extension ExperimentRun {
   private func probe() {
     let monitor = epochs!.monitor
     monitor.nextProbe = now + HealthMonitor.interval
-    let newObservers = fleet.present.filter { place in
-      let instance = fleet.fleetInstances[place]
-      return instance.role == .observer && instance.wasHired && instance.readyAt == nil
-    }
     for (group, configuration) in groups {
       if let leader = leader(of: group), monitor.leaders.updateValue(leader, forKey: group) != leader {
         notifyPolicy(.leaderChange, node: leader)
       }
-      if epochs!.watchesHealth || !newObservers.isEmpty { monitor.probeLeader(of: group, in: world) }
       guard epochs!.watchesHealth else { continue }
+      monitor.probeLeader(of: group, in: world)
       let timeout = plan.spec.group.raft.electionTimeout.upperBound
       for node in monitor.newlyUnhealthy(among: configuration.members, of: group, timeout: timeout, at: now) {
         if configuration.isVoter(node) { notifyPolicy(.voterUnhealthy, node: node) }
       }
-    }
-    for place in newObservers {
-      guard let node = fleet.fleetInstances[place].node, status(of: node) == .running else { continue }
-      if monitor.hasCaughtUp(node, onInstance: place, in: world) { markReady(place) }
     }
   }
 }

@@ -1,7 +1,7 @@
 import Raft
 import RaftPolicies
 
-/// What periodic probes of leaders and new observers have shown. A class, since real nodes reply later.
+/// What periodic probes of leaders have shown. A class, since real nodes reply later.
 final class HealthMonitor {
   /// The time between two probes, and so the resolution of ``MemberHealth/lastContact``.
   static let interval = TimeSpan.milliseconds(250)
@@ -17,8 +17,6 @@ final class HealthMonitor {
   private var inFlight: [GroupID: Instant] = [:]
   private var silentSince: [NodeID: Instant] = [:]
   private var unhealthy: Set<NodeID> = []
-  /// By instance: the index that a new observer must apply before it counts as serving, and how far it is.
-  private var catchingUp: [Int: (target: LogIndex, applied: LogIndex?, isInFlight: Bool)] = [:]
 
   func probeLeader(of group: GroupID, in world: any WorldBackend) {
     if let sent = inFlight[group] {
@@ -49,20 +47,6 @@ final class HealthMonitor {
   func health(of node: NodeID, in group: GroupID, at now: Instant) -> MemberHealth {
     let lag = probes[group].flatMap { probe in member(node, of: group).map { max(0, probe.view.lastIndex - $0.match) } }
     return MemberHealth(isHealthy: !unhealthy.contains(node), lag: lag, lastContact: now - (silentSince[node] ?? now))
-  }
-
-  /// Whether an observer has applied all that the leader had when this was first asked.
-  func hasCaughtUp(_ node: NodeID, onInstance place: Int, in world: any WorldBackend) -> Bool {
-    guard let target = catchingUp[place]?.target ?? probes[.first]?.view.lastIndex else { return false }
-    if catchingUp[place]?.isInFlight != true {
-      catchingUp[place] = (target, catchingUp[place]?.applied, true)
-      world.probeObserver(node) { [self] applied in
-        if catchingUp[place] != nil { catchingUp[place] = (target, applied, false) }
-      }
-    }
-    guard let applied = catchingUp[place]?.applied, applied >= target else { return false }
-    catchingUp[place] = nil
-    return true
   }
 
   private func member(_ node: NodeID, of group: GroupID) -> GroupView.Member? {

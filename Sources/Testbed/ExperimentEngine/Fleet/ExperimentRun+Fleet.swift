@@ -6,7 +6,7 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftTraces
 
-/// The life cycle of every instance: requested, launched, booted, serving, notice, terminated.
+/// The life cycle of every instance: requested, launched, booted, caught up, serving, notice, draining, terminated.
 extension ExperimentRun {
   /// Asks for the machines that the fleet has from the start, as far as the budget goes.
   func requestFirstFleet() throws {
@@ -111,6 +111,7 @@ extension ExperimentRun {
   /// A node has started on an instance. The simulator reuses node IDs, so its load counts from here.
   func assign(_ node: NodeID, to place: Int) {
     fleet.assign(node, called: name([node]), to: place)
+    fleet.fleetInstances[place].startedAt = now
     let pool = fleet.market(of: fleet.fleetInstances[place])
     if pool.zone != nil, let zone = plan.spec.zones(at: plan.spec.sites[pool.site.slot]).firstIndex(of: pool.zone) {
       world.perform(.setZone(zone), on: node)
@@ -118,14 +119,30 @@ extension ExperimentRun {
     epochs?.counters[node] = world.counters(of: node)
   }
 
-  /// A node of the fleet is at work.
+  /// The process of a secretary or observer runs.
   func beginService(of node: NodeID) {
     guard let place = fleet.place(of: node), !fleet.fleetInstances[place].isMember else { return }
     fleet.fleetInstances[place].wasHired = true
     reportFleet(.hire, place, node, fleet.fleetInstances[place].reason)
-    if fleet.fleetInstances[place].role == .secretary { markReady(place) }
     // Notice may have been given while the instance booted, or the process came up.
     if let kill = fleet.fleetInstances[place].revokedAt { notice(place, kill: kill) }
+  }
+
+  /// A node has caught up, and serves.
+  func recordCatchUp(of node: NodeID, at time: Instant, bytesReceived: Int) {
+    guard let place = fleet.place(of: node), fleet.fleetInstances[place].isCatchingUp, time <= loadEnd else { return }
+    fleet.fleetInstances[place].caughtUp = (time, bytesReceived)
+    notifyIfReady(place)
+  }
+
+  /// Tells the policy of a new node once it has caught up and, if it is a member, has its role.
+  func notifyIfReady(_ place: Int) {
+    let instance = fleet.fleetInstances[place]
+    guard instance.readyAt == nil, instance.caughtUp != nil, instance.hasJoined || !instance.isMember else { return }
+    fleet.fleetInstances[place].readyAt = now
+    // Policies estimate the next transfer from the size of the state.
+    if epochs?.policy != nil { epochs!.monitor.probeLeader(of: instance.group, in: world) }
+    notifyPolicy(.ready, of: place)
   }
 
   /// Takes back a request for an instance that has no node yet.
@@ -146,14 +163,20 @@ extension ExperimentRun {
     guard case .working(let node) = fleet.fleetInstances[place].state, status(of: node) != .starting else { return }
     fleet.fleetInstances[place].noticed = now
     if fleet.fleetInstances[place].isMember { return evacuateLeader(of: fleet.fleetInstances[place].group) }
-    if let lead = fleet.plan.drain, kill - lead > now { return timeline.add(.drain(instance: place), at: kill - lead) }
+    let lead = fleet.fleetInstances[place].role == .observer ? fleet.plan.observerDrain : fleet.plan.drain
+    if let lead, kill - lead > now { return timeline.add(.drain(instance: place), at: kill - lead) }
     drain(place)
   }
 
   /// Tells a secretary or observer with a notice to hand its work over.
   func drain(_ place: Int) {
     guard let node = fleet.fleetInstances[place].node, let kill = fleet.fleetInstances[place].revokedAt else { return }
-    world.perform(.notice(timeLeft: max(.zero, kill - now)), on: node)
+    beginDraining(node, on: place, timeLeft: max(.zero, kill - now))
+  }
+
+  private func beginDraining(_ node: NodeID, on place: Int, timeLeft: TimeSpan) {
+    if fleet.fleetInstances[place].drainingSince == nil { fleet.fleetInstances[place].drainingSince = now }
+    world.perform(.notice(timeLeft: timeLeft), on: node)
   }
 
   /// A real machine said itself that its provider takes it back.
@@ -193,8 +216,9 @@ extension ExperimentRun {
   private func activity(of node: NodeID, _ fleetInstance: FleetManager.FleetInstance) -> String {
     let role = fleetInstance.role
     return switch status(of: node) {
+    case .running where fleetInstance.isCatchingUp: "catching up"
     case .running where fleetInstance.isMember: leader(of: fleetInstance.group) == node ? "leading" : "following"
-    case .running where fleetInstance.noticed != nil: role == .secretary ? "retiring" : "draining"
+    case .running where fleetInstance.drainingSince != nil: role == .secretary ? "retiring" : "draining"
     case .running: role == .secretary ? "relaying" : "serving reads"
     case .paused: "standing still"
     case .starting, .down, .over: "nothing"
@@ -215,7 +239,7 @@ extension ExperimentRun {
   func dismiss(_ node: NodeID, by decidedBy: String, _ reason: String) {
     guard let place = fleet.place(of: node), fleet.fleetInstances[place].leaves == nil else { return }
     let leaves = now + plan.grace
-    world.perform(.notice(timeLeft: plan.grace), on: node)
+    beginDraining(node, on: place, timeLeft: plan.grace)
     (fleet.fleetInstances[place].noticed, fleet.fleetInstances[place].leaves) = (now, leaves)
     (fleet.fleetInstances[place].decidedBy, fleet.fleetInstances[place].reason) = (decidedBy, reason)
     timeline.add(.dismiss(instance: place), at: leaves)

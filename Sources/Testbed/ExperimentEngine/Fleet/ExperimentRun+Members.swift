@@ -27,7 +27,7 @@ extension ExperimentRun {
             + "pool that has capacity at 0s, or on-demand")
       }
       assign(node, to: place)
-      fleet.fleetInstances[place].hasJoined = true
+      (fleet.fleetInstances[place].hasJoined, fleet.fleetInstances[place].isInitial) = (true, true)
     }
     for node in plan.initialNodes { namedMembers[node.name] = node.id }
   }

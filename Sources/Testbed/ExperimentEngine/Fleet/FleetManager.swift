@@ -12,6 +12,8 @@ package struct FleetManager {
   package struct FleetInstance {
     package var instance: InstanceID
     package var role: NodeRole
+    /// The role that it was requested for; a member's may change later.
+    let requestedRole: NodeRole
     package var site: SiteID
     package var group: GroupID
     package var decidedBy: String
@@ -32,8 +34,16 @@ package struct FleetManager {
     package var isPaid = false
     /// Whether a member has the role that it was requested for.
     var hasJoined = false
-    /// When its node began to do the work of its role; nil for the initial members.
+    /// Whether its node is one of the members that the run starts with.
+    var isInitial = false
+    /// When its node started.
+    var startedAt: Instant?
+    /// When a new node had first caught up, and how many bytes it had received by then.
+    var caughtUp: (at: Instant, bytesReceived: Int)?
+    /// When a new node had caught up and also had its role, which is what policies wait for.
     var readyAt: Instant?
+    /// When a secretary or observer was told to stop taking work.
+    var drainingSince: Instant?
     /// The voter whose place a new member is to take, until it has.
     var replaces: NodeID?
 
@@ -41,6 +51,9 @@ package struct FleetManager {
     var isWarned: Bool { revokedAt != nil || rebalanceAt != nil }
 
     var isMember: Bool { role == .voter || role == .learner }
+
+    /// Whether a new node has yet to catch up.
+    var isCatchingUp: Bool { !isInitial && caughtUp == nil }
 
     /// The node that works on it.
     var node: NodeID? { if case .working(let node) = state { node } else { nil } }
@@ -97,7 +110,8 @@ package struct FleetManager {
     present.append(id.slot)
     fleetInstances.append(
       FleetInstance(
-        instance: id, role: role, site: placement.site, group: group, decidedBy: decidedBy, reason: reason,
+        instance: id, role: role, requestedRole: role, site: placement.site, group: group, decidedBy: decidedBy,
+        reason: reason,
         state: .starting))
     return id.slot
   }

@@ -54,7 +54,8 @@ extension ExperimentRun {
   }
 
   private func memberJoined(_ node: NodeID, on place: Int) {
-    markReady(place)
+    fleet.fleetInstances[place].hasJoined = true
+    notifyIfReady(place)
     guard let voter = fleet.fleetInstances[place].replaces.take() else { return }
     // A second successor is requested only when the first has a notice, so it is now the successor of the first.
     for other in fleet.present where fleet.fleetInstances[other].replaces == voter {

@@ -90,7 +90,10 @@ extension SimulatedWorld {
     case .pause: simulation.pause(node)
     case .resume: simulation.resume(node)
     case .notice: simulation.noticeRevocation(node)
-    case .terminate: simulation.terminate(node)
+    case .terminate:
+      simulation.terminate(node)
+      // The next node may get this ID before the engine collects.
+      simulation.observations.ready.removeAll { $0.node == node }
     case .setClockError(let error): simulation.setClockError(node, partsPerMillion: error)
     case .beginDiskFault(let fault): set(fault, of: node, isInForce: true)
     case .endDiskFault(let fault): set(fault, of: node, isInForce: false)

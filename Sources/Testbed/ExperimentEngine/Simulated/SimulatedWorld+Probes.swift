@@ -9,8 +9,4 @@ extension SimulatedWorld {
     }
     completion(LeaderProbe(view: view, stateBytes: simulation.stateBytes(of: leader)))
   }
-
-  func probeObserver(_ node: NodeID, completion: @escaping (LogIndex?) -> Void) {
-    completion(simulation.observedIndex(of: node))
-  }
 }

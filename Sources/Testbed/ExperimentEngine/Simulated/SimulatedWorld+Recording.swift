@@ -24,6 +24,9 @@ extension SimulatedWorld {
       }
     }
     for groupChange in simulation.observations.groupChanges { recordGroupChange(groupChange) }
+    for ready in simulation.observations.ready {
+      events.append(.ready(ready.node, at: traces.clock.run(ready.at), bytesReceived: ready.bytesReceived))
+    }
     for observation in simulation.observations.applied {
       let group = simulation.group(of: observation.node).place
       while lastAudited.count <= group { lastAudited.append(.zero) }

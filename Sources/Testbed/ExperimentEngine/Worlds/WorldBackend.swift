@@ -54,8 +54,6 @@ package protocol WorldBackend: AnyObject {
   /// Asks only a group's leader for its status, for monitoring: this does not end a steady state. `completion` is called
   /// once, immediately or later, with nil if no leader replied.
   func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void)
-  /// The same for the last index that an observer has applied.
-  func probeObserver(_ node: NodeID, completion: @escaping (LogIndex?) -> Void)
   /// Adds a group whose voters are placed like those of the first, and starts to move keys to it.
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
     throws(RunRefusal) -> GroupID

@@ -33,6 +33,8 @@ package enum NetworkOperation {
 package enum WorldEvent {
   /// A process that was launched accepts connections. Simulated nodes run from the moment of their launch.
   case started(NodeID)
+  /// A process has caught up for the first time since it started, and serves. A restarted one may report it again.
+  case ready(NodeID, at: Instant, bytesReceived: Int)
   case elected(NodeID, in: GroupID, at: Instant)
   /// A majority of its voters has applied a configuration.
   case configurationConfirmed(Configuration, in: GroupID, removed: [NodeID], at: Instant)

@@ -43,8 +43,7 @@ package struct DrivenNode: Sendable {
         do throws(NodeRefusal) {
           let started = try await RunningNode.start(startup, log: log)
           node = started
-          let now = MonotonicClock.now
-          reports.send(on: started) { _ in .ready(at: now) }
+          reports.reportStart(of: started, at: MonotonicClock.now)
           Task.detached { await Self.end(started, reports) }
         } catch {
           return DriverPipe.say(NodeReport.failed("\(error)"))

@@ -8,6 +8,8 @@ package enum NodeReport: Sendable, Hashable {
   case up
   /// The node listens.
   case ready(at: Instant)
+  /// It has caught up for the first time, after receiving this many bytes from its peers.
+  case caughtUp(bytesReceived: Int, at: Instant)
   /// It could not start, or stopped rather than risk what was committed.
   case failed(String)
   /// Its role changed.
@@ -69,6 +71,7 @@ extension NodeReport {
     case .ready(let at):
       line.word("ready")
       line.number(at.nanoseconds)
+    case .caughtUp(let bytes, let at): NodeReport.write("caught-up", bytes, at, &line)
     case .failed(let reason):
       line.word("failed")
       line.sentence(reason)
@@ -128,6 +131,9 @@ extension NodeReport {
     case "ready":
       guard let at = words.instant() else { return nil }
       self = .ready(at: at)
+    case "caught-up":
+      guard let at = words.instant(), let bytes = words.number() else { return nil }
+      self = .caughtUp(bytesReceived: Int(clamping: bytes), at: at)
     case "role":
       guard let at = words.instant(), let role = words.next().flatMap(Role.init(reportWord:)), let term = words.number()
       else { return nil }

@@ -1,5 +1,6 @@
 import NIOCore
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftRuntime
 
@@ -8,6 +9,8 @@ final class ReportWriter: NodeObserver, @unchecked Sendable {
   /// Whether every applied command is reported, for the audit.
   let reportsApplied: Bool
   private var line = ReportLine()
+  /// The node, from when it listens until it has caught up.
+  private var catchingUp: NodeHost?
 
   init(reportsApplied: Bool) { self.reportsApplied = reportsApplied }
 
@@ -49,8 +52,21 @@ final class ReportWriter: NodeObserver, @unchecked Sendable {
     }
   }
 
+  /// Reports that the node listens, and after that when it has caught up.
+  func reportStart(of node: RunningNode, at now: Instant) {
+    send(on: node) { [self] host in
+      catchingUp = host
+      return .ready(at: now)
+    }
+  }
+
   /// Writes what was recorded.
   func turnEnded() {
+    if let host = catchingUp, host.replica.isReady {
+      catchingUp = nil
+      let bytes = host.peers.links.reduce(0) { $0 + Int($1.counters.bytesIn) }
+      record(.caughtUp(bytesReceived: bytes, at: MonotonicClock.now))
+    }
     guard !line.bytes.isEmpty else { return }
     DriverPipe.write(line.bytes)
     line.removeAll()

@@ -1,7 +1,8 @@
 import RaftTraces
 
 /// `latency_windows.csv`: an operation belongs to the window in which it ended, start < end of operation ≤ end. Of the
-/// successes, their number, their percentiles, and goodput = good ÷ length of the window.
+/// successes, their number, their percentiles, and goodput = good ÷ length of the window; of the failures, how many
+/// were shed.
 final class LatencyWindowCheck {
   private static let raw = "latency.csv"
   private let table: WindowRows
@@ -10,6 +11,8 @@ final class LatencyWindowCheck {
   /// Of the successes that ended in the window, by site and kind.
   private var latencies: [[WeightedLatency]]
   private var good: [Int64]
+  private var shed: [Int64]
+  private let countsShed: Bool
 
   init(path: String, _ facts: RunFacts) throws {
     table = try WindowRows(path: path, facts)
@@ -17,6 +20,8 @@ final class LatencyWindowCheck {
     window = windows.next()
     latencies = Array(repeating: [], count: table.cellCount)
     good = Array(repeating: 0, count: table.cellCount)
+    shed = good
+    countsShed = facts.countsShed
   }
 
   /// Adds the next operation in completion order.
@@ -25,6 +30,7 @@ final class LatencyWindowCheck {
       try close(window)
     }
     table.need(kindOf: table.cell(of: operation))
+    if operation.isShed { shed[table.cell(of: operation)] += 1 }
     guard operation.isSuccess else { return }
     latencies[table.cell(of: operation)].append(WeightedLatency(value: operation.latency))
     if operation.isGood { good[table.cell(of: operation)] += 1 }
@@ -49,10 +55,11 @@ final class LatencyWindowCheck {
       // Thousandths of an operation per second; the length is in microseconds.
       let goodput = Decimals.quotient(Int128(good), times: 1_000_000_000, by: Int128(window.end - window.start))
       try rows.expect("goodput_per_s", goodput, by: Self.raw)
+      if countsShed { try rows.expect("shed", cells.reduce(0) { $0 + shed[$1] }, by: Self.raw) }
     }
     for cell in latencies.indices {
       latencies[cell].removeAll(keepingCapacity: true)
-      good[cell] = 0
+      (good[cell], shed[cell]) = (0, 0)
     }
     self.window = windows.next()
   }

@@ -13,6 +13,7 @@ final class SummaryCheck {
   private struct Cell {
     var outcomes: [Int64] = [0, 0, 0]
     var good: Int64 = 0
+    var shed: Int64 = 0
     /// Of successes.
     var latencies: [WeightedLatency] = []
   }
@@ -36,6 +37,7 @@ final class SummaryCheck {
     let place = operation.site * kinds.count + operation.kind
     cells[place].outcomes[operation.outcome.rawValue] += operation.weight
     if operation.isGood { cells[place].good += operation.weight }
+    if operation.isShed { cells[place].shed += operation.weight }
     if operation.isSuccess {
       cells[place].latencies.append(WeightedLatency(value: operation.latency, weight: operation.weight))
     }
@@ -70,6 +72,7 @@ final class SummaryCheck {
     for (name, count) in zip(["ok", "failed", "unknown"], outcomes) {
       try expect("\(path).\(name)", "\(count)", by: Self.raw)
     }
+    if facts.countsShed { try expect("\(path).shed", "\(cells.reduce(0) { $0 + $1.shed })", by: Self.raw) }
     try expect("\(path).good", "\(good)", by: Self.raw)
     let measured = facts.time.weighted(from: facts.warmup, to: min(facts.time.simulated(facts.time.loadEnd), facts.end))
     let goodput = Decimals.quotient(Int128(good), times: 1_000_000_000, by: Int128(measured))

@@ -16,6 +16,8 @@ struct RecordedOperation {
   var isGood: Bool
   /// For how many operations it stands.
   var weight: Int64 = 1
+  /// Whether it failed with 0 attempts.
+  var isShed = false
 
   /// What the client knows of the end, in the order of the words.
   enum Outcome: Int {
@@ -50,7 +52,7 @@ final class Operations {
   private let kinds = Operations.kinds.map { Array($0.utf8) }
   private let isRead = Operations.kinds.map { Operations.reads.contains($0) }
   private let outcomes = ["ok", "failed", "unknown"].map { Array($0.utf8) }
-  private let intended, latency, site, kind, group, outcome: FieldReader.Column
+  private let intended, latency, site, kind, group, attempts, outcome: FieldReader.Column
   private var lastEnd: Int64 = 0
 
   init(path: String, _ facts: RunFacts) throws {
@@ -62,6 +64,7 @@ final class Operations {
     site = try rows.column("site")
     kind = try rows.column("operation")
     group = try rows.column("group")
+    attempts = try rows.column("attempts")
     outcome = try rows.column("outcome")
   }
 
@@ -81,6 +84,7 @@ final class Operations {
       intended: facts.time.simulated(try rows.count(intended)), latency: latency, outcome: outcome,
       isGood: outcome == .ok && longest.map { latency <= $0 } ?? true)
     operation.weight = facts.time.weight(at: operation.intended)
+    if outcome == .failed { operation.isShed = try rows.count(attempts) == 0 }
     try rows.expectWeight(at: operation.intended, facts)
     // The schema promises the order in which operations ended.
     try rows.require(

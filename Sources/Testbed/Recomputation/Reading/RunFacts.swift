@@ -50,6 +50,8 @@ struct RunFacts {
 
   /// Whether the run is of format 3 or later, whose rows have weights and whose outages end with the load.
   var hasWeights = false
+  /// Whether the run is of format 4 or later, which counts shed operations.
+  var countsShed = false
 
   /// How long nothing must succeed to be an outage.
   let outageThreshold: Int64 = 1_000_000
@@ -63,6 +65,7 @@ extension RunFacts {
     ).spec
     sites = spec.sites
     hasWeights = manifest.format >= .third
+    countsShed = manifest.format >= .fourth
     let (fixedWindows, loadEnd) = (hasWeights ? nil : spec.sampling, Self.microseconds(spec.duration))
     if hasWeights, spec.sampling != nil {
       time = try RunTime(segments: "\(directory)/\(TraceFile.segments.name)", loadEnd: loadEnd)

@@ -83,10 +83,13 @@ struct LatencyCell: Sendable {
   var latencies = LatencyHistogram()
   /// How many of them kept the SLO.
   var good = 0
+  /// Operations that failed without being sent.
+  var shed = 0
 
   mutating func add(_ other: LatencyCell) {
     latencies.merge(other.latencies)
     good += other.good
+    shed += other.shed
   }
 }
 
@@ -110,6 +113,8 @@ struct LatencyWindows: Sendable {
     if isGood { cells[cell].good += 1 }
   }
 
+  mutating func recordShed(cell: Int) { cells[cell].shed += 1 }
+
   /// Writes the rows of the current window, which ends at `end`, and goes to the next one.
   mutating func close(at end: Instant, grid: CellGrid, into rows: inout [LatencyWindowRow]) {
     let (span, weight) = (end - start, plan.clock.weight(at: start))
@@ -117,12 +122,12 @@ struct LatencyWindows: Sendable {
       rows.append(
         LatencyWindowRow(
           start: start, end: end, site: site, operation: operation, count: cell.latencies.count,
-          latencies: cell.latencies.row, goodput: Rate(Int64(cell.good), in: span) ?? Rate(thousandths: 0)))
-      rows[rows.count - 1].weight = weight
+          latencies: cell.latencies.row, goodput: Rate(Int64(cell.good), in: span) ?? Rate(thousandths: 0),
+          weight: weight, shed: cell.shed))
     }
     for index in cells.indices {
       cells[index].latencies.removeAll()
-      cells[index].good = 0
+      (cells[index].good, cells[index].shed) = (0, 0)
     }
     start = end
     replan()

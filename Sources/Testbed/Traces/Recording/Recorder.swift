@@ -73,6 +73,10 @@ package struct Recorder: Sendable {
     if outcome == .ok { latencyWindows.record(latency, cell: cell, isGood: isGood) }
     availabilityWindows.record(outcome, intended: min(intended, ended), cell: cell, isGood: isGood)
     summary.record(outcome, intended: intended, latency: latency, cell: cell, isRead: kind == .read, isGood: isGood)
+    if outcome == .failed, record.attempts == 0 {
+      latencyWindows.recordShed(cell: cell)
+      summary.recordShed(intended: intended, cell: cell)
+    }
     var found: [OutageDetector.Interval] = []
     outages[lane(group, kind)].record(
       intended: intended, ended: ended, isSuccess: outcome == .ok, found: { found.append($0) })

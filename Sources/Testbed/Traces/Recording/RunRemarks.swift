@@ -1,3 +1,5 @@
+import Raft
+import RaftBase
 import RaftWorkload
 
 /// What makes the figures of a run say less than they seem to, whatever its checks found.
@@ -6,10 +8,27 @@ import RaftWorkload
 package enum RunRemarks {
   /// Unsuccessful operations count as a large part from one in this many.
   static let largePart = 10
+  /// The most nodes that one remark names.
+  static let mostNames = 3
 
   /// The caveats that accompany a run's verdict, one sentence each.
   package static func on(_ summary: Summary) -> [String] {
     operations(summary) + reads(summary) + voters(summary)
+  }
+
+  /// Names the nodes that started and never served: one sentence for each way in which their instances ended.
+  package static func on(_ instances: [InstanceRow]) -> [String] {
+    InstanceEnd.allCases.compactMap { end in
+      let idle = instances.filter { $0.endedBy == end && $0.started != nil && !$0.hasServed }
+      guard let longest = idle.compactMap({ row in row.started.map { row.end - $0 } }).max() else { return nil }
+      let names = idle.prefix(mostNames).compactMap(\.node).joined(separator: ", ")
+      let nodes = idle.count > mostNames ? "\(names) and \(idle.count - mostNames) more" : names
+      let instance = idle.count == 1 ? "its instance was" : "their instances were"
+      let cause = end == .endOfRun ? "the run ended" : "\(instance) \(end == .provider ? "revoked" : "released")"
+      let seconds = FixedDecimals.text((longest.nanoseconds + 50_000_000) / 100_000_000, decimals: 1)
+      let age = idle.count == 1 ? "\(seconds) s after it started" : "at most \(seconds) s after they started"
+      return "\(nodes) never served: \(cause) \(age)"
+    }
   }
 
   private static func operations(_ summary: Summary) -> [String] {

@@ -20,6 +20,8 @@ package struct Summary: Hashable, Sendable {
     package var good: Int
     /// Latencies of those that ended well; nil when none did.
     package var latencies: LatencyWindowRow.Percentiles?
+    /// The failed operations that the load generator never sent; nil in formats before 4.
+    package var shed: Int?
 
     /// Operations offered.
     package var offered: Int { ok + failed + unknown }

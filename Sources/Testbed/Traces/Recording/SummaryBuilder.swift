@@ -36,6 +36,11 @@ struct SummaryBuilder: Sendable {
       intended: intended, in: window, latency: outcome == .ok ? latency : nil, isRead: isRead, isGood: isGood)
   }
 
+  /// Counts a failed operation as shed too.
+  mutating func recordShed(intended: Instant, cell: Int) {
+    if intended >= warmup { latencies[cell].shed += clock.weight(at: intended) }
+  }
+
   mutating func countElection(weight: Int) { elections += weight }
 
   mutating func addLeaderless(from start: Instant, to end: Instant) {
@@ -62,7 +67,8 @@ struct SummaryBuilder: Sendable {
         lines.append(
           Summary.Line(
             site: site, operation: operation, ok: cell.outcome.ok, failed: cell.outcome.failed,
-            unknown: cell.outcome.unknown, good: cell.outcome.good, latencies: cell.latency.latencies.row))
+            unknown: cell.outcome.unknown, good: cell.outcome.good, latencies: cell.latency.latencies.row,
+            shed: cell.latency.shed))
       })
     let reads = outages[.read] ?? []
     let writes = outages[.write] ?? []

@@ -26,6 +26,8 @@ package struct TraceRows: Sendable {
   package var actions: [ActionRow] = []
   /// Rows of `prices.csv`.
   package var prices: [PriceRow] = []
+  /// Rows of `instances.csv`.
+  package var instances: [InstanceRow] = []
   /// Rows of `segments.csv`.
   package var segments: [SegmentRow] = []
   /// Rows of `switch.csv`.
@@ -49,6 +51,7 @@ package struct TraceRows: Sendable {
     epochs.removeAll(keepingCapacity: true)
     actions.removeAll(keepingCapacity: true)
     prices.removeAll(keepingCapacity: true)
+    instances.removeAll(keepingCapacity: true)
     segments.removeAll(keepingCapacity: true)
     switchOrders.removeAll(keepingCapacity: true)
   }

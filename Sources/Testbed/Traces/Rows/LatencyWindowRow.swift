@@ -11,6 +11,8 @@ package struct LatencyWindowRow: TraceRow {
   package var latencies: Percentiles?
   package var goodput = Rate(thousandths: 0)
   package var weight = 1
+  /// Nil in formats before 4.
+  package var shed: Int?
 
   /// Percentiles of latency.
   package struct Percentiles: Hashable, Sendable {
@@ -43,6 +45,8 @@ package struct LatencyWindowRow: TraceRow {
     column.require("latencies if and only if count > 0") { _ in (count > 0) == (latencies != nil) }
     column("goodput_per_s", &goodput, "operations per second that succeeded within the SLO")
     column.weight(&weight, at: "start_s")
+    column(
+      "shed", &shed, added: true, "operations that the load generator shed in the window: `failed`, with 0 attempts")
   }
 }
 

@@ -52,7 +52,9 @@ package struct RevocationRow: TraceRow {
         + "if there was a notice, else `lost`")
     column("price_per_hour_usd", &price, .nanoUSD, "the market's price at that moment")
     column("age_s", &age, .seconds, "the instance's age")
-    column("activity", &activity, "what the node was doing")
+    column(
+      "activity", &activity,
+      "what the node was doing, such as `catching up`, `serving reads`, `relaying`, `draining` or `leading`")
     column(
       "rebalance_s", &rebalance, .runClock, added: true,
       "when its rebalance recommendation arrived; empty if there was none")

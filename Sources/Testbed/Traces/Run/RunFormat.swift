@@ -8,9 +8,11 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   case second = 2
   /// Adds weights, `segments.csv`, zones, and standard errors.
   case third = 3
+  /// Adds `instances.csv` and the counts of shed operations.
+  case fourth = 4
 
   /// The one that runs are written in.
-  package static let current = RunFormat.third
+  package static let current = RunFormat.fourth
 
   /// Orders by age, oldest first.
   package static func < (left: RunFormat, right: RunFormat) -> Bool { left.rawValue < right.rawValue }
@@ -31,7 +33,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
         "all files of sampled runs: they describe one fixed window per epoch, and are no estimates of the whole run",
         "outages.csv: an outage may begin or go on after the load has ended",
       ]
-    case .third: []
+    case .third, .fourth: []
     }
   }
 }

@@ -8,6 +8,8 @@ package struct RunTotals: Hashable, Sendable {
   package private(set) var revocations = 0
   /// The bill, data included, in billionths of a US dollar.
   package private(set) var cost: Int64 = 0
+  /// The instances on which a new node started.
+  package private(set) var newNodes: [InstanceRow] = []
   private var leaderBytes: Int64 = 0
   private var leaderTime = TimeSpan.zero
 
@@ -18,6 +20,7 @@ package struct RunTotals: Hashable, Sendable {
   mutating func add(_ rows: TraceRows, warmup: Instant) {
     outages += rows.outages.count
     revocations += rows.revocations.count
+    newNodes += rows.instances.filter { $0.started != nil }
     for row in rows.cost { cost += row.cost }
     for row in rows.traffic where row.role == .leader && row.start >= warmup {
       leaderBytes += Int64(row.counters.bytesOut * row.weight)

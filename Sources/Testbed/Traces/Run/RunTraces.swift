@@ -39,6 +39,7 @@ package final class RunTraces {
   private let epochs: CSVWriter<EpochRow>
   private let actions: CSVWriter<ActionRow>
   private let prices: CSVWriter<PriceRow>
+  private let instances: CSVWriter<InstanceRow>
   private let segments: CSVWriter<SegmentRow>?
   private let switchOrders: CSVWriter<SwitchRow>?
   private let history: ThreadedFold<HistoryWriter, (PackedCommands, NameTable), TraceError>?
@@ -83,6 +84,7 @@ package final class RunTraces {
       epochs = try CSVWriter(path: directory.claim(.epochs), clock: clock)
       actions = try CSVWriter(path: directory.claim(.actions), clock: clock)
       prices = try CSVWriter(path: directory.claim(.prices), clock: clock)
+      instances = try CSVWriter(path: directory.claim(.instances), clock: clock)
       segments = clock.isSampled ? try CSVWriter(path: directory.claim(.segments)) : nil
       self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial) : nil
@@ -169,6 +171,7 @@ package final class RunTraces {
     try epochs.flush()
     try actions.flush()
     try prices.flush()
+    try instances.flush()
     try segments?.flush()
     try switchOrders?.flush()
     try history?.settled().flush()
@@ -199,6 +202,7 @@ package final class RunTraces {
     files.append(try epochs.close())
     files.append(try actions.close())
     files.append(try prices.close())
+    files.append(try instances.close())
     if let segments { files.append(try segments.close()) }
     if let switchOrders { files.append(try switchOrders.close()) }
     if let history { files.append(try history.settled().close()) }
@@ -229,6 +233,7 @@ package final class RunTraces {
     try epochs.write(contentsOf: recorder.rows.epochs)
     try actions.write(contentsOf: recorder.rows.actions)
     try prices.write(contentsOf: recorder.rows.prices)
+    try instances.write(contentsOf: recorder.rows.instances)
     try segments?.write(contentsOf: recorder.rows.segments)
     try switchOrders?.write(contentsOf: recorder.rows.switchOrders)
   }

@@ -15,7 +15,8 @@ extension Summary {
     without a leader, and the time that outages cover |
     | `reads_found_values` | whether any read of the run found a value |
     | `stragglers` | voters that never caught up: `node`, `applied_index`, `committed_index` |
-    | `operations` | per `site` and `operation`: `offered`, `ok`, `failed`, `unknown`, `good`, `goodput_per_s` (`null` \
+    | `operations` | per `site` and `operation`: `offered`, `ok`, `failed`, `shed` (part of `failed`; since format 4), \
+    `unknown`, `good`, `goodput_per_s` (`null` \
     when no time was measured), and the latencies of the successful ones, `p50_ms` to `max_ms`, when there were any |
     | `simulated_s` | only in sampled runs: how much of the run was simulated |
     | `standard_errors` | only in sampled runs: of \(EstimatedMetric.allCases.map { "`\($0.rawValue)`" }.joined(separator: ", ")) \
@@ -119,6 +120,7 @@ extension Summary.Line {
     json.integer("offered", offered)
     json.integer("ok", ok)
     json.integer("failed", failed)
+    if let shed { json.integer("shed", shed) }
     json.integer("unknown", unknown)
     json.integer("good", good)
     json.fixed("goodput_per_s", goodput?.thousandths, decimals: 3)
@@ -136,7 +138,7 @@ extension Summary.Line {
     try reader.object { reader, name throws(UserFileError) in
       switch name {
       case "site", "operation": texts[name] = try reader.string()
-      case "offered", "ok", "failed", "unknown", "good": counts[name] = try reader.count()
+      case "offered", "ok", "failed", "shed", "unknown", "good": counts[name] = try reader.count()
       // It follows from the others.
       case "goodput_per_s":
         if try !reader.skipNull() { _ = try reader.fixed(decimals: 3, expected: "a rate with three decimals") }
@@ -150,6 +152,7 @@ extension Summary.Line {
       spans.isEmpty || spans.count == 6
     else { throw reader.error(expected: "all members of a summary's operations") }
     self.init(site: site, operation: operation, ok: ok, failed: failed, unknown: unknown, good: good, latencies: nil)
+    shed = counts["shed"]
     if let p50 = spans["p50_ms"], let p90 = spans["p90_ms"], let p95 = spans["p95_ms"], let p99 = spans["p99_ms"],
       let p999 = spans["p999_ms"], let max = spans["max_ms"]
     {

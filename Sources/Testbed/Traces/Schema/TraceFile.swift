@@ -26,6 +26,8 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
   case actions = "actions.csv"
   /// Prices of instances.
   case prices = "prices.csv"
+  /// Life cycles of requested instances.
+  case instances = "instances.csv"
   /// Steady windows of a sampled run.
   case segments = "segments.csv"
   /// Control commands to the switch between network namespaces.
@@ -64,6 +66,7 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
     case .epochs: EpochRow.schema
     case .actions: ActionRow.schema
     case .prices: PriceRow.schema
+    case .instances: InstanceRow.schema
     case .segments: SegmentRow.schema
     case .switch: SwitchRow.schema
     case .links: LinkRow.schema

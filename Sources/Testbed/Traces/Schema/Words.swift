@@ -131,6 +131,18 @@ package enum MembershipChange: String, Hashable, Sendable, WordField {
   }
 }
 
+/// What ended an instance, or the request for it.
+package enum InstanceEnd: String, Hashable, Sendable, WordField {
+  /// A policy, the budget or the engine released it, or withdrew the request.
+  case user
+  /// Its provider revoked it.
+  case provider
+  /// The load ended.
+  case endOfRun = "end-of-run"
+  /// The pool rejected the request.
+  case rejection
+}
+
 /// Whether a link behaved as configured.
 package enum LinkVerdict: String, Hashable, Sendable, WordField {
   /// It did, as far as its packets can show.

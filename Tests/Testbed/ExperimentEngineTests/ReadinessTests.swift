@@ -1,0 +1,128 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftRecomputation
+import RaftTraces
+import RaftVerification
+import Testing
+
+@testable import RaftExperimentEngine
+
+/// What runs record of new nodes, and when those serve.
+@Suite struct ReadinessTests {
+  /// The state has 1 MB, and crosses a link of 8 Mbit/s.
+  private func run(_ overrides: [String], in scratch: borrowing Scratch) throws -> RunOutcome {
+    let spec = try SpecLoader.parse(
+      """
+      name: readiness
+      duration: 20s
+      warmup: 0s
+      system: geo-raft
+      sites: [us-east-1, us-west-2]
+      links: {bandwidth: 8Mbps}
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {us-west-2: 1}}
+      spot: {start_up: 1s, boot: 2s, revocation: {model: none}}
+      workload: [{sites: [us-west-2], mix: ycsb-b, rate: 20/s, keys: {count: 1000}, value: 1KiB}]
+      """, overrides: overrides
+    ).spec
+    let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID().uuidString)").run()
+    #expect(outcome.report.verdict == .pass)
+    #expect(try findings(outcome) == [])
+    return outcome
+  }
+
+  private func findings(_ outcome: RunOutcome) throws -> [String] {
+    let check = DerivedFilesCheck(directory: outcome.directory, manifest: try Manifest(directory: outcome.directory))
+    return check.run().items.filter { $0.finding != .follows }.map(\.file)
+  }
+
+  @Test("Every step is recorded, in full and sampled runs", arguments: ["none", "{epoch: 20s, window: 1s}"])
+  func steps(sampling: String) throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      [
+        "sampling=\(sampling)", "duration=60s", "fleet.secretaries={us-east-1: 1}",
+        "faults=[{at: 40s, add: us-west-2}]",
+      ],
+      in: scratch)
+    let instances = try rows(InstanceRow.self, outcome)
+    try #require(instances.map(\.role) == [.secretary, .observer, .voter])
+    #expect(instances.map(\.requested.seconds) == [0, 0, 40] && instances.map(\.launched?.seconds) == [1, 1, 41])
+    #expect(instances.map(\.started?.seconds) == [3, 3, 43] && instances[0].ready == instances[0].started)
+    for row in instances.dropFirst() {
+      #expect((4..<12).contains(row.timeToReady?.seconds ?? 0))
+      #expect((1_000_000..<2_000_000).contains(row.bytesReceived ?? 0))
+    }
+    #expect(instances.allSatisfy { $0.endedBy == .endOfRun && $0.hasServed } && outcome.remarks == [])
+    let firstRead = try #require(rows(LatencyRow.self, outcome).first { $0.role == .observer })
+    #expect(try firstRead.intended + firstRead.latency > #require(instances[1].ready))
+  }
+
+  @Test("A notice ends an observer's service only shortly before its termination", arguments: [1.0, 4])
+  func notice(lead: Double) throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      [
+        "fleet.secretaries={us-east-1: 1}",
+        "faults=[{at: 10s, revoke: observer, notice: 8s}, {at: 10s, revoke: secretary, notice: 8s}]",
+      ] + (lead == 1 ? [] : ["fleet.drain=4s"]), in: scratch)
+    #expect(try rows(InstanceRow.self, outcome).map(\.draining?.seconds) == [lead == 1 ? 10 : 14, 18 - lead])
+    #expect(try rows(RevocationRow.self, outcome).map(\.activity) == ["draining", "retiring"])
+    let operations = try rows(LatencyRow.self, outcome)
+    let last = try #require(operations.last { $0.role == .observer })
+    #expect((17.5 - lead...18 - lead).contains(last.started.seconds))
+    #expect(operations.allSatisfy { $0.outcome == .ok })
+  }
+
+  @Test("A node that never served is a remark")
+  func neverServed() throws {
+    let scratch = try Scratch()
+    let short = try run(["duration=3500ms"], in: scratch)
+    #expect(short.remarks == ["us-west-2.o0 never served: the run ended 0.5 s after it started"])
+    let revoked = try run(
+      ["duration=6s", "fleet.observers={us-west-2: 4}", "faults=[{at: 3200ms, revoke: us-west-2, notice: 0s}]"],
+      in: scratch)
+    let remark =
+      "us-west-2.o0, us-west-2.o1, us-west-2.o2 and 1 more never served: their instances were revoked at most 0.2 s "
+      + "after they started"
+    #expect(revoked.remarks == [remark])
+    #expect(try rows(RevocationRow.self, revoked).allSatisfy { $0.activity == "catching up" })
+    let pending = try run(["duration=500ms"], in: scratch)
+    #expect(try rows(InstanceRow.self, pending).map(\.endedBy) == [.endOfRun])
+    #expect(!pending.remarks.contains { $0.contains("never served") })
+  }
+
+  @Test("A wrong cell or a missing row in instances.csv is found")
+  func wrongCells() throws {
+    let scratch = try Scratch()
+    let outcome = try run(["duration=8s"], in: scratch)
+    let path = "\(outcome.directory)/instances.csv"
+    let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
+    let names = lines[0].split(separator: ",")
+    let wrong = [
+      ("instance", "9"), ("node", "other"), ("site", "us-east-1"), ("market", "on-demand"), ("requested_s", "0.500000"),
+      ("launched_s", "2.000000"), ("started_s", "3.100000"), ("ready_s", "7.999999"), ("time_to_ready_s", ""),
+      ("bytes_to_ready", ""), ("draining_s", "9.000000"), ("end_s", "7.999999"), ("ended_by", "user"),
+    ]
+    for (column, text) in wrong {
+      var cells = lines[1].split(separator: ",", omittingEmptySubsequences: false)
+      cells[try #require(names.firstIndex(of: column[...]))] = text[...]
+      try "\(lines[0])\n\(cells.joined(separator: ","))\n".write(toFile: path, atomically: true, encoding: .utf8)
+      #expect(try findings(outcome) == ["instances.csv"], "\(column)")
+    }
+    try "\(lines[0])\n".write(toFile: path, atomically: true, encoding: .utf8)
+    #expect(try findings(outcome) == ["instances.csv"])
+  }
+
+  @Test("Shed operations are counted, and are still failures")
+  func shed() throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      ["duration=4s", "clients={sessions: 1, queue_limit: 2}", "workload[0].rate=100/s"], in: scratch)
+    let unsent = try rows(LatencyRow.self, outcome).count { $0.attempts == 0 }
+    #expect(unsent > 100 && outcome.summary.total?.shed == unsent && outcome.summary.total?.failed ?? 0 >= unsent)
+    let windows = try rows(LatencyWindowRow.self, outcome).filter { $0.site == "all" && $0.operation == "all" }
+    #expect(windows.compactMap(\.shed).reduce(0, +) == unsent)
+  }
+}
