@@ -27,6 +27,8 @@ _INCH = 72.0
 _UNLABELLED = re.compile(r"|_(child\d+|container\d+|nolegend_|alone)")
 #: The axes whose place the next figure takes.
 _PLACE: ContextVar[Axes | None] = ContextVar("place", default=None)
+#: A panel's legend with more entries is set more tightly, to leave room for the title.
+_MOST_SPACED = 6
 
 
 @contextmanager
@@ -94,6 +96,8 @@ def panel_title(axes: Axes, text: str, pad: float = 3, has_labels: bool = False)
 def panel_legend(axes: Axes, handles: Sequence[Artist]) -> None:
     """Put a legend in one row above a panel, at the right of its title."""
     spacing = {"borderpad": 0, "borderaxespad": 0.25, "handlelength": 1.5, "handletextpad": 0.5, "columnspacing": 1.1}
+    if len(handles) > _MOST_SPACED:
+        spacing |= {"handlelength": 1.3, "handletextpad": 0.3, "columnspacing": 0.7}
     axes.legend(handles=handles, loc="lower right", bbox_to_anchor=(1, 1), ncols=len(handles), fontsize=7, **spacing)
 
 

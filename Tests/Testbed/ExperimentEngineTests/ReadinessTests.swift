@@ -78,17 +78,13 @@ import Testing
   @Test("A node that never served is a remark")
   func neverServed() throws {
     let scratch = try Scratch()
-    let short = try run(["duration=3500ms"], in: scratch)
-    #expect(short.remarks == ["us-west-2.o0 never served: the run ended 0.5 s after it started"])
-    let revoked = try run(
-      ["duration=6s", "fleet.observers={us-west-2: 4}", "faults=[{at: 3200ms, revoke: us-west-2, notice: 0s}]"],
-      in: scratch)
-    let remark =
-      "us-west-2.o0, us-west-2.o1, us-west-2.o2 and 1 more never served: their instances were revoked at most 0.2 s "
-      + "after they started"
-    #expect(revoked.remarks == [remark])
-    #expect(try rows(RevocationRow.self, revoked).allSatisfy { $0.activity == "catching up" })
-    let pending = try run(["duration=500ms"], in: scratch)
+    let short = try run(["duration=3200ms", "fleet.observers={us-west-2: 4}"], in: scratch)
+    let names = "us-west-2.o0, us-west-2.o1, us-west-2.o2 and 1 more"
+    #expect(short.remarks.contains("\(names) never served: the run ended at most 0.2 s after they started"))
+    let revoked = try run(["duration=6s", "faults=[{at: 3500ms, revoke: observer, notice: 0s}]"], in: scratch)
+    #expect(revoked.remarks == ["us-west-2.o0 never served: its instance was revoked 0.5 s after it started"])
+    #expect(try rows(RevocationRow.self, revoked).map(\.activity) == ["catching up"])
+    let pending = try run(["duration=2s", "spot.start_up=5s"], in: scratch)
     #expect(try rows(InstanceRow.self, pending).map(\.endedBy) == [.endOfRun])
     #expect(!pending.remarks.contains { $0.contains("never served") })
   }

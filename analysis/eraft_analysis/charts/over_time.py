@@ -127,9 +127,10 @@ def elastic(view: View) -> Chart:
         Panel("price", grid.label, "Spot ($/h)", list(_prices(run, grid))),
         Panel("latency", grid.label, "p99 (ms)", tails, y_log=is_wide([one.y for one in tails], 8)),
     ]
+    by_role = " by role only while they serve," if run.has("instances") else ""
     caption = (
         f"Rates and latencies are in bins of {time_span(grid.width)}. Instances count while they are billed,"
-        f"{' by role only while they serve,' if run.has('instances') else ''} and a price is the mean of a site's zones."
+        f"{by_role} and a price is the mean of a site's zones."
     )
     shown = [panel for panel in panels if panel.has_values]
     return Chart("Load, fleet, prices and latency", caption, shown, is_stacked=True)
@@ -139,7 +140,9 @@ def _billed_phases(run: Run, bill: pl.DataFrame) -> pl.DataFrame:
     """The bill's instances, split by `state`. It lists the initial members first, which always count as serving."""
     initial = bill.head(max(len(bill) - run.trace("instances")["launched_s"].count(), 0))
     new = phases(run).drop_nulls("launched_s")
-    new = new.with_columns(start_s=pl.max_horizontal("from_s", "launched_s"), end_s=pl.min_horizontal("until_s", "end_s"))
+    new = new.with_columns(
+        start_s=pl.max_horizontal("from_s", "launched_s"), end_s=pl.min_horizontal("until_s", "end_s")
+    )
     columns = ("role", "market", "state", "start_s", "end_s")
     new = new.filter(pl.col("start_s") < pl.col("end_s"))
     return pl.concat([initial.with_columns(state=pl.lit(SERVING)).select(columns), new.select(columns)])

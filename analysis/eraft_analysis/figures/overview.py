@@ -25,7 +25,11 @@ _OFFERED: dict[str, Any] = {"color": theme.BLACK, "linewidth": 0.9, "linestyle":
 _GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.2}
 _ROLES = {"voters": theme.GREY, "learners": theme.PURPLE, "secretaries": theme.ORANGE, "observers": theme.SKY}
 #: Nodes that do not serve are hatched, above those that do.
-_STATES = {"starting": (theme.GREY, "...."), "catching up": (theme.BLUE, "/////"), "draining": (theme.VERMILLION, "xxxx")}
+_STATES = {
+    "starting": (theme.GREY, "...."),
+    "catching up": (theme.BLUE, "/////"),
+    "draining": (theme.VERMILLION, "xxxx"),
+}
 _PERCENTILES: dict[str, dict[str, Any]] = {"p99": {"linewidth": 1.2}, "p50": {"linewidth": 0.7, "alpha": 0.55}}
 #: More revocations than this would hide the fleet: they become a row of ticks above it.
 _MOST_CROSSES = 60
