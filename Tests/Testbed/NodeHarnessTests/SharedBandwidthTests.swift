@@ -89,7 +89,7 @@ struct SharedBandwidthTests {
   @Test func aCardSendsAtItsRateAndUrgentFramesFirst() {
     var card = EgressLimiter<String>(rate: Self.rate)
     for name in ["a", "b", "heartbeat"] {
-      card.append(name, bytes: Self.frameBytes, isUrgent: name == "heartbeat", at: .zero)
+      card.append(name, bytes: Self.frameBytes, connection: 1, isUrgent: name == "heartbeat", at: .zero)
       let early = card.popDeparting(at: .zero)
       #expect(early == nil)
     }

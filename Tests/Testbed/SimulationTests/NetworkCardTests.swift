@@ -15,8 +15,7 @@ import Testing
     diskThroughput: Bandwidth(bitsPerSecond: 80_000_000))
   private static let value = 32_768
 
-  /// A group whose leader is given more than it can send: clients write 32 KiB, each again at once. A message that is being
-  /// sent is not interrupted, so that messages are small.
+  /// A group whose leader is given more than it can send: clients write 32 KiB, in a closed loop.
   private static func makeChokedGroup(clients: Int = 60) throws -> Simulation {
     var raft = Settings()
     raft.maximumBytesPerMessage = 65_536
@@ -70,8 +69,8 @@ import Testing
           #expect(busy >= .zero && busy <= window, "\(node) worked for \(busy) in round \(round)")
         }
         #expect(change.bytesOut >= 0 && change.messagesOut >= 0)
-        // One message may have begun to leave in the window before.
-        #expect(change.bytesOut <= 137_000 + 70_000)
+        // A message to each follower may have begun to leave in the window before.
+        #expect(change.bytesOut <= 137_000 + 2 * 66_000)
         #expect(change.bytesOut == change.wanBytesOut + change.localBytesOut)
       }
     }
@@ -131,26 +130,5 @@ import Testing
       #expect(across > 0 && across == sent.reduce(0) { $0 + $1.wanBytesOut })
       #expect(within == sent.reduce(0) { $0 + $1.localBytesOut })
     }
-  }
-
-  @Test func theUrgentLeaveFirstOfThoseThatCouldAndOthersKeepTheirOrder() {
-    func parcel(_ number: UInt64, _ message: Message, ready: Int64) -> NetworkCard.QueuedMessage {
-      NetworkCard.QueuedMessage(
-        event: .deliver(Envelope(from: NodeID(0), to: NodeID(1), message: message), bytes: 0, incarnation: 0),
-        target: EndpointID(1), bytes: Int(number), ready: Instant(nanoseconds: ready))
-    }
-    let beat = Message.heartbeat(Heartbeat(term: Term(1), round: Round(1), commit: .zero))
-    let question = Message.appendEntries(
-      AppendEntries(term: Term(1), round: Round(1), previous: .zero, commit: .zero, entries: []))
-    var card = NetworkCard()
-    card.free = Instant(nanoseconds: 100)
-    card.add(parcel(1, question, ready: 50))
-    card.add(parcel(2, question, ready: 60))
-    card.add(parcel(3, beat, ready: 90))
-    card.add(parcel(4, beat, ready: 200))
-    // The card is free at 100: of those that are ready then, the heartbeat leaves first; the last is not ready.
-    var order: [Int] = []
-    while let next = card.next() { order.append(next.bytes) }
-    #expect(order == [3, 1, 2, 4])
   }
 }

@@ -72,7 +72,9 @@ struct FeedSource: Sendable {
     case .entries(let position, let window):
       // Beyond the committed entries nothing is known of the log, and nothing needs to be.
       let isConsistent = position.index > context.end || log.term(at: position.index) ?? position.term == position.term
-      guard isConsistent || request.conditions?.needsSnapshot == true else { return reject(request.stream, of: observer) }
+      guard isConsistent || request.conditions?.needsSnapshot == true else {
+        return reject(request.stream, of: observer)
+      }
       guard let index = subscribe(observer, with: request, after: position.index, log, context) else { return }
       serveEntries(at: index, after: position.index, window: Int(window), log, context)
     case .snapshot(let last, let offset):
@@ -80,7 +82,9 @@ struct FeedSource: Sendable {
         return reject(request.stream, of: observer)
       }
       subscriptions[index].expires = context.now + expiry
-      if !acknowledgeChunks(at: index, of: last, through: offset, context) { keepTransferAlive(at: index, log, context) }
+      if !acknowledgeChunks(at: index, of: last, through: offset, context) {
+        keepTransferAlive(at: index, log, context)
+      }
     }
     isCatchingUp = subscriptions.contains { $0.pacer != nil }
     if !isCatchingUp { deadline = .distantFuture }
@@ -135,7 +139,8 @@ struct FeedSource: Sendable {
       reject(request.stream, of: observer, load: load)
       return nil
     }
-    var feed = FeedSubscription(observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
+    var feed = FeedSubscription(
+      observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
     (feed.acknowledgesPromptly, feed.needsSnapshot) = (request.conditions != nil, needsSnapshot)
     if position == .zero { feed.initialEnd = context.end }
     if plan != .log { feed.state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil) }
@@ -285,7 +290,8 @@ struct FeedSource: Sendable {
 
   private mutating func requestChunk(at index: Int, at now: Instant) {
     guard var transfer = subscriptions[index].transfer,
-      let request = transfer.nextChunk(for: subscriptions[index].observer, &subscriptions[index].pacer!, limits, at: now)
+      let request = transfer.nextChunk(
+        for: subscriptions[index].observer, &subscriptions[index].pacer!, limits, at: now)
     else { return }
     subscriptions[index].state = .snapshot(transfer)
     chunkRequests.append(request)

@@ -70,6 +70,11 @@ struct SourceTable: Sendable {
     index(of: node).map { sources[$0].avoidedUntil <= now } ?? false
   }
 
+  /// Whether a source has recently said that it is busy, and nothing else since.
+  func hasBusySource(at now: Instant) -> Bool {
+    sources.contains { $0.failures == 0 && $0.loadExpires > now && $0.load?.isBusy == true }
+  }
+
   /// Replaces the candidates. Those that remain keep their state; among equals, earlier ones are preferred.
   mutating func replace(with candidates: [FeedCandidate]) {
     let known = Dictionary(sources.map { ($0.node, $0) }) { first, _ in first }

@@ -8,7 +8,8 @@ extension ObserverNode {
   /// Lets the observer feed others. Its host must then call ``endTurn(at:)``, take the snapshots that it
   /// ``wantsSnapshot``, and supply their chunks.
   package mutating func serveFeeds(_ settings: Settings, retaining bytes: Int) {
-    feeds = FeedSource(id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
+    feeds = FeedSource(
+      id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
     feeds?.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
     retainedBytes = bytes
   }
@@ -57,7 +58,9 @@ extension ObserverNode {
   }
 
   /// Drops the entries before `first`.
-  package mutating func dropEntries(before first: LogIndex) { log.removeEntries(through: min(first.previous, last.index)) }
+  package mutating func dropEntries(before first: LogIndex) {
+    log.removeEntries(through: min(first.previous, last.index))
+  }
 
   /// Passes on what arrived in this turn; call after the last input of a turn.
   package mutating func endTurn(at now: Instant) {
@@ -73,14 +76,17 @@ extension ObserverNode {
     guard feeds != nil, let conditions = request.conditions else { return }
     let hasFeed = upstream.map { $0.accepted != nil && !$0.isSilent(at: now) } ?? false
     let isAbove = (depth, id) < (conditions.depth, from) && depth < Self.deepestSource
-    if feeds!.hasSubscription(of: from) || (isCaughtUp && hasFeed && isAbove && !isLeaving && !conditions.needsSnapshot) {
+    if feeds!.hasSubscription(of: from) || (isCaughtUp && hasFeed && isAbove && !isLeaving && !conditions.needsSnapshot)
+    {
       feeds!.receive(request, from: from, log, feedContext)
     } else if case .entries(_, 0) = request.want {
       return
     } else {
       // Of observers that start together, the one with the lowest ID fetches the state for all.
-      let isWorthWaiting = !isReady && !isLeaving && (hasFeed || (id < from && now < started + settings.sourceAvoidance * 2))
-      feeds!.reject(request.stream, of: from, load: isWorthWaiting ? SourceLoad(feeds: 0, depth: .max, isBusy: true) : nil)
+      let isInLine = now < started + settings.sourceAvoidance * 2 || sources.hasBusySource(at: now)
+      let isWorthWaiting = !isReady && !isLeaving && (hasFeed || (id < from && isInLine))
+      feeds!.reject(
+        request.stream, of: from, load: isWorthWaiting ? SourceLoad(feeds: 0, depth: .max, isBusy: true) : nil)
     }
     drainFeeds()
   }

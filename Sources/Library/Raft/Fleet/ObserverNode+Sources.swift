@@ -68,7 +68,11 @@ extension ObserverNode {
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
     let isTrial = trial?.node == from && trial?.stream == refusal.stream
     guard isTrial || (from == source && upstream?.stream == refusal.stream) else { return }
-    if let load = refusal.load { sources.record(load, of: from, at: now) } else { sources.recordFailure(of: from, at: now) }
+    if let load = refusal.load {
+      sources.record(load, of: from, at: now)
+    } else {
+      sources.recordFailure(of: from, at: now)
+    }
     guard isTrial else {
       upstream = nil
       // Without a pause, sources that all reject would be asked at the speed of the network.

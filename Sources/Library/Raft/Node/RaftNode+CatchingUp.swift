@@ -49,6 +49,18 @@ extension RaftNode {
     return leadership.catchUps.count - 1
   }
 
+  /// The same if the member, whose log may reach up to `position`, has a large backlog.
+  @inline(never)
+  mutating func beginCatchUpIfBehind(_ slot: Int, after position: LogIndex) {
+    if !isBacklogSmall(after: position) { beginCatchUp(of: slot) }
+  }
+
+  private func isBacklogSmall(after position: LogIndex) -> Bool {
+    position >= log.base.index
+      && log.start(ofLast: feeds.limits.foregroundBytes, through: log.lastIndex, notBefore: position.next)
+        <= position.next
+  }
+
   /// Sends members and observers what their pacers allow.
   @inline(never)
   mutating func continueTransfers() {
@@ -78,10 +90,7 @@ extension RaftNode {
   mutating func endCatchUpIfSmall(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
     let sent = progress[slot].next.previous
-    guard sent >= log.base.index else { return false }
-    let isSmall =
-      log.start(ofLast: feeds.limits.foregroundBytes, through: log.lastIndex, notBefore: sent.next) <= sent.next
-    guard isSmall || isNeededForQuorum(slot) else { return false }
+    guard isBacklogSmall(after: sent) || (sent >= log.base.index && isNeededForQuorum(slot)) else { return false }
     progress[slot].isCatchingUp = false
     leadership.catchUps[index].awaitsSnapshot = false
     return true
@@ -100,8 +109,6 @@ extension RaftNode {
       startSnapshotIfPossible(index)
     } else if case .replicate = progress[slot].state {
       sendPacedEntries(index)
-    } else {
-      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
     }
   }
 
@@ -109,6 +116,8 @@ extension RaftNode {
     let slot = leadership.catchUps[index].slot
     let limit = settings.maximumInflightBytes
     leadership.catchUps[index].pacer.acknowledge(through: progress[slot].match.rawValue, limit: limit, at: now)
+    // Probing, or a snapshot that was not needed, has made what is left obsolete.
+    if progress[slot].inflights.count == 0 { leadership.catchUps[index].pacer.forgetFlights(areLost: false) }
     while !endCatchUpIfSmall(index) {
       let position = progress[slot].next.previous
       guard let previousTerm = log.term(at: position) else { return startSnapshot(to: slot) }

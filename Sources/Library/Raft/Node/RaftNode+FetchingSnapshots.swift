@@ -11,7 +11,8 @@ extension RaftNode {
     if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
       // The clock makes the stream newer than those of an earlier process.
       let stream = FeedStream(UInt64(max(0, now.nanoseconds)))
-      delegation = .fetching(.init(source: source, stream: stream, needed: chunk.snapshot.value.last.index, nextRequest: now))
+      delegation = .fetching(
+        .init(source: source, stream: stream, needed: chunk.snapshot.value.last.index, nextRequest: now))
       superviseFetch()
     }
     return delegation.fetch != nil

@@ -8,7 +8,9 @@ extension RaftNode {
     let known = progress[member.slot]
     var replication = Replication.probing
     if case .replicate = known.state { replication = .replicating }
-    if let (last, received) = snapshotInTransit(to: member.slot) { replication = .snapshot(last: last, received: received) }
+    if let (last, received) = snapshotInTransit(to: member.slot) {
+      replication = .snapshot(last: last, received: received)
+    }
     return MemberProgress(
       member: member, match: known.match, next: known.next, behind: distance(to: member.slot), replication: replication)
   }

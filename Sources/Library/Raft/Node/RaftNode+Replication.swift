@@ -240,7 +240,7 @@ extension RaftNode {
     guard role == .leader, messageTerm == term, from.slot < progress.count, progress[from.slot].isMember else {
       return false
     }
-    if isSilent(from.slot), progress[from.slot].match < commitIndex { beginCatchUp(of: from.slot) }
+    if isSilent(from.slot) { beginCatchUpIfBehind(from.slot, after: progress[from.slot].match) }
     let isNews = progress[from.slot].heard(round, atMost: leadership.round, at: now)
     if isNews, leadership.assignedReads > 0 { confirmReads(from: from.slot) }
     return role == .leader
@@ -332,8 +332,9 @@ extension RaftNode {
       startSnapshot(to: slot)
       return
     }
-    if progress[slot].match == .zero, !progress[slot].votes { beginCatchUp(of: slot) }
     let match = log.latestPossibleMatch(at: message.hint.index, term: message.hint.term)
+    // Nothing waits for a learner that is first heard from in this term.
+    if progress[slot].match == .zero, !progress[slot].votes { beginCatchUpIfBehind(slot, after: match.index) }
     if case .replicate = progress[slot].state, progress[slot].isGap(after: message.previous) { snoozeRelay(of: slot) }
     guard progress[slot].reject(message.previous, possibleMatch: match.index) else { return }
     sendAppend(to: slot, evenIfEmpty: true)

@@ -25,9 +25,12 @@ extension RaftNode {
     return true
   }
 
-  /// Whether proposals or reads wait for the next deadline, which must not be put off then.
+  /// Whether proposals, reads or a transfer wait for the next deadline, which must not be put off then.
   package var holdsBackRequests: Bool {
-    mutating get { role == .leader && (leadership.unsent || leadership.readDeadline != .distantFuture) }
+    mutating get {
+      transferDeadline != .distantFuture
+        || (role == .leader && (leadership.unsent || leadership.readDeadline != .distantFuture))
+    }
   }
 
   /// Whether the node has all that a leader at rest has, and knows that it is committed.

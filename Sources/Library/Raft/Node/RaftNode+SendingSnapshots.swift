@@ -154,7 +154,6 @@ extension RaftNode {
       _ = progress[slot].accept(message.last)
       progress[slot].becomeProbe()
       progress[slot].becomeReplicate()
-      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
       leadership.catchUps[index].isPlanned = message.last > .zero || leadership.catchUps[index].isPlanned
       (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil)
       endCatchUpIfSmall(index)

@@ -145,6 +145,11 @@ extension ReplicaServer {
   /// Takes a snapshot if a lagging replica waits for one, and keeps the node's sizes current.
   @inline(never)
   mutating func attendToTransfers(at now: Instant) {
+    // A transfer that was given up must not keep this server from taking snapshots of its own.
+    if case .snapshot(let partial) = arrival, partial.restored == nil, node.incomingSnapshot == nil {
+      effects.discarded.append(partial)
+      arrival = .nothing
+    }
     var mayTake = settings.snapshotEvery > 0 && node.appliedIndex >= nextSnapshot
     if mayTake, node.wantsSnapshot, !isSavingSnapshot, !takeSnapshot() {
       mayTake = false

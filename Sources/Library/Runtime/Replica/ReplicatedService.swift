@@ -61,8 +61,8 @@ package protocol HostedReplica: AnyObject {
   func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant)
   func connectionOpened(to node: NodeID)
   func connectionLost(to node: NodeID)
-  /// Tells the server where all known nodes are; `sources` ranks them for an observer.
-  func placesChanged(_ places: [NodeIntroduction], sources: () -> [NodeID])
+  /// Tells the server where all known nodes are; `sources` lists those that can feed an observer.
+  func placesChanged(_ places: [NodeIntroduction], sources: () -> [FeedCandidate])
   /// Hands the node's work to others, because it is stopping or has had an interruption notice.
   func handOver(isStopping: Bool, at now: Instant)
   func maintain(at now: Instant)

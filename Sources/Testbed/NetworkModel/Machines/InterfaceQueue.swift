@@ -41,7 +41,9 @@ package struct InterfaceQueue<Payload> {
   package var isEmpty: Bool { waitingBytes == 0 }
 
   /// Queues a message on a connection, which any number identifies.
-  package mutating func append(_ payload: consuming Payload, bytes: Int, connection: Int, isUrgent: Bool, ready: Instant) {
+  package mutating func append(
+    _ payload: consuming Payload, bytes: Int, connection: Int, isUrgent: Bool, ready: Instant
+  ) {
     let message = Part(payload: payload, bytes: max(1, bytes), ready: ready, connection: isUrgent ? nil : connection)
     waitingBytes += message.bytes
     guard !isUrgent else { return urgent.append(message) }
@@ -83,7 +85,8 @@ package struct InterfaceQueue<Payload> {
       if connection.unqueued[0].bytes > partBytes {
         connection.unqueued[0].bytes -= partBytes
         connection.queuedBytes += partBytes
-        fifo.append(Part(bytes: partBytes, ready: connection.unqueued[0].ready, connection: connection.unqueued[0].connection))
+        fifo.append(
+          Part(bytes: partBytes, ready: connection.unqueued[0].ready, connection: connection.unqueued[0].connection))
       } else {
         connection.queuedBytes += connection.unqueued[0].bytes
         fifo.append(connection.unqueued.removeFirst())

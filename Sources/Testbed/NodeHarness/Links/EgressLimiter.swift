@@ -23,7 +23,9 @@ struct EgressLimiter<Payload> {
   /// Whether another frame can be queued; otherwise it is dropped.
   var hasCapacity: Bool { queue.waitingBytes < TransmitQueue<Payload>.byteLimit }
 
-  func status(at now: Instant) -> EgressStatus { EgressStatus(isBusy: free > now || !queue.isEmpty, bytesSent: bytesSent) }
+  func status(at now: Instant) -> EgressStatus {
+    EgressStatus(isBusy: free > now || !queue.isEmpty, bytesSent: bytesSent)
+  }
 
   /// How long the card takes to transmit this many bytes.
   func time(forBytes bytes: Int) -> TimeSpan { rate.time(forPayload: bytes) }

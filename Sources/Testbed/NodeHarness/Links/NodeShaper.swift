@@ -91,7 +91,8 @@ package final class NodeShaper: FrameShaper {
     let now = MonotonicClock.now
     guard egress != nil else { return enterLink(frame, to: link, at: now) }
     egress!.append(
-      .peer(link, frame), bytes: frame.bytes.readableBytes, connection: link.node.slot, isUrgent: frame.isUrgent, at: now)
+      .peer(link, frame), bytes: frame.bytes.readableBytes, connection: link.node.slot, isUrgent: frame.isUrgent,
+      at: now)
     drainEgress(at: now)
   }
 
@@ -103,7 +104,9 @@ package final class NodeShaper: FrameShaper {
     let frame = ByteBufferAllocator().buffer(bytes: connection.outgoing.readableBytesView.suffix(bytes))
     connection.outgoing.moveWriterIndex(to: start)
     guard egress!.hasCapacity else { return }
-    egress!.append(.client(connection, frame), bytes: bytes, connection: Int(bitPattern: ObjectIdentifier(connection)), isUrgent: false, at: now)
+    egress!.append(
+      .client(connection, frame), bytes: bytes, connection: Int(bitPattern: ObjectIdentifier(connection)),
+      isUrgent: false, at: now)
     egress!.replyBytes += bytes
   }
 

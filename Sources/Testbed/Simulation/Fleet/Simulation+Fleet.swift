@@ -167,7 +167,8 @@ extension Simulation {
   private func feedCandidates(at site: SiteID) -> [FeedCandidate] {
     func candidate(_ node: NodeID, _ kind: FeedCandidate.Kind) -> FeedCandidate {
       let there = machines[node.slot].site
-      return FeedCandidate(node: node, distance: there == site ? 0 : max(1, delay(from: there, to: site).nanoseconds), kind: kind)
+      return FeedCandidate(
+        node: node, distance: there == site ? 0 : max(1, delay(from: there, to: site).nanoseconds), kind: kind)
     }
     var candidates = members.map { candidate($0, .member) }
     for id in fleet where machines[id.slot].status == .running && !machines[id.slot].isLeaving {

@@ -96,7 +96,9 @@ extension Simulation {
     }
     transferred[from.slot * network.siteCount + to.slot] += bytes
     occupyCard(slot, for: span, until: departure, completing: bytes, to: to)
-    if isTracing { traceSending { [time = cardTime(slot, bytes: bytes)] in $0.leaving = departure - .nanoseconds(time) } }
+    if isTracing {
+      traceSending { [time = cardTime(slot, bytes: bytes)] in $0.leaving = departure - .nanoseconds(time) }
+    }
     transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
   }
 

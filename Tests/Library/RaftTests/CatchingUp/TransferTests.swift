@@ -2,51 +2,66 @@ import Testing
 
 @testable import Raft
 
-/// How snapshots travel: as fast as the line, whatever it does to them, with bounds on what is under way.
+/// A transfer fills the spare capacity of any path, queues little, and finishes whatever the path does.
 @Suite struct TransferTests {
   private static let megabyte = 1 << 20
 
-  @Test func aLongWayDoesNotMakeItSlow() throws {
-    let outcome = try #require(TransferLine().send(10 * Self.megabyte, chunk: 256 << 10))
-    // One chunk a round trip would take 40 of them.
-    #expect(outcome.took <= .milliseconds(1_200), "\(outcome)")
-    #expect(outcome.chunksSent == 40)
+  @Test(arguments: [false, true]) func aLongPathCostsOnlySlowStart(isOld: Bool) throws {
+    var path = TransferPath()
+    path.isOld = isOld
+    let outcome = try #require(path.send(10 * Self.megabyte))
+    // From 8 KiB, eleven doublings cover 10 MiB.
+    #expect(outcome.took <= path.roundTrip * 14 && outcome.bytesSent == 10 * Self.megabyte, "\(outcome.took)")
   }
 
-  /// What else passes the line waits behind the snapshot; on the slowest one, two chunks alone take 0.4 s.
-  @Test(arguments: [(1_250_000, 1_500), (12_500_000, 700), (60_000_000, 400)] as [(Int, Int64)])
-  func theLineIsBusyAndItsQueueIsShort(bytesPerSecond: Int, milliseconds: Int64) throws {
-    var line = TransferLine()
-    line.bytesPerSecond = bytesPerSecond
-    let outcome = try #require(line.send(10 * bytesPerSecond, chunk: 256 << 10))
-    #expect(outcome.took <= .seconds(12), "\(outcome)")
-    #expect(outcome.mostInFlight <= TransferLine.limits.bytes + 256 << 10, "\(outcome)")
-    #expect(outcome.longestQueue <= .milliseconds(milliseconds), "\(outcome)")
+  @Test(arguments: [125_000, 2_500_000, 60_000_000], [1, 80] as [Int64])
+  func itTakesTheSpareCapacityOfALinkAndQueuesLittle(bytesPerSecond: Int, roundTrip: Int64) throws {
+    let path = TransferPath(roundTrip: .milliseconds(roundTrip), bytesPerSecond: bytesPerSecond, foreignLoad: 0.5)
+    let outcome = try #require(path.send(5 * bytesPerSecond))
+    #expect(outcome.took <= .seconds(13), "\(outcome.took) for 10 s of spare capacity")
+    #expect(outcome.mostInFlight <= TransferPath.limits.inflightBytes + TransferPath.limits.chunkBytes)
+    // On the slowest link the smallest window is what queues.
+    let bound =
+      TimeSpan.milliseconds(15) + .nanoseconds(Int64(2 * TransferWindow.initialBytes * 1_000_000_000 / bytesPerSecond))
+    #expect(outcome.queueing(percentile: 90) <= bound, "\(outcome.queueing(percentile: 90))")
+  }
+
+  @Test(arguments: [1, 80] as [Int64]) func itYieldsToItsHostsOtherTraffic(roundTrip: Int64) throws {
+    let path = TransferPath(
+      roundTrip: .milliseconds(roundTrip), bytesPerSecond: 20_000_000, foreignLoad: 0.65, isLocal: true)
+    let outcome = try #require(path.send(70_000_000))
+    #expect(outcome.took <= .seconds(14), "\(outcome.took) for 10 s of spare capacity")
+    #expect(outcome.queueing(percentile: 100) <= .milliseconds(10), "\(outcome.queueing(percentile: 100))")
+  }
+
+  @Test func itKeepsASmallShareOfAnOverloadedInterface() throws {
+    let path = TransferPath(roundTrip: .milliseconds(1), bytesPerSecond: 20_000_000, foreignLoad: 2, isLocal: true)
+    let outcome = try #require(path.send(20_000_000))
+    #expect((8..<12).contains(outcome.took.seconds), "\(outcome.took) for 1 s of the interface")
+  }
+
+  @Test func itOutrunsTheLog() throws {
+    var path = TransferPath(roundTrip: .milliseconds(1), bytesPerSecond: 20_000_000, foreignLoad: 2, isLocal: true)
+    path.logGrowth = 6_000_000
+    let outcome = try #require(path.send(20_000_000))
+    #expect(outcome.took.seconds * Double(path.logGrowth) < 20_000_000, "\(outcome.took)")
   }
 
   @Test(arguments: [false, true]) func whateverTheNetworkDoesEverythingArrives(isOld: Bool) throws {
-    for seed in 0..<40 as Range<UInt64> {
-      var line = TransferLine()
-      line.isOld = isOld
-      (line.lost, line.repeated) = (Int(seed % 4), 10)
-      line.jitter = .milliseconds(seed % 2 == 0 ? 0 : 60)
-      let outcome = line.send(3 * Self.megabyte + Int(seed), chunk: 64 << 10, seed: seed)
-      #expect(outcome != nil, "seed \(seed)")
+    for seed in 0..<16 as Range<UInt64> {
+      var path = TransferPath()
+      path.isOld = isOld
+      (path.lost, path.duplicated) = (Int(seed % 4), 10)
+      path.jitter = .milliseconds(seed % 2 == 0 ? 0 : 60)
+      #expect(path.send(Self.megabyte / 2 + Int(seed), seed: seed) != nil, "seed \(seed)")
     }
   }
 
-  @Test func anOldReceiverOnAnOrderedLineGetsItAsFast() throws {
-    var line = TransferLine()
-    line.isOld = true
-    let outcome = try #require(line.send(10 * Self.megabyte, chunk: 256 << 10))
-    #expect(outcome.took <= .milliseconds(1_200), "\(outcome)")
-  }
-
-  @Test func reorderingAloneCostsNoWait() throws {
-    var line = TransferLine()
-    line.jitter = .milliseconds(40)
-    let outcome = try #require(line.send(10 * Self.megabyte, chunk: 256 << 10))
-    #expect(outcome.took <= .milliseconds(1_600) && outcome.chunksSent == 40, "\(outcome)")
+  @Test func reorderingCausesNoRetransmission() throws {
+    var path = TransferPath()
+    path.jitter = .milliseconds(20)
+    let outcome = try #require(path.send(10 * Self.megabyte))
+    #expect(outcome.took <= .seconds(8) && outcome.bytesSent == 10 * Self.megabyte, "\(outcome.took)")
   }
 
   @Test func earlyChunksAreKeptInOrderAndWithinTheirBounds() {

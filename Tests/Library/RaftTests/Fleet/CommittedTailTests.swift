@@ -14,7 +14,7 @@ import Testing
   }
 
   private func contents(_ tail: CommittedTail) -> [UInt8] {
-    tail.entries(from: tail.base.index.next, through: tail.end, maximumBytes: .max).compactMap {
+    tail.log.held.compactMap {
       if case .command(let bytes) = $0.payload { bytes[0] } else { nil }
     }
   }
@@ -23,7 +23,7 @@ import Testing
   func overlap(_ first: UInt64) {
     var tail = CommittedTail(capacity: 4)
     tail.addBatch(batch(1...7, commit: 7))
-    #expect(tail.base.index == LogIndex(3) && contents(tail) == [4, 5, 6, 7])
+    #expect(tail.log.base.index == LogIndex(3) && contents(tail) == [4, 5, 6, 7])
     tail.addBatch(batch(first...9, commit: 9))
     // Only a gap makes it begin anew.
     #expect(contents(tail) == Array((first == 9 ? 9 : 4)...9))

@@ -123,7 +123,6 @@ import Testing
     let other = NodeID(1)
     for isOvertaken in [true, false] {
       var fed = Fed(fed: [1, 2])
-      fed.server.setSources([Self.source, other])
       let kept = LogPosition(index: LogIndex(1), term: Term(1))
       let last = LogPosition(index: LogIndex(3), term: Term(1))
       var store = Store()
@@ -132,9 +131,9 @@ import Testing
       let description = SnapshotDescription(last: last, configuration: Configuration(voters: [Self.source, other]))
       let snapshot = FeedSnapshot(
         stream: fed.stream, snapshot: description, offset: 0, bytes: store.snapshot().flatMap { $0 }, isLast: true)
-      // All of it in one turn: the snapshot, the end of the wait for its source, and the entries of another one.
+      // All of it in one turn: the snapshot, the loss of its source, and the entries of another one.
       fed.server.receive(Envelope(from: Self.source, to: Self.id, message: .feedSnapshot(snapshot)), at: fed.now)
-      fed.now = fed.now + .seconds(10)
+      fed.server.setCandidates([FeedCandidate(node: other, distance: 0, kind: .member)])
       fed.server.advance(to: fed.now)
       let entries = [2, 3, 4, 5].map { value in
         Entry(

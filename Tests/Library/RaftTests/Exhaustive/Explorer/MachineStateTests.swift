@@ -42,7 +42,9 @@ import Testing
         "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
         "mutantTag", "isStorageNearlyFull", "isLeaving", "timeoutsPassed", "votes",
         // Nothing is in them without secretaries and observers.
-        "localities", "feeds", "fed",
+        "localities", "feeds",
+        // Nothing is in them without compaction, empty nodes and large backlogs.
+        "isTransferringState", "transferDeadline", "delegation", "isJoining",
       ])
     #expect(
       fields(leader.node.leadership) == [
@@ -52,7 +54,7 @@ import Testing
         "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "isLeaseForfeited", "fleet",
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
-        "assignedReads", "gathering", "thrift", "messageSize",
+        "assignedReads", "gathering", "thrift", "messageSize", "catchUps",
         "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor", "nextHandover",
       ])
     #expect(
@@ -61,7 +63,7 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry",
+        "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry", "isCatchingUp",
         // Nothing is in them without secretaries.
         "via", "relayedSince", "relaySnooze", "relayBackoff",
       ])

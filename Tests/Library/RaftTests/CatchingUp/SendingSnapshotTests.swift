@@ -2,8 +2,8 @@ import Testing
 
 @testable import Raft
 
-/// Members that are given a snapshot while the group goes on.
-@Suite struct GivingSnapshotTests {
+/// Members that are sent a snapshot while the group goes on.
+@Suite struct SendingSnapshotTests {
   private static let content = (0..<400).map { UInt8(truncatingIfNeeded: $0) }
 
   /// A group whose third member missed ten entries that the leader no longer has, and can be reached again.

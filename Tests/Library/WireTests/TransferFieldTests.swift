@@ -1,0 +1,58 @@
+import Raft
+import Testing
+
+@testable import RaftWire
+
+/// The optional fields of feeds and snapshots follow the released ones, so that earlier versions skip them.
+@Suite struct TransferFieldTests {
+  /// Messages without and with the fields, and how many bytes those take.
+  private static var pairs: [(plain: Message, extended: Message, bytes: Int)] {
+    let description = SnapshotDescription(last: .zero, configuration: Configuration(voters: [NodeID(1)]))
+    let request = FeedRequest(stream: FeedStream(1), want: .entries(after: .zero, window: 9))
+    let entries = FeedEntries(
+      stream: FeedStream(1), term: Term(2), previous: .zero, entries: [Entry(term: Term(1), payload: .command([7]))],
+      leader: nil)
+    let refusal = FeedRefusal(stream: FeedStream(1))
+    let chunk = InstallSnapshot(
+      term: Term(2), round: Round(3), snapshot: description, offset: 0, bytes: [1], isLast: false)
+    let ack = SnapshotReceived(term: Term(2), round: Round(3), last: LogIndex(4), progress: .wanted(offset: 5))
+    var (conditional, progressing, loaded, offered, delegated) = (request, entries, refusal, chunk, ack)
+    conditional.conditions = FeedConditions(mostFeeds: 300, depth: 3, acceptsLeader: false, needsSnapshot: true)
+    progressing.progress = FeedProgress(depth: 2, isCatchingUp: true)
+    loaded.load = SourceLoad(feeds: 258, depth: 1, isBusy: true)
+    offered.delegate = NodeID(6)
+    delegated.isDelegated = true
+    return [
+      (.feedRequest(request), .feedRequest(conditional), 4), (.feedEntries(entries), .feedEntries(progressing), 2),
+      (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 4),
+      (.snapshotReceived(ack), .snapshotReceived(delegated), 1),
+    ]
+  }
+
+  private func envelope(_ message: Message) -> Envelope { Envelope(from: NodeID(1), to: NodeID(2), message: message) }
+
+  private func body(_ message: Message, by encoder: inout BatchEncoder) -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: encoder.size(of: envelope(message)))
+    let written = bytes.withUnsafeMutableBytes { encoder.write(envelope(message), group: .first, to: $0) }
+    #expect(written == bytes.count && written == FrameEncoder.size(of: envelope(message)))
+    return bytes
+  }
+
+  @Test func theyAreAppendedAndReadBack() throws {
+    var encoder = BatchEncoder()
+    // Three times, because the encoder reuses the entries of a message that it has seen twice.
+    for (plain, extended, count) in Self.pairs + Self.pairs + Self.pairs {
+      let (short, long) = (body(plain, by: &encoder), body(extended, by: &encoder))
+      #expect(long.dropFirst(FrameHeader.size).dropLast(count) == short.dropFirst(FrameHeader.size))
+      for (bytes, message) in [(short, plain), (long, extended)] {
+        let decoded = try bytes.withUnsafeBytes { chunk in
+          var (splitter, cursor) = (FrameSplitter(limits: FrameLimits()), 0)
+          return try splitter.next(in: chunk, from: &cursor).flatMap {
+            try FrameDecoder(limits: FrameLimits()).envelope($0)
+          }
+        }
+        #expect(decoded == envelope(message))
+      }
+    }
+  }
+}

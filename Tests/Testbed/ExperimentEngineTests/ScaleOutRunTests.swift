@@ -1,0 +1,205 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftTraces
+import RaftVerification
+import Testing
+
+@testable import RaftExperimentEngine
+
+/// Joins with default protocol settings: who sends what, and that transfers finish.
+@Suite struct ScaleOutRunTests {
+  private struct Run {
+    var instances: [InstanceRow]
+    var traffic: [TrafficRow]
+    var windows: [LatencyWindowRow]
+    var elections: [ElectionRow]
+    var wanBytes: Int
+    var missed: Int
+
+    var lastReady: Double { instances.map { $0.ready?.seconds ?? .infinity }.max() ?? 0 }
+
+    func bytesOut(of node: String, from start: Double = 0) -> Int {
+      traffic.filter { $0.node == node && $0.start.seconds >= start }.reduce(0) { $0 + $1.counters.bytesOut }
+    }
+
+    var leader: String { elections.last!.newLeader }
+
+    func goodput(_ span: Range<Double>) -> [Double] {
+      windows.filter { span.contains($0.start.seconds) }.map { Double($0.goodput.thousandths) / 1_000 }
+    }
+  }
+
+  private func simulate(_ lines: String, _ overrides: [String] = []) throws -> Run {
+    let scratch = try Scratch()
+    let spec = try SpecLoader.parse(
+      """
+      name: scale-out
+      system: geo-raft
+      sites: [us-east-1, eu-central-1]
+      record: {history: false, latency: none}
+      \(lines)
+      """, overrides: overrides
+    ).spec
+    let outcome = try ExperimentRun(spec, directory: scratch.path + "/run").run()
+    #expect(outcome.report.verdict == .pass)
+    let traffic = try rows(TrafficRow.self, outcome)
+    let total = try #require(outcome.summary.total)
+    return Run(
+      instances: try rows(InstanceRow.self, outcome), traffic: traffic,
+      windows: try rows(LatencyWindowRow.self, outcome).filter { $0.site == "all" && $0.operation == "all" },
+      elections: try rows(ElectionRow.self, outcome), wanBytes: traffic.reduce(0) { $0 + $1.counters.wanBytesOut },
+      missed: total.offered - total.good)
+  }
+
+  @Test(arguments: ["fleet.observers={us-east-1: 1}", "faults=[{at: 0s, add: us-east-1, as: learner}]"])
+  func aGigabyteJoinsWithoutAMissAndSparesTheLeader(joiner: String) throws {
+    let run = try simulate(
+      """
+      duration: 36s
+      warmup: 4s
+      group: {voters: {us-east-1: 3}}
+      spot: {start_up: 6s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 500/s, value: 16KiB, keys: {count: 61000}}]
+      slo: {read: 20ms, write: 20ms}
+      """, [joiner, "resources=m5.large"])
+    #expect(run.missed == 0 && run.lastReady < 34)
+    // Its clients and followers take 9 MB/s.
+    #expect(run.bytesOut(of: run.leader) < 400_000_000)
+  }
+
+  @Test func aSiteFetchesOneCopyOverANarrowLink() throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      links: {bandwidth: 20Mbps}
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {eu-central-1: 8}}
+      spot: {start_up: 3s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 20/s, value: 1KiB, keys: {count: 10000}}]
+      """)
+    #expect(run.lastReady < 12 && run.wanBytes < 12_000_000)
+  }
+
+  @Test(arguments: ["links.loss=0.1%", "links.loss=3%", "links.bandwidth=500kbps"])
+  func aSlowPathIsNotTakenForADeadOne(path: String) throws {
+    let run = try simulate(
+      """
+      duration: 200s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {eu-central-1: 1}}
+      spot: {start_up: 3s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 20/s, value: 1KiB, keys: {count: 5000}}]
+      """, [path])
+    #expect(run.lastReady < 200 && run.instances[0].bytesReceived ?? .max < 6_500_000)
+  }
+
+  @Test(arguments: [false, true]) func aTransferContinuesAfterAPartition(isLearner: Bool) throws {
+    let learner = isLearner ? ", {at: 0s, add: eu-central-1, as: learner}" : ""
+    let run = try simulate(
+      """
+      duration: 60s
+      links: {bandwidth: 20Mbps}
+      group: {voters: {us-east-1: 3}}
+      spot: {start_up: 3s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 20/s, value: 1KiB, keys: {count: 40000}}]
+      faults: [{at: 15s, partition: [[us-east-1], [eu-central-1]], for: 12s}\(learner)]
+      """, isLearner ? [] : ["fleet.observers={eu-central-1: 1}"])
+    #expect(run.lastReady < 45 && run.instances[0].bytesReceived ?? .max < 48_000_000)
+  }
+
+  @Test func aLoneVoterSendsOneCopyHoweverManyAsk() throws {
+    let run = try simulate(
+      """
+      duration: 60s
+      group: {voters: {us-east-1: 1}}
+      resources: {preset: m5.large, egress: 10Mbps}
+      fleet: {observers: {us-east-1: 9}}
+      spot: {start_up: 5s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 20/s, value: 1000B, keys: {count: 5000}}]
+      """)
+    #expect(run.lastReady < 45 && run.bytesOut(of: run.leader) < 6_000_000)
+  }
+
+  @Test(arguments: ["fleet.observers={us-east-1: 1}", "faults=[{at: 0s, add: us-east-1, as: learner}]"])
+  func aSmallStateIsSentInPlaceOfALongLog(joiner: String) throws {
+    let run = try simulate(
+      """
+      duration: 65s
+      group: {voters: {us-east-1: 3}}
+      spot: {start_up: 60s}
+      workload: [{sites: [us-east-1], mix: ycsb-a, rate: 40/s, value: 16KiB, keys: {count: 10}}]
+      """, [joiner])
+    // The log has 20 MB.
+    #expect(run.instances[0].bytesReceived ?? .max < 1_000_000)
+  }
+
+  @Test(arguments: ["{us-east-1: 3}", "{us-east-1: 1, eu-central-1: 2}"])
+  func theLeadersEgressDoesNotGrowWithObservers(voters: String) throws {
+    let lines = """
+      duration: 16s
+      group: {voters: \(voters), leader: us-east-1}
+      spot: {start_up: 0s}
+      workload: [{sites: [us-east-1], mix: write-only, rate: 50/s, arrival: constant, value: 8KiB, keys: {count: 10}}]
+      """
+    let (alone, observed) = (try simulate(lines), try simulate(lines, ["fleet.observers={us-east-1: 6}"]))
+    let ratio =
+      Double(observed.bytesOut(of: observed.leader, from: 10)) / Double(alone.bytesOut(of: alone.leader, from: 10))
+    // Without a follower at its site, the leader feeds one observer as well as its two followers.
+    #expect(ratio < (voters.contains("eu") ? 1.55 : 1.05))
+  }
+
+  @Test(arguments: ["resources={preset: m5.large, egress: 50Mbps}", "resources={cpu_per_operation: 1800us}"])
+  func aScaleOutAtTwiceTheCapacityFinishesAndHelps(bottleneck: String) throws {
+    let run = try simulate(
+      """
+      duration: 150s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {us-east-1: 4}}
+      spot: {start_up: 15s}
+      clients: {read_from: nearest}
+      workload: [{sites: [us-east-1], mix: ycsb-c, rate: 3300/s, value: 10KiB, keys: {count: 2000}}]
+      slo: {read: 1s}
+      """, [bottleneck])
+    func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }
+    let before = mean(run.goodput(8..<15))
+    #expect(before < 1_900 && run.lastReady < 130 && run.elections.count == 1)
+    #expect(mean(run.goodput(15..<25)) > 0.85 * before && mean(run.goodput(135..<149)) > 1.6 * before)
+  }
+
+  @Test(arguments: ["reactive", "target-tracking", "predictive"]) func scalingPoliciesCostNoMisses(policy: String)
+    throws
+  {
+    let run = try simulate(
+      """
+      duration: 90s
+      warmup: 5s
+      group: {voters: {us-east-1: 3}}
+      resources: {preset: m5.large, egress: 50Mbps}
+      costs: {on_demand: 0.096}
+      spot: {start_up: 2s}
+      clients: {read_from: nearest}
+      policy: {name: \(policy), epoch: 10s}
+      workload:
+        - {sites: [us-east-1], mix: {read: 999, update: 1}, rate: 100/s, value: 32KiB, keys: {count: 2000}}
+        - {from: 10s, rate: 450/s}
+      slo: {read: 200ms, write: 200ms}
+      """)
+    #expect(!run.instances.isEmpty && run.missed < 40)
+  }
+
+  @Test func aBurstOfSlowOperationsCausesNoElection() throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      group: {voters: {us-east-1: 3, eu-central-1: 2}, leader: us-east-1}
+      resources: {cpu_per_message: 50us, cpu_per_operation: 1500us}
+      clients: {max_queueing: none}
+      workload:
+        - {mix: ycsb-a, rate: 300/s, keys: {count: 20}}
+        - {from: 8s, rate: 5000/s}
+        - {from: 10s, rate: 300/s}
+      """)
+    #expect(!run.elections.contains { $0.won.seconds > 8 })
+  }
+}
