@@ -29,7 +29,7 @@ extension RaftNode {
 
   /// The member that is a better source of a large snapshot than this leader: nearest first, then the least loaded.
   private mutating func snapshotDelegate(for slot: Int) -> NodeID? {
-    guard let sizes = feeds.snapshotSizes, max(sizes.latest ?? 0, sizes.new ?? 0) > feeds.limits.significantBytes,
+    guard let sizes = feeds.snapshotSizes, max(sizes.latest ?? 0, sizes.new ?? 0) > feeds.limits.undelegatedBytes,
       !isNeededForQuorum(slot)
     else { return nil }
     func distance(to source: Int) -> Int {

@@ -34,7 +34,7 @@ enum CatchUpPlan: Sendable {
     var options: [(plan: CatchUpPlan, bytes: Int)] = []
     if !needsSnapshot, position >= log.base.index {
       // A replica that lags by what was in flight should not stop serving for a snapshot.
-      let bonus = position == .zero ? limits.significantBytes : limits.inflightBytes
+      let bonus = position == .zero ? limits.foregroundBytes : limits.inflightBytes
       options.append((.log, log.bytes(after: position, through: end) - bonus))
     }
     let latest = log.snapshot.last.index
@@ -43,7 +43,7 @@ enum CatchUpPlan: Sendable {
       options.append((.latestSnapshot, bytes + log.bytes(after: latest, through: end)))
     }
     // Taking a snapshot costs time too, so it counts one and a half times.
-    if let bytes = sizes.new { options.append((.newSnapshot, bytes + max(bytes / 2, limits.significantBytes))) }
+    if let bytes = sizes.new { options.append((.newSnapshot, bytes + max(bytes / 2, limits.foregroundBytes))) }
     return options.min { $0.bytes < $1.bytes }?.plan
   }
 }

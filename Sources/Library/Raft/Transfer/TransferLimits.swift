@@ -9,10 +9,10 @@ struct TransferLimits: Sendable {
   /// How many replicas may receive their state concurrently.
   var concurrentTransfers: Int
 
-  /// A backlog up to this size is sent as foreground traffic.
+  /// A backlog up to this size is sent as foreground traffic, and is never worth a snapshot.
   var foregroundBytes: Int { chunkBytes / 4 }
-  /// Saving fewer bytes than this is not worth a new snapshot, or asking another node.
-  var significantBytes: Int { chunkBytes * 4 }
+  /// A leader sends a state up to this size itself.
+  var undelegatedBytes: Int { chunkBytes * 4 }
 
   init(_ settings: Settings) {
     chunkBytes = settings.snapshotChunkBytes

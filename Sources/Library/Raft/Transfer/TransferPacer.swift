@@ -9,7 +9,7 @@
 /// The last two are credit, which is not spent while the path to the replica is backed up.
 struct TransferPacer: Sendable {
   /// A paced message takes about this long at the window's rate, so foreground traffic never waits long behind one.
-  private static var quantum: TimeSpan { .microseconds(2_500) }
+  private static var quantum: TimeSpan { .microseconds(1_500) }
   /// An interface that is busy for this long is overloaded.
   private static var overloadedAfter: TimeSpan { .milliseconds(20) }
   /// A path is backed up if a message is unacknowledged for this long beyond the base round trip.

@@ -60,7 +60,7 @@ extension Simulation {
     // Without snapshots the tail is the whole log, which has the inserts.
     model.skippedStateBytes = setup.server.snapshotEvery > 0 ? Self.byteCount(skipped.insertedBytes) : 0
     // Rather than send a longer tail, a source takes a new snapshot.
-    let longestTail = max(stateBytes / 2, Double(setup.raft.snapshotChunkBytes * 4))
+    let longestTail = max(stateBytes / 2, Double(setup.raft.snapshotChunkBytes / 4))
     let isTailSent = setup.server.snapshotEvery == 0 || tail * skipped.entryBytes <= longestTail
     model.skippedTailBytes = isTailSent ? Self.byteCount(tail * skipped.entryBytes) : 0
     model.skipIndex = commit
