@@ -12,7 +12,7 @@ sites: [us-east-1, us-west-2, eu-central-1]
 group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
 resources: t3.micro
 spot: {start_up: 0s}
-clients: {sessions: 1000, deadline: 2s}
+clients: {deadline: 2s}
 workload:
   - {mix: ycsb-b, rate: 400/s, value: 8KiB, keys: {count: 50}}
 slo: {read: 400ms, write: 600ms}

@@ -10,8 +10,7 @@
 # The budget covers the voters and about five observers. Epochs last an hour, and steady states are fast-forwarded.
 #
 # A linearizable read at a remote observer takes up to two round trips to the leader and its quorum, 170 to 350 ms, so it
-# has its own SLO. It holds a session for as long: 1,300 reads/s need 450 sessions per site, or they queue until nearly
-# their deadline. The leader's site and its local load also matter more: once its NIC has a backlog of values, ReadIndex
+# has its own SLO. The leader's site and its local load also matter more: once its NIC has a backlog of values, ReadIndex
 # responses wait behind them, and observers at all sites can miss the SLO.
 name: policies
 duration: 48h
@@ -31,7 +30,7 @@ spot:
   start_up: 60s
 costs: {transfer: false}
 sampling: {epoch: 1h, window: 2s}
-clients: {read_from: nearest, timeout: 1s, deadline: 1s, sessions: 2000}
+clients: {read_from: nearest, timeout: 1s, deadline: 1s}
 workload:
   - {mix: {read: 995, update: 5}, rate: 600/s, value: 32KiB, keys: {count: 50}, read: local}
   - {from: 5h, rate: 900/s}

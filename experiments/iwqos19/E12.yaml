@@ -13,7 +13,7 @@ fleet: {instance: t3.micro, secretaries: {us-west-2: 1}, observers: {us-east-1: 
 policy: {name: static}
 spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 7d}, start_up: 30s}
 costs: {transfer: true}
-clients: {read_from: nearest, deadline: 2s, sessions: 4000}
+clients: {read_from: nearest, deadline: 2s}
 slo: {read: 400ms, write: 400ms}
 record: {latency: none, windows: 24h}
 workload:

@@ -10,7 +10,7 @@ resources: t3.micro
 fleet: {instance: t3.micro}
 spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 7d}, start_up: 0s}
 costs: {transfer: true}
-clients: {read_from: nearest, deadline: 2s, sessions: 4000}
+clients: {read_from: nearest, deadline: 2s}
 slo: {read: 400ms, write: 400ms}
 record: {latency: none, history: false}
 workload:

@@ -51,12 +51,20 @@ import Testing
     #expect(!bottleneck.limit.isActive)
   }
 
-  @Test func aLongerPathIsNotOverload() {
+  @Test(arguments: [200, 700, 5_000] as [Int64])
+  func aLongerPathIsNotOverload(milliseconds: Int64) {
     var bottleneck = Bottleneck()
     bottleneck.offer(450, seconds: 2)
-    bottleneck.path = .milliseconds(700)
-    #expect(bottleneck.offer(450, seconds: 5).rejected == 0)
+    bottleneck.path = .milliseconds(milliseconds)
+    #expect(bottleneck.offer(450, seconds: 10).rejected == 0)
     #expect(!bottleneck.limit.isActive)
+  }
+
+  @Test func aSlowStartFindsTheCapacity() {
+    var bottleneck = Bottleneck()
+    bottleneck.limit.startSlowly(inFlight: 0, at: .zero)
+    #expect(bottleneck.offer(5_000, seconds: 2).latency < .milliseconds(300))
+    #expect(bottleneck.offer(5_000, seconds: 2).throughput >= 495)
   }
 
   @Test func aPathThatGrowsDuringOverloadIsFilledAgain() {

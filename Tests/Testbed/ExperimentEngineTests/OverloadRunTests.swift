@@ -58,20 +58,21 @@ import Testing
     let (setting, mix, capacity) = (bottleneck.setting, bottleneck.mix, bottleneck.capacity)
     let run = try simulate(
       """
-      duration: 26s
+      duration: 34s
       links: {matrix: aws-2020-06}
       group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1, read_batch: 10ms}
       workload:
         - {sites: [us-east-1], mix: \(mix), rate: 10/s, value: 4KiB, keys: {count: 100}}
         - {from: 5s, rate: \(Int(capacity * factor))/s}
         - {from: 20s, rate: 250/s}
-      clients: {sessions: 30000}
       """, [setting])
     #expect(run.goodput(from: 14, to: 20) >= 0.85 * capacity)
     #expect(run.elections.count == 1)
     // What was shed is in the trace.
     #expect(abs(Double(run.operations(from: 5, to: 20).count) / 15 - capacity * factor) < 0.03 * capacity * factor)
-    #expect(run.operations(from: 22, to: 25).allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(200) })
+    // The backlog takes the spare capacity until its deadline, and new operations go first.
+    #expect(run.operations(from: 22, to: 31).allSatisfy { $0.outcome == .ok && $0.latency < .seconds(1) })
+    #expect(run.operations(from: 31, to: 33).allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(200) })
   }
 
   @Test func aDelaySpikeOnFullLinksKeepsTheLeaderAndItsSecretaries() throws {
@@ -107,7 +108,7 @@ import Testing
       resources: t3.micro
       fleet: {instance: t3.micro, market: on-demand, observers: {eu-central-1: 1}}
       spot: {start_up: 10s}
-      clients: {read_from: nearest, deadline: 2s, sessions: 4000}
+      clients: {read_from: nearest, deadline: 2s}
       workload: [{sites: [eu-central-1], mix: ycsb-b, rate: 80/s, value: 8KiB, keys: {count: 7000}}]
       """)
     #expect(run.goodput(from: 12, to: 16) < 40)

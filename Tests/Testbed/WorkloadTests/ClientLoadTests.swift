@@ -53,12 +53,13 @@ struct ClientLoadTests {
     #expect(world.mostOutstanding == 10)
   }
 
-  @Test("What waits too long or finds the queue full has failed without an attempt")
-  func boundedQueue() throws {
+  @Test("What waits too long or finds the queue full has failed without an attempt", arguments: [false, true])
+  func boundedQueue(hasOverloadControl: Bool) throws {
     var world = World(
       try clients([phase(.writeOnly, .constant(rate: 100))], stop: .seconds(1)) {
         $0.openLoopSessions = 2
         $0.queueLimit = 5
+        if !hasOverloadControl { $0.maximumQueueing = nil }
         $0.operationDeadline = .milliseconds(300)
       })
     world.run(until: .distantFuture) { _, _ in .silence }
@@ -66,10 +67,20 @@ struct ClientLoadTests {
     #expect(world.records.count == 100)
     #expect(unsent.allSatisfy { $0.outcome == .failed && $0.client == ClientID(0) && $0.server == nil })
     #expect(Set(unsent.map(\.sequence)).count == unsent.count)
-    #expect(unsent.contains { $0.latency == .zero })
+    #expect(unsent.contains { $0.latency == .zero } != hasOverloadControl)
     #expect(world.records.allSatisfy { $0.latency <= .milliseconds(300) })
     #expect(world.records.filter { $0.attempts > 0 }.allSatisfy { $0.outcome == .unknown })
     #expect(world.clients.isDrained)
+  }
+
+  @Test("An open loop adds the sessions that it needs, and they continue above a given number")
+  func sessionsOnDemand() throws {
+    var world = World(try clients([phase(.writeOnly, .constant(rate: 2_000))], stop: .seconds(1)))
+    world.clients.continueSessions(above: SequenceNumber(500))
+    world.run(until: .distantFuture) { _, _ in .answer(.done(.stored), after: .milliseconds(600)) }
+    #expect(world.records.count == 2_000 && world.records.allSatisfy { $0.isOK && $0.started == $0.intended })
+    #expect(Set(world.records.map(\.client)).count == 1_200)
+    #expect(world.records.allSatisfy { $0.sequence > SequenceNumber(500) })
   }
 
   @Test("Phases change the load at their times; nothing begins after the stop, and what was begun ends")

@@ -5,29 +5,64 @@ import Testing
 @testable import RaftWorkload
 
 @Suite("Clients: overload") struct ClientOverloadTests {
-  /// Runs an open loop of 400/s for 8 s, then 50/s, against one server that completes 100 requests/s in order.
-  private func overload(_ change: (inout ClientSettings) -> Void = { _ in }) throws -> World {
+  /// A server that completes requests in order.
+  private struct Server {
+    var service: TimeSpan
+    var free = Instant.zero
+
+    mutating func serve(_ send: ClientSend, at now: Instant, as role: Role = .leader) -> Reaction {
+      free = max(free, now) + service
+      return .answer(.done(plausible(send.request.operation)), role, after: free - now)
+    }
+  }
+
+  @Test(arguments: [8, SiteClients.maximumSessions])
+  func theExcessIsShedAtItsDeadlineAndTheRestIsFast(sessions: Int) throws {
     let phases = [
       phase(.writeOnly, .constant(rate: 400)), phase(start: .seconds(8), .writeOnly, .constant(rate: 50)),
     ]
-    var world = World(try clients(phases, servers: [0], stop: .seconds(12), change))
-    var free = Instant.zero
-    world.run(until: .distantFuture) { _, now in
-      free = max(free, now) + .milliseconds(10)
-      return .answer(.done(.stored), after: free - now)
-    }
-    return world
-  }
-
-  @Test(arguments: [8, 1_024])
-  func theExcessIsShedAndRecordedAsFailed(sessions: Int) throws {
-    let world = try overload { $0.openLoopSessions = sessions }
-    #expect(abs(world.records.count - (8 * 400 + 4 * 50)) <= 2)
-    #expect(world.records.allSatisfy { $0.isOK ? $0.attempts == 1 : $0.outcome == .failed && $0.attempts == 0 })
-    let steady = world.records.filter { $0.isOK && (milliseconds(4_000)..<milliseconds(8_000)).contains($0.intended) }
+    var world = World(
+      try clients(phases, servers: [0], stop: .seconds(14)) {
+        $0.openLoopSessions = sessions
+        $0.operationDeadline = .seconds(3)
+      })
+    var server = Server(service: .milliseconds(10))
+    world.run(until: .distantFuture) { server.serve($0, at: $1) }
+    #expect(abs(world.records.count - (8 * 400 + 6 * 50)) <= 2)
+    #expect(world.records.allSatisfy { $0.attempts == 1 || $0.outcome == .failed && $0.latency == .seconds(3) })
+    let steady = world.records.filter { $0.isOK && (milliseconds(4_000)..<milliseconds(8_000)).contains($0.ended) }
     #expect(steady.count >= 390)
     #expect(steady.allSatisfy { $0.latency < .milliseconds(250) })
-    #expect(world.records.allSatisfy { $0.intended < milliseconds(9_000) || $0.latency == .milliseconds(10) })
+    let later = world.records.filter { $0.intended >= milliseconds(8_000) }
+    #expect(later.allSatisfy { $0.isOK && $0.latency < .milliseconds(250) })
+    #expect(later.allSatisfy { $0.intended < milliseconds(12_000) || $0.latency == .milliseconds(10) })
+  }
+
+  @Test func aBacklogIsNotServedAfterTheEnd() throws {
+    var world = World(try clients([phase(.writeOnly, .constant(rate: 400))], servers: [0], stop: .seconds(5)))
+    var server = Server(service: .milliseconds(10))
+    world.run(until: .distantFuture) { server.serve($0, at: $1) }
+    #expect(world.records.count == 2_000 && world.clients.isDrained && world.now < milliseconds(5_300))
+  }
+
+  @Test func aSlowLeaderDoesNotDelayReadsAtAnObserver() throws {
+    var world = World(try clients([phase(.ycsbA, .constant(rate: 600))], servers: [0], stop: .seconds(5)))
+    world.clients.setReaders([NodeID(9)])
+    var leader = Server(service: .milliseconds(10))
+    world.run(until: .distantFuture) { $0.to == NodeID(9) ? prompt($0, $1) : leader.serve($0, at: $1) }
+    #expect(world.records.contains { $0.attempts == 0 })
+    #expect(world.records.allSatisfy { !$0.kind.isRead || $0.isOK && $0.latency == .milliseconds(10) })
+  }
+
+  @Test func aNewReplicaDoesNotGetTheBacklogInOneBurst() throws {
+    var world = World(try clients([phase(.readOnly, .constant(rate: 400))], stop: .seconds(8)))
+    var servers = [Server](repeating: Server(service: .milliseconds(10)), count: 2)
+    for (end, readers) in [(milliseconds(5_000), [8]), (.distantFuture, [8, 9])] as [(Instant, [UInt32])] {
+      world.clients.setReaders(readers.map { NodeID($0) })
+      world.run(until: end) { servers[Int($0.to.rawValue) - 8].serve($0, at: $1, as: .follower) }
+    }
+    let served = world.records.filter { $0.server == NodeID(9) }
+    #expect(served.count > 280 && served.allSatisfy { $0.ended - $0.started < .milliseconds(250) })
   }
 
   @Test func arrivalsDuringAnOutageKeepTheirDeadline() throws {

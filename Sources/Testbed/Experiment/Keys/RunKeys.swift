@@ -25,22 +25,25 @@ enum RunKeys {
       Field(
         "read_from", .words(), \.linearizableReads,
         "Where linearizable reads go. `leader`: to the observers at the clients' site, and to the leader if there are none. "
-          + "`leader-only`: always to the leader. `nearest`: in equal shares to the voters, learners and observers at the "
-          + "nearest site. Every node but the leader asks it for a read index."),
+          + "`leader-only`: always to the leader. `nearest`: to the voters, learners and observers at the "
+          + "nearest site. Among several replicas, the one with the fewest reads in flight is asked. Every node but the leader asks it for a read index."),
       Field(
         "avoid_silent", .duration, \.serverAvoidance,
         "How long a server that timed out is avoided, if another one can serve the request."),
       Field(
         "sessions", .integer(1...SiteClients.maximumSessions), \.openLoopSessions,
-        "Open loop: the maximum number of operations in flight per site; further ones are queued."),
+        "Open loop: the maximum number of operations in flight per site; further ones are queued. Sessions are "
+          + "created on demand."),
       Field(
         "queue_limit", .integer(1...1 << 24), \.queueLimit,
-        "Open loop: the maximum number of queued operations per site; further ones fail immediately."),
+        "Open loop: the maximum number of queued operations per site; one more sheds the oldest, or the newest "
+          + "if `max_queueing` is `none`."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
-        "Overload control. While latency rises further than this above its minimum, an open loop limits its requests in flight; "
-          + "if its queue then grows for a second, arrivals that have waited half as long are shed and count as failed. A request "
-          + "that is queued at a working server is not retried."),
+        "Overload control. While a server's latency keeps rising further than this above its minimum, an open loop limits its "
+          + "requests in flight to that server and queues the rest. Once an arrival has been queued for this long, the newest start "
+          + "first; those that reach their deadline in the queue are shed. A request that is queued at a working server is not "
+          + "retried."),
       Field(
         "longest_scan", .integer(1...1_000), \.longestScan,
         "The maximum number of keys in a scan; lengths are uniform from 1."),

@@ -12,14 +12,14 @@ package struct ClientSettings: Hashable, Sendable {
   package var firstBackoff: TimeSpan = .milliseconds(10)
   /// The longest pause after a refusal; not shorter than the first.
   package var longestBackoff: TimeSpan = .milliseconds(500)
-  /// The open-loop sessions per site, in 1 ... ``SiteClients/maximumSessions``. This limits the operations in flight;
-  /// further ones are queued.
-  package var openLoopSessions = 1_024
-  /// The most operations of an open loop that wait for a session; one more fails at once. In 1 ... 2^24.
+  /// The most open-loop sessions per site, in 1 ... ``SiteClients/maximumSessions``; they are created on demand. This limits the
+  /// operations in flight; further ones are queued.
+  package var openLoopSessions = SiteClients.maximumSessions
+  /// The most queued operations of an open loop, in 1 ... 2^24. One more sheds the oldest, or without overload control the newest.
   package var queueLimit = 100_000
-  /// The queueing delay that clients put up with; positive, or nil for no overload control. While latency rises further than this
-  /// above that of an idle server, an open loop limits its requests in flight. While its own queue then keeps growing, it sheds
-  /// the arrivals that have waited for half as long.
+  /// The queueing delay that clients put up with; positive, or nil for no overload control. While a server's latency keeps rising
+  /// further than this above its minimum, an open loop limits the requests in flight to it. Once an arrival has been queued for this
+  /// long, the newest ones start first.
   package var maximumQueueing: TimeSpan? = .milliseconds(100)
   /// The most keys that a scan reads; their number is uniform from 1. In 1 ... 1,000. YCSB's workload E has 100.
   package var longestScan = 100
@@ -37,7 +37,7 @@ package struct ClientSettings: Hashable, Sendable {
     case leader
     /// The server believed to lead, even if the site has observers.
     case leaderOnly = "leader-only"
-    /// The replicas at the nearest site in equal shares, each of which asks the leader for a read index.
+    /// The least busy of the replicas at the nearest site, each of which asks the leader for a read index.
     case nearest
   }
 

@@ -73,9 +73,10 @@ struct ClientSlot: Sendable {
   var skipped = 0
   /// When the current attempt was sent.
   var asked = Instant.zero
-  /// The lane in which the command counts, and since when; nil for none.
+  /// The lane in which the operation counts; nil for none.
   var lane: Int?
-  var enteredLane = Instant.zero
+  /// The attempt whose latency the lane measures.
+  var timed = (server: NodeID(0), sent: Instant.zero)
   var redirects = 0
   var pauses = 0
   /// Who answered last, and in which role.

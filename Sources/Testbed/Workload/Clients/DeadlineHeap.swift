@@ -31,6 +31,12 @@ struct DeadlineHeap: Sendable {
     deadlines = ContiguousArray(repeating: .zero, count: slots)
   }
 
+  /// Adds a slot without a deadline.
+  mutating func addSlot() {
+    places.append(DeadlineHeap.absent)
+    deadlines.append(.zero)
+  }
+
   private var first: Entry? {
     guard head < line.count else { return heap.first }
     return heap.isEmpty || line[head].precedes(heap[0]) ? line[head] : heap[0]

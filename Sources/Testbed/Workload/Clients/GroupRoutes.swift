@@ -27,10 +27,11 @@ struct GroupRoutes: Sendable {
   /// The group to ask for an operation. While the servers of the group that has its key are not known, the first group is asked:
   /// it turns the client away until they are.
   @inline(__always)
-  func group(of operation: Operation) -> GroupID {
-    if isSingle { return .first }
-    return GroupID(UInt16(place(of: router.group(of: operation.key))))
-  }
+  func group(of operation: Operation) -> GroupID { isSingle ? .first : group(of: operation.key) }
+
+  /// The group to ask for a key.
+  @inline(__always)
+  func group(of key: Key) -> GroupID { GroupID(UInt16(place(of: router.group(of: key)))) }
 
   /// Whether there is one group alone. To ask this first spares the copy of an operation that ``group(of:)`` is given.
   var isSingle: Bool { tables.count == 1 }

@@ -10,6 +10,14 @@ struct OperationSource: Sendable {
     var continuation: ClientSlot.Continuation
   }
 
+  /// What decides where an operation goes. The rest is drawn when it starts, so a queued operation holds no value.
+  struct Choice: Sendable {
+    var phase: Int
+    var kind: OperationKind
+    /// The position of its first key; for an insert, its number among the site's inserts.
+    var position: Int
+  }
+
   /// By phase. Three lists, since a draw from one of them is to leave the others alone.
   private let mixes: ContiguousArray<OperationMix>
   private var choosers: ContiguousArray<KeyChooser>
@@ -52,16 +60,34 @@ struct OperationSource: Sendable {
     if let operation = listed?.popFirst() {
       return Draft(kind: operation.isRead ? .read : .update, operation: operation, continuation: .none)
     }
+    return draft(choose(phase: phase), client: client, sequence: sequence)
+  }
+
+  /// Draws the kind and the key of a phase's next operation.
+  @inline(__always)
+  mutating func choose(phase: Int) -> Choice {
     let kind = mixes[phase].draw(&random)
+    let position = kind == .insert ? space.insert() : choosers[phase].position(in: space, &random)
+    return Choice(phase: phase, kind: kind, position: position)
+  }
+
+  /// The first key of an operation.
+  @inline(__always)
+  func key(of choice: Choice) -> Key {
+    choice.kind == .insert
+      ? WorkloadKey.key(space.number(ofInsert: choice.position))
+      : key(at: choice.position, phase: choice.phase, kind: choice.kind)
+  }
+
+  /// Draws the rest of an operation, to be sent by a client under a number.
+  mutating func draft(_ choice: Choice, client: ClientID, sequence: SequenceNumber) -> Draft {
+    let (phase, kind) = (choice.phase, choice.kind)
+    if kind == .scan { return drawScan(from: choice.position, phase: phase) }
+    let key = key(of: choice)
     if kind == .insert {
-      let number = space.insert()
-      let key = WorkloadKey.key(space.number(ofInsert: number))
       let value = ValueMaker.value(client, sequence, size: values[phase].draw(&random))
-      return Draft(kind: kind, operation: .put(key, value), continuation: .reveal(number: number))
+      return Draft(kind: kind, operation: .put(key, value), continuation: .reveal(number: choice.position))
     }
-    let position = choosers[phase].position(in: space, &random)
-    if kind == .scan { return drawScan(from: position, phase: phase) }
-    let key = key(at: position, phase: phase, kind: kind)
     let operation: Operation =
       switch kind {
       case .read, .insert, .readModifyWrite, .compareAndSwap, .scan: .get(key)

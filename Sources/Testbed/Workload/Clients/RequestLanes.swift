@@ -1,95 +1,101 @@
 import Raft
 import RaftKeyValue
 
-/// The requests of one site in flight, by lane: the reads, or the writes, at one server.
+/// The operations of one site in flight, by lane: the reads at one replica, or a group's other reads, or its writes.
 ///
-/// Each lane has its own latency without load, and so its own ``RaftReplica/ConcurrencyLimit``.
+/// Each lane has its own latency without load, and so its own ``RaftReplica/ConcurrencyLimit``. A group's lanes follow its leader,
+/// so that redirects and timeouts do not let requests bypass the limit.
 struct RequestLanes: Sendable {
   /// The lowest limit of a lane.
   static let floor = 4
 
   private struct Lane: Sendable {
-    let server: NodeID
     var limit: ConcurrencyLimit
     var inFlight = 0
-    /// When the last result arrived, its latency, and the latest time at which a request with a result was sent.
-    var lastResult: Instant?
+    /// Who sent the last result and when, its latency, and the latest time at which a request with a result was sent.
+    var server: NodeID?
+    var lastResult = Instant.zero
     var lastLatency = TimeSpan.zero
     var newestCompleted = Instant.zero
-
-    var isFull: Bool { inFlight >= limit.limit }
   }
 
-  private let target: TimeSpan
+  private let unlimited: ConcurrencyLimit
   private var lanes: ContiguousArray<Lane> = []
-  /// The index of each lane at twice the server's slot, plus one for reads; -1 for a lane that was never used.
+  /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
-  private var fullLanes = 0
-  private var pacedUntil = Instant.zero
 
-  init(target: TimeSpan) { self.target = target }
+  init(target: TimeSpan) { unlimited = ConcurrencyLimit(target: target, floor: Self.floor) }
 
-  /// When another operation may start. Its kind and server are not drawn yet, so every lane can hold it back.
+  /// The lane of a group's writes, or of its reads that no replica shares.
   @inline(__always)
-  var nextStart: Instant { fullLanes == 0 ? pacedUntil : .distantFuture }
+  mutating func lane(of group: GroupID, isRead: Bool) -> Int { lane(key: 3 * Int(group.rawValue) + (isRead ? 1 : 0)) }
 
-  /// Counts a request, and returns its lane.
+  /// The lane of the reads that a replica shares.
   @inline(__always)
-  mutating func enter(server: NodeID, isRead: Bool, at now: Instant) -> Int {
-    let key = 2 * min(server, .largest).slot + (isRead ? 1 : 0)
-    if key >= indices.count || indices[key] < 0 { addLane(key, server: server) }
-    let index = Int(indices[key])
-    update(index) { $0.inFlight += 1 }
-    if lanes[index].limit.isActive { pacedUntil = max(pacedUntil, lanes[index].limit.pace(at: now)) }
-    return index
+  mutating func lane(ofReplica node: NodeID) -> Int { lane(key: 3 * min(node, .largest).slot + 2) }
+
+  @inline(__always)
+  private mutating func lane(key: Int) -> Int {
+    if key >= indices.count || indices[key] < 0 { addLane(key) }
+    return Int(indices[key])
   }
 
   @inline(never)
-  private mutating func addLane(_ key: Int, server: NodeID) {
+  private mutating func addLane(_ key: Int) {
     while indices.count <= key { indices.append(-1) }
     indices[key] = Int32(lanes.count)
-    lanes.append(Lane(server: server, limit: ConcurrencyLimit(target: target, floor: Self.floor)))
+    lanes.append(Lane(limit: unlimited))
+  }
+
+  /// When another operation may start in a lane; `distantFuture` while it is full.
+  @inline(__always)
+  func nextStart(in index: Int) -> Instant {
+    guard lanes[index].limit.isActive else { return .zero }
+    return lanes[index].inFlight < lanes[index].limit.limit ? lanes[index].limit.nextStart : .distantFuture
+  }
+
+  /// The rank of a replica for the next read, lowest first: its reads in flight, behind all others if its limit holds it back.
+  @inline(__always)
+  mutating func load(ofReplica node: NodeID, at now: Instant) -> Int {
+    let index = lane(ofReplica: node)
+    return lanes[index].inFlight + (nextStart(in: index) > now ? SiteClients.maximumSessions : 0)
   }
 
   @inline(__always)
-  mutating func leave(_ index: Int) { update(index) { $0.inFlight -= 1 } }
+  mutating func enter(_ index: Int, at now: Instant) {
+    lanes[index].inFlight += 1
+    if lanes[index].limit.isActive { lanes[index].limit.pace(at: now) }
+  }
 
-  /// Records a result, unless it is from another server than the lane's.
+  @inline(__always)
+  mutating func leave(_ index: Int) { lanes[index].inFlight -= 1 }
+
+  /// Limits a lane that has no limit yet, and lets that limit grow from what is in flight.
+  mutating func startSlowly(_ index: Int, at now: Instant) {
+    if !lanes[index].limit.isActive { lanes[index].limit.startSlowly(inFlight: lanes[index].inFlight, at: now) }
+  }
+
   @inline(__always)
   mutating func recordResult(in index: Int, from server: NodeID, sent: Instant, at now: Instant) {
-    guard lanes[index].server == server else { return }
-    update(index) { lane in
-      lane.lastResult = now
-      lane.lastLatency = now - sent
-      lane.newestCompleted = max(lane.newestCompleted, sent)
-      lane.limit.recordCompletion(sent: sent, inFlight: lane.inFlight, at: now)
+    if lanes[index].server != server {
+      lanes[index].server = server
+      // The latency of the previous leader says nothing about this one. An overload outlasts the election, so its limit stays.
+      if !lanes[index].limit.isActive { lanes[index].limit = unlimited }
     }
+    lanes[index].lastResult = now
+    lanes[index].lastLatency = now - sent
+    lanes[index].newestCompleted = max(lanes[index].newestCompleted, sent)
+    lanes[index].limit.recordCompletion(sent: sent, inFlight: lanes[index].inFlight, at: now)
   }
 
-  /// Keeps a lane's limit while the site sheds, whichever lane is the cause.
-  mutating func keepLimit(of index: Int) { lanes[index].limit.keepActive() }
-
-  /// Records a timeout. If the server is overloaded, arrivals are held until `end`, while it is avoided: they would wait at other
-  /// servers, outside its limit, and then reach it all together.
-  mutating func recordTimeout(of server: NodeID, holdingUntil end: Instant) {
-    if lanes.contains(where: { $0.server == server && $0.limit.isActive }) { pacedUntil = max(pacedUntil, end) }
-  }
-
-  mutating func recordRejection(in index: Int) { update(index) { $0.limit.recordRejection(inFlight: $0.inFlight) } }
+  mutating func recordRejection(in index: Int) { lanes[index].limit.recordRejection(inFlight: lanes[index].inFlight) }
 
   /// Until when a request without a reply counts as queued and not as lost: the server is still completing requests, and none
   /// that was sent later. TCP detects loss in the same way (RACK, RFC 8985).
-  func queuedUntil(in index: Int, sent: Instant, timeout: TimeSpan) -> Instant {
-    guard let last = lanes[index].lastResult, lanes[index].newestCompleted <= sent else { return .zero }
+  func queuedUntil(in index: Int, at server: NodeID, sent: Instant, timeout: TimeSpan) -> Instant {
+    guard lanes[index].server == server, lanes[index].newestCompleted <= sent else { return .zero }
     // The longer the queue, the longer the gaps between results.
     let latency = min(lanes[index].lastLatency, timeout)
-    return last + max(lanes[index].limit.isActive ? timeout : timeout / 2, latency * 2)
-  }
-
-  @inline(__always)
-  private mutating func update(_ index: Int, _ change: (inout Lane) -> Void) {
-    if lanes[index].isFull { fullLanes -= 1 }
-    change(&lanes[index])
-    if lanes[index].isFull { fullLanes += 1 }
+    return lanes[index].lastResult + max(lanes[index].limit.isActive ? timeout : timeout / 2, latency * 2)
   }
 }

@@ -61,30 +61,50 @@ struct ServerTable: Sendable {
     return servers[0].node
   }
 
-  /// A server that is not being avoided, chosen by `spread` to balance the load.
+  /// The positions of all servers.
+  var positions: Range<Int> { servers.indices }
+
+  /// The server at a position, unless it is being avoided.
+  @inline(__always)
+  func usableNode(_ position: Int, at now: Instant) -> NodeID? {
+    servers[position].avoidedUntil <= now ? servers[position].node : nil
+  }
+
+  /// The server with the least load among those that are not being avoided; `spread` breaks ties.
   ///
   /// A server whose last request timed out gets a single probe. Other clients skip it until it responds or `trial` has
   /// passed.
-  mutating func share(at now: Instant, spread: UInt64, trial: TimeSpan) -> NodeID? {
-    let count = servers.count { $0.avoidedUntil <= now }
-    guard count > 0 else { return nil }
-    var left = Int(spread % UInt64(count))
-    for position in servers.indices where servers[position].avoidedUntil <= now {
-      if left == 0 {
-        if servers[position].silences > 0 { servers[position].avoidedUntil = now + trial }
-        servers[position].hasRejected = false
-        return servers[position].node
-      }
-      left -= 1
+  @inline(__always)
+  mutating func share(at now: Instant, spread: UInt64, trial: TimeSpan, load: (NodeID) -> Int) -> NodeID? {
+    guard let position = leastLoaded(spread: spread, { $0.avoidedUntil <= now ? load($0.node) : nil }) else {
+      return nil
     }
-    return nil
+    if servers[position].silences > 0 { servers[position].avoidedUntil = now + trial }
+    servers[position].hasRejected = false
+    return servers[position].node
   }
 
-  /// Like ``share(at:spread:trial:)``, for a retry: only servers that neither rejected nor ignored their last request.
-  func shareRetry(spread: UInt64) -> NodeID? {
-    let healthy = servers.lazy.filter { !$0.hasRejected && $0.silences == 0 }
-    let count = healthy.count
-    return count == 0 ? nil : healthy.dropFirst(Int(spread % UInt64(count))).first?.node
+  /// Like ``share(at:spread:trial:load:)``, for a retry: only servers that neither rejected nor ignored their last request.
+  func shareRetry(spread: UInt64, load: (NodeID) -> Int) -> NodeID? {
+    leastLoaded(spread: spread) { !$0.hasRejected && $0.silences == 0 ? load($0.node) : nil }.map { servers[$0].node }
+  }
+
+  /// The position of a server with the least load; those without one are not eligible.
+  @inline(__always)
+  private func leastLoaded(spread: UInt64, _ load: (Server) -> Int?) -> Int? {
+    var (least, ties, first) = (Int.max, 0 as UInt64, 0)
+    for position in servers.indices {
+      guard let load = load(servers[position]), load <= least else { continue }
+      if load < least { (least, ties, first) = (load, 0, position) }
+      ties += 1
+    }
+    guard ties > 1 else { return ties == 1 ? first : nil }
+    var left = spread % ties
+    for position in first..<servers.count where load(servers[position]) == least {
+      if left == 0 { return position }
+      left -= 1
+    }
+    return first
   }
 
   /// Records that a server rejected a read, as one does that is still receiving its state. Returns whether it is in the table.

@@ -1,4 +1,4 @@
 extension SiteClients {
   /// The operations that were meant to have started and have not ended, queued ones included.
-  package var backlog: Int { busyCount + queue.count }
+  package var backlog: Int { busyCount + queues.count }
 }

@@ -3,14 +3,22 @@ import RaftKeyValue
 
 /// What clients do about overload; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {
-  /// Counts the session's request in the lane of the server that it is sent to. It stays there while it waits to be retried,
-  /// and while that attempt is unanswered: it may still be queued there.
+  /// Counts the session's operation in the lane of its next attempt. It stays there while it waits to be retried.
+  ///
+  /// An operation that writes counts as a write from its first step on, since that is when it is admitted.
   @inline(__always)
-  mutating func enterLane(_ slot: Int, server: NodeID, at now: Instant) {
-    guard settings.maximumQueueing != nil, slots[slot].unanswered == 1 else { return }
-    leaveLane(slot)
-    slots[slot].enteredLane = now
-    slots[slot].lane = lanes.enter(server: server, isRead: slots[slot].isRead, at: now)
+  mutating func enterLane(_ slot: Int, server: NodeID, isReplica: Bool, at now: Instant) {
+    let isRead = slots[slot].kind.isRead
+    let lane = isRead && isReplica ? lanes.lane(ofReplica: server) : lanes.lane(of: slots[slot].group, isRead: isRead)
+    if lane != slots[slot].lane {
+      leaveLane(slot)
+      slots[slot].lane = lane
+      lanes.enter(lane, at: now)
+    } else if slots[slot].unanswered > 1 {
+      // The next result may belong to the earlier attempt.
+      return
+    }
+    slots[slot].timed = (server, now)
   }
 
   @inline(__always)
@@ -22,47 +30,33 @@ extension SiteClients {
   @inline(__always)
   mutating func recordResult(of slot: Int, from server: NodeID, at now: Instant) {
     retryBudget.recordSuccess()
-    guard let lane = slots[slot].lane else { return }
-    if shedding.isActive { lanes.keepLimit(of: lane) }
-    lanes.recordResult(in: lane, from: server, sent: slots[slot].enteredLane, at: now)
-    shedding.recordCompletion(queueLength: queue.count, at: now)
+    guard settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == server,
+      slots[slot].isRead == slots[slot].kind.isRead
+    else { return }
+    lanes.recordResult(in: lane, from: server, sent: slots[slot].timed.sent, at: now)
   }
 
-  /// Records a result for an operation that has ended. When the queue is as long as the deadline, every operation starts too late
-  /// and there are no other results, so only these can start the shedding that ends this state.
-  mutating func recordLateResult(at now: Instant) {
-    if settings.maximumQueueing != nil { shedding.recordCompletion(queueLength: queue.count, at: now) }
-  }
-
-  /// Retries a rejected command after the server's hint. Without budget it fails if the site is shedding anyway, and otherwise
-  /// waits for the longest backoff.
+  /// Retries a rejected command after the server's hint. Without budget it fails if arrivals are waiting to take its place, and
+  /// otherwise waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
-    if let lane = slots[slot].lane { lanes.recordRejection(in: lane) }
+    let isControlled = settings.maximumQueueing != nil
+    if isControlled, let lane = slots[slot].lane { lanes.recordRejection(in: lane) }
     if retryBudget.withdraw() { return pause(slot, atLeast: retryAfter, at: now) }
-    if shedding.isActive { return giveUp(slot, at: now) }
+    if isControlled, !queues.isEmpty(ArrivalQueues.index(slots[slot].group, isRead: slots[slot].kind.isRead)) {
+      return giveUp(slot, at: now)
+    }
     pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)
   }
 
   /// Extends the timeout of an attempt that is queued at a working server, where a retry would only add load. Returns whether it did.
   mutating func extendTimeoutIfQueued(_ slot: Int, at now: Instant) -> Bool {
     guard let lane = slots[slot].lane else { return false }
+    let (server, sent) = slots[slot].timed
     let end = min(
-      lanes.queuedUntil(in: lane, sent: slots[slot].enteredLane, timeout: settings.attemptTimeout),
+      lanes.queuedUntil(in: lane, at: server, sent: sent, timeout: settings.attemptTimeout),
       slots[slot].intended + settings.operationDeadline)
     guard end > now else { return false }
     deadlines.set(slot, end)
     return true
-  }
-
-  /// When the oldest queued arrival can start in a free session.
-  @inline(__always)
-  var nextQueuedStart: Instant { queue.count == 0 || free.isEmpty ? .distantFuture : lanes.nextStart }
-
-  /// Starts queued arrivals while there are free sessions and the lanes have capacity.
-  @inline(__always)
-  mutating func startQueuedArrivals(at now: Instant) {
-    while queue.count > 0, lanes.nextStart <= now, let slot = free.popLast() {
-      guard startQueuedArrival(in: slot, at: now) else { return free.append(slot) }
-    }
   }
 }

@@ -7,7 +7,8 @@ import RaftNetworkModel
 ///
 /// The site's observers do, unless linearizable reads are to go to the leader only.
 /// With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site without
-/// any replica spreads its reads over the members at the nearest site.
+/// any replica spreads its reads over the members at the nearest site. Each read goes to the replica with the fewest reads in
+/// flight, so shares follow what the replicas can serve.
 extension SiteClients {
   /// How long a replica is avoided after it rejected a read. Short, since trying it again costs one local round trip.
   static let rejectionAvoidance = TimeSpan.milliseconds(100)
@@ -46,17 +47,25 @@ extension SiteClients {
     replicas[place].replace(with: nodes)
   }
 
+  /// Whether a group has replicas for reads of a consistency.
+  @inline(__always)
+  func sharesReads(of group: GroupID, _ consistency: ReadConsistency) -> Bool {
+    !replicas[Int(group.rawValue)].isEmpty && (settings.linearizableReads != .leaderOnly || consistency != .linearizable)
+  }
+
   /// The replica for the next attempt of a read; nil when none is usable.
   @inline(__always)
   mutating func replica(for slot: Int, at now: Instant) -> NodeID? {
     let place = Int(slots[slot].group.rawValue)
-    guard !replicas[place].isEmpty, slots[slot].skipped == 0 else { return nil }
-    if settings.linearizableReads == .leaderOnly, slots[slot].consistency == .linearizable { return nil }
+    guard sharesReads(of: slots[slot].group, slots[slot].consistency), slots[slot].skipped == 0 else { return nil }
     // Sessions that act together ask different ones.
     let spread = slots[slot].sequence.rawValue &+ UInt64(slot)
-    return slots[slot].attempts == 0
-      ? replicas[place].share(at: now, spread: spread, trial: settings.attemptTimeout)
-      : replicas[place].shareRetry(spread: spread)
+    guard slots[slot].attempts == 0 else {
+      return replicas[place].shareRetry(spread: spread) { lanes.load(ofReplica: $0, at: now) }
+    }
+    return replicas[place].share(at: now, spread: spread, trial: settings.attemptTimeout) {
+      lanes.load(ofReplica: $0, at: now)
+    }
   }
 
   /// Records that a server rejected a read. Returns another replica to ask if the server is one of those that share reads.

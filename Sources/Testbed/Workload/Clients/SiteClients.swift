@@ -36,13 +36,10 @@ package struct ClientSend: Hashable, Sendable {
 /// whose group no longer has the key tells them a newer one. A scan is one request to each group that has any of
 /// its keys.
 ///
-/// **Open loop.** Arrivals never wait for replies. One that finds no free session waits in a bounded queue; it
-/// keeps its intended start, from which its latency and its deadline count. When the deadline passes in the queue, or
-/// the queue is full, the operation has failed with no attempt; its record bears the site's reserved client, of which
-/// no command exists.
-///
-/// **Overload.** Arrivals also wait while a server has as many requests in flight as it can take (``RequestLanes``). If the queue
-/// keeps growing, they are shed early (``QueueShedding``) and recorded like those whose deadline passed.
+/// **Open loop.** Arrivals never wait for replies, and sessions are added as they are needed. An arrival is queued only at the
+/// session limit, or while its server has as many requests in flight as it can take (``RequestLanes``). It keeps its intended
+/// start, from which its latency and its deadline count. When the deadline passes in the queue, or the queue is full, the
+/// operation is shed: it has failed with no attempt, and its record bears the site's reserved client, of which no command exists.
 ///
 /// The inputs cost no allocation but for keys, values and the growth of buffers.
 package struct SiteClients: Sendable {
@@ -85,9 +82,12 @@ package struct SiteClients: Sendable {
   var deadlines: DeadlineHeap
   /// Idle sessions that no closed loop owns; the last one is taken next.
   var free: ContiguousArray<Int> = []
-  var queue = ArrivalQueue()
+  /// The number above which a new session begins.
+  var firstSequence = SequenceNumber(0)
+  var queues = ArrivalQueues()
+  /// When a queued arrival can start or is shed, unless an input comes first.
+  var nextQueueEvent = Instant.distantFuture
   var lanes: RequestLanes
-  var shedding = QueueShedding()
   var retryBudget = RetryBudget()
   /// Numbers the operations that were never sent.
   var unsent = SequenceNumber(0)
@@ -126,11 +126,7 @@ package struct SiteClients: Sendable {
       guard phase.start > last else { throw .phaseOrder(phase: position) }
       last = phase.start
       try phase.validate(position: position)
-      if case .closed(let clients, _) = phase.arrival {
-        sessions = max(sessions, clients)
-      } else {
-        sessions = max(sessions, settings.openLoopSessions)
-      }
+      if case .closed(let clients, _) = phase.arrival { sessions = max(sessions, clients) }
     }
     self.site = site
     self.place = place
@@ -150,22 +146,23 @@ package struct SiteClients: Sendable {
   /// Has all sessions go on above a number: for clients of a store that knew sessions of the same names before. To be
   /// called before the start.
   package mutating func continueSessions(above sequence: SequenceNumber) {
+    firstSequence = max(firstSequence, sequence)
     for slot in slots.indices { slots[slot].sequence = max(slots[slot].sequence, sequence) }
   }
 
-  /// Has the sessions ask these operations, each once, in place of what their phases draw; they are done then. To be called
+  /// Has closed loops ask these operations, each once, in place of what their phases draw; they are done then. To be called
   /// before the start, with at least one.
   package mutating func ask(_ operations: [Operation]) { source.list(operations) }
 
   /// What is to come next. Inlined, as are the parts of it: a getter that is called gets a copy of all clients.
   @inline(__always)
-  var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, min(queueDeadline, nextQueuedStart)) }
+  var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, nextQueueEvent) }
 
   /// The number of operations in flight.
   package var outstanding: Int { busyCount }
 
   /// Whether no operation is in flight or queued.
-  package var isDrained: Bool { busyCount == 0 && queue.count == 0 }
+  package var isDrained: Bool { busyCount == 0 && queues.count == 0 }
 
   /// The client with the name that the session in a slot uses.
   func client(_ slot: Int) -> ClientID {

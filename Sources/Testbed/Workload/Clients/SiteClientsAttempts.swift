@@ -3,10 +3,23 @@ import RaftKeyValue
 
 /// How the commands of an operation are sent, repeated and ended.
 extension SiteClients {
-  /// Begins the first step of an operation in an idle session.
+  /// Begins the next operation of a closed loop in its session.
   mutating func begin(_ slot: Int, phase: Int, intended: Instant, at now: Instant) {
+    let draft = source.draw(phase: phase, client: client(slot), sequence: nextSequence(slot))
+    begin(slot, draft, phase: phase, intended: intended, at: now)
+  }
+
+  /// Begins an arrival of an open loop in an idle session.
+  mutating func begin(_ slot: Int, _ arrival: ArrivalQueues.Waiting, at now: Instant) {
+    let draft = source.draft(arrival.choice, client: client(slot), sequence: nextSequence(slot))
+    begin(slot, draft, phase: arrival.choice.phase, intended: arrival.intended, at: now)
+  }
+
+  @inline(__always)
+  private mutating func begin(
+    _ slot: Int, _ draft: consuming OperationSource.Draft, phase: Int, intended: Instant, at now: Instant
+  ) {
     let sequence = nextSequence(slot)
-    let draft = source.draw(phase: phase, client: client(slot), sequence: sequence)
     let (kind, continuation) = (draft.kind, draft.continuation)
     slots[slot].startCommand((consume draft).operation, continuation, sequence: sequence, at: now)
     slots[slot].begin(kind, consistency: phases[phase].consistency, intended: intended)
@@ -17,14 +30,15 @@ extension SiteClients {
 
   private func nextSequence(_ slot: Int) -> SequenceNumber { SequenceNumber(slots[slot].sequence.rawValue + 1) }
 
-  /// Sends the command to `target`, or to the best known server.
-  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, at now: Instant) {
+  /// Sends the command to `target`, or else to a replica that shares reads or the best known server.
+  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, isReplica: Bool = false, at now: Instant) {
     let deadline = slots[slot].intended + settings.operationDeadline
     if !routes.isSingle, slots[slot].kind == .scan { splitScan(slot, at: now) }
     routeAnew(slot)
-    let target = target ?? bestServer(for: slot, at: now)
+    let replica = target == nil && slots[slot].isRead ? replica(for: slot, at: now) : nil
+    let target = target ?? replica ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
-    enterLane(slot, server: target, at: now)
+    enterLane(slot, server: target, isReplica: isReplica || replica != nil, at: now)
     deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(
@@ -65,7 +79,6 @@ extension SiteClients {
 
   private mutating func bestServer(for slot: Int, at now: Instant) -> NodeID {
     let group = slots[slot].group
-    if slots[slot].isRead, let replica = replica(for: slot, at: now) { return replica }
     if asksLeader(slot), let leader = routes[group].leader { return leader }
     return routes[group].pick(skipping: slots[slot].skipped, at: now)
   }
@@ -95,7 +108,7 @@ extension SiteClients {
   mutating func follow(_ hint: NodeID?, from server: NodeID, _ slot: Int, at now: Instant) {
     if let replica = replica(after: server, rejected: slot, at: now) {
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
-      return attempt(slot, to: replica, at: now)
+      return attempt(slot, to: replica, isReplica: true, at: now)
     }
     guard let hint, hint != server, routes[slots[slot].group].isUsable(hint, at: now),
       slots[slot].redirects < SiteClients.redirectsWithoutPause
@@ -142,7 +155,6 @@ extension SiteClients {
       if extendTimeoutIfQueued(slot, at: now) { return }
       // An attempt that the operation's deadline cut short says nothing about the server.
       if now >= slots[slot].asked + settings.attemptTimeout {
-        lanes.recordTimeout(of: slots[slot].target, holdingUntil: now + settings.serverAvoidance)
         routes[slots[slot].group].recordTimeout(
           of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
         replicas[Int(slots[slot].group.rawValue)].recordTimeout(

@@ -17,6 +17,7 @@ extension SiteClients {
     defer { nextDeadline = nextEvent }
     end = min(end, now)
     if nextArrival >= end { nextArrival = .distantFuture }
+    if queues.count > 0 { nextQueueEvent = min(nextQueueEvent, max(end, now)) }
     for slot in slots.indices where slots[slot].state == .thinking && slots[slot].intended >= end { rest(slot) }
   }
 
@@ -25,7 +26,8 @@ extension SiteClients {
   package mutating func abandon(at now: Instant) {
     stop(at: now)
     defer { nextDeadline = nextEvent }
-    while queue.count > 0 { dropFirstOfQueue(at: now) }
+    while queues.count > 0 { shedOldestArrival(at: now) }
+    nextQueueEvent = .distantFuture
     for slot in slots.indices where slots[slot].state.isBusy { giveUp(slot, at: now) }
     sends.removeAll()
   }
@@ -45,13 +47,11 @@ extension SiteClients {
         enterNextPhase(at: now)
       } else if deadlines.earliest == next, let slot = deadlines.earliestSlot {
         reachDeadline(of: slot, at: now)
-      } else if nextQueuedStart == next {
-        startQueuedArrivals(at: now)
       } else if nextArrival == next {
         arrive(at: now)
-      } else {
-        dropFirstOfQueue(at: now)
+        continue
       }
+      startQueuedArrivals(at: now)
     }
   }
 
@@ -68,7 +68,6 @@ extension SiteClients {
     defer { nextDeadline = nextEvent }
     // An answer to an operation that is over came too late: the server is no better to ask than a silent one.
     guard let slot = slot(of: reply.client), slots[slot].state.isBusy, slots[slot].sequence == reply.sequence else {
-      if case .done = reply.outcome { recordLateResult(at: now) }
       return
     }
     routes[slots[slot].group].recordResponse(of: server)

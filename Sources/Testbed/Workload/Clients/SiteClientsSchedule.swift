@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// When operations begin: phases, closed loops, arrivals and the queue.
+/// When operations begin: phases, closed loops and arrival times.
 extension SiteClients {
   @inline(__always)
   private var phaseAfterThis: Int { phase.map { $0 + 1 } ?? 0 }
@@ -13,17 +13,9 @@ extension SiteClients {
     return start < end ? start : .distantFuture
   }
 
-  @inline(__always)
-  var queueDeadline: Instant {
-    guard let first = queue.first else { return .distantFuture }
-    guard shedding.isActive, let queueing = settings.maximumQueueing else {
-      return first.intended + settings.operationDeadline
-    }
-    return first.intended + min(queueing / 2, settings.operationDeadline)
-  }
-
   /// How many sessions, from the first on, are owned by closed loops.
-  private var loops: Int {
+  @inline(__always)
+  var loops: Int {
     guard let phase, case .closed(let clients, _) = phases[phase].arrival else { return 0 }
     return clients
   }
@@ -74,55 +66,13 @@ extension SiteClients {
     }
   }
 
-  private mutating func drawNextArrival(after last: Instant) {
+  mutating func drawNextArrival(after last: Instant) {
     nextArrival = arrivals.next(after: last, &arrivalRandom)
     if nextArrival >= min(end, nextPhaseStart) { nextArrival = .distantFuture }
   }
 
-  /// An operation of an open loop arrives: it takes a free session, or waits for one.
-  mutating func arrive(at now: Instant) {
-    guard let phase else { return }
-    let intended = nextArrival
-    drawNextArrival(after: intended)
-    if queue.count == 0, lanes.nextStart <= now, let slot = free.popLast() {
-      begin(slot, phase: phase, intended: intended, at: now)
-    } else if queue.count < settings.queueLimit {
-      queue.append(ArrivalQueue.Waiting(intended: intended, phase: phase))
-    } else {
-      recordUnsent(phase: phase, intended: intended, at: now)
-    }
-  }
-
-  /// The first operation of the queue waited too long.
-  mutating func dropFirstOfQueue(at now: Instant) {
-    guard let first = queue.first else { return }
-    queue.removeFirst()
-    shedding.recordShed(at: now)
-    recordUnsent(phase: first.phase, intended: first.intended, at: now)
-  }
-
-  private mutating func recordUnsent(phase: Int, intended: Instant, at now: Instant) {
-    unsent = SequenceNumber(unsent.rawValue + 1)
-    let draft = source.draw(phase: phase, client: unsentClient, sequence: unsent)
-    records.append(
-      OperationRecord(
-        client: unsentClient, sequence: unsent, site: site, kind: draft.kind, key: draft.operation.key,
-        consistency: phases[phase].consistency, intended: intended, started: now, ended: now, server: nil, role: nil,
-        attempts: 0, outcome: .failed))
-  }
-
-  /// Gives a session the oldest arrival that has not waited too long; false if there is none.
-  mutating func startQueuedArrival(in slot: Int, at now: Instant) -> Bool {
-    while queue.count > 0, queueDeadline <= now { dropFirstOfQueue(at: now) }
-    guard let first = queue.first else { return false }
-    queue.removeFirst()
-    begin(slot, phase: first.phase, intended: first.intended, at: now)
-    return true
-  }
-
-  /// A session's operation ended: it takes one from the queue, or goes round its loop, or is free.
+  /// A session's operation ended: it goes round its loop, or is free.
   mutating func release(_ slot: Int, at now: Instant) {
-    if queue.count > 0, lanes.nextStart <= now, startQueuedArrival(in: slot, at: now) { return }
     if let phase, slot < loops, case .closed(_, let think) = phases[phase].arrival {
       let jitter = phases[phase].thinkJitter
       let thought = now + think

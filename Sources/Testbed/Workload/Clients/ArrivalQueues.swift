@@ -1,0 +1,67 @@
+import Raft
+
+/// The arrivals of an open loop that could not start, in one queue for each group's reads and one for its writes.
+struct ArrivalQueues: Sendable {
+  /// An operation that has no session and no value yet.
+  struct Waiting: Sendable {
+    var intended: Instant
+    var choice: OperationSource.Choice
+  }
+
+  /// A double-ended queue in order of arrival.
+  private struct Queue: Sendable {
+    var items: ContiguousArray<Waiting> = []
+    var head = 0
+  }
+
+  private var queues: ContiguousArray<Queue> = []
+  /// The arrivals in all queues.
+  private(set) var count = 0
+
+  /// The queue for a group's reads or writes.
+  @inline(__always)
+  static func index(_ group: GroupID, isRead: Bool) -> Int { 2 * Int(group.rawValue) + (isRead ? 1 : 0) }
+
+  static func group(of index: Int) -> GroupID { GroupID(UInt16(index / 2)) }
+
+  var indices: Range<Int> { queues.indices }
+
+  @inline(__always)
+  func isEmpty(_ index: Int) -> Bool {
+    count == 0 || index >= queues.count || queues[index].head == queues[index].items.count
+  }
+
+  /// The oldest or the newest arrival of a queue that is not empty.
+  func peek(_ index: Int, newest: Bool) -> Waiting {
+    queues[index].items[newest ? queues[index].items.count - 1 : queues[index].head]
+  }
+
+  /// The oldest arrival's queue and intended start.
+  var oldest: (index: Int, intended: Instant)? {
+    var oldest: (index: Int, intended: Instant)?
+    for index in indices where !isEmpty(index) {
+      let intended = peek(index, newest: false).intended
+      if intended < oldest?.intended ?? .distantFuture { oldest = (index, intended) }
+    }
+    return oldest
+  }
+
+  mutating func append(_ waiting: Waiting, to index: Int) {
+    while queues.count <= index { queues.append(Queue()) }
+    queues[index].items.append(waiting)
+    count += 1
+  }
+
+  /// Removes what ``peek(_:newest:)`` returns.
+  mutating func remove(_ index: Int, newest: Bool) -> Waiting {
+    let waiting = peek(index, newest: newest)
+    count -= 1
+    if newest { queues[index].items.removeLast() } else { queues[index].head += 1 }
+    // Moving the rest costs no more than the removals since the last move.
+    if queues[index].head * 2 > queues[index].items.count {
+      queues[index].items.removeFirst(queues[index].head)
+      queues[index].head = 0
+    }
+    return waiting
+  }
+}

@@ -1,0 +1,103 @@
+import Raft
+import RaftExperiment
+import RaftTraces
+import RaftWorkload
+import Testing
+
+@testable import RaftExperimentEngine
+
+@Suite("The load generator holds back nothing that the group can serve") struct LoadGeneratorRunTests {
+  private static let regions = """
+    sites: [us-east-1, us-west-2, eu-central-1]
+    group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1, election_timeout: [3s, 6s]}
+    """
+
+  /// The operations of a run that were meant to start at `from` or later.
+  private func simulate(_ lines: String, from: Double = 0) throws -> [LatencyRow] {
+    let scratch = try Scratch()
+    let spec = try SpecLoader.parse("name: generator\nrecord: {history: false}\n" + lines).spec
+    let outcome = try ExperimentRun(spec, directory: scratch.path + "/run").run()
+    return try rows(LatencyRow.self, outcome).filter { $0.intended.seconds >= from }
+  }
+
+  /// The operations meant for one second that succeeded within half a second.
+  private func goodput(_ operations: [LatencyRow], second: Int) -> Int {
+    operations.count { Int($0.intended.seconds) == second && $0.outcome == .ok && $0.latency <= .milliseconds(500) }
+  }
+
+  @Test(arguments: [
+    "link: {delay_factor: 3}", "link: {delay_factor: 10}", "link: {delay_factor: 5}, for: 6s", "link: {loss: 0.03}",
+    "link: {jitter: {model: gamma, shape: 1, scale: 30ms}}", "crash: leader",
+  ])
+  func nothingIsShedBelowCapacity(fault: String) throws {
+    let operations = try simulate(
+      """
+      duration: 30s
+      \(Self.regions)
+      workload: [{mix: ycsb-b, rate: 450/s}]
+      faults: [{at: 8s, \(fault)}]
+      """, from: 7)
+    #expect(operations.count > 9_000 && operations.count { $0.attempts == 0 } == 0)
+  }
+
+  @Test func sessionsGrowWithRateAndLatency() throws {
+    let operations = try simulate(
+      """
+      duration: 9s
+      \(Self.regions)
+      workload: [{sites: [eu-central-1], mix: read-only, rate: 10/s}, {from: 7s, rate: 12000/s}]
+      """, from: 7)
+    #expect(operations.allSatisfy { $0.outcome == .ok && $0.started == $0.intended })
+    #expect(Set(operations.map(\.client)).count > 1_500)
+  }
+
+  @Test func strongReplicasTakeTheReadsThatWeakOnesCannot() throws {
+    let operations = try simulate(
+      """
+      duration: 10s
+      system: geo-raft
+      sites: [us-west-2]
+      group: {voters: {us-west-2: 3}}
+      resources: t3.micro
+      fleet: {observers: {us-west-2: 2}, instance: c5.large, market: on-demand}
+      spot: {start_up: 0s}
+      clients: {read_from: nearest}
+      workload: [{mix: read-only, rate: 50/s, value: 32KiB, keys: {count: 10}}, {from: 4s, rate: 2000/s}]
+      """, from: 5)
+    // A voter's NIC carries about 230 reads/s, and an equal share would be 400.
+    #expect(operations.allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(500) })
+    #expect(operations.count { $0.role == .observer } > operations.count * 6 / 10)
+  }
+
+  @Test func aLostObserverDelaysOnlyItsOwnReads() throws {
+    let operations = try simulate(
+      """
+      duration: 18s
+      system: geo-raft
+      costs: none
+      sites: [us-west-2]
+      group: {voters: {us-west-2: 3}}
+      resources: {egress: 10Mbps}
+      fleet: {observers: {us-west-2: 3}}
+      spot: {start_up: 0s}
+      workload: [{mix: read-only, rate: 50/s, value: 4KiB, keys: {count: 10}}, {from: 4s, rate: 1000/s}]
+      faults: [{at: 12s, revoke: observer@us-west-2, notice: 0s}]
+      """)
+    // Each observer's NIC carries 284 reads/s.
+    for second in 12..<17 { #expect(goodput(operations, second: second) > 2 * 284 * 8 / 10, "second \(second)") }
+  }
+
+  @Test func freshOperationsDoNotWaitForTheBacklogOfASpike() throws {
+    let operations = try simulate(
+      """
+      duration: 22s
+      \(Self.regions)
+      resources: {egress: 20Mbps}
+      workload:
+        - {mix: read-only, rate: 300/s, value: 4KiB, keys: {count: 10}}
+        - {from: 9s, rate: 3000/s}
+        - {from: 11s, rate: 300/s}
+      """)
+    for second in 14..<21 { #expect(goodput(operations, second: second) > 240, "second \(second)") }
+  }
+}
