@@ -3,18 +3,23 @@ import Raft
 /// Limits the requests in flight to one bottleneck, so that they queue there for about `target` at most.
 ///
 /// Queueing delay is latency above the lowest latency seen, as in TCP Vegas. Only the minimum of each round counts, as in CoDel,
-/// so a burst that drains is not overload. There is no limit until that minimum exceeds the target and keeps rising; a longer
-/// path raises it once and leaves it flat. The limit then starts at the measured throughput times the wanted latency
-/// (Little's law), follows the latency, and is lifted when it is no longer reached.
+/// so a burst that drains is not overload. A longer path, jitter and loss raise the latency too, so there is no limit until
+///
+/// * requests are late, and are sent at more than twice the highest throughput seen (a surge), or
+/// * the queueing delay exceeds `tolerance` and the latency then grows by half again, or
+/// * the server rejects a request.
+///
+/// The limit starts at the measured throughput times the wanted latency (Little's law), follows the latency, and is lifted when it
+/// is no longer reached.
 package struct ConcurrencyLimit: Sendable {
-  /// How long a round collects samples at least.
+  /// How long a round collects samples.
   static var roundLength: TimeSpan { .milliseconds(100) }
-  /// A round lasts up to ten times as long to collect this many samples, since the minimum of fewer is mostly jitter.
-  static let samplesPerRound = 8
+  /// The interval over which throughput is measured.
+  static var windowLength: TimeSpan { .milliseconds(500) }
   /// After this many rounds a flat latency is the path's own, and a limit that is not reached is lifted.
   static let settlingRounds = 10
-  /// After this many rounds in which the limit has no effect on the latency, these requests are not its cause.
-  static let futileRounds = 3
+  /// After this many reductions in a row without effect, the latency is not caused by these requests.
+  static let futileReductions = 3
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package private(set) var limit = Int.max
@@ -22,40 +27,41 @@ package struct ConcurrencyLimit: Sendable {
   package private(set) var nextStart = Instant.zero
 
   private let target: TimeSpan
+  private let tolerance: TimeSpan
   private let floor: Int
   /// The latency without queueing.
   private var base = TimeSpan(nanoseconds: .max)
   private var round = Round(start: .zero)
   private var previousMinimum = TimeSpan.zero
+  private var window = (start: Instant.zero, completions: 0)
+  private var peakThroughput = 0.0
+  /// Requests that were sent before this have completed, or are too few to matter.
+  private var progress = Instant.zero
   private var rise: Rise?
+  /// When the limit was set, while the requests sent before are still completing.
+  private var drainingSince: Instant?
   private var reductions: Reductions?
   private var raises = 0
   private var slackRounds = 0
 
   private struct Round {
     var start: Instant
-    var firstSample = Instant.zero
-    var samples = 0
+    var end = Instant.distantFuture
     var minimum = TimeSpan(nanoseconds: .max)
     var peakInFlight = 0
     var hasRejection = false
     var wasPaced = false
   }
 
-  /// The rounds above the target whose requests were sent without a limit.
+  /// The rounds since the latency exceeded the target, while there is no limit.
   private struct Rise {
-    /// Requests sent before this may have travelled partly on a shorter path, so their latency rises even without a queue.
-    var comparableFrom: Instant
-    /// The latency that later rounds are compared with, when it was measured, and the completions since.
-    var reference: TimeSpan
-    var start: Instant
-    var completions = 0
     /// The latency after the last increase, whether that was a jump, and the rounds since.
     var plateau = TimeSpan.zero
     var isStep = false
     var flatRounds = 0
-    /// When a limit was set on the evidence of a single round, and the requests in flight then.
-    var limited: (since: Instant, inFlight: Int)?
+    /// The latency beyond the tolerance that later rounds are compared with. It follows the requests sent up to `until`, which may
+    /// have travelled partly on a shorter path, so that their latency rises without a queue.
+    var reference: (latency: TimeSpan, until: Instant)?
   }
 
   /// Consecutive reductions, with the latency and the limit before the first.
@@ -65,9 +71,10 @@ package struct ConcurrencyLimit: Sendable {
     var count = 0
   }
 
-  /// Makes a limit that never falls below `floor` requests.
-  package init(target: TimeSpan, floor: Int) {
+  /// Makes a limit that never falls below `floor` requests; `tolerance` is at least the target.
+  package init(target: TimeSpan, tolerance: TimeSpan = .zero, floor: Int) {
     self.target = target
+    self.tolerance = max(target, tolerance)
     self.floor = floor
   }
 
@@ -79,25 +86,26 @@ package struct ConcurrencyLimit: Sendable {
   package mutating func recordCompletion(sent: Instant, inFlight: Int, at now: Instant) {
     let latency = now - sent
     base = min(base, latency)
+    progress = max(progress, sent)
+    if now - window.start >= Self.windowLength { endWindow(at: now) }
+    window.completions += 1
     if isActive || latency - base > target { return recordSample(sent: sent, inFlight: inFlight, at: now) }
-    // The first round begins with the first slow request, so that overload is noticed as early as possible.
     previousMinimum = latency
-    if round.samples > 0 || rise != nil { (round, rise) = (Round(start: now), nil) }
+    if round.end != .distantFuture || rise != nil { (round, rise) = (Round(start: now), nil) }
   }
 
-  /// Records that a request is sent under an active limit, and advances ``nextStart``.
-  ///
-  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
-  /// while that batch is on the network. The pace is a quarter above the limit's rate, as in Linux TCP, with room for short bursts.
-  package mutating func pace(at now: Instant) {
-    guard previousMinimum >= base else { return }
-    let gap = (base + min(previousMinimum - base, target)) / Int64(limit + limit / 4)
-    nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
-    if nextStart > now { round.wasPaced = true }
+  /// Records that a request is sent, as one of `inFlight`. This paces requests, and detects a surge even if no reply arrives.
+  @inline(__always)
+  package mutating func recordSend(inFlight: Int, at now: Instant) {
+    guard !isActive else { return pace(at: now) }
+    if Double(inFlight) <= unsuspicious(within: .zero) { progress = now } else { detectSurge(inFlight, at: now) }
   }
 
   /// Sets a limit just above the requests in flight, which doubles in each round without a queue, as in TCP's slow start.
-  package mutating func startSlowly(inFlight: Int, at now: Instant) { activate(2 * inFlight, at: now) }
+  package mutating func startSlowly(inFlight: Int, at now: Instant) {
+    activate(2 * inFlight, at: now)
+    drainingSince = nil
+  }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
   package mutating func recordRejection(inFlight: Int) {
@@ -110,19 +118,63 @@ package struct ConcurrencyLimit: Sendable {
   /// The latency to aim for: below the target, so that noise does not cause a reduction in every round.
   private var setPoint: TimeSpan { base + target - target / 4 }
 
+  /// The completions per second in the current window.
+  private func throughput(at now: Instant) -> Double {
+    Double(window.completions) / max(now - window.start, Self.roundLength).seconds
+  }
+
+  @inline(never)
+  private mutating func endWindow(at now: Instant) {
+    peakThroughput = max(peakThroughput, throughput(at: now))
+    // Shares of a bottleneck vary from moment to moment, so the whole drain is one window.
+    if drainingSince == nil { window = (now, 0) }
+  }
+
+  /// The most requests in flight that twice the highest throughput accounts for, if replies are late by `delay`.
+  @inline(__always)
+  private func unsuspicious(within delay: TimeSpan) -> Double {
+    Double(4 * floor) + 2 * peakThroughput * (base.seconds + delay.seconds)
+  }
+
+  /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
+  private mutating func detectSurge(_ inFlight: Int, at now: Instant) {
+    let age = now - progress
+    guard age - base > target else { return }
+    peakThroughput = max(peakThroughput, throughput(at: now))
+    if Double(inFlight) > unsuspicious(within: age) { activate(Int(peakThroughput * setPoint.seconds), at: now) }
+  }
+
+  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
+  /// while that batch is on the network. The pace is a quarter above the limit's rate, as in Linux TCP, with room for short bursts.
+  private mutating func pace(at now: Instant) {
+    guard previousMinimum >= base else { return }
+    let gap = (base + min(previousMinimum - base, target)) / Int64(limit + limit / 4)
+    nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
+    if nextStart > now { round.wasPaced = true }
+  }
+
   @inline(never)
   private mutating func recordSample(sent: Instant, inFlight: Int, at now: Instant) {
-    if let since = rise?.limited?.since, sent >= since { (round, rise) = (Round(start: since), nil) }
+    if let since = drainingSince {
+      if sent >= since {
+        drainingSince = nil
+      } else if now - sent - base <= target {
+        // The queue is gone although no request was sent under the limit, so it was a stall.
+        (limit, drainingSince) = (.max, nil)
+      } else if !round.hasRejection {
+        limit = max(floor, Int(throughput(at: now) * setPoint.seconds))
+      }
+    }
     round.peakInFlight = max(round.peakInFlight, inFlight)
     // What was sent under the previous limit says nothing about this one.
-    if isActive, rise == nil, sent < round.start { return }
-    if round.samples == 0 { round.firstSample = now }
-    round.samples += 1
+    if isActive, sent < round.start { return }
     round.minimum = min(round.minimum, now - sent)
-    guard now - round.firstSample >= Self.roundLength * (round.samples < Self.samplesPerRound ? 10 : 1) else { return }
+    if round.end == .distantFuture { round.end = now + Self.roundLength }
+    guard now >= round.end else { return }
     let latency = round.minimum
-    if !isActive || rise != nil {
-      detectOverload(latency, lastSent: sent, at: now)
+    if !isActive {
+      detectSurge(inFlight, at: now)
+      if !isActive { detectGrowth(latency, lastSent: sent, at: now) }
     } else if latency - base > target {
       reduceLimit(latency)
     } else {
@@ -132,31 +184,22 @@ package struct ConcurrencyLimit: Sendable {
     round = Round(start: now)
   }
 
-  private mutating func detectOverload(_ latency: TimeSpan, lastSent: Instant, at now: Instant) {
-    var rise = rise.take() ?? Rise(comparableFrom: lastSent + base, reference: latency, start: now)
-    rise.completions += round.samples
+  private mutating func detectGrowth(_ latency: TimeSpan, lastSent: Instant, at now: Instant) {
+    var rise = rise.take() ?? Rise()
     rise.flatRounds += 1
     if latency > rise.plateau + target / 2 {
       (rise.plateau, rise.isStep, rise.flatRounds) = (latency, latency - previousMinimum > target / 2, 0)
-    }
-    let throughput = Double(round.samples) / (now - round.firstSample).seconds
-    if let limited = rise.limited {
-      if latency - base <= target || rise.flatRounds >= Self.futileRounds {
-        // The server kept up with the requests that were sent before the limit, so it was a stall or a longer path.
-        if latency - base > target { base = latency }
-        return activate(2 * max(limited.inFlight, Int(throughput * latency.seconds)), at: now)
-      }
-    } else if Double(round.peakInFlight) > max(Double(4 * floor), 3 * throughput * latency.seconds) {
-      // Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
-      activate(Int(throughput * setPoint.seconds), at: now)
-      rise.limited = (now, round.peakInFlight)
-    } else if lastSent < rise.comparableFrom {
-      (rise.reference, rise.start, rise.completions) = (latency, now, 0)
-    } else if latency > rise.reference + rise.reference / 2, latency > previousMinimum {
-      return activate(Int(Double(rise.completions) / (now - rise.start).seconds * setPoint.seconds), at: now)
     } else if rise.isStep, rise.flatRounds >= Self.settlingRounds {
       base = min(latency, rise.plateau)
       return
+    }
+    let reference = rise.reference ?? (latency, lastSent + base)
+    if latency - base <= tolerance {
+      rise.reference = nil
+    } else if lastSent < reference.until {
+      rise.reference = (latency, reference.until)
+    } else if latency > reference.latency + reference.latency / 2 {
+      return activate(Int(throughput(at: now) * setPoint.seconds), at: now)
     }
     self.rise = rise
   }
@@ -164,7 +207,7 @@ package struct ConcurrencyLimit: Sendable {
   private mutating func activate(_ initial: Int, at now: Instant) {
     limit = max(floor, initial)
     (rise, reductions, raises, slackRounds) = (nil, nil, 0, 0)
-    round.start = now
+    (round, window, drainingSince) = (Round(start: now), (now, 0), now)
   }
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
@@ -188,7 +231,7 @@ package struct ConcurrencyLimit: Sendable {
     (raises, slackRounds) = (0, 0)
     var series = reductions ?? Reductions(latency: latency, limit: limit)
     if latency < series.latency - target / 8 { series = Reductions(latency: latency, limit: limit) }
-    guard series.count < Self.futileRounds else {
+    guard series.count < Self.futileReductions else {
       // The path is longer, or others hold the queue. Raising the base no further than to make this latency the set point keeps
       // competing senders from outbidding each other.
       base = base + (latency - setPoint)

@@ -24,7 +24,8 @@ struct RequestLanes: Sendable {
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
 
-  init(target: TimeSpan) { unlimited = ConcurrencyLimit(target: target, floor: Self.floor) }
+  /// Without a surge, a lane is not limited below ten times the target: jitter and loss alone can add that much on a long path.
+  init(target: TimeSpan) { unlimited = ConcurrencyLimit(target: target, tolerance: target * 10, floor: Self.floor) }
 
   /// The lane of a group's writes, or of its reads that no replica shares.
   @inline(__always)
@@ -64,7 +65,7 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func enter(_ index: Int, at now: Instant) {
     lanes[index].inFlight += 1
-    if lanes[index].limit.isActive { lanes[index].limit.pace(at: now) }
+    lanes[index].limit.recordSend(inFlight: lanes[index].inFlight, at: now)
   }
 
   @inline(__always)
@@ -77,11 +78,7 @@ struct RequestLanes: Sendable {
 
   @inline(__always)
   mutating func recordResult(in index: Int, from server: NodeID, sent: Instant, at now: Instant) {
-    if lanes[index].server != server {
-      lanes[index].server = server
-      // The latency of the previous leader says nothing about this one. An overload outlasts the election, so its limit stays.
-      if !lanes[index].limit.isActive { lanes[index].limit = unlimited }
-    }
+    lanes[index].server = server
     lanes[index].lastResult = now
     lanes[index].lastLatency = now - sent
     lanes[index].newestCompleted = max(lanes[index].newestCompleted, sent)
