@@ -62,7 +62,7 @@ import Testing
 
   @Test func aSlowStartFindsTheCapacity() {
     var bottleneck = Bottleneck()
-    bottleneck.limit.startSlowly(inFlight: 0, at: .zero)
+    bottleneck.limit.holdBacklog(inFlight: 0, at: .zero)
     #expect(bottleneck.offer(5_000, seconds: 2).latency < .milliseconds(300))
     #expect(bottleneck.offer(5_000, seconds: 2).throughput >= 495)
   }

@@ -6,7 +6,7 @@ import Raft
 /// so a burst that drains is not overload. A longer path, jitter and loss raise the latency too, so there is no limit until
 ///
 /// * requests are late, and are sent at more than twice the highest throughput seen (a surge), or
-/// * the queueing delay exceeds `tolerance` and the latency then grows by half again, or
+/// * the latency stays above the target, and grows by half again after it had time to settle, or
 /// * the server rejects a request.
 ///
 /// The limit starts at the measured throughput times the wanted latency (Little's law), follows the latency, and is lifted when it
@@ -18,8 +18,8 @@ package struct ConcurrencyLimit: Sendable {
   static var windowLength: TimeSpan { .milliseconds(500) }
   /// After this many rounds a flat latency is the path's own, and a limit that is not reached is lifted.
   static let settlingRounds = 10
-  /// After this many reductions in a row without effect, the latency is not caused by these requests.
-  static let futileReductions = 3
+  /// This many rounds in a row are evidence and not noise.
+  static let conclusiveRounds = 3
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package private(set) var limit = Int.max
@@ -27,13 +27,12 @@ package struct ConcurrencyLimit: Sendable {
   package private(set) var nextStart = Instant.zero
 
   private let target: TimeSpan
-  private let tolerance: TimeSpan
   private let floor: Int
   /// The latency without queueing.
   private var base = TimeSpan(nanoseconds: .max)
   private var round = Round(start: .zero)
   private var previousMinimum = TimeSpan.zero
-  private var window = (start: Instant.zero, completions: 0)
+  private var window = Window(start: .zero)
   private var peakThroughput = 0.0
   /// Requests that were sent before this have completed, or are too few to matter.
   private var progress = Instant.zero
@@ -53,15 +52,25 @@ package struct ConcurrencyLimit: Sendable {
     var wasPaced = false
   }
 
+  private struct Window {
+    var start: Instant
+    var completions = 0
+    var firstSent = Instant.zero
+    var lastSent = Instant.zero
+  }
+
   /// The rounds since the latency exceeded the target, while there is no limit.
   private struct Rise {
+    /// Requests sent before this may have travelled partly on a shorter path, so their latency rises even without a queue.
+    var comparableFrom: Instant
+    /// The highest latency until a window after that, by when the jitter of a new path has shown.
+    var reference = TimeSpan.zero
+    /// The consecutive rounds that indicate a growing queue.
+    var growingRounds = 0
     /// The latency after the last increase, whether that was a jump, and the rounds since.
     var plateau = TimeSpan.zero
     var isStep = false
     var flatRounds = 0
-    /// The latency beyond the tolerance that later rounds are compared with. It follows the requests sent up to `until`, which may
-    /// have travelled partly on a shorter path, so that their latency rises without a queue.
-    var reference: (latency: TimeSpan, until: Instant)?
   }
 
   /// Consecutive reductions, with the latency and the limit before the first.
@@ -71,10 +80,9 @@ package struct ConcurrencyLimit: Sendable {
     var count = 0
   }
 
-  /// Makes a limit that never falls below `floor` requests; `tolerance` is at least the target.
-  package init(target: TimeSpan, tolerance: TimeSpan = .zero, floor: Int) {
+  /// Makes a limit that never falls below `floor` requests.
+  package init(target: TimeSpan, floor: Int) {
     self.target = target
-    self.tolerance = max(target, tolerance)
     self.floor = floor
   }
 
@@ -88,6 +96,8 @@ package struct ConcurrencyLimit: Sendable {
     base = min(base, latency)
     progress = max(progress, sent)
     if now - window.start >= Self.windowLength { endWindow(at: now) }
+    if window.completions == 0 { window.firstSent = sent }
+    window.lastSent = sent
     window.completions += 1
     if isActive || latency - base > target { return recordSample(sent: sent, inFlight: inFlight, at: now) }
     previousMinimum = latency
@@ -101,9 +111,12 @@ package struct ConcurrencyLimit: Sendable {
     if Double(inFlight) <= unsuspicious(within: .zero) { progress = now } else { detectSurge(inFlight, at: now) }
   }
 
-  /// Sets a limit just above the requests in flight, which doubles in each round without a queue, as in TCP's slow start.
-  package mutating func startSlowly(inFlight: Int, at now: Instant) {
-    activate(2 * inFlight, at: now)
+  /// Keeps requests limited while a backlog waits. A new limit is just above the requests in flight and doubles in each round
+  /// without a queue, as in TCP's slow start.
+  package mutating func holdBacklog(inFlight: Int, at now: Instant) {
+    slackRounds = 0
+    guard !isActive else { return }
+    activate(inFlight + floor, at: now)
     drainingSince = nil
   }
 
@@ -118,16 +131,16 @@ package struct ConcurrencyLimit: Sendable {
   /// The latency to aim for: below the target, so that noise does not cause a reduction in every round.
   private var setPoint: TimeSpan { base + target - target / 4 }
 
-  /// The completions per second in the current window.
+  /// The completions per second in the current window. As in BBR, a burst of replies counts at the rate at which it was sent.
   private func throughput(at now: Instant) -> Double {
-    Double(window.completions) / max(now - window.start, Self.roundLength).seconds
+    Double(window.completions) / max(now - window.start, window.lastSent - window.firstSent, Self.roundLength).seconds
   }
 
   @inline(never)
   private mutating func endWindow(at now: Instant) {
     peakThroughput = max(peakThroughput, throughput(at: now))
     // Shares of a bottleneck vary from moment to moment, so the whole drain is one window.
-    if drainingSince == nil { window = (now, 0) }
+    if drainingSince == nil { window = Window(start: now) }
   }
 
   /// The most requests in flight that twice the highest throughput accounts for, if replies are late by `delay`.
@@ -177,7 +190,7 @@ package struct ConcurrencyLimit: Sendable {
       if !isActive { detectGrowth(latency, lastSent: sent, at: now) }
     } else if latency - base > target {
       reduceLimit(latency)
-    } else {
+    } else if inFlight <= limit {
       raiseLimit(latency)
     }
     previousMinimum = latency
@@ -185,7 +198,7 @@ package struct ConcurrencyLimit: Sendable {
   }
 
   private mutating func detectGrowth(_ latency: TimeSpan, lastSent: Instant, at now: Instant) {
-    var rise = rise.take() ?? Rise()
+    var rise = rise.take() ?? Rise(comparableFrom: lastSent + base)
     rise.flatRounds += 1
     if latency > rise.plateau + target / 2 {
       (rise.plateau, rise.isStep, rise.flatRounds) = (latency, latency - previousMinimum > target / 2, 0)
@@ -193,12 +206,12 @@ package struct ConcurrencyLimit: Sendable {
       base = min(latency, rise.plateau)
       return
     }
-    let reference = rise.reference ?? (latency, lastSent + base)
-    if latency - base <= tolerance {
-      rise.reference = nil
-    } else if lastSent < reference.until {
-      rise.reference = (latency, reference.until)
-    } else if latency > reference.latency + reference.latency / 2 {
+    if lastSent < rise.comparableFrom + Self.windowLength { rise.reference = max(rise.reference, latency) }
+    // If the capacity collapses, far more requests are in flight than throughput and latency account for.
+    let explained = Double(4 * floor) + 3 * throughput(at: now) * latency.seconds
+    let isCollapse = lastSent >= rise.comparableFrom && Double(round.peakInFlight) > explained
+    rise.growingRounds = isCollapse || latency > rise.reference + rise.reference / 2 ? rise.growingRounds + 1 : 0
+    if rise.growingRounds >= (isCollapse ? Self.conclusiveRounds : Self.settlingRounds) {
       return activate(Int(throughput(at: now) * setPoint.seconds), at: now)
     }
     self.rise = rise
@@ -207,7 +220,7 @@ package struct ConcurrencyLimit: Sendable {
   private mutating func activate(_ initial: Int, at now: Instant) {
     limit = max(floor, initial)
     (rise, reductions, raises, slackRounds) = (nil, nil, 0, 0)
-    (round, window, drainingSince) = (Round(start: now), (now, 0), now)
+    (round, window, drainingSince) = (Round(start: now), Window(start: now), now)
   }
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
@@ -219,8 +232,8 @@ package struct ConcurrencyLimit: Sendable {
     }
     slackRounds = 0
     if round.hasRejection { raises = 0 }
-    // The probe doubles while it builds no queue, so that a limit that is far too low does not stay so for long.
-    let probe = limit + (limit << min(raises, 4)) / 20 + 1
+    // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
+    let probe = limit + (limit << min(max(raises - Self.conclusiveRounds, 0), 4)) / 20 + 1
     raises += 1
     // Without a queue the latency says nothing about how much more would fit.
     let estimate = latency - base < target / 4 ? limit * 2 : scale(limit, from: latency)
@@ -231,7 +244,7 @@ package struct ConcurrencyLimit: Sendable {
     (raises, slackRounds) = (0, 0)
     var series = reductions ?? Reductions(latency: latency, limit: limit)
     if latency < series.latency - target / 8 { series = Reductions(latency: latency, limit: limit) }
-    guard series.count < Self.futileReductions else {
+    guard series.count < Self.conclusiveRounds else {
       // The path is longer, or others hold the queue. Raising the base no further than to make this latency the set point keeps
       // competing senders from outbidding each other.
       base = base + (latency - setPoint)

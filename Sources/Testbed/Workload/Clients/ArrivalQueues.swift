@@ -1,6 +1,6 @@
 import Raft
 
-/// The arrivals of an open loop that could not start, in one queue for each group's reads and one for its writes.
+/// The arrivals of an open loop that could not start, in two queues per group: for its leader, and for its other servers.
 struct ArrivalQueues: Sendable {
   /// An operation that has no session and no value yet.
   struct Waiting: Sendable {
@@ -18,9 +18,8 @@ struct ArrivalQueues: Sendable {
   /// The arrivals in all queues.
   private(set) var count = 0
 
-  /// The queue for a group's reads or writes.
   @inline(__always)
-  static func index(_ group: GroupID, isRead: Bool) -> Int { 2 * Int(group.rawValue) + (isRead ? 1 : 0) }
+  static func index(_ group: GroupID, isForLeader: Bool) -> Int { 2 * Int(group.rawValue) + (isForLeader ? 0 : 1) }
 
   static func group(of index: Int) -> GroupID { GroupID(UInt16(index / 2)) }
 

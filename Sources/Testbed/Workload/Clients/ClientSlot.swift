@@ -75,6 +75,7 @@ struct ClientSlot: Sendable {
   var asked = Instant.zero
   /// The lane in which the operation counts; nil for none.
   var lane: Int?
+  var isInReplicaLane = false
   /// The attempt whose latency the lane measures.
   var timed = (server: NodeID(0), sent: Instant.zero)
   var redirects = 0

@@ -1,13 +1,23 @@
 import Raft
 import RaftKeyValue
 
-/// The operations of one site in flight, by lane: the reads at one replica, or a group's other reads, or its writes.
+/// The operations of one site in flight, by lane: the reads at one replica, or one class of a group's other operations.
 ///
 /// Each lane has its own latency without load, and so its own ``RaftReplica/ConcurrencyLimit``. A group's lanes follow its leader,
 /// so that redirects and timeouts do not let requests bypass the limit.
 struct RequestLanes: Sendable {
   /// The lowest limit of a lane.
   static let floor = 4
+
+  /// The operations that share a lane if no replica takes them.
+  enum Class: Int, Sendable {
+    case write, linearizableRead, staleRead
+
+    @inline(__always)
+    init(_ kind: OperationKind, _ consistency: ReadConsistency) {
+      self = !kind.isRead ? .write : consistency == .linearizable ? .linearizableRead : .staleRead
+    }
+  }
 
   private struct Lane: Sendable {
     var limit: ConcurrencyLimit
@@ -19,33 +29,34 @@ struct RequestLanes: Sendable {
     var newestCompleted = Instant.zero
   }
 
-  private let unlimited: ConcurrencyLimit
+  private let target: TimeSpan
   private var lanes: ContiguousArray<Lane> = []
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
 
-  /// Without a surge, a lane is not limited below ten times the target: jitter and loss alone can add that much on a long path.
-  init(target: TimeSpan) { unlimited = ConcurrencyLimit(target: target, tolerance: target * 10, floor: Self.floor) }
-
-  /// The lane of a group's writes, or of its reads that no replica shares.
-  @inline(__always)
-  mutating func lane(of group: GroupID, isRead: Bool) -> Int { lane(key: 3 * Int(group.rawValue) + (isRead ? 1 : 0)) }
-
-  /// The lane of the reads that a replica shares.
-  @inline(__always)
-  mutating func lane(ofReplica node: NodeID) -> Int { lane(key: 3 * min(node, .largest).slot + 2) }
+  init(target: TimeSpan) { self.target = target }
 
   @inline(__always)
-  private mutating func lane(key: Int) -> Int {
-    if key >= indices.count || indices[key] < 0 { addLane(key) }
+  mutating func lane(of group: GroupID, _ class: Class) -> Int {
+    lane(key: 4 * Int(group.rawValue) + `class`.rawValue, target: target)
+  }
+
+  /// The lane of the reads that a replica shares. They wait behind the leader's writes for their read index and then in the
+  /// replica's own queue, so their target covers both; otherwise they would give way to writes without relieving the leader.
+  @inline(__always)
+  mutating func lane(ofReplica node: NodeID) -> Int { lane(key: 4 * min(node, .largest).slot + 3, target: target * 2) }
+
+  @inline(__always)
+  private mutating func lane(key: Int, target: TimeSpan) -> Int {
+    if key >= indices.count || indices[key] < 0 { addLane(key, target: target) }
     return Int(indices[key])
   }
 
   @inline(never)
-  private mutating func addLane(_ key: Int) {
+  private mutating func addLane(_ key: Int, target: TimeSpan) {
     while indices.count <= key { indices.append(-1) }
     indices[key] = Int32(lanes.count)
-    lanes.append(Lane(limit: unlimited))
+    lanes.append(Lane(limit: ConcurrencyLimit(target: target, floor: Self.floor)))
   }
 
   /// When another operation may start in a lane; `distantFuture` while it is full.
@@ -71,9 +82,8 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func leave(_ index: Int) { lanes[index].inFlight -= 1 }
 
-  /// Limits a lane that has no limit yet, and lets that limit grow from what is in flight.
-  mutating func startSlowly(_ index: Int, at now: Instant) {
-    if !lanes[index].limit.isActive { lanes[index].limit.startSlowly(inFlight: lanes[index].inFlight, at: now) }
+  mutating func holdBacklog(in index: Int, at now: Instant) {
+    lanes[index].limit.holdBacklog(inFlight: lanes[index].inFlight, at: now)
   }
 
   @inline(__always)

@@ -3,19 +3,20 @@ import RaftKeyValue
 
 /// What clients do about overload; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {
-  /// Counts the session's operation in the lane of its next attempt. It stays there while it waits to be retried.
-  ///
-  /// An operation that writes counts as a write from its first step on, since that is when it is admitted.
+  /// Records an attempt. An operation stays in the lane that admitted it until it ends; if retries made room there, a server that
+  /// rejects requests would pass unlimited load on to the others.
   @inline(__always)
-  mutating func enterLane(_ slot: Int, server: NodeID, isReplica: Bool, at now: Instant) {
-    let isRead = slots[slot].kind.isRead
-    let lane = isRead && isReplica ? lanes.lane(ofReplica: server) : lanes.lane(of: slots[slot].group, isRead: isRead)
-    if lane != slots[slot].lane {
-      leaveLane(slot)
+  mutating func recordAttempt(of slot: Int, to server: NodeID, isReplica: Bool, at now: Instant) {
+    if slots[slot].lane == nil {
+      let kind = slots[slot].kind
+      slots[slot].isInReplicaLane = isReplica && kind.isRead
+      let lane =
+        slots[slot].isInReplicaLane
+        ? lanes.lane(ofReplica: server) : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
       slots[slot].lane = lane
       lanes.enter(lane, at: now)
-    } else if slots[slot].unanswered > 1 {
-      // The next result may belong to the earlier attempt.
+    } else if slots[slot].unanswered > 1 || (slots[slot].isInReplicaLane && server != slots[slot].timed.server) {
+      // The next result may belong to an earlier attempt, or says nothing about this lane.
       return
     }
     slots[slot].timed = (server, now)
@@ -40,9 +41,11 @@ extension SiteClients {
   /// otherwise waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
     let isControlled = settings.maximumQueueing != nil
-    if isControlled, let lane = slots[slot].lane { lanes.recordRejection(in: lane) }
+    if isControlled, let lane = slots[slot].lane, slots[slot].timed.server == slots[slot].target {
+      lanes.recordRejection(in: lane)
+    }
     if retryBudget.withdraw() { return pause(slot, atLeast: retryAfter, at: now) }
-    if isControlled, !queues.isEmpty(ArrivalQueues.index(slots[slot].group, isRead: slots[slot].kind.isRead)) {
+    if isControlled, !queues.isEmpty(queue(of: slots[slot].kind, slots[slot].consistency, in: slots[slot].group)) {
       return giveUp(slot, at: now)
     }
     pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)

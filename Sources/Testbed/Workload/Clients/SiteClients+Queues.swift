@@ -12,11 +12,18 @@ extension SiteClients {
     if queues.count == 0, hasSession, nextStart(of: waiting.choice, in: group, at: now) <= now {
       return begin(takeSession(), waiting, at: now)
     }
-    queues.append(waiting, to: ArrivalQueues.index(group, isRead: waiting.choice.kind.isRead))
+    let index = queue(of: waiting.choice.kind, phases[phase].consistency, in: group)
+    queues.append(waiting, to: index)
     startQueuedArrivals(at: now)
     guard queues.count > settings.queueLimit else { return }
     guard settings.maximumQueueing == nil else { return shedOldestArrival(at: now) }
-    recordShed(queues.remove(ArrivalQueues.index(group, isRead: waiting.choice.kind.isRead), newest: true), at: now)
+    recordShed(queues.remove(index, newest: true), at: now)
+  }
+
+  /// The queue in which an operation waits.
+  func queue(of kind: OperationKind, _ consistency: ReadConsistency, in group: GroupID) -> Int {
+    let isForLeader = !kind.isRead || (consistency == .linearizable && !sharesReads(of: group, consistency))
+    return ArrivalQueues.index(group, isForLeader: isForLeader)
   }
 
   @inline(__always)
@@ -33,31 +40,32 @@ extension SiteClients {
     return slots.count - 1
   }
 
-  /// When a lane that can serve an operation admits it.
+  /// When the server of an operation admits it.
+  ///
+  /// If there is a backlog, its lanes are limited: a server without a limit, such as a new replica, would get all of it in one burst.
   @inline(__always)
-  private mutating func nextStart(of choice: OperationSource.Choice, in group: GroupID, at now: Instant) -> Instant {
-    var earliest: Instant?
-    forEachLane(of: choice, in: group, at: now) { earliest = min(earliest ?? .distantFuture, $0.nextStart(in: $1)) }
-    return earliest ?? .zero
-  }
-
-  /// Visits the lanes in which an operation could start.
-  @inline(__always)
-  private mutating func forEachLane(
-    of choice: OperationSource.Choice, in group: GroupID, at now: Instant, _ visit: (inout RequestLanes, Int) -> Void
-  ) {
-    var hasReplica = false
-    if choice.kind.isRead, sharesReads(of: group, phases[choice.phase].consistency) {
+  private mutating func nextStart(
+    of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, at now: Instant
+  ) -> Instant {
+    func start(in lane: Int, of lanes: inout RequestLanes) -> Instant {
+      if hasBacklog { lanes.holdBacklog(in: lane, at: now) }
+      return lanes.nextStart(in: lane)
+    }
+    let consistency = phases[choice.phase].consistency
+    if choice.kind.isRead, sharesReads(of: group, consistency) {
+      var earliest: Instant?
       for position in replicas[Int(group.rawValue)].positions {
         guard let node = replicas[Int(group.rawValue)].usableNode(position, at: now) else { continue }
-        let lane = lanes.lane(ofReplica: node)
-        visit(&lanes, lane)
-        hasReplica = true
+        earliest = min(earliest ?? .distantFuture, start(in: lanes.lane(ofReplica: node), of: &lanes))
       }
+      if let earliest { return earliest }
     }
-    if hasReplica { return }
-    let lane = lanes.lane(of: group, isRead: choice.kind.isRead)
-    visit(&lanes, lane)
+    if RequestLanes.Class(choice.kind, consistency) == .staleRead {
+      return start(in: lanes.lane(of: group, .staleRead), of: &lanes)
+    }
+    // The leader's reads and writes wait for each other, so that overload does not change their mix.
+    let write = start(in: lanes.lane(of: group, .write), of: &lanes)
+    return max(write, start(in: lanes.lane(of: group, .linearizableRead), of: &lanes))
   }
 
   /// Starts the queued arrivals that have a session and a lane, and finds out when the queues need attention next.
@@ -81,11 +89,8 @@ extension SiteClients {
       var next: (index: Int, intended: Instant)?
       for index in queues.indices where hasSession && !queues.isEmpty(index) {
         let (waiting, group) = (queues.peek(index, newest: newestFirst), ArrivalQueues.group(of: index))
-        if isBacklog(queues.peek(index, newest: false).intended, at: now) {
-          // A server without a limit, such as a new replica, would get the whole backlog in one burst.
-          forEachLane(of: waiting.choice, in: group, at: now) { $0.startSlowly($1, at: now) }
-        }
-        let start = nextStart(of: waiting.choice, in: group, at: now)
+        let hasBacklog = isBacklog(queues.peek(index, newest: false).intended, at: now)
+        let start = nextStart(of: waiting.choice, in: group, hasBacklog: hasBacklog, at: now)
         if start > now {
           wake = min(wake, start)
         } else if next.map({ (waiting.intended > $0.intended) == newestFirst }) ?? true {

@@ -31,14 +31,14 @@ extension SiteClients {
   private func nextSequence(_ slot: Int) -> SequenceNumber { SequenceNumber(slots[slot].sequence.rawValue + 1) }
 
   /// Sends the command to `target`, or else to a replica that shares reads or the best known server.
-  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, isReplica: Bool = false, at now: Instant) {
+  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, at now: Instant) {
     let deadline = slots[slot].intended + settings.operationDeadline
     if !routes.isSingle, slots[slot].kind == .scan { splitScan(slot, at: now) }
     routeAnew(slot)
     let replica = target == nil && slots[slot].isRead ? replica(for: slot, at: now) : nil
     let target = target ?? replica ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
-    enterLane(slot, server: target, isReplica: isReplica || replica != nil, at: now)
+    recordAttempt(of: slot, to: target, isReplica: replica != nil, at: now)
     deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(
@@ -108,7 +108,7 @@ extension SiteClients {
   mutating func follow(_ hint: NodeID?, from server: NodeID, _ slot: Int, at now: Instant) {
     if let replica = replica(after: server, rejected: slot, at: now) {
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
-      return attempt(slot, to: replica, isReplica: true, at: now)
+      return attempt(slot, to: replica, at: now)
     }
     guard let hint, hint != server, routes[slots[slot].group].isUsable(hint, at: now),
       slots[slot].redirects < SiteClients.redirectsWithoutPause
