@@ -63,10 +63,13 @@ package struct ConcurrencyLimit: Sendable {
   private struct Rise {
     /// Requests sent before this may have travelled partly on a shorter path, so their latency rises even without a queue.
     var comparableFrom: Instant
-    /// The highest latency until a window after that, by when the jitter of a new path has shown.
+    /// The first round after that.
+    var first: (end: Instant, latency: TimeSpan)?
+    /// The highest latency until a window later, by when the jitter of a new path has shown.
     var reference = TimeSpan.zero
-    /// The consecutive rounds that indicate a growing queue.
+    /// The consecutive rounds that indicate a growing queue, and the end of the last that did not.
     var growingRounds = 0
+    var lastSteady = Instant.zero
     /// The latency after the last increase, whether that was a jump, and the rounds since.
     var plateau = TimeSpan.zero
     var isStep = false
@@ -128,6 +131,12 @@ package struct ConcurrencyLimit: Sendable {
     slackRounds = 0
   }
 
+  /// Records that one of `inFlight` requests timed out under an active limit. Without results, nothing else would lower it.
+  package mutating func recordTimeout(inFlight: Int) { limit = max(floor, min(limit, inFlight) - 1) }
+
+  /// This many requests in flight are not taken for overload, however slow they are.
+  private var few: Int { 4 * floor }
+
   /// The latency to aim for: below the target, so that noise does not cause a reduction in every round.
   private var setPoint: TimeSpan { base + target - target / 4 }
 
@@ -146,7 +155,7 @@ package struct ConcurrencyLimit: Sendable {
   /// The most requests in flight that twice the highest throughput accounts for, if replies are late by `delay`.
   @inline(__always)
   private func unsuspicious(within delay: TimeSpan) -> Double {
-    Double(4 * floor) + 2 * peakThroughput * (base.seconds + delay.seconds)
+    Double(few) + 2 * peakThroughput * (base.seconds + delay.seconds)
   }
 
   /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
@@ -207,11 +216,15 @@ package struct ConcurrencyLimit: Sendable {
       return
     }
     if lastSent < rise.comparableFrom + Self.windowLength { rise.reference = max(rise.reference, latency) }
-    // If the capacity collapses, far more requests are in flight than throughput and latency account for.
-    let explained = Double(4 * floor) + 3 * throughput(at: now) * latency.seconds
-    let isCollapse = lastSent >= rise.comparableFrom && Double(round.peakInFlight) > explained
-    rise.growingRounds = isCollapse || latency > rise.reference + rise.reference / 2 ? rise.growingRounds + 1 : 0
-    if rise.growingRounds >= (isCollapse ? Self.conclusiveRounds : Self.settlingRounds) {
+    if rise.first == nil, lastSent >= rise.comparableFrom { rise.first = (now, latency) }
+    // Latency grows at 1 - 1/k seconds per second at k times the capacity. Beyond k = 3 there is no time to wait for the reference.
+    let isSteep = rise.first.map { latency - $0.latency > max($0.latency / 2, (now - $0.end) * 2 / 3) } ?? false
+    if round.peakInFlight > few, isSteep || latency > rise.reference + rise.reference / 2 {
+      rise.growingRounds += 1
+    } else {
+      (rise.growingRounds, rise.lastSteady) = (0, now)
+    }
+    if rise.growingRounds >= Self.conclusiveRounds, isSteep || now - rise.lastSteady >= Self.windowLength * 2 {
       return activate(Int(throughput(at: now) * setPoint.seconds), at: now)
     }
     self.rise = rise

@@ -97,6 +97,13 @@ struct RequestLanes: Sendable {
 
   mutating func recordRejection(in index: Int) { lanes[index].limit.recordRejection(inFlight: lanes[index].inFlight) }
 
+  /// Records a timeout, and returns whether the lane is limited.
+  mutating func recordTimeout(in index: Int) -> Bool {
+    guard lanes[index].limit.isActive else { return false }
+    lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight)
+    return true
+  }
+
   /// Until when a request without a reply counts as queued and not as lost: the server is still completing requests, and none
   /// that was sent later. TCP detects loss in the same way (RACK, RFC 8985).
   func queuedUntil(in index: Int, at server: NodeID, sent: Instant, timeout: TimeSpan) -> Instant {

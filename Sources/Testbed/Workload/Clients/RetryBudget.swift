@@ -1,4 +1,4 @@
-/// A token bucket that keeps a site's retries after `overloaded` replies to a share of its successful commands.
+/// A token bucket that keeps a site's retries under overload to a share of its successful commands.
 struct RetryBudget: Sendable {
   /// The successful commands that pay for one retry.
   static let successesPerRetry = 10

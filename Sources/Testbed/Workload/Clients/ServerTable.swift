@@ -64,10 +64,10 @@ struct ServerTable: Sendable {
   /// The positions of all servers.
   var positions: Range<Int> { servers.indices }
 
-  /// The server at a position, unless it is being avoided.
+  /// The server at a position; it is usable unless it is being avoided.
   @inline(__always)
-  func usableNode(_ position: Int, at now: Instant) -> NodeID? {
-    servers[position].avoidedUntil <= now ? servers[position].node : nil
+  func server(_ position: Int, at now: Instant) -> (node: NodeID, isUsable: Bool) {
+    (servers[position].node, servers[position].avoidedUntil <= now)
   }
 
   /// The server with the least load among those that are not being avoided; `spread` breaks ties.

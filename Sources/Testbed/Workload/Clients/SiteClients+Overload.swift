@@ -40,15 +40,23 @@ extension SiteClients {
   /// Retries a rejected command after the server's hint. Without budget it fails if arrivals are waiting to take its place, and
   /// otherwise waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
-    let isControlled = settings.maximumQueueing != nil
-    if isControlled, let lane = slots[slot].lane, slots[slot].timed.server == slots[slot].target {
+    if settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == slots[slot].target {
       lanes.recordRejection(in: lane)
     }
     if retryBudget.withdraw() { return pause(slot, atLeast: retryAfter, at: now) }
-    if isControlled, !queues.isEmpty(queue(of: slots[slot].kind, slots[slot].consistency, in: slots[slot].group)) {
-      return giveUp(slot, at: now)
-    }
+    if hasWaitingArrivals(behind: slot) { return giveUp(slot, at: now) }
     pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)
+  }
+
+  /// Records a timeout, and returns whether to retry. Under overload retries need budget, or they would keep the group overloaded.
+  mutating func mayRetryAfterTimeout(_ slot: Int) -> Bool {
+    guard let lane = slots[slot].lane, lanes.recordTimeout(in: lane) else { return true }
+    return !hasWaitingArrivals(behind: slot) || retryBudget.withdraw()
+  }
+
+  private func hasWaitingArrivals(behind slot: Int) -> Bool {
+    settings.maximumQueueing != nil
+      && !queues.isEmpty(queue(of: slots[slot].kind, slots[slot].consistency, in: slots[slot].group))
   }
 
   /// Extends the timeout of an attempt that is queued at a working server, where a retry would only add load. Returns whether it did.

@@ -55,8 +55,9 @@ extension SiteClients {
     if choice.kind.isRead, sharesReads(of: group, consistency) {
       var earliest: Instant?
       for position in replicas[Int(group.rawValue)].positions {
-        guard let node = replicas[Int(group.rawValue)].usableNode(position, at: now) else { continue }
-        earliest = min(earliest ?? .distantFuture, start(in: lanes.lane(ofReplica: node), of: &lanes))
+        let (node, isUsable) = replicas[Int(group.rawValue)].server(position, at: now)
+        let start = start(in: lanes.lane(ofReplica: node), of: &lanes)
+        if isUsable { earliest = min(earliest ?? start, start) }
       }
       if let earliest { return earliest }
     }
