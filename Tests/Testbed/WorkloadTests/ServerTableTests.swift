@@ -93,7 +93,9 @@ import Testing
     let start = milliseconds(1_000)
     let trial = TimeSpan.milliseconds(100)
     var table = ServerTable([NodeID(0), NodeID(1)])
-    #expect((0..<4).map { table.share(at: start, spread: $0, trial: trial, load: { _ in 0 }) } == [0, 1, 0, 1].map { NodeID($0) })
+    #expect(
+      (0..<4).map { table.share(at: start, spread: $0, trial: trial, load: { _ in 0 }) }
+        == [0, 1, 0, 1].map { NodeID($0) })
     table.recordTimeout(of: NodeID(0), asked: start, at: start, avoidance: Self.avoidance)
     #expect((0..<4).allSatisfy { table.share(at: start, spread: $0, trial: trial, load: { _ in 0 }) == NodeID(1) })
     let end = start + Self.avoidance
@@ -101,7 +103,9 @@ import Testing
     #expect((0..<4).allSatisfy { table.share(at: end, spread: $0, trial: trial, load: { _ in 0 }) == NodeID(1) })
     // It answers, and shares the load again.
     table.recordResponse(of: NodeID(0))
-    #expect((0..<4).map { table.share(at: end, spread: $0, trial: trial, load: { _ in 0 }) } == [0, 1, 0, 1].map { NodeID($0) })
+    #expect(
+      (0..<4).map { table.share(at: end, spread: $0, trial: trial, load: { _ in 0 }) }
+        == [0, 1, 0, 1].map { NodeID($0) })
   }
 
   @Test("The least loaded server is asked, and ties take turns")

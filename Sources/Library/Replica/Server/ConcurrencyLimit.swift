@@ -28,6 +28,7 @@ package struct ConcurrencyLimit: Sendable {
 
   private let target: TimeSpan
   private let floor: Int
+  private let waitsForOthers: Bool
   /// The latency without queueing.
   private var base = TimeSpan(nanoseconds: .max)
   private var round = Round(start: .zero)
@@ -47,6 +48,7 @@ package struct ConcurrencyLimit: Sendable {
     var start: Instant
     var end = Instant.distantFuture
     var minimum = TimeSpan(nanoseconds: .max)
+    var sentOfMinimum = Instant.zero
     var peakInFlight = 0
     var hasRejection = false
     var wasPaced = false
@@ -64,12 +66,12 @@ package struct ConcurrencyLimit: Sendable {
     /// Requests sent before this may have travelled partly on a shorter path, so their latency rises even without a queue.
     var comparableFrom: Instant
     /// The first round after that.
-    var first: (end: Instant, latency: TimeSpan)?
+    var first: (sent: Instant, latency: TimeSpan)?
     /// The highest latency until a window later, by when the jitter of a new path has shown.
     var reference = TimeSpan.zero
-    /// The consecutive rounds that indicate a growing queue, and the end of the last that did not.
-    var growingRounds = 0
-    var lastSteady = Instant.zero
+    /// The highest latency, and how often it has risen since the latency indicates a growing queue.
+    var highest = TimeSpan.zero
+    var newHighs = 0
     /// The latency after the last increase, whether that was a jump, and the rounds since.
     var plateau = TimeSpan.zero
     var isStep = false
@@ -84,7 +86,11 @@ package struct ConcurrencyLimit: Sendable {
   }
 
   /// Makes a limit that never falls below `floor` requests.
-  package init(target: TimeSpan, floor: Int) {
+  ///
+  /// If the requests also wait for a queue that only others fill (`waitsForOthers`), their latency does not reduce the limit below
+  /// what the server has recently completed in the target time: so few cannot be the cause.
+  package init(target: TimeSpan, floor: Int, waitsForOthers: Bool = false) {
+    self.waitsForOthers = waitsForOthers
     self.target = target
     self.floor = floor
   }
@@ -98,8 +104,8 @@ package struct ConcurrencyLimit: Sendable {
     let latency = now - sent
     base = min(base, latency)
     progress = max(progress, sent)
-    if now - window.start >= Self.windowLength { endWindow(at: now) }
-    if window.completions == 0 { window.firstSent = sent }
+    if window.completions > 0, now - window.start >= Self.windowLength { endWindow(at: now) }
+    if window.completions == 0 { window = Window(start: now, firstSent: sent) }
     window.lastSent = sent
     window.completions += 1
     if isActive || latency - base > target { return recordSample(sent: sent, inFlight: inFlight, at: now) }
@@ -111,7 +117,8 @@ package struct ConcurrencyLimit: Sendable {
   @inline(__always)
   package mutating func recordSend(inFlight: Int, at now: Instant) {
     guard !isActive else { return pace(at: now) }
-    if Double(inFlight) <= unsuspicious(within: .zero) { progress = now } else { detectSurge(inFlight, at: now) }
+    if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
+    progress = now
   }
 
   /// Keeps requests limited while a backlog waits. A new limit is just above the requests in flight and doubles in each round
@@ -152,18 +159,14 @@ package struct ConcurrencyLimit: Sendable {
     if drainingSince == nil { window = Window(start: now) }
   }
 
-  /// The most requests in flight that twice the highest throughput accounts for, if replies are late by `delay`.
-  @inline(__always)
-  private func unsuspicious(within delay: TimeSpan) -> Double {
-    Double(few) + 2 * peakThroughput * (base.seconds + delay.seconds)
-  }
-
   /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
   private mutating func detectSurge(_ inFlight: Int, at now: Instant) {
     let age = now - progress
-    guard age - base > target else { return }
-    peakThroughput = max(peakThroughput, throughput(at: now))
-    if Double(inFlight) > unsuspicious(within: age) { activate(Int(peakThroughput * setPoint.seconds), at: now) }
+    // The first replies say little about throughput and jitter.
+    guard age - base > (peakThroughput > 0 ? target : max(target, base)) else { return }
+    let proven = peakThroughput > 0 ? peakThroughput : throughput(at: now)
+    guard Double(inFlight) > Double(few) + 2 * proven * (base + age).seconds else { return }
+    activate(Int(max(proven, throughput(at: now)) * setPoint.seconds), at: now)
   }
 
   /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
@@ -181,8 +184,8 @@ package struct ConcurrencyLimit: Sendable {
       if sent >= since {
         drainingSince = nil
       } else if now - sent - base <= target {
-        // The queue is gone although no request was sent under the limit, so it was a stall.
-        (limit, drainingSince) = (.max, nil)
+        // The server has kept up with the requests that were sent before the limit.
+        (limit, drainingSince) = (max(limit, inFlight + floor), nil)
       } else if !round.hasRejection {
         limit = max(floor, Int(throughput(at: now) * setPoint.seconds))
       }
@@ -190,13 +193,13 @@ package struct ConcurrencyLimit: Sendable {
     round.peakInFlight = max(round.peakInFlight, inFlight)
     // What was sent under the previous limit says nothing about this one.
     if isActive, sent < round.start { return }
-    round.minimum = min(round.minimum, now - sent)
+    if now - sent < round.minimum { (round.minimum, round.sentOfMinimum) = (now - sent, sent) }
     if round.end == .distantFuture { round.end = now + Self.roundLength }
     guard now >= round.end else { return }
     let latency = round.minimum
     if !isActive {
       detectSurge(inFlight, at: now)
-      if !isActive { detectGrowth(latency, lastSent: sent, at: now) }
+      if !isActive { detectGrowth(latency, sent: round.sentOfMinimum, at: now) }
     } else if latency - base > target {
       reduceLimit(latency)
     } else if inFlight <= limit {
@@ -206,8 +209,8 @@ package struct ConcurrencyLimit: Sendable {
     round = Round(start: now)
   }
 
-  private mutating func detectGrowth(_ latency: TimeSpan, lastSent: Instant, at now: Instant) {
-    var rise = rise.take() ?? Rise(comparableFrom: lastSent + base)
+  private mutating func detectGrowth(_ latency: TimeSpan, sent: Instant, at now: Instant) {
+    var rise = rise.take() ?? Rise(comparableFrom: sent + base)
     rise.flatRounds += 1
     if latency > rise.plateau + target / 2 {
       (rise.plateau, rise.isStep, rise.flatRounds) = (latency, latency - previousMinimum > target / 2, 0)
@@ -215,18 +218,14 @@ package struct ConcurrencyLimit: Sendable {
       base = min(latency, rise.plateau)
       return
     }
-    if lastSent < rise.comparableFrom + Self.windowLength { rise.reference = max(rise.reference, latency) }
-    if rise.first == nil, lastSent >= rise.comparableFrom { rise.first = (now, latency) }
-    // Latency grows at 1 - 1/k seconds per second at k times the capacity. Beyond k = 3 there is no time to wait for the reference.
-    let isSteep = rise.first.map { latency - $0.latency > max($0.latency / 2, (now - $0.end) * 2 / 3) } ?? false
-    if round.peakInFlight > few, isSteep || latency > rise.reference + rise.reference / 2 {
-      rise.growingRounds += 1
-    } else {
-      (rise.growingRounds, rise.lastSteady) = (0, now)
-    }
-    if rise.growingRounds >= Self.conclusiveRounds, isSteep || now - rise.lastSteady >= Self.windowLength * 2 {
-      return activate(Int(throughput(at: now) * setPoint.seconds), at: now)
-    }
+    if sent < rise.comparableFrom + Self.windowLength { rise.reference = max(rise.reference, latency) }
+    if rise.first == nil, sent >= rise.comparableFrom { rise.first = (sent, latency) }
+    // At k times the capacity each second of requests adds k - 1 seconds. Beyond k = 3 there is no time to wait for the reference.
+    let isSteep = rise.first.map { latency - $0.latency > max($0.latency / 2, (sent - $0.sent) * 2) } ?? false
+    let isGrowing = round.peakInFlight > few && (isSteep || latency > rise.reference + rise.reference / 2)
+    rise.newHighs = isGrowing ? rise.newHighs + (latency > rise.highest ? 1 : 0) : 0
+    rise.highest = max(rise.highest, latency)
+    if rise.newHighs > Self.conclusiveRounds { return activate(Int(throughput(at: now) * setPoint.seconds), at: now) }
     self.rise = rise
   }
 
@@ -267,7 +266,10 @@ package struct ConcurrencyLimit: Sendable {
     }
     series.count += 1
     reductions = series
-    limit = max(floor, scale(min(limit, round.peakInFlight), from: latency))
+    let blameless = waitsForOthers ? min(limit, Int(peakThroughput * (setPoint - base).seconds)) : 0
+    limit = max(floor, blameless, scale(min(limit, round.peakInFlight), from: latency))
+    // The server may have become slower.
+    if limit == blameless { peakThroughput *= 15 / 16 }
   }
 
   /// The number in flight that would turn `latency` into the set point, within a factor of two.

@@ -38,25 +38,27 @@ struct RequestLanes: Sendable {
 
   @inline(__always)
   mutating func lane(of group: GroupID, _ class: Class) -> Int {
-    lane(key: 4 * Int(group.rawValue) + `class`.rawValue, target: target)
+    lane(key: 4 * Int(group.rawValue) + `class`.rawValue, isReplica: false)
   }
 
-  /// The lane of the reads that a replica shares. They wait behind the leader's writes for their read index and then in the
-  /// replica's own queue, so their target covers both; otherwise they would give way to writes without relieving the leader.
+  /// The lane of the reads that a replica shares.
   @inline(__always)
-  mutating func lane(ofReplica node: NodeID) -> Int { lane(key: 4 * min(node, .largest).slot + 3, target: target * 2) }
+  mutating func lane(ofReplica node: NodeID) -> Int { lane(key: 4 * min(node, .largest).slot + 3, isReplica: true) }
 
   @inline(__always)
-  private mutating func lane(key: Int, target: TimeSpan) -> Int {
-    if key >= indices.count || indices[key] < 0 { addLane(key, target: target) }
+  private mutating func lane(key: Int, isReplica: Bool) -> Int {
+    if key >= indices.count || indices[key] < 0 { addLane(key, isReplica: isReplica) }
     return Int(indices[key])
   }
 
   @inline(never)
-  private mutating func addLane(_ key: Int, target: TimeSpan) {
+  private mutating func addLane(_ key: Int, isReplica: Bool) {
     while indices.count <= key { indices.append(-1) }
     indices[key] = Int32(lanes.count)
-    lanes.append(Lane(limit: ConcurrencyLimit(target: target, floor: Self.floor)))
+    // A replica's reads wait behind the leader's writes for their read index, and then in the replica's own queue. Holding them
+    // back for the first wait would not relieve the leader.
+    let limit = ConcurrencyLimit(target: isReplica ? target * 2 : target, floor: Self.floor, waitsForOthers: isReplica)
+    lanes.append(Lane(limit: limit))
   }
 
   /// When another operation may start in a lane; `distantFuture` while it is full.

@@ -50,7 +50,8 @@ extension SiteClients {
   /// Whether a group has replicas for reads of a consistency.
   @inline(__always)
   func sharesReads(of group: GroupID, _ consistency: ReadConsistency) -> Bool {
-    !replicas[Int(group.rawValue)].isEmpty && (settings.linearizableReads != .leaderOnly || consistency != .linearizable)
+    !replicas[Int(group.rawValue)].isEmpty
+      && (settings.linearizableReads != .leaderOnly || consistency != .linearizable)
   }
 
   /// The replica for the next attempt of a read; nil when none is usable.
