@@ -43,11 +43,13 @@ import Testing
   @Test func sessionsGrowWithRateAndLatency() throws {
     let operations = try simulate(
       """
-      duration: 9s
+      duration: 10s
       \(Self.regions)
       workload: [{sites: [eu-central-1], mix: read-only, rate: 10/s}, {from: 7s, rate: 12000/s}]
       """, from: 7)
-    #expect(operations.allSatisfy { $0.outcome == .ok && $0.started == $0.intended })
+    #expect(operations.allSatisfy { $0.outcome == .ok })
+    // The connection's slow start delays the first second.
+    #expect(operations.allSatisfy { $0.intended.seconds < 8.5 || $0.started == $0.intended })
     #expect(Set(operations.map(\.client)).count > 1_500)
   }
 

@@ -96,20 +96,17 @@ import Testing
     #expect(Double(run.operations(from: 12, to: 20).count { $0.outcome == .ok }) / 8 >= 0.85 * 284)
   }
 
-  /// The state transfer fills the follower's NIC for 7 s, and the clients' queue grows as long as their deadline.
+  /// The link carries a fifth of the replies for 7 s, and the clients' queue grows as long as their deadline.
   @Test(arguments: 1...4) func aSiteRecoversFromAQueueAsLongAsItsDeadline(seed: Int) throws {
     let run = try simulate(
       """
       duration: 32s
       seed: \(seed)
-      system: geo-raft
       links: {matrix: aws-2020-06}
-      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
-      resources: t3.micro
-      fleet: {instance: t3.micro, market: on-demand, observers: {eu-central-1: 1}}
-      spot: {start_up: 10s}
-      clients: {read_from: nearest, deadline: 2s}
-      workload: [{sites: [eu-central-1], mix: ycsb-b, rate: 80/s, value: 8KiB, keys: {count: 7000}}]
+      group: {voters: {us-east-1: 3}}
+      clients: {deadline: 2s}
+      workload: [{sites: [eu-central-1], mix: ycsb-b, rate: 80/s, value: 8KiB, keys: {count: 100}}]
+      faults: [{at: 10s, link: {from: [us-east-1], to: [eu-central-1], bandwidth: 1Mbps}, for: 7s}]
       """)
     #expect(run.goodput(from: 12, to: 16) < 40)
     let recovered = run.operations(from: 26, to: 31)

@@ -49,7 +49,10 @@ import Testing
     var world = World(try clients([phase(.ycsbA, .constant(rate: 600))], servers: [0], stop: .seconds(5)))
     world.clients.setReaders([NodeID(9)])
     var leader = Server(service: .milliseconds(10))
-    world.run(until: .distantFuture) { $0.to == NodeID(9) ? prompt($0, $1) : leader.serve($0, at: $1) }
+    world.run(until: .distantFuture) { send, now in
+      send.to == NodeID(9)
+        ? .answer(.done(.value([1])), .follower, after: .milliseconds(10)) : leader.serve(send, at: now)
+    }
     #expect(world.records.contains { $0.attempts == 0 })
     #expect(world.records.allSatisfy { !$0.kind.isRead || $0.isOK && $0.latency == .milliseconds(10) })
   }
@@ -62,7 +65,8 @@ import Testing
       world.run(until: end) { servers[Int($0.to.rawValue) - 8].serve($0, at: $1, as: .follower) }
     }
     let served = world.records.filter { $0.server == NodeID(9) }
-    #expect(served.count > 280 && served.allSatisfy { $0.ended - $0.started < .milliseconds(250) })
+    // Slow start can overshoot a replica's target of 200 ms twofold; the backlog is 15 s of work.
+    #expect(served.count > 280 && served.allSatisfy { $0.ended - $0.started < .milliseconds(400) })
   }
 
   @Test func arrivalsDuringAnOutageKeepTheirDeadline() throws {

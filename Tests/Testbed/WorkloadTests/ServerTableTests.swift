@@ -94,17 +94,17 @@ import Testing
     let trial = TimeSpan.milliseconds(100)
     var table = ServerTable([NodeID(0), NodeID(1)])
     #expect(
-      (0..<4).map { table.share(at: start, spread: $0, trial: trial, load: { _ in 0 }) }
+      (0..<4).map { _ in table.share(at: start, trial: trial, load: { _ in 0 }) }
         == [0, 1, 0, 1].map { NodeID($0) })
     table.recordTimeout(of: NodeID(0), asked: start, at: start, avoidance: Self.avoidance)
-    #expect((0..<4).allSatisfy { table.share(at: start, spread: $0, trial: trial, load: { _ in 0 }) == NodeID(1) })
+    #expect((0..<4).allSatisfy { _ in table.share(at: start, trial: trial, load: { _ in 0 }) == NodeID(1) })
     let end = start + Self.avoidance
-    #expect(table.share(at: end, spread: 0, trial: trial, load: { _ in 0 }) == NodeID(0))
-    #expect((0..<4).allSatisfy { table.share(at: end, spread: $0, trial: trial, load: { _ in 0 }) == NodeID(1) })
+    #expect(table.share(at: end, trial: trial, load: { _ in 0 }) == NodeID(0))
+    #expect((0..<4).allSatisfy { _ in table.share(at: end, trial: trial, load: { _ in 0 }) == NodeID(1) })
     // It answers, and shares the load again.
     table.recordResponse(of: NodeID(0))
     #expect(
-      (0..<4).map { table.share(at: end, spread: $0, trial: trial, load: { _ in 0 }) }
+      (0..<4).map { _ in table.share(at: end, trial: trial, load: { _ in 0 }) }
         == [0, 1, 0, 1].map { NodeID($0) })
   }
 
@@ -112,9 +112,9 @@ import Testing
   func leastLoaded() {
     var table = ServerTable((0..<4).map { NodeID($0) })
     let load = { (node: NodeID) in [3, 1, 2, 1][Int(node.rawValue)] }
-    #expect((0..<4).map { table.share(at: .zero, spread: $0, trial: .zero, load: load)?.rawValue } == [1, 3, 1, 3])
+    #expect((0..<4).map { _ in table.share(at: .zero, trial: .zero, load: load)?.rawValue } == [1, 3, 1, 3])
     table.recordTimeout(of: NodeID(1), at: .zero, avoidance: Self.avoidance)
-    #expect((0..<4).allSatisfy { table.shareRetry(spread: $0, load: load) == NodeID(3) })
+    #expect((0..<4).allSatisfy { _ in table.shareRetry(load: load) == NodeID(3) })
   }
 
   @Test("Many that wait for one silent server count as one silence")
@@ -126,7 +126,7 @@ import Testing
         of: NodeID(0), asked: start - .milliseconds(100 - late), at: start + .milliseconds(late), avoidance: .seconds(2)
       )
     }
-    #expect(table.share(at: start + .milliseconds(1_999), spread: 0, trial: .zero, load: { _ in 0 }) == nil)
-    #expect(table.share(at: start + .seconds(2), spread: 0, trial: .zero, load: { _ in 0 }) == NodeID(0))
+    #expect(table.share(at: start + .milliseconds(1_999), trial: .zero, load: { _ in 0 }) == nil)
+    #expect(table.share(at: start + .seconds(2), trial: .zero, load: { _ in 0 }) == NodeID(0))
   }
 }

@@ -5,7 +5,7 @@ import Raft
 /// Queueing delay is latency above the lowest latency seen, as in TCP Vegas. Only the minimum of each round counts, as in CoDel,
 /// so a burst that drains is not overload. A longer path, jitter and loss raise the latency too, so there is no limit until
 ///
-/// * requests are late, and are sent at more than twice the highest throughput seen (a surge), or
+/// * requests are late, and pile up at more than twice the highest throughput seen (a surge), or
 /// * the latency stays above the target, and grows by half again after it had time to settle, or
 /// * the server rejects a request.
 ///
@@ -35,8 +35,8 @@ package struct ConcurrencyLimit: Sendable {
   private var previousMinimum = TimeSpan.zero
   private var window = Window(start: .zero)
   private var peakThroughput = 0.0
-  /// Requests that were sent before this have completed, or are too few to matter.
-  private var progress = Instant.zero
+  /// When the last request was sent that completed on time or was one of few, and the requests in flight at that point.
+  private var calm = (sent: Instant.zero, inFlight: 0)
   private var rise: Rise?
   /// When the limit was set, while the requests sent before are still completing.
   private var drainingSince: Instant?
@@ -103,7 +103,7 @@ package struct ConcurrencyLimit: Sendable {
   package mutating func recordCompletion(sent: Instant, inFlight: Int, at now: Instant) {
     let latency = now - sent
     base = min(base, latency)
-    progress = max(progress, sent)
+    if latency - base <= target { calm = (max(calm.sent, sent), inFlight) }
     if window.completions > 0, now - window.start >= Self.windowLength { endWindow(at: now) }
     if window.completions == 0 { window = Window(start: now, firstSent: sent) }
     window.lastSent = sent
@@ -118,7 +118,7 @@ package struct ConcurrencyLimit: Sendable {
   package mutating func recordSend(inFlight: Int, at now: Instant) {
     guard !isActive else { return pace(at: now) }
     if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
-    progress = now
+    calm = (now, inFlight)
   }
 
   /// Keeps requests limited while a backlog waits. A new limit is just above the requests in flight and doubles in each round
@@ -161,11 +161,11 @@ package struct ConcurrencyLimit: Sendable {
 
   /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
   private mutating func detectSurge(_ inFlight: Int, at now: Instant) {
-    let age = now - progress
+    let age = now - calm.sent
     // The first replies say little about throughput and jitter.
     guard age - base > (peakThroughput > 0 ? target : max(target, base)) else { return }
     let proven = peakThroughput > 0 ? peakThroughput : throughput(at: now)
-    guard Double(inFlight) > Double(few) + 2 * proven * (base + age).seconds else { return }
+    guard Double(inFlight - calm.inFlight - few) > 2 * proven * (base + age).seconds else { return }
     activate(Int(max(proven, throughput(at: now)) * setPoint.seconds), at: now)
   }
 
@@ -246,9 +246,9 @@ package struct ConcurrencyLimit: Sendable {
     if round.hasRejection { raises = 0 }
     // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
     let probe = limit + (limit << min(max(raises - Self.conclusiveRounds, 0), 4)) / 20 + 1
-    raises += 1
     // Without a queue the latency says nothing about how much more would fit.
     let estimate = latency - base < target / 4 ? limit * 2 : scale(limit, from: latency)
+    raises = estimate > probe ? 0 : raises + 1
     limit = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
   }
 

@@ -26,6 +26,8 @@ struct ServerTable: Sendable {
   private var avoidanceEnds = Instant.zero
   /// How many servers did not answer when they were asked last.
   private var silentServers = 0
+  /// The position of the server that got the last shared read.
+  private var lastShared = -1
 
   /// Whether no server is known.
   var isEmpty: Bool { servers.isEmpty }
@@ -70,13 +72,13 @@ struct ServerTable: Sendable {
     (servers[position].node, servers[position].avoidedUntil <= now)
   }
 
-  /// The server with the least load among those that are not being avoided; `spread` breaks ties.
+  /// The server with the least load among those that are not being avoided.
   ///
   /// A server whose last request timed out gets a single probe. Other clients skip it until it responds or `trial` has
   /// passed.
   @inline(__always)
-  mutating func share(at now: Instant, spread: UInt64, trial: TimeSpan, load: (NodeID) -> Int) -> NodeID? {
-    guard let position = leastLoaded(spread: spread, { $0.avoidedUntil <= now ? load($0.node) : nil }) else {
+  mutating func share(at now: Instant, trial: TimeSpan, load: (NodeID) -> Int) -> NodeID? {
+    guard let position = leastLoaded({ $0.avoidedUntil <= now ? load($0.node) : nil }) else {
       return nil
     }
     if servers[position].silences > 0 { servers[position].avoidedUntil = now + trial }
@@ -84,27 +86,22 @@ struct ServerTable: Sendable {
     return servers[position].node
   }
 
-  /// Like ``share(at:spread:trial:load:)``, for a retry: only servers that neither rejected nor ignored their last request.
-  func shareRetry(spread: UInt64, load: (NodeID) -> Int) -> NodeID? {
-    leastLoaded(spread: spread) { !$0.hasRejected && $0.silences == 0 ? load($0.node) : nil }.map { servers[$0].node }
+  /// Like ``share(at:trial:load:)``, for a retry: only servers that neither rejected nor ignored their last request.
+  mutating func shareRetry(load: (NodeID) -> Int) -> NodeID? {
+    leastLoaded { !$0.hasRejected && $0.silences == 0 ? load($0.node) : nil }.map { servers[$0].node }
   }
 
-  /// The position of a server with the least load; those without one are not eligible.
+  /// The position of a server with the least load; those without one are not eligible. Ties are broken round-robin.
   @inline(__always)
-  private func leastLoaded(spread: UInt64, _ load: (Server) -> Int?) -> Int? {
-    var (least, ties, first) = (Int.max, 0 as UInt64, 0)
-    for position in servers.indices {
-      guard let load = load(servers[position]), load <= least else { continue }
-      if load < least { (least, ties, first) = (load, 0, position) }
-      ties += 1
+  private mutating func leastLoaded(_ load: (Server) -> Int?) -> Int? {
+    var best: (position: Int, load: Int)?
+    var position = lastShared
+    for _ in servers.indices {
+      position = position + 1 < servers.count ? position + 1 : 0
+      if let load = load(servers[position]), load < best?.load ?? .max { best = (position, load) }
     }
-    guard ties > 1 else { return ties == 1 ? first : nil }
-    var left = spread % ties
-    for position in first..<servers.count where load(servers[position]) == least {
-      if left == 0 { return position }
-      left -= 1
-    }
-    return first
+    if let best { lastShared = best.position }
+    return best?.position
   }
 
   /// Records that a server rejected a read, as one does that is still receiving its state. Returns whether it is in the table.

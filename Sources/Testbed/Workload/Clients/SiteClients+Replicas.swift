@@ -59,12 +59,10 @@ extension SiteClients {
   mutating func replica(for slot: Int, at now: Instant) -> NodeID? {
     let place = Int(slots[slot].group.rawValue)
     guard sharesReads(of: slots[slot].group, slots[slot].consistency), slots[slot].skipped == 0 else { return nil }
-    // Sessions that act together ask different ones.
-    let spread = slots[slot].sequence.rawValue &+ UInt64(slot)
     guard slots[slot].attempts == 0 else {
-      return replicas[place].shareRetry(spread: spread) { lanes.load(ofReplica: $0, at: now) }
+      return replicas[place].shareRetry { lanes.load(ofReplica: $0, at: now) }
     }
-    return replicas[place].share(at: now, spread: spread, trial: settings.attemptTimeout) {
+    return replicas[place].share(at: now, trial: settings.attemptTimeout) {
       lanes.load(ofReplica: $0, at: now)
     }
   }
