@@ -3,48 +3,79 @@ import Raft
 /// Limits the requests in flight to one bottleneck, so that they queue there for about `target` at most.
 ///
 /// Queueing delay is latency above the lowest latency seen, as in TCP Vegas. Only the minimum of each round counts, as in CoDel,
-/// so a burst that drains is not overload. There is no limit until that minimum exceeds the target and keeps rising; a longer
-/// path raises it once and leaves it flat. The limit then starts at the measured throughput times the wanted latency
-/// (Little's law), follows the latency, and is lifted when it is no longer reached.
+/// so a burst that drains is not overload. A longer path, jitter and loss raise the latency too, so there is no limit until
+///
+/// * requests are late, and pile up at more than twice the highest throughput seen (a surge), or
+/// * the latency stays above the target, and grows by half again after it had time to settle, or
+/// * the server rejects a request.
+///
+/// The limit starts at the measured throughput times the wanted latency (Little's law), follows the latency, and is lifted when it
+/// is no longer reached.
 package struct ConcurrencyLimit: Sendable {
   /// How long a round collects samples.
   static var roundLength: TimeSpan { .milliseconds(100) }
+  /// The interval over which throughput is measured.
+  static var windowLength: TimeSpan { .milliseconds(500) }
   /// After this many rounds a flat latency is the path's own, and a limit that is not reached is lifted.
   static let settlingRounds = 10
-  /// After this many reductions in a row without effect, the latency is not caused by these requests.
-  static let futileReductions = 3
+  /// This many rounds in a row are evidence and not noise.
+  static let conclusiveRounds = 3
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package private(set) var limit = Int.max
+  /// When pacing allows the next request under an active limit.
+  package private(set) var nextStart = Instant.zero
 
   private let target: TimeSpan
   private let floor: Int
+  private let waitsForOthers: Bool
   /// The latency without queueing.
   private var base = TimeSpan(nanoseconds: .max)
   private var round = Round(start: .zero)
   private var previousMinimum = TimeSpan.zero
+  private var window = Window(start: .zero)
+  private var peakThroughput = 0.0
+  /// When the last request was sent that completed on time or was one of few, and the requests in flight at that point.
+  private var calm = (sent: Instant.zero, inFlight: 0)
   private var rise: Rise?
+  /// When the limit was set, while the requests sent before are still completing.
+  private var drainingSince: Instant?
   private var reductions: Reductions?
+  private var raises = 0
   private var slackRounds = 0
-  private var nextStart = Instant.zero
 
   private struct Round {
     var start: Instant
     var end = Instant.distantFuture
     var minimum = TimeSpan(nanoseconds: .max)
-    var completions = 0
+    var sentOfMinimum = Instant.zero
     var peakInFlight = 0
     var hasRejection = false
     var wasPaced = false
   }
 
+  private struct Window {
+    var start: Instant
+    var completions = 0
+    var firstSent = Instant.zero
+    var lastSent = Instant.zero
+  }
+
   /// The rounds since the latency exceeded the target, while there is no limit.
   private struct Rise {
-    var start: Instant
-    var latency: TimeSpan
-    var isStep: Bool
-    var rounds = 0
-    var completions = 0
+    /// Requests sent before this may have travelled partly on a shorter path, so their latency rises even without a queue.
+    var comparableFrom: Instant
+    /// The first round after that.
+    var first: (sent: Instant, latency: TimeSpan)?
+    /// The highest latency until a window later, by when the jitter of a new path has shown.
+    var reference = TimeSpan.zero
+    /// The highest latency, and how often it has risen since the latency indicates a growing queue.
+    var highest = TimeSpan.zero
+    var newHighs = 0
+    /// The latency after the last increase, whether that was a jump, and the rounds since.
+    var plateau = TimeSpan.zero
+    var isStep = false
+    var flatRounds = 0
   }
 
   /// Consecutive reductions, with the latency and the limit before the first.
@@ -55,39 +86,49 @@ package struct ConcurrencyLimit: Sendable {
   }
 
   /// Makes a limit that never falls below `floor` requests.
-  package init(target: TimeSpan, floor: Int) {
+  ///
+  /// If the requests also wait for a queue that only others fill (`waitsForOthers`), their latency does not reduce the limit below
+  /// what the server has recently completed in the target time: so few cannot be the cause.
+  package init(target: TimeSpan, floor: Int, waitsForOthers: Bool = false) {
+    self.waitsForOthers = waitsForOthers
     self.target = target
     self.floor = floor
   }
 
-  /// Whether overload was detected and has not ended.
+  /// Whether requests are limited.
   package var isActive: Bool { limit != .max }
 
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.
   @inline(__always)
   package mutating func recordCompletion(sent: Instant, inFlight: Int, at now: Instant) {
-    round.completions += 1
-    round.peakInFlight = max(round.peakInFlight, inFlight)
-    // What was sent under the previous limit says nothing about this one.
-    if isActive, sent < round.start { return }
-    round.minimum = min(round.minimum, now - sent)
-    if round.end == .distantFuture { round.end = now + Self.roundLength }
-    if now >= round.end { endRound(at: now) }
+    let latency = now - sent
+    base = min(base, latency)
+    if latency - base <= target { calm = (max(calm.sent, sent), inFlight) }
+    if window.completions > 0, now - window.start >= Self.windowLength { endWindow(at: now) }
+    if window.completions == 0 { window = Window(start: now, firstSent: sent) }
+    window.lastSent = sent
+    window.completions += 1
+    if isActive || latency - base > target { return recordSample(sent: sent, inFlight: inFlight, at: now) }
+    previousMinimum = latency
+    if round.end != .distantFuture || rise != nil { (round, rise) = (Round(start: now), nil) }
   }
 
-  /// Records that a request is sent under an active limit, and returns when the next one may be.
-  ///
-  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
-  /// while that batch is on the network. The pace is a quarter above the limit's rate, as in Linux TCP, with room for short bursts.
-  package mutating func pace(at now: Instant) -> Instant {
-    let gap = (base + min(previousMinimum - base, target)) / Int64(limit + limit / 4)
-    nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
-    if nextStart > now { round.wasPaced = true }
-    return nextStart
+  /// Records that a request is sent, as one of `inFlight`. This paces requests, and detects a surge even if no reply arrives.
+  @inline(__always)
+  package mutating func recordSend(inFlight: Int, at now: Instant) {
+    guard !isActive else { return pace(at: now) }
+    if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
+    calm = (now, inFlight)
   }
 
-  /// Keeps an active limit from being lifted: it is not reached only because something else holds requests back.
-  package mutating func keepActive() { slackRounds = 0 }
+  /// Keeps requests limited while a backlog waits. A new limit is just above the requests in flight and doubles in each round
+  /// without a queue, as in TCP's slow start.
+  package mutating func holdBacklog(inFlight: Int, at now: Instant) {
+    slackRounds = 0
+    guard !isActive else { return }
+    activate(inFlight + floor, at: now)
+    drainingSince = nil
+  }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
   package mutating func recordRejection(inFlight: Int) {
@@ -97,49 +138,101 @@ package struct ConcurrencyLimit: Sendable {
     slackRounds = 0
   }
 
+  /// Records that one of `inFlight` requests timed out under an active limit. Without results, nothing else would lower it.
+  package mutating func recordTimeout(inFlight: Int) { limit = max(floor, min(limit, inFlight) - 1) }
+
+  /// This many requests in flight are not taken for overload, however slow they are.
+  private var few: Int { 4 * floor }
+
   /// The latency to aim for: below the target, so that noise does not cause a reduction in every round.
   private var setPoint: TimeSpan { base + target - target / 4 }
 
+  /// The completions per second in the current window. As in BBR, a burst of replies counts at the rate at which it was sent.
+  private func throughput(at now: Instant) -> Double {
+    Double(window.completions) / max(now - window.start, window.lastSent - window.firstSent, Self.roundLength).seconds
+  }
+
   @inline(never)
-  private mutating func endRound(at now: Instant) {
+  private mutating func endWindow(at now: Instant) {
+    peakThroughput = max(peakThroughput, throughput(at: now))
+    // Shares of a bottleneck vary from moment to moment, so the whole drain is one window.
+    if drainingSince == nil { window = Window(start: now) }
+  }
+
+  /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
+  private mutating func detectSurge(_ inFlight: Int, at now: Instant) {
+    let age = now - calm.sent
+    // The first replies say little about throughput and jitter.
+    guard age - base > (peakThroughput > 0 ? target : max(target, base)) else { return }
+    let proven = peakThroughput > 0 ? peakThroughput : throughput(at: now)
+    guard Double(inFlight - calm.inFlight - few) > 2 * proven * (base + age).seconds else { return }
+    activate(Int(max(proven, throughput(at: now)) * setPoint.seconds), at: now)
+  }
+
+  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
+  /// while that batch is on the network. The pace is a quarter above the limit's rate, as in Linux TCP, with room for short bursts.
+  private mutating func pace(at now: Instant) {
+    guard previousMinimum >= base else { return }
+    let gap = (base + min(previousMinimum - base, target)) / Int64(limit + limit / 4)
+    nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
+    if nextStart > now { round.wasPaced = true }
+  }
+
+  @inline(never)
+  private mutating func recordSample(sent: Instant, inFlight: Int, at now: Instant) {
+    if let since = drainingSince {
+      if sent >= since {
+        drainingSince = nil
+      } else if now - sent - base <= target {
+        // The server has kept up with the requests that were sent before the limit.
+        (limit, drainingSince) = (max(limit, inFlight + floor), nil)
+      } else if !round.hasRejection {
+        limit = max(floor, Int(throughput(at: now) * setPoint.seconds))
+      }
+    }
+    round.peakInFlight = max(round.peakInFlight, inFlight)
+    // What was sent under the previous limit says nothing about this one.
+    if isActive, sent < round.start { return }
+    if now - sent < round.minimum { (round.minimum, round.sentOfMinimum) = (now - sent, sent) }
+    if round.end == .distantFuture { round.end = now + Self.roundLength }
+    guard now >= round.end else { return }
     let latency = round.minimum
-    base = min(base, latency)
-    let isQueueing = latency - base > target
-    switch (isActive, isQueueing) {
-    case (false, false): rise = nil
-    case (false, true): detectOverload(latency, at: now)
-    case (true, false): raiseLimit(latency)
-    case (true, true): reduceLimit(latency)
+    if !isActive {
+      detectSurge(inFlight, at: now)
+      if !isActive { detectGrowth(latency, sent: round.sentOfMinimum, at: now) }
+    } else if latency - base > target {
+      reduceLimit(latency)
+    } else if inFlight <= limit {
+      raiseLimit(latency)
     }
     previousMinimum = latency
     round = Round(start: now)
   }
 
-  private mutating func detectOverload(_ latency: TimeSpan, at now: Instant) {
-    guard var rise = rise.take() else {
-      // Far beyond capacity each further round would admit seconds of work. It shows in far more requests in flight than this
-      // throughput and latency account for.
-      let throughput = Double(round.completions) / (now - (round.end - Self.roundLength)).seconds
-      if Double(round.peakInFlight) > max(Double(4 * floor), 3 * throughput * latency.seconds) {
-        return activate(throughput: throughput)
-      }
-      rise = Rise(start: now, latency: latency, isStep: latency - previousMinimum > target / 2)
+  private mutating func detectGrowth(_ latency: TimeSpan, sent: Instant, at now: Instant) {
+    var rise = rise.take() ?? Rise(comparableFrom: sent + base)
+    rise.flatRounds += 1
+    if latency > rise.plateau + target / 2 {
+      (rise.plateau, rise.isStep, rise.flatRounds) = (latency, latency - previousMinimum > target / 2, 0)
+    } else if rise.isStep, rise.flatRounds >= Self.settlingRounds {
+      base = min(latency, rise.plateau)
       return
     }
-    rise.rounds += 1
-    rise.completions += round.completions
-    if latency > rise.latency + target / 2, latency > previousMinimum {
-      activate(throughput: Double(rise.completions) / (now - rise.start).seconds)
-    } else if rise.isStep, rise.rounds >= Self.settlingRounds {
-      base = min(latency, rise.latency)
-    } else {
-      self.rise = rise
-    }
+    if sent < rise.comparableFrom + Self.windowLength { rise.reference = max(rise.reference, latency) }
+    if rise.first == nil, sent >= rise.comparableFrom { rise.first = (sent, latency) }
+    // At k times the capacity each second of requests adds k - 1 seconds. Beyond k = 3 there is no time to wait for the reference.
+    let isSteep = rise.first.map { latency - $0.latency > max($0.latency / 2, (sent - $0.sent) * 2) } ?? false
+    let isGrowing = round.peakInFlight > few && (isSteep || latency > rise.reference + rise.reference / 2)
+    rise.newHighs = isGrowing ? rise.newHighs + (latency > rise.highest ? 1 : 0) : 0
+    rise.highest = max(rise.highest, latency)
+    if rise.newHighs > Self.conclusiveRounds { return activate(Int(throughput(at: now) * setPoint.seconds), at: now) }
+    self.rise = rise
   }
 
-  private mutating func activate(throughput: Double) {
-    limit = max(floor, Int(throughput * setPoint.seconds))
-    slackRounds = 0
+  private mutating func activate(_ initial: Int, at now: Instant) {
+    limit = max(floor, initial)
+    (rise, reductions, raises, slackRounds) = (nil, nil, 0, 0)
+    (round, window, drainingSince) = (Round(start: now), Window(start: now), now)
   }
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
@@ -150,17 +243,20 @@ package struct ConcurrencyLimit: Sendable {
       return
     }
     slackRounds = 0
-    let probe = limit + limit / 20 + 1
+    if round.hasRejection { raises = 0 }
+    // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
+    let probe = limit + (limit << min(max(raises - Self.conclusiveRounds, 0), 4)) / 20 + 1
     // Without a queue the latency says nothing about how much more would fit.
     let estimate = latency - base < target / 4 ? limit * 2 : scale(limit, from: latency)
-    limit = round.hasRejection ? probe : max(probe, estimate)
+    raises = estimate > probe ? 0 : raises + 1
+    limit = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
   }
 
   private mutating func reduceLimit(_ latency: TimeSpan) {
-    slackRounds = 0
+    (raises, slackRounds) = (0, 0)
     var series = reductions ?? Reductions(latency: latency, limit: limit)
     if latency < series.latency - target / 8 { series = Reductions(latency: latency, limit: limit) }
-    guard series.count < Self.futileReductions else {
+    guard series.count < Self.conclusiveRounds else {
       // The path is longer, or others hold the queue. Raising the base no further than to make this latency the set point keeps
       // competing senders from outbidding each other.
       base = base + (latency - setPoint)
@@ -170,7 +266,10 @@ package struct ConcurrencyLimit: Sendable {
     }
     series.count += 1
     reductions = series
-    limit = max(floor, scale(min(limit, round.peakInFlight), from: latency))
+    let blameless = waitsForOthers ? min(limit, Int(peakThroughput * (setPoint - base).seconds)) : 0
+    limit = max(floor, blameless, scale(min(limit, round.peakInFlight), from: latency))
+    // The server may have become slower.
+    if limit == blameless { peakThroughput *= 15 / 16 }
   }
 
   /// The number in flight that would turn `latency` into the set point, within a factor of two.

@@ -26,6 +26,8 @@ struct ServerTable: Sendable {
   private var avoidanceEnds = Instant.zero
   /// How many servers did not answer when they were asked last.
   private var silentServers = 0
+  /// The position of the server that got the last shared read.
+  private var lastShared = -1
 
   /// Whether no server is known.
   var isEmpty: Bool { servers.isEmpty }
@@ -61,30 +63,45 @@ struct ServerTable: Sendable {
     return servers[0].node
   }
 
-  /// A server that is not being avoided, chosen by `spread` to balance the load.
+  /// The positions of all servers.
+  var positions: Range<Int> { servers.indices }
+
+  /// The server at a position; it is usable unless it is being avoided.
+  @inline(__always)
+  func server(_ position: Int, at now: Instant) -> (node: NodeID, isUsable: Bool) {
+    (servers[position].node, servers[position].avoidedUntil <= now)
+  }
+
+  /// The server with the least load among those that are not being avoided.
   ///
   /// A server whose last request timed out gets a single probe. Other clients skip it until it responds or `trial` has
   /// passed.
-  mutating func share(at now: Instant, spread: UInt64, trial: TimeSpan) -> NodeID? {
-    let count = servers.count { $0.avoidedUntil <= now }
-    guard count > 0 else { return nil }
-    var left = Int(spread % UInt64(count))
-    for position in servers.indices where servers[position].avoidedUntil <= now {
-      if left == 0 {
-        if servers[position].silences > 0 { servers[position].avoidedUntil = now + trial }
-        servers[position].hasRejected = false
-        return servers[position].node
-      }
-      left -= 1
+  @inline(__always)
+  mutating func share(at now: Instant, trial: TimeSpan, load: (NodeID) -> Int) -> NodeID? {
+    guard let position = leastLoaded({ $0.avoidedUntil <= now ? load($0.node) : nil }) else {
+      return nil
     }
-    return nil
+    if servers[position].silences > 0 { servers[position].avoidedUntil = now + trial }
+    servers[position].hasRejected = false
+    return servers[position].node
   }
 
-  /// Like ``share(at:spread:trial:)``, for a retry: only servers that neither rejected nor ignored their last request.
-  func shareRetry(spread: UInt64) -> NodeID? {
-    let healthy = servers.lazy.filter { !$0.hasRejected && $0.silences == 0 }
-    let count = healthy.count
-    return count == 0 ? nil : healthy.dropFirst(Int(spread % UInt64(count))).first?.node
+  /// Like ``share(at:trial:load:)``, for a retry: only servers that neither rejected nor ignored their last request.
+  mutating func shareRetry(load: (NodeID) -> Int) -> NodeID? {
+    leastLoaded { !$0.hasRejected && $0.silences == 0 ? load($0.node) : nil }.map { servers[$0].node }
+  }
+
+  /// The position of a server with the least load; those without one are not eligible. Ties are broken round-robin.
+  @inline(__always)
+  private mutating func leastLoaded(_ load: (Server) -> Int?) -> Int? {
+    var best: (position: Int, load: Int)?
+    var position = lastShared
+    for _ in servers.indices {
+      position = position + 1 < servers.count ? position + 1 : 0
+      if let load = load(servers[position]), load < best?.load ?? .max { best = (position, load) }
+    }
+    if let best { lastShared = best.position }
+    return best?.position
   }
 
   /// Records that a server rejected a read, as one does that is still receiving its state. Returns whether it is in the table.

@@ -1,0 +1,132 @@
+import Raft
+import RaftKeyValue
+
+/// The arrivals of an open loop: when they start, wait and are shed.
+extension SiteClients {
+  /// An operation of an open loop arrives: it starts, or waits for a session or for its lane.
+  mutating func arrive(at now: Instant) {
+    guard let phase else { return }
+    let waiting = ArrivalQueues.Waiting(intended: nextArrival, choice: source.choose(phase: phase))
+    drawNextArrival(after: waiting.intended)
+    let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
+    if queues.count == 0, hasSession, nextStart(of: waiting.choice, in: group, at: now) <= now {
+      return begin(takeSession(), waiting, at: now)
+    }
+    let index = queue(of: waiting.choice.kind, phases[phase].consistency, in: group)
+    queues.append(waiting, to: index)
+    startQueuedArrivals(at: now)
+    guard queues.count > settings.queueLimit else { return }
+    guard settings.maximumQueueing == nil else { return shedOldestArrival(at: now) }
+    recordShed(queues.remove(index, newest: true), at: now)
+  }
+
+  /// The queue in which an operation waits.
+  func queue(of kind: OperationKind, _ consistency: ReadConsistency, in group: GroupID) -> Int {
+    let isForLeader = !kind.isRead || (consistency == .linearizable && !sharesReads(of: group, consistency))
+    return ArrivalQueues.index(group, isForLeader: isForLeader)
+  }
+
+  @inline(__always)
+  private var hasSession: Bool {
+    busyCount - loops < settings.openLoopSessions && (!free.isEmpty || slots.count < SiteClients.maximumSessions)
+  }
+
+  /// An idle session, or a new one if there is none.
+  @inline(__always)
+  private mutating func takeSession() -> Int {
+    if let slot = free.popLast() { return slot }
+    slots.append(ClientSlot(sequence: firstSequence))
+    deadlines.addSlot()
+    return slots.count - 1
+  }
+
+  /// When the server of an operation admits it.
+  ///
+  /// If there is a backlog, its lanes are limited: a server without a limit, such as a new replica, would get all of it in one burst.
+  @inline(__always)
+  private mutating func nextStart(
+    of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, at now: Instant
+  ) -> Instant {
+    func start(in lane: Int, of lanes: inout RequestLanes) -> Instant {
+      if hasBacklog { lanes.holdBacklog(in: lane, at: now) }
+      return lanes.nextStart(in: lane)
+    }
+    let consistency = phases[choice.phase].consistency
+    if choice.kind.isRead, sharesReads(of: group, consistency) {
+      var earliest: Instant?
+      for position in replicas[Int(group.rawValue)].positions {
+        let (node, isUsable) = replicas[Int(group.rawValue)].server(position, at: now)
+        let start = start(in: lanes.lane(ofReplica: node), of: &lanes)
+        if isUsable { earliest = min(earliest ?? start, start) }
+      }
+      if let earliest { return earliest }
+    }
+    if RequestLanes.Class(choice.kind, consistency) == .staleRead {
+      return start(in: lanes.lane(of: group, .staleRead), of: &lanes)
+    }
+    // The leader's reads and writes wait for each other, so that overload does not change their mix.
+    let write = start(in: lanes.lane(of: group, .write), of: &lanes)
+    return max(write, start(in: lanes.lane(of: group, .linearizableRead), of: &lanes))
+  }
+
+  /// Starts the queued arrivals that have a session and a lane, and finds out when the queues need attention next.
+  @inline(__always)
+  mutating func startQueuedArrivals(at now: Instant) {
+    nextQueueEvent = .distantFuture
+    if queues.count > 0 { serveQueues(at: now) }
+  }
+
+  @inline(never)
+  private mutating func serveQueues(at now: Instant) {
+    while let oldest = queues.oldest?.intended {
+      let expiry = expiry(ofArrivalAt: oldest)
+      guard expiry > now else {
+        shedOldestArrival(at: now)
+        continue
+      }
+      // First come, first served would make every operation as late as the backlog is long (adaptive LIFO).
+      let newestFirst = isBacklog(oldest, at: now)
+      var wake = expiry
+      var next: (index: Int, intended: Instant)?
+      for index in queues.indices where hasSession && !queues.isEmpty(index) {
+        let (waiting, group) = (queues.peek(index, newest: newestFirst), ArrivalQueues.group(of: index))
+        let hasBacklog = isBacklog(queues.peek(index, newest: false).intended, at: now)
+        let start = nextStart(of: waiting.choice, in: group, hasBacklog: hasBacklog, at: now)
+        if start > now {
+          wake = min(wake, start)
+        } else if next.map({ (waiting.intended > $0.intended) == newestFirst }) ?? true {
+          next = (index, waiting.intended)
+        }
+      }
+      guard let next else {
+        nextQueueEvent = wake
+        return
+      }
+      begin(takeSession(), queues.remove(next.index, newest: newestFirst), at: now)
+    }
+  }
+
+  private func isBacklog(_ intended: Instant, at now: Instant) -> Bool {
+    settings.maximumQueueing.map { now - intended > $0 } ?? false
+  }
+
+  /// When a queued arrival is shed: at its deadline. A backlog is not served after the end, since that would credit the run with
+  /// more operations than the group completed in it.
+  private func expiry(ofArrivalAt intended: Instant) -> Instant {
+    let deadline = intended + settings.operationDeadline
+    return settings.maximumQueueing.map { min(deadline, max(end, intended + $0)) } ?? deadline
+  }
+
+  mutating func shedOldestArrival(at now: Instant) {
+    if let index = queues.oldest?.index { recordShed(queues.remove(index, newest: false), at: now) }
+  }
+
+  private mutating func recordShed(_ waiting: ArrivalQueues.Waiting, at now: Instant) {
+    unsent = SequenceNumber(unsent.rawValue + 1)
+    records.append(
+      OperationRecord(
+        client: unsentClient, sequence: unsent, site: site, kind: waiting.choice.kind,
+        key: source.key(of: waiting.choice), consistency: phases[waiting.choice.phase].consistency,
+        intended: waiting.intended, started: now, ended: now, server: nil, role: nil, attempts: 0, outcome: .failed))
+  }
+}
