@@ -37,9 +37,10 @@ struct SweepPlanTests {
   private func path(_ name: String) -> String { "\(scratch.path)/\(name)" }
 
   /// When the directory of a run was made: one that is made again is another one.
-  private func identity(_ directory: String) throws -> Int {
+  private func identity(_ directory: String) throws -> Date {
+    // Not the inode number, which a new file may reuse.
     let facts = try FileManager.default.attributesOfItem(atPath: "\(directory)/manifest.json")
-    return try #require(facts[.systemFileNumber] as? Int)
+    return try #require(facts[.modificationDate] as? Date)
   }
 
   @Test("Tasks in any order, some twice, make the table of a sweep without tasks")

@@ -102,14 +102,14 @@ import Testing
     group.elect(0)
     group.ask(0, .put(Key("k"), [1]), sequence: 1)
     group.deliver()
-    #expect(group.servers[0].snapshots.isEmpty)
+    #expect(group.servers[0].snapshots.latest == nil)
     for sequence in 2...4 as ClosedRange<UInt64> {
       group.ask(0, call(.lpush, "l", "x"), sequence: sequence)
       group.deliver()
     }
-    #expect(group.servers[0].snapshots.count == 1)
+    #expect(group.servers[0].snapshots.latest != nil)
     // The byte behind the four that all snapshots begin with is their version.
-    let version: [UInt8] = try group.servers[0].snapshots[0].content.part(from: 4, limit: 1)
+    let version: [UInt8] = try group.servers[0].snapshots.latest!.content.part(from: 4, limit: 1)
     #expect(version == [2])
   }
 

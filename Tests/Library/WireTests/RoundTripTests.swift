@@ -67,11 +67,8 @@ import Testing
     var frames = RandomFrames(seed: UInt64(kind.rawValue))
     for _ in 0..<50 {
       var frame = frames.frame(kind)
-      // What follows a heartbeat response without flags is a known field, the flags.
-      if case .message(var envelope) = frame, case .heartbeatResponse(var response) = envelope.message {
-        let flags = 1 + frames.below(3)
-        (response.isStorageSlow, response.isLeaving) = (flags != 2, flags != 1)
-        envelope.message = .heartbeatResponse(response)
+      if case .message(var envelope) = frame {
+        envelope.message = withOptionalFields(envelope.message, flags: 1 + frames.below(3))
         frame = .message(envelope)
       }
       // What follows `busy` is a known field, the retry hint.

@@ -20,11 +20,11 @@ import Testing
     conditional.conditions = FeedConditions(mostFeeds: 300, depth: 3, acceptsLeader: false, needsSnapshot: true)
     progressing.progress = FeedProgress(depth: 2, isCatchingUp: true)
     loaded.load = SourceLoad(feeds: 258, depth: 1, isBusy: true)
-    offered.delegate = NodeID(6)
+    (offered.delegate, offered.retainedEntries) = (NodeID(6), 5_000)
     delegated.isDelegated = true
     return [
       (.feedRequest(request), .feedRequest(conditional), 4), (.feedEntries(entries), .feedEntries(progressing), 2),
-      (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 4),
+      (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 6),
       (.snapshotReceived(ack), .snapshotReceived(delegated), 1),
     ]
   }
@@ -46,7 +46,8 @@ import Testing
       #expect(long.dropFirst(FrameHeader.size).dropLast(count) == short.dropFirst(FrameHeader.size))
       for (bytes, message) in [(short, plain), (long, extended)] {
         let decoded = try bytes.withUnsafeBytes { chunk in
-          var (splitter, cursor) = (FrameSplitter(limits: FrameLimits()), 0)
+          var splitter = FrameSplitter(limits: FrameLimits())
+          var cursor = 0
           return try splitter.next(in: chunk, from: &cursor).flatMap {
             try FrameDecoder(limits: FrameLimits()).envelope($0)
           }

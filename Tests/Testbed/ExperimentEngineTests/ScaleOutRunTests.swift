@@ -37,6 +37,7 @@ import Testing
       name: scale-out
       system: geo-raft
       sites: [us-east-1, eu-central-1]
+      costs: {on_demand: 0.096}
       record: {history: false, latency: none}
       \(lines)
       """, overrides: overrides
@@ -176,7 +177,6 @@ import Testing
       warmup: 5s
       group: {voters: {us-east-1: 3}}
       resources: {preset: m5.large, egress: 50Mbps}
-      costs: {on_demand: 0.096}
       spot: {start_up: 2s}
       clients: {read_from: nearest}
       policy: {name: \(policy), epoch: 10s}

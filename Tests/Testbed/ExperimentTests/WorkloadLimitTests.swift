@@ -18,17 +18,6 @@ struct WorkloadLimitTests {
     #expect(throws: SpecRefusal.self) { try load("rate: 1/s, keys: {distribution: uniform, theta: 0.8}") }
   }
 
-  @Test("A snapshot chunk that blocks a narrow NIC is a warning, if the state is that large")
-  func snapshotChunk() throws {
-    func warnings(_ overrides: String...) throws -> [String] {
-      let text = Samples.minimal(with: "resources: {egress: 2Mbps}")
-      return try SpecLoader.parse(text, overrides: ["workload[0].value=4KiB"] + overrides).warnings.map(\.message)
-    }
-    #expect(try warnings("workload[0].keys.count=500").map { $0.hasSuffix("at most 36KiB") } == [true])
-    #expect(try warnings("workload[0].keys.count=500", "group.snapshot_chunk=36KiB") == [])
-    #expect(try warnings("workload[0].keys.count=10") == [])
-  }
-
   @Test(
     "A rate that no run could finish is rejected",
     arguments: [

@@ -116,8 +116,12 @@ func failureThrown<Machine>(by trial: RaftTrial<Machine>, seeds: ClosedRange<UIn
       var trial = RaftTrial(
         WordCounts(), commands: { random in [UInt8(random.next(below: 6))] }, queries: { _ in [] })
       trial.group.variant = KnownBadVariant.named(variant)
-      let failure = try #require(await failureThrown(by: trial, seeds: 1...100))
-      #expect(failure.defect == defect, "\(failure)")
+      // A lost command may show first as a history that is not linearizable.
+      var found: [TrialFailure.Defect] = []
+      for seed in 1...100 as ClosedRange<UInt64> where found.last != defect {
+        if let failure = await failureThrown(by: trial, seeds: seed...seed) { found.append(failure.defect) }
+      }
+      #expect(found.last == defect && found.dropLast().allSatisfy { $0 == .notLinearizable }, "\(found)")
     }
   }
 #endif

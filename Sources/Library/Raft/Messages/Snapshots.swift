@@ -26,6 +26,8 @@ public struct InstallSnapshot: Sendable, Hashable {
   public var bytes: [UInt8]
   /// Whether this is the last chunk.
   public var isLast: Bool
+  /// How many entries up to the snapshot's last one the leader still has. A delegate's snapshot may be that much older.
+  public var retainedEntries: UInt16 = 0
   /// The delegate's ID, or a sentinel: an optional would enlarge every message.
   private var delegateID = UInt32.max
 

@@ -11,8 +11,9 @@ extension RaftNode {
     if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
       // The clock makes the stream newer than those of an earlier process.
       let stream = FeedStream(UInt64(max(0, now.nanoseconds)))
+      let oldest = LogIndex(UInt64(chunk.snapshot.value.last.index - LogIndex(UInt64(chunk.retainedEntries))))
       delegation = .fetching(
-        .init(source: source, stream: stream, needed: chunk.snapshot.value.last.index, nextRequest: now))
+        .init(source: source, stream: stream, needed: max(oldest, commitIndex.next), nextRequest: now))
       superviseFetch()
     }
     return delegation.fetch != nil
@@ -41,6 +42,7 @@ extension RaftNode {
     // The log must not get ahead of the term; the chunk is sent again.
     guard description.last.term <= term, role == .follower else { return }
     guard description.last.index >= fetch.needed else { return endFetch(hasFailed: true) }
+    // The next request is for a snapshot beyond this one.
     guard !skipSnapshotIfHeld(description.last) else { return }
     let chunk = InstallSnapshot(
       term: term, round: seenRound, snapshot: description, offset: message.offset, bytes: message.bytes,
@@ -82,7 +84,7 @@ extension RaftNode {
   }
 
   private mutating func request(_ fetch: SnapshotDelegation.Fetch) {
-    let position = LogPosition(index: fetch.needed > .zero ? fetch.needed.previous : .zero, term: .zero)
+    let position = LogPosition(index: fetch.needed.previous, term: .zero)
     let want = fetchProgress.map { FeedRequest.Want.snapshot(last: $0.last, offset: $0.received) }
     send(feedRequest(want ?? .entries(after: position, window: 1), fetch), to: fetch.source)
   }

@@ -123,7 +123,9 @@ extension RaftNode {
     var chunk = InstallSnapshot(
       term: term, round: leadership.round, snapshot: transfer.snapshot.value, offset: request.offset, bytes: bytes,
       isLast: isLast)
-    chunk.delegate = leadership.catchUps[index].delegate
+    if let delegate = leadership.catchUps[index].delegate {
+      (chunk.delegate, chunk.retainedEntries) = (delegate, UInt16(clamping: transfer.last - log.base.index))
+    }
     send(chunk, to: request.to)
     requestSnapshotChunk(index)
   }

@@ -76,7 +76,8 @@ struct TransferPacer: Sendable {
       } else if nextSend > now + Self.timerSlack {
         deadline = nextSend
       } else {
-        let share = min(0.5, Self.quantum.seconds / max(window.roundTrip.seconds, 1e-9))
+        // The first messages are small, so that their round trip includes little transmission time.
+        let share = window.base == nil ? 0 : min(0.5, Self.quantum.seconds / window.roundTrip.seconds)
         return Grant(bytes: min(largest, max(least, Int(Double(window.bytes) * share))), usesCredit: false)
       }
     }

@@ -7,7 +7,7 @@ struct TransferWindow: Sendable {
   /// The queueing delay that a transfer may cause.
   static var target: TimeSpan { .milliseconds(5) }
   /// The smallest window and chunk.
-  static var leastBytes: Int { 4 << 10 }
+  static var leastBytes: Int { 2 << 10 }
   /// The first window. It fits into TCP's, so that slow start does not look like a queue.
   static var initialBytes: Int { 8 << 10 }
   /// A round trip that stays high for this long belongs to a new path.
@@ -23,12 +23,12 @@ struct TransferWindow: Sendable {
   /// When a round was last close to `base`, and the lowest round trip since.
   private var baseConfirmed = Instant.zero
   private var nextBase = TimeSpan(nanoseconds: .max)
-  /// The delay that is put down to the path's jitter.
+  /// The delay that is put down to noise: the spread of round trips, as far as every recent round had it.
   private var jitter = TimeSpan.zero
   /// The highest delivery rate of a round, in bytes per second.
   private var peakRate = 0.0
-  /// The window grows by the acknowledged bytes shifted right by this: at zero it doubles every round trip.
-  private var growthShift = 0
+  /// The share of the acknowledged bytes by which the window grows: at one it doubles every round trip.
+  private var gain = 1.0
   private var round = Round(start: .zero)
 
   private struct Round {
@@ -39,7 +39,7 @@ struct TransferWindow: Sendable {
   }
 
   /// The bytes that the transfer may keep in queues.
-  private var allowedBacklog: Double { max(Double(Self.initialBytes), peakRate * Self.target.seconds) }
+  private var allowedBacklog: Double { max(Double(2 * Self.leastBytes), peakRate * Self.target.seconds) }
 
   /// Records that `count` of the `inFlight` bytes have arrived, the newest of which were sent at `sent`.
   mutating func acknowledge(_ count: Int, of inFlight: Int, sent: Instant, at now: Instant, limit: Int) {
@@ -53,25 +53,25 @@ struct TransferWindow: Sendable {
     let backlog = Double(inFlight) * (sample - base - jitter).seconds / sample.seconds
     // An underused window gives no evidence that a larger one would fit.
     if backlog <= allowedBacklog, inFlight >= bytes / 2 {
-      bytes = max(Self.leastBytes, min(limit, bytes + count >> growthShift))
+      bytes = max(Self.leastBytes, min(limit, bytes + Int(Double(count) * gain)))
     }
     if sent >= round.start, now >= round.start + Self.shortestRound { endRound(base: base, at: now) }
   }
 
   /// Starts over after a retransmission timeout.
-  mutating func restart() { (bytes, growthShift) = (Self.initialBytes, 0) }
+  mutating func restart() { (bytes, gain) = (Self.initialBytes, 1) }
 
   private mutating func endRound(base: TimeSpan, at now: Instant) {
     let rate = Double(round.delivered) / (now - round.start).seconds
     peakRate = max(peakRate, rate)
-    jitter = min(round.highest - round.lowest, base / 4, max(jitter * 2, .milliseconds(1)))
+    jitter = min(round.highest - round.lowest, jitter + base / 32, base / 2)
     let queueing = round.lowest - base - jitter
     if rate * queueing.seconds > allowedBacklog {
       // Just below what the path holds, so that the queue drains; then slowly back, to overshoot by little.
-      bytes = max(Self.leastBytes, bytes / 2, min(bytes, Int(0.95 * rate * (base + jitter).seconds)))
-      growthShift = 6
+      bytes = max(Self.leastBytes, bytes / 2, min(bytes, Int(0.9 * rate * (base + jitter).seconds)))
+      gain = 0.01
     } else {
-      growthShift = max(0, growthShift - 1)
+      gain = min(1, gain * 1.4)
     }
     nextBase = min(nextBase, round.lowest)
     if queueing <= Self.target || now >= baseConfirmed + Self.baseLifetime {

@@ -121,6 +121,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
   package mutating func endTurn(at now: Instant) {
     node.endTurn(at: now)
+    var readsLeft = settings.operationsPerTurn
     // An index that arrived in this turn lets the next request leave.
     repeat {
       if nextReadIndexRequest <= now,
@@ -129,10 +130,10 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
         node.requestReadIndex(id, at: now)
       }
       while !node.effects.isEmpty { drainNodeEffects(at: now) }
-      answerReads()
+      answerReads(upTo: &readsLeft)
     } while nextReadIndexRequest <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
-    nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
+    nextDeadline = readsLeft <= 0 ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
   }
 
   /// When the reads without a batch may ask for their index.
@@ -236,12 +237,14 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     reply(.done(store.answer(query)), to: address, client, sequence)
   }
 
-  private mutating func answerReads() {
+  /// Answers whole batches of reads until the turn's budget is used up.
+  private mutating func answerReads(upTo budget: inout Int) {
     var readable = applied.index
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while let (count, isServed) = reads.endReadyBatch(applied: readable) {
+    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readable) {
+      budget -= count
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

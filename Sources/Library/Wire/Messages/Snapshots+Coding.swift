@@ -1,7 +1,7 @@
 import Raft
 
 extension InstallSnapshot {
-  var encodedSize: Int { 25 + snapshot.value.encodedSize + 4 + bytes.count + (delegate == nil ? 0 : 4) }
+  var encodedSize: Int { 25 + snapshot.value.encodedSize + 4 + bytes.count + (delegate == nil ? 0 : 6) }
 
   func write(to writer: inout WireWriter) {
     writer.term(term)
@@ -10,7 +10,9 @@ extension InstallSnapshot {
     writer.flag(isLast)
     snapshot.value.write(to: &writer)
     writer.bytes(bytes)
-    if let delegate { writer.node(delegate) }
+    guard let delegate else { return }
+    writer.node(delegate)
+    writer.number(retainedEntries)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -23,7 +25,7 @@ extension InstallSnapshot {
     self.init(
       term: term, round: round, snapshot: snapshot, offset: offset,
       bytes: try reader.bytes(.chunk, limit: reader.limits.snapshotChunkBytes), isLast: isLast)
-    if reader.remaining >= 4 { delegate = reader.optionalNode() }
+    if reader.remaining >= 6 { (delegate, retainedEntries) = (reader.optionalNode(), reader.number(UInt16.self)) }
   }
 }
 

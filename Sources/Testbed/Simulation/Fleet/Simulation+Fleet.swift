@@ -30,7 +30,7 @@ extension Simulation {
     }
     if let free {
       machines[free.slot].process.deallocate()
-      machines[free.slot].process = process(role, free, site, UInt64(machines[free.slot].incarnation) + 1)
+      machines[free.slot].process = process(role, free, site, machine, UInt64(machines[free.slot].incarnation) + 1)
       machines[free.slot].fleetRole = role
       start(free.slot)
       return free
@@ -40,7 +40,7 @@ extension Simulation {
     let endpoint = try network.addEndpoint(at: site)
     (machines + id.slot).initialize(
       to: Machine(
-        id: id, site: site, endpoint: endpoint, model: machine, process: process(role, id, site, 1), role: role))
+        id: id, site: site, endpoint: endpoint, model: machine, process: process(role, id, site, machine, 1), role: role))
     fleetCount += 1
     start(id.slot)
     return id
@@ -104,7 +104,7 @@ extension Simulation {
 
   // MARK: Lives
 
-  private mutating func process(_ role: FleetMachineRole, _ id: NodeID, _ site: SiteID, _ life: UInt64) -> ServerProcess
+  private mutating func process(_ role: FleetMachineRole, _ id: NodeID, _ site: SiteID, _ machine: MachineModel, _ life: UInt64) -> ServerProcess
   {
     let incarnation = Incarnation(life)
     switch role {
@@ -121,7 +121,7 @@ extension Simulation {
       return .secretary(server)
     case .observer(let settings):
       var server = ObserverServer(
-        id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings, raft: setup.raft,
+        id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine), raft: setup.raft,
         sources: [], now: now)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }
@@ -131,8 +131,8 @@ extension Simulation {
   }
 
   /// How observers answer; what they apply is reported where it is looked at.
-  private var observerServerSettings: ServerSettings {
-    var settings = serverSettings(of: .first)
+  private func observerServerSettings(on machine: MachineModel) -> ServerSettings {
+    var settings = serverSettings(of: .first, on: machine)
     if setup.checksEveryStep { settings.reportsObserved = true }
     return settings
   }

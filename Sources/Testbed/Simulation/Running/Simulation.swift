@@ -283,10 +283,8 @@ package struct Simulation: ~Copyable {
     _ id: NodeID, of group: GroupID, on machine: MachineModel, _ state: DurableState, snapshot: SnapshotBytes?,
     incarnation: UInt32, now: Instant
   ) throws(ServerRefusal) -> Server {
-    var settings = serverSettings(of: group)
-    settings.operationsPerTurn = min(settings.operationsPerTurn, ServiceTimes(machine).operationsPerTurn)
     var server = try Server(
-      id: id, state: state, snapshot: snapshot, raft: setup.raft, settings: settings,
+      id: id, state: state, snapshot: snapshot, raft: setup.raft, settings: serverSettings(of: group, on: machine),
       random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | UInt64(incarnation)),
       incarnation: UInt64(incarnation), now: now)
     #if Mutants

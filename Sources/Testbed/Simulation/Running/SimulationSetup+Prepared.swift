@@ -24,6 +24,13 @@ extension Simulation {
     return settings
   }
 
+  /// The same on a machine, whose speed bounds a turn.
+  func serverSettings(of group: GroupID, on machine: MachineModel) -> ServerSettings {
+    var settings = serverSettings(of: group)
+    settings.operationsPerTurn = min(settings.operationsPerTurn, ServiceTimes(machine).operationsPerTurn)
+    return settings
+  }
+
   /// The snapshot of the prepared keys that a group's first members start from. It takes index 1, so that no log goes back to
   /// the beginning and no other node can get the keys by replaying one.
   func initialSnapshot(of group: GroupID, _ configuration: Configuration) -> SnapshotSave? {

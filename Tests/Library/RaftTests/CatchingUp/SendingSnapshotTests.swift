@@ -94,7 +94,7 @@ import Testing
       }
     }
     for chunk in chunks { group.deliver(chunk) }
-    group.deliverAll()
+    group.run(for: .seconds(2))
     #expect(group.members[2].staged == Self.content)
     #expect(group[2].snapshot.last == first && group[2].appliedIndex == group[0].appliedIndex)
     let started = group.members[0].events.filter { if case .snapshotStarted = $0 { true } else { false } }

@@ -16,6 +16,8 @@ struct TransferPath {
   var duplicated = 0
   /// Up to how much longer than others a chunk or an ack takes.
   var jitter = TimeSpan.zero
+  /// Whether they keep their order all the same, as on TCP.
+  var isOrdered = false
   /// Whether the receiver takes chunks in their order only, and does not acknowledge the last one.
   var isOld = false
 
@@ -47,11 +49,15 @@ struct TransferPath {
     var (now, free, tick) = (Instant.zero, Instant.zero, Instant.zero)
     var (received, hostBytes) = (0, 0)
     var early: [Int: Int] = [:]
+    var lastArrival = [Instant.zero, .zero]
 
     func travel(_ event: Event, from departure: Instant) {
       if random.next(below: 100) < UInt64(lost) { return }
       for _ in 0..<(random.next(below: 100) < UInt64(duplicated) ? 2 : 1) {
-        let arrival = departure + roundTrip / 2 + (jitter > .zero ? random.next(in: .zero...jitter) : .zero)
+        var arrival = departure + roundTrip / 2 + (jitter > .zero ? random.next(in: .zero...jitter) : .zero)
+        let direction = if case .chunk = event { 0 } else { 1 }
+        if isOrdered { arrival = max(arrival, lastArrival[direction]) }
+        lastArrival[direction] = arrival
         events.insert((arrival, event), at: (events.lastIndex { $0.at <= arrival } ?? -1) + 1)
       }
     }

@@ -10,8 +10,8 @@ import Testing
     var path = TransferPath()
     path.isOld = isOld
     let outcome = try #require(path.send(10 * Self.megabyte))
-    // From 8 KiB, eleven doublings cover 10 MiB.
-    #expect(outcome.took <= path.roundTrip * 14 && outcome.bytesSent == 10 * Self.megabyte, "\(outcome.took)")
+    // From 4 KiB, twelve doublings cover 10 MiB.
+    #expect(outcome.took <= path.roundTrip * 15 && outcome.bytesSent == 10 * Self.megabyte, "\(outcome.took)")
   }
 
   @Test(arguments: [125_000, 2_500_000, 60_000_000], [1, 80] as [Int64])
@@ -20,10 +20,18 @@ import Testing
     let outcome = try #require(path.send(5 * bytesPerSecond))
     #expect(outcome.took <= .seconds(13), "\(outcome.took) for 10 s of spare capacity")
     #expect(outcome.mostInFlight <= TransferPath.limits.inflightBytes + TransferPath.limits.chunkBytes)
-    // On the slowest link the smallest window is what queues.
-    let bound =
-      TimeSpan.milliseconds(15) + .nanoseconds(Int64(2 * TransferWindow.initialBytes * 1_000_000_000 / bytesPerSecond))
-    #expect(outcome.queueing(percentile: 90) <= bound, "\(outcome.queueing(percentile: 90))")
+    // On the slowest link the first window is what queues.
+    let floor = TimeSpan.nanoseconds(Int64(TransferWindow.initialBytes * 1_000_000_000 / bytesPerSecond))
+    #expect(outcome.queueing(percentile: 50) <= TransferWindow.target * 2 + floor, "\(outcome.queueing(percentile: 50))")
+    // Probing for more capacity overshoots for a round trip.
+    #expect(outcome.queueing(percentile: 90) <= TransferWindow.target * 5 + floor * 2, "\(outcome.queueing(percentile: 90))")
+  }
+
+  @Test func jitterIsNotTakenForAQueue() throws {
+    var path = TransferPath(roundTrip: .milliseconds(80), bytesPerSecond: 10_000_000)
+    (path.jitter, path.isOrdered) = (.milliseconds(30), true)
+    let outcome = try #require(path.send(100_000_000))
+    #expect(outcome.took <= .seconds(15), "\(outcome.took) for 10 s of the link")
   }
 
   @Test(arguments: [1, 80] as [Int64]) func itYieldsToItsHostsOtherTraffic(roundTrip: Int64) throws {

@@ -104,7 +104,8 @@ import Testing
     let wide = try leaderMessages(observers: 4, reads: 4_000)
     print("leader's messages/s for reads: \(few) for 2000 reads/s, \(many) for 8000, \(wide) over twice the observers")
     #expect(abs(many - few) < 0.05 * few)
-    #expect(wide > 1.5 * few && wide < 2.1 * few)
+    // Two more observers bring their requests, and up to as many rounds.
+    #expect(wide > few + 2 * 200 * 0.95 && wide < 2.1 * few)
     #expect(many <= 2 * 200 * 3 * 1.05)
   }
 
