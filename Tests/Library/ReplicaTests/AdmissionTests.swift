@@ -5,7 +5,7 @@ import Testing
 @testable import RaftReplica
 
 @Suite("Admission of writes") struct AdmissionTests {
-  /// Offers a leader four writes for each that its disk completes, for three seconds; returns each client's outcome, if any.
+  /// Offers a leader four writes for each that its disk completes, for eight seconds; returns each client's outcome, if any.
   private func overload(maximumQueueing: TimeSpan?) throws -> (outcomes: [ClientReply.Outcome], pending: Int) {
     var settings = ServerSettings()
     settings.maximumQueueing = maximumQueueing
@@ -13,7 +13,7 @@ import Testing
     group.elect(0)
     var server = group.servers[0]
     var (now, writes, outcomes) = (group.now, [WriteSequence](), [ClientReply.Outcome]())
-    for number in 1...1_200 as ClosedRange<UInt64> {
+    for number in 1...3_200 as ClosedRange<UInt64> {
       now = now + .microseconds(2_500)
       let request = ClientRequest(
         client: ClientID(number), sequence: SequenceNumber(1), operation: .put(Key("k"), [1]),
@@ -30,14 +30,14 @@ import Testing
 
   @Test func aLeaderRejectsWithAHintWhatWouldQueueTooLong() throws {
     let (outcomes, pending) = try overload(maximumQueueing: .milliseconds(400))
-    #expect(outcomes.count { $0 == .done(.stored) } == 300)
-    #expect(outcomes.count { $0 == .overloaded(retryAfter: .milliseconds(200)) } == 900 - pending)
+    #expect(outcomes.count { $0 == .done(.stored) } == 800)
+    #expect(outcomes.count { $0 == .overloaded(retryAfter: .milliseconds(200)) } == 2_400 - pending)
     // 100 writes/s for 400 ms, and one probe.
     #expect(pending <= 45)
   }
 
   @Test func withoutALimitEverythingQueues() throws {
     let (outcomes, pending) = try overload(maximumQueueing: nil)
-    #expect(outcomes.count == 300 && pending == 900)
+    #expect(outcomes.count == 800 && pending == 2_400)
   }
 }

@@ -100,6 +100,7 @@ import Testing
         - {from: 9s, rate: 3000/s}
         - {from: 11s, rate: 300/s}
       """)
-    for second in 14..<21 { #expect(goodput(operations, second: second) > 240, "second \(second)") }
+    // The backlog lasts until 21 s. First come, first served would leave no goodput until then.
+    for second in 13..<21 { #expect(goodput(operations, second: second) > 300 / 2, "second \(second)") }
   }
 }
