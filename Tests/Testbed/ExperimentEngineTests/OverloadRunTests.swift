@@ -113,6 +113,20 @@ import Testing
     #expect(recovered.count > 300 && recovered.allSatisfy { $0.outcome == .ok })
   }
 
+  /// What piles up during the first election makes every reply later than the deadline.
+  @Test func goodputRecoversWhenARunStartsFarBeyondCapacity() throws {
+    let run = try simulate(
+      """
+      duration: 16s
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
+      resources: {egress: 40Mbps}
+      clients: {deadline: 2s}
+      workload: [{mix: ycsb-b, rate: 6000/s, value: 8KiB, keys: {count: 20}}]
+      """)
+    // An operation takes 8.7 kB of the leader's NIC, and a write twice that.
+    #expect(run.goodput(from: 11, to: 15) >= 0.85 * 547)
+  }
+
   @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {
     let run = try simulate(
       """

@@ -43,6 +43,7 @@ package struct ConcurrencyLimit: Sendable {
   private var reductions: Reductions?
   private var raises = 0
   private var slackRounds = 0
+  private var roundsWithoutQueue = 0
 
   private struct Round {
     var start: Instant
@@ -98,6 +99,9 @@ package struct ConcurrencyLimit: Sendable {
   /// Whether requests are limited.
   package var isActive: Bool { limit != .max }
 
+  /// Whether the last rounds under the limit found no queue.
+  package var hasSpareCapacity: Bool { roundsWithoutQueue >= Self.conclusiveRounds }
+
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.
   @inline(__always)
   package mutating func recordCompletion(sent: Instant, inFlight: Int, at now: Instant) {
@@ -140,6 +144,9 @@ package struct ConcurrencyLimit: Sendable {
 
   /// Records that one of `inFlight` requests timed out under an active limit. Without results, nothing else would lower it.
   package mutating func recordTimeout(inFlight: Int) { limit = max(floor, min(limit, inFlight) - 1) }
+
+  /// Records that replies come too late to be measured. The limit starts over from its floor.
+  package mutating func recordCollapse(at now: Instant) { activate(floor, at: now) }
 
   /// This many requests in flight are not taken for overload, however slow they are.
   private var few: Int { 4 * floor }
@@ -197,6 +204,7 @@ package struct ConcurrencyLimit: Sendable {
     if round.end == .distantFuture { round.end = now + Self.roundLength }
     guard now >= round.end else { return }
     let latency = round.minimum
+    roundsWithoutQueue = latency - base < target / 4 ? roundsWithoutQueue + 1 : 0
     if !isActive {
       detectSurge(inFlight, at: now)
       if !isActive { detectGrowth(latency, sent: round.sentOfMinimum, at: now) }
@@ -231,7 +239,7 @@ package struct ConcurrencyLimit: Sendable {
 
   private mutating func activate(_ initial: Int, at now: Instant) {
     limit = max(floor, initial)
-    (rise, reductions, raises, slackRounds) = (nil, nil, 0, 0)
+    (rise, reductions, raises, slackRounds, roundsWithoutQueue) = (nil, nil, 0, 0, 0)
     (round, window, drainingSince) = (Round(start: now), Window(start: now), now)
   }
 
@@ -247,7 +255,7 @@ package struct ConcurrencyLimit: Sendable {
     // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
     let probe = limit + (limit << min(max(raises - Self.conclusiveRounds, 0), 4)) / 20 + 1
     // Without a queue the latency says nothing about how much more would fit.
-    let estimate = latency - base < target / 4 ? limit * 2 : scale(limit, from: latency)
+    let estimate = roundsWithoutQueue > 0 ? limit * 2 : scale(limit, from: latency)
     raises = estimate > probe ? 0 : raises + 1
     limit = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
   }

@@ -34,6 +34,11 @@ struct RequestLanes: Sendable {
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
 
+  /// The first and the last of the current series of replies to operations that had already ended.
+  private var lateReplies: (first: Instant, last: Instant)?
+  /// Whether any lane has ever had a limit; most runs need not ask each lane.
+  private(set) var wasLimited = false
+
   init(target: TimeSpan) { self.target = target }
 
   @inline(__always)
@@ -62,10 +67,13 @@ struct RequestLanes: Sendable {
   }
 
   /// When another operation may start in a lane; `distantFuture` while it is full.
+  ///
+  /// One that `isLate` gets only spare capacity. Otherwise it would take the place of timely operations, also those of other sites.
   @inline(__always)
-  func nextStart(in index: Int) -> Instant {
+  func nextStart(in index: Int, isLate: Bool = false) -> Instant {
     guard lanes[index].limit.isActive else { return .zero }
-    return lanes[index].inFlight < lanes[index].limit.limit ? lanes[index].limit.nextStart : .distantFuture
+    let limit = isLate && !lanes[index].limit.hasSpareCapacity ? Self.floor : lanes[index].limit.limit
+    return lanes[index].inFlight < limit ? lanes[index].limit.nextStart : .distantFuture
   }
 
   /// The rank of a replica for the next read, lowest first: its reads in flight, behind all others if its limit holds it back.
@@ -78,14 +86,14 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func enter(_ index: Int, at now: Instant) {
     lanes[index].inFlight += 1
-    lanes[index].limit.recordSend(inFlight: lanes[index].inFlight, at: now)
+    updateLimit(index) { $0.recordSend(inFlight: $1, at: now) }
   }
 
   @inline(__always)
   mutating func leave(_ index: Int) { lanes[index].inFlight -= 1 }
 
   mutating func holdBacklog(in index: Int, at now: Instant) {
-    lanes[index].limit.holdBacklog(inFlight: lanes[index].inFlight, at: now)
+    updateLimit(index) { $0.holdBacklog(inFlight: $1, at: now) }
   }
 
   @inline(__always)
@@ -94,16 +102,37 @@ struct RequestLanes: Sendable {
     lanes[index].lastResult = now
     lanes[index].lastLatency = now - sent
     lanes[index].newestCompleted = max(lanes[index].newestCompleted, sent)
-    lanes[index].limit.recordCompletion(sent: sent, inFlight: lanes[index].inFlight, at: now)
+    updateLimit(index) { $0.recordCompletion(sent: sent, inFlight: $1, at: now) }
   }
 
-  mutating func recordRejection(in index: Int) { lanes[index].limit.recordRejection(inFlight: lanes[index].inFlight) }
+  mutating func recordRejection(in index: Int) { updateLimit(index) { $0.recordRejection(inFlight: $1) } }
 
   /// Records a timeout, and returns whether the lane is limited.
   mutating func recordTimeout(in index: Int) -> Bool {
     guard lanes[index].limit.isActive else { return false }
     lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight)
     return true
+  }
+
+  /// Records a reply to an operation that had already ended; a pause of `timeout` ends a series of them.
+  mutating func recordLateReply(timeout: TimeSpan, at now: Instant) {
+    lateReplies = (lateReplies.flatMap { now - $0.last < timeout ? $0.first : nil } ?? now, now)
+  }
+
+  /// Records that an operation reached its deadline. If late replies are all that arrives, the queue is longer than the deadline,
+  /// and no result will show it. In an outage there are no replies.
+  mutating func recordExpiry(in index: Int, timeout: TimeSpan, at now: Instant) {
+    guard let late = lateReplies, now - late.last < timeout, late.last - late.first > timeout / 2,
+      now - lanes[index].lastResult > timeout / 2
+    else { return }
+    updateLimit(index) { limit, _ in limit.recordCollapse(at: now) }
+  }
+
+  @inline(__always)
+  private mutating func updateLimit(_ index: Int, _ update: (inout ConcurrencyLimit, _ inFlight: Int) -> Void) {
+    let inFlight = lanes[index].inFlight
+    update(&lanes[index].limit, inFlight)
+    if lanes[index].limit.isActive { wasLimited = true }
   }
 
   /// Until when a request without a reply counts as queued and not as lost: the server is still completing requests, and none

@@ -9,7 +9,7 @@ extension SiteClients {
     let waiting = ArrivalQueues.Waiting(intended: nextArrival, choice: source.choose(phase: phase))
     drawNextArrival(after: waiting.intended)
     let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
-    if queues.count == 0, hasSession, nextStart(of: waiting.choice, in: group, at: now) <= now {
+    if queues.count == 0, hasSession, !lanes.wasLimited || nextStart(of: waiting.choice, in: group, at: now) <= now {
       return begin(takeSession(), waiting, at: now)
     }
     let index = queue(of: waiting.choice.kind, phases[phase].consistency, in: group)
@@ -45,11 +45,12 @@ extension SiteClients {
   /// If there is a backlog, its lanes are limited: a server without a limit, such as a new replica, would get all of it in one burst.
   @inline(__always)
   private mutating func nextStart(
-    of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, at now: Instant
+    of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, isLate: Bool = false,
+    at now: Instant
   ) -> Instant {
     func start(in lane: Int, of lanes: inout RequestLanes) -> Instant {
       if hasBacklog { lanes.holdBacklog(in: lane, at: now) }
-      return lanes.nextStart(in: lane)
+      return lanes.nextStart(in: lane, isLate: isLate)
     }
     let consistency = phases[choice.phase].consistency
     if choice.kind.isRead, sharesReads(of: group, consistency) {
@@ -91,7 +92,8 @@ extension SiteClients {
       for index in queues.indices where hasSession && !queues.isEmpty(index) {
         let (waiting, group) = (queues.peek(index, newest: newestFirst), ArrivalQueues.group(of: index))
         let hasBacklog = isBacklog(queues.peek(index, newest: false).intended, at: now)
-        let start = nextStart(of: waiting.choice, in: group, hasBacklog: hasBacklog, at: now)
+        let start = nextStart(
+          of: waiting.choice, in: group, hasBacklog: hasBacklog, isLate: isBacklog(waiting.intended, at: now), at: now)
         if start > now {
           wake = min(wake, start)
         } else if next.map({ (waiting.intended > $0.intended) == newestFirst }) ?? true {

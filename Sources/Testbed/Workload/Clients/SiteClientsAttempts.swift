@@ -171,6 +171,9 @@ extension SiteClients {
 
   /// Ends a command without an answer; `watermark` is what the session's next number must be above.
   mutating func giveUp(_ slot: Int, at now: Instant, goingOnAbove watermark: SequenceNumber? = nil) {
+    if settings.maximumQueueing != nil, !hasTime(slot, at: now), let lane = slots[slot].lane {
+      lanes.recordExpiry(in: lane, timeout: settings.attemptTimeout, at: now)
+    }
     let isCertain = slots[slot].unanswered == 0 && !slots[slot].isUncertain && settings.trustsRefusals
     finish(slot, slots[slot].isRead || isCertain ? .failed : .unknown, above: watermark, at: now)
   }

@@ -68,6 +68,10 @@ extension SiteClients {
     defer { nextDeadline = nextEvent }
     // An answer to an operation that is over came too late: the server is no better to ask than a silent one.
     guard let slot = slot(of: reply.client), slots[slot].state.isBusy, slots[slot].sequence == reply.sequence else {
+      switch reply.outcome {
+      case .done, .overloaded: lanes.recordLateReply(timeout: settings.attemptTimeout, at: now)
+      default: break
+      }
       return
     }
     routes[slots[slot].group].recordResponse(of: server)
