@@ -20,6 +20,8 @@ package struct ConcurrencyLimit: Sendable {
   static let settlingRounds = 10
   /// This many rounds in a row are evidence and not noise.
   static let conclusiveRounds = 3
+  /// The most requests that pile up for longer than a window before the first one completes.
+  static let untriedLimit = 1_024
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package private(set) var limit = Int.max
@@ -121,6 +123,12 @@ package struct ConcurrencyLimit: Sendable {
   @inline(__always)
   package mutating func recordSend(inFlight: Int, at now: Instant) {
     guard !isActive else { return pace(at: now) }
+    guard base.nanoseconds != .max else {
+      // Nothing is known about a server that has yet to complete a request, as during the first election.
+      if inFlight <= few { calm = (now, inFlight) }
+      if inFlight > Self.untriedLimit, now - calm.sent > Self.windowLength { activate(inFlight, at: now) }
+      return
+    }
     if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
     calm = (now, inFlight)
   }

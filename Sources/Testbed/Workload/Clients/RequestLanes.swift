@@ -39,6 +39,7 @@ struct RequestLanes: Sendable {
   /// Whether any lane has ever had a limit; most runs need not ask each lane.
   private(set) var wasLimited = false
 
+  /// With a target of zero, requests are only counted.
   init(target: TimeSpan) { self.target = target }
 
   @inline(__always)
@@ -86,7 +87,7 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func enter(_ index: Int, at now: Instant) {
     lanes[index].inFlight += 1
-    updateLimit(index) { $0.recordSend(inFlight: $1, at: now) }
+    if target > .zero { updateLimit(index) { $0.recordSend(inFlight: $1, at: now) } }
   }
 
   @inline(__always)
