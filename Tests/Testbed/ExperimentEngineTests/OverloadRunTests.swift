@@ -71,7 +71,9 @@ import Testing
     // What was shed is in the trace.
     #expect(abs(Double(run.operations(from: 5, to: 20).count) / 15 - capacity * factor) < 0.03 * capacity * factor)
     // The backlog takes the spare capacity until its deadline, and new operations go first.
-    #expect(run.operations(from: 22, to: 31).allSatisfy { $0.outcome == .ok && $0.latency < .seconds(1) })
+    let recovering = run.operations(from: 22, to: 31)
+    #expect(recovering.allSatisfy { $0.outcome == .ok })
+    #expect(recovering.count { $0.latency > .milliseconds(500) } < recovering.count / 20)
     #expect(run.operations(from: 31, to: 33).allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(200) })
   }
 

@@ -101,8 +101,8 @@ package struct ConcurrencyLimit: Sendable {
   /// Whether requests are limited.
   package var isActive: Bool { limit != .max }
 
-  /// Whether the last rounds under the limit found no queue.
-  package var hasSpareCapacity: Bool { roundsWithoutQueue >= Self.conclusiveRounds }
+  /// The limit for requests that may only use spare capacity. They need rounds without a queue, and leave room for the others.
+  package var spareLimit: Int { roundsWithoutQueue >= Self.conclusiveRounds ? max(floor, limit - limit / 4) : floor }
 
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.
   @inline(__always)
@@ -253,7 +253,7 @@ package struct ConcurrencyLimit: Sendable {
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
     reductions = nil
-    guard round.peakInFlight >= limit || round.wasPaced else {
+    guard round.peakInFlight >= limit - limit / 4 || round.wasPaced else {
       slackRounds += 1
       if slackRounds >= Self.settlingRounds { limit = .max }
       return
@@ -263,7 +263,7 @@ package struct ConcurrencyLimit: Sendable {
     // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
     let probe = limit + (limit << min(max(raises - Self.conclusiveRounds, 0), 4)) / 20 + 1
     // Without a queue the latency says nothing about how much more would fit.
-    let estimate = roundsWithoutQueue > 0 ? limit * 2 : scale(limit, from: latency)
+    let estimate = round.peakInFlight < limit ? 0 : roundsWithoutQueue > 0 ? limit * 2 : scale(limit, from: latency)
     raises = estimate > probe ? 0 : raises + 1
     limit = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
   }

@@ -73,7 +73,7 @@ struct RequestLanes: Sendable {
   @inline(__always)
   func nextStart(in index: Int, isLate: Bool = false) -> Instant {
     guard lanes[index].limit.isActive else { return .zero }
-    let limit = isLate && !lanes[index].limit.hasSpareCapacity ? Self.floor : lanes[index].limit.limit
+    let limit = isLate ? lanes[index].limit.spareLimit : lanes[index].limit.limit
     return lanes[index].inFlight < limit ? lanes[index].limit.nextStart : .distantFuture
   }
 
