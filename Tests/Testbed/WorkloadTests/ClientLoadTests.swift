@@ -75,11 +75,11 @@ struct ClientLoadTests {
 
   @Test("An open loop adds the sessions that it needs, and they continue above a given number")
   func sessionsOnDemand() throws {
-    var world = World(try clients([phase(.writeOnly, .constant(rate: 2_000))], stop: .seconds(1)))
+    var world = World(try clients([phase(.writeOnly, .constant(rate: 4_000))], stop: .seconds(1)))
     world.clients.continueSessions(above: SequenceNumber(500))
-    world.run(until: .distantFuture) { _, _ in .answer(.done(.stored), after: .milliseconds(600)) }
-    #expect(world.records.count == 2_000 && world.records.allSatisfy { $0.isOK && $0.started == $0.intended })
-    #expect(Set(world.records.map(\.client)).count == 1_200)
+    world.run(until: .distantFuture) { _, _ in .answer(.done(.stored), after: .milliseconds(400)) }
+    #expect(world.records.count == 4_000 && world.records.allSatisfy { $0.isOK && $0.started == $0.intended })
+    #expect(Set(world.records.map(\.client)).count == 1_600)
     #expect(world.records.allSatisfy { $0.sequence > SequenceNumber(500) })
   }
 

@@ -27,6 +27,8 @@ struct RequestLanes: Sendable {
     var lastResult = Instant.zero
     var lastLatency = TimeSpan.zero
     var newestCompleted = Instant.zero
+    /// The operations that reached their deadline since the last result.
+    var expiries = 0
   }
 
   private let target: TimeSpan
@@ -101,6 +103,7 @@ struct RequestLanes: Sendable {
   mutating func recordResult(in index: Int, from server: NodeID, sent: Instant, at now: Instant) {
     lanes[index].server = server
     lanes[index].lastResult = now
+    lanes[index].expiries = 0
     lanes[index].lastLatency = now - sent
     lanes[index].newestCompleted = max(lanes[index].newestCompleted, sent)
     updateLimit(index) { $0.recordCompletion(sent: sent, inFlight: $1, at: now) }
@@ -123,8 +126,9 @@ struct RequestLanes: Sendable {
   /// Records that an operation reached its deadline. If late replies are all that arrives, the queue is longer than the deadline,
   /// and no result will show it. In an outage there are no replies.
   mutating func recordExpiry(in index: Int, timeout: TimeSpan, at now: Instant) {
-    guard let late = lateReplies, now - late.last < timeout, late.last - late.first > timeout / 2,
-      now - lanes[index].lastResult > timeout / 2
+    lanes[index].expiries += 1
+    guard lanes[index].expiries > 4 * Self.floor, let late = lateReplies, now - late.last < timeout,
+      late.last - max(late.first, lanes[index].lastResult) > timeout / 2
     else { return }
     updateLimit(index) { limit, _ in limit.recordCollapse(at: now) }
   }
