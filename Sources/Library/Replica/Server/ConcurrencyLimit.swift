@@ -7,7 +7,8 @@ import Raft
 ///
 /// * requests are late, and pile up at more than twice the highest throughput seen (a surge), or
 /// * the latency stays above the target, and grows by half again after it had time to settle, or
-/// * the server rejects a request.
+/// * very many requests pile up before the first completes, or
+/// * the caller reports a rejection, a collapse or a backlog.
 ///
 /// The limit starts at the measured throughput times the wanted latency (Little's law), follows the latency, and is lifted when it
 /// is no longer reached.
@@ -205,9 +206,9 @@ package struct ConcurrencyLimit: Sendable {
         limit = max(floor, Int(throughput(at: now) * setPoint.seconds))
       }
     }
-    round.peakInFlight = max(round.peakInFlight, inFlight)
     // What was sent under the previous limit says nothing about this one.
     if isActive, sent < round.start { return }
+    round.peakInFlight = max(round.peakInFlight, inFlight)
     if now - sent < round.minimum { (round.minimum, round.sentOfMinimum) = (now - sent, sent) }
     if round.end == .distantFuture { round.end = now + Self.roundLength }
     guard now >= round.end else { return }

@@ -83,7 +83,7 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func load(ofReplica node: NodeID, at now: Instant) -> Int {
     let index = lane(ofReplica: node)
-    return lanes[index].inFlight + (nextStart(in: index) > now ? SiteClients.maximumSessions : 0)
+    return lanes[index].inFlight + (wasLimited && nextStart(in: index) > now ? SiteClients.maximumSessions : 0)
   }
 
   @inline(__always)
