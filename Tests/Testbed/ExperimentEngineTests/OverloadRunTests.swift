@@ -71,7 +71,9 @@ import Testing
     // What was shed is in the trace.
     #expect(abs(Double(run.operations(from: 5, to: 20).count) / 15 - capacity * factor) < 0.03 * capacity * factor)
     // The backlog takes the spare capacity until its deadline, and new operations go first.
-    #expect(run.operations(from: 22, to: 31).allSatisfy { $0.outcome == .ok && $0.latency < .seconds(1) })
+    let recovering = run.operations(from: 22, to: 31)
+    #expect(recovering.allSatisfy { $0.outcome == .ok })
+    #expect(recovering.count { $0.latency > .milliseconds(500) } < recovering.count / 20)
     #expect(run.operations(from: 31, to: 33).allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(200) })
   }
 
@@ -111,6 +113,20 @@ import Testing
     #expect(run.goodput(from: 12, to: 16) < 40)
     let recovered = run.operations(from: 26, to: 31)
     #expect(recovered.count > 300 && recovered.allSatisfy { $0.outcome == .ok })
+  }
+
+  /// What piles up during the first election makes every reply later than the deadline.
+  @Test func goodputRecoversWhenARunStartsFarBeyondCapacity() throws {
+    let run = try simulate(
+      """
+      duration: 16s
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
+      resources: {egress: 40Mbps}
+      clients: {deadline: 2s}
+      workload: [{mix: ycsb-b, rate: 6000/s, value: 8KiB, keys: {count: 20}}]
+      """)
+    // An operation takes 8.7 kB of the leader's NIC, and a write twice that.
+    #expect(run.goodput(from: 11, to: 15) >= 0.85 * 547)
   }
 
   @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {

@@ -7,7 +7,8 @@ import Raft
 ///
 /// * requests are late, and pile up at more than twice the highest throughput seen (a surge), or
 /// * the latency stays above the target, and grows by half again after it had time to settle, or
-/// * the server rejects a request.
+/// * very many requests pile up before the first completes, or
+/// * the caller reports a rejection, a collapse or a backlog.
 ///
 /// The limit starts at the measured throughput times the wanted latency (Little's law), follows the latency, and is lifted when it
 /// is no longer reached.
@@ -20,6 +21,8 @@ package struct ConcurrencyLimit: Sendable {
   static let settlingRounds = 10
   /// This many rounds in a row are evidence and not noise.
   static let conclusiveRounds = 3
+  /// The most requests that pile up for longer than a window before the first one completes.
+  static let untriedLimit = 1_024
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package private(set) var limit = Int.max
@@ -43,6 +46,7 @@ package struct ConcurrencyLimit: Sendable {
   private var reductions: Reductions?
   private var raises = 0
   private var slackRounds = 0
+  private var roundsWithoutQueue = 0
 
   private struct Round {
     var start: Instant
@@ -98,6 +102,9 @@ package struct ConcurrencyLimit: Sendable {
   /// Whether requests are limited.
   package var isActive: Bool { limit != .max }
 
+  /// The limit for requests that may only use spare capacity. They need rounds without a queue, and leave room for the others.
+  package var spareLimit: Int { roundsWithoutQueue >= Self.conclusiveRounds ? max(floor, limit - limit / 4) : floor }
+
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.
   @inline(__always)
   package mutating func recordCompletion(sent: Instant, inFlight: Int, at now: Instant) {
@@ -117,6 +124,12 @@ package struct ConcurrencyLimit: Sendable {
   @inline(__always)
   package mutating func recordSend(inFlight: Int, at now: Instant) {
     guard !isActive else { return pace(at: now) }
+    guard base.nanoseconds != .max else {
+      // Nothing is known about a server that has yet to complete a request, as during the first election.
+      if inFlight <= few { calm = (now, inFlight) }
+      if inFlight > Self.untriedLimit, now - calm.sent > Self.windowLength { activate(inFlight, at: now) }
+      return
+    }
     if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
     calm = (now, inFlight)
   }
@@ -140,6 +153,9 @@ package struct ConcurrencyLimit: Sendable {
 
   /// Records that one of `inFlight` requests timed out under an active limit. Without results, nothing else would lower it.
   package mutating func recordTimeout(inFlight: Int) { limit = max(floor, min(limit, inFlight) - 1) }
+
+  /// Records that replies come too late to be measured. The limit starts over from its floor.
+  package mutating func recordCollapse(at now: Instant) { activate(floor, at: now) }
 
   /// This many requests in flight are not taken for overload, however slow they are.
   private var few: Int { 4 * floor }
@@ -190,13 +206,14 @@ package struct ConcurrencyLimit: Sendable {
         limit = max(floor, Int(throughput(at: now) * setPoint.seconds))
       }
     }
-    round.peakInFlight = max(round.peakInFlight, inFlight)
     // What was sent under the previous limit says nothing about this one.
     if isActive, sent < round.start { return }
+    round.peakInFlight = max(round.peakInFlight, inFlight)
     if now - sent < round.minimum { (round.minimum, round.sentOfMinimum) = (now - sent, sent) }
     if round.end == .distantFuture { round.end = now + Self.roundLength }
     guard now >= round.end else { return }
     let latency = round.minimum
+    roundsWithoutQueue = latency - base < target / 4 ? roundsWithoutQueue + 1 : 0
     if !isActive {
       detectSurge(inFlight, at: now)
       if !isActive { detectGrowth(latency, sent: round.sentOfMinimum, at: now) }
@@ -231,13 +248,13 @@ package struct ConcurrencyLimit: Sendable {
 
   private mutating func activate(_ initial: Int, at now: Instant) {
     limit = max(floor, initial)
-    (rise, reductions, raises, slackRounds) = (nil, nil, 0, 0)
+    (rise, reductions, raises, slackRounds, roundsWithoutQueue) = (nil, nil, 0, 0, 0)
     (round, window, drainingSince) = (Round(start: now), Window(start: now), now)
   }
 
   private mutating func raiseLimit(_ latency: TimeSpan) {
     reductions = nil
-    guard round.peakInFlight >= limit || round.wasPaced else {
+    guard round.peakInFlight >= limit - limit / 4 || round.wasPaced else {
       slackRounds += 1
       if slackRounds >= Self.settlingRounds { limit = .max }
       return
@@ -247,7 +264,7 @@ package struct ConcurrencyLimit: Sendable {
     // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
     let probe = limit + (limit << min(max(raises - Self.conclusiveRounds, 0), 4)) / 20 + 1
     // Without a queue the latency says nothing about how much more would fit.
-    let estimate = latency - base < target / 4 ? limit * 2 : scale(limit, from: latency)
+    let estimate = round.peakInFlight < limit ? 0 : roundsWithoutQueue > 0 ? limit * 2 : scale(limit, from: latency)
     raises = estimate > probe ? 0 : raises + 1
     limit = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
   }
