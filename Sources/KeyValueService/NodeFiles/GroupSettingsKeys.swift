@@ -28,7 +28,7 @@ package enum GroupSettingsKeys {
         "The maximum number of append messages in flight to one follower."),
       Field(
         "max_inflight_bytes", .positiveSize, \.raft.maximumInflightBytes,
-        "The maximum payload in flight to one member or observer, and in total to those that are far behind."),
+        "The maximum payload in flight to one member or observer."),
       Field(
         "max_batch", .integer(1...1_000_000), \.raft.maximumEntriesPerMessage,
         "The maximum number of entries in one message."),

@@ -79,6 +79,31 @@ import Testing
     }
   }
 
+  /// What follows a message without its optional fields is those fields.
+  private func withOptionalFields(_ message: Message, flags: Int) -> Message {
+    switch message {
+    case .heartbeatResponse(var response):
+      (response.isStorageSlow, response.isLeaving) = (flags != 2, flags != 1)
+      return .heartbeatResponse(response)
+    case .installSnapshot(var chunk):
+      chunk.delegate = NodeID(UInt32(flags))
+      return .installSnapshot(chunk)
+    case .snapshotReceived(var response):
+      response.isDelegated = true
+      return .snapshotReceived(response)
+    case .feedRequest(var request):
+      request.conditions = FeedConditions(mostFeeds: 1, depth: 2, acceptsLeader: flags != 1, needsSnapshot: flags != 2)
+      return .feedRequest(request)
+    case .feedEntries(var entries):
+      entries.progress = FeedProgress(depth: 1, isCatchingUp: flags == 1)
+      return .feedEntries(entries)
+    case .feedRefusal(var refusal):
+      refusal.load = SourceLoad(feeds: 1, depth: 2, isBusy: flags == 1)
+      return .feedRefusal(refusal)
+    default: return message
+    }
+  }
+
   @Test("Fields of a later version within a carried response and a change are skipped")
   func laterFieldsWithin() throws {
     let response = Envelope(

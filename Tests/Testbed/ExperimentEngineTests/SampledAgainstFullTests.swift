@@ -220,7 +220,7 @@ import Testing
   func ranking() throws {
     let policies = [
       ["policy={name: static, epoch: 1min}"],
-      ["policy={name: reactive, epoch: 1min, high: 0.45, low: 0.15}"],
+      ["policy={name: reactive, epoch: 1min, high: 0.8, low: 0.15}"],
       ["policy={name: static, epoch: 1min}", "fleet.observers={us-east-1: 3}"],
     ]
     let rankings = try [false, true].map { sampled in

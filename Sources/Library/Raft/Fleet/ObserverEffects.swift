@@ -37,6 +37,8 @@ public struct ObserverCounters: Sendable, Hashable {
   public var streamsRestarted = 0
   /// Snapshots installed.
   public var snapshots = 0
+  /// Snapshots taken for other observers.
+  public var snapshotsTaken = 0
 
   /// All counters start at zero.
   public init() {}
@@ -47,6 +49,7 @@ public struct ObserverCounters: Sendable, Hashable {
     sum.sourceChanges += right.sourceChanges
     sum.streamsRestarted += right.streamsRestarted
     sum.snapshots += right.snapshots
+    sum.snapshotsTaken += right.snapshotsTaken
     return sum
   }
 }

@@ -45,6 +45,7 @@ extension ObserverNode {
 
   /// Reports that the host has a snapshot to send.
   package mutating func snapshotTaken(_ snapshot: SnapshotDescription) {
+    counters.snapshotsTaken += 1
     if snapshot.last.index >= log.snapshot.last.index { log.compact(to: snapshot, keepingFrom: log.firstIndex) }
   }
 

@@ -22,6 +22,8 @@ public struct NodeCounters: Sendable, Hashable {
   public var commitsLearntFromVoters = 0
   /// Snapshots that turned out to be unnecessary when they arrived.
   public var snapshotsUnneeded = 0
+  /// Snapshots fetched from a member that the leader named.
+  public var snapshotsFetched = 0
   /// TimeoutNow messages that arrived too late.
   public var transfersOverdue = 0
   /// Batches handed to secretaries.
@@ -48,6 +50,7 @@ public struct NodeCounters: Sendable, Hashable {
     sum.campaignsIgnored += right.campaignsIgnored
     sum.commitsLearntFromVoters += right.commitsLearntFromVoters
     sum.snapshotsUnneeded += right.snapshotsUnneeded
+    sum.snapshotsFetched += right.snapshotsFetched
     sum.transfersOverdue += right.transfersOverdue
     sum.batchesRelayed += right.batchesRelayed
     sum.relaysTakenOver += right.relaysTakenOver

@@ -51,6 +51,7 @@ extension RaftNode {
     guard case .installing = arriving?.state else { return request(fetch) }
     endFetch(hasFailed: false)
     delegation = .fetched
+    counters.snapshotsFetched += 1
   }
 
   mutating func onFetchKeepalive(_ message: FeedEntries, from: NodeID) {

@@ -25,7 +25,7 @@ enum FleetKeys {
       Field("capacity", .integer(1...10_000), \.capacity, "The maximum number of followers per secretary."),
       Field(
         "feed", NodeKeys.feed, \.feed,
-        "The source of an observer's feed: the nearest secretary or member, or always the leader."),
+        "The source of an observer's feed: the nearest secretary, member or ready observer, or always the leader."),
       Field(
         "drain", Codec<TimeSpan>.duration.optional(), \.drain,
         fallback: "1s for an observer, the whole notice period for a secretary",

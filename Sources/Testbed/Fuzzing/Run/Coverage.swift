@@ -7,7 +7,7 @@ package struct Coverage: Sendable, Hashable {
     case preVoteCampaigns, voteCampaigns, electionsAfterPreVote, electionsWithoutPreVote, electionsByTransfer
     case campaignsIgnored, quorumStepDowns, stallStepDowns, storageHandovers, commitsLearntFromVoters, roundsRepeated
     case appendsRejected, conflictsTruncated
-    case snapshotsSent, snapshotsInstalled, snapshotsUnneeded
+    case snapshotsSent, snapshotsInstalled, snapshotsUnneeded, snapshotsFromDelegates
     case changesProposed, changesRefused, plainConfigurationsApplied, jointConfigurationsApplied, jointLeftByProposal
     case learnersCaughtUp, membersReplaced
     case transfersBegun, transfersRefused, transfersAborted, transfersOverdue
@@ -23,7 +23,7 @@ package struct Coverage: Sendable, Hashable {
     case splits, isolations, oneWayCuts, bridges, siteCuts, leadersStranded, transfersDeafened, linksDisturbed
     case messagesLost, messagesDuplicated, messagesBlocked, messagesRetransmitted
     case secretariesHired, secretariesRetiring, secretariesLost, batchesRelayed, relaysTakenOver, relaysDropped
-    case responsesCarried, readsByObservers, feedSourcesChanged, feedSnapshots
+    case responsesCarried, readsByObservers, feedSourcesChanged, feedSnapshots, snapshotsByObservers
     case fleetHired, fleetRevoked, fleetNoticed, fleetPaused, fleetCutOff
     case groupsAdded, groupsRemoved, keysMoved
     case groupsQuiesced, groupsWoken, writesShared, sharedLogsCompacted, connectionsLost, requestsForwarded
@@ -120,7 +120,7 @@ extension Coverage.Item {
       .change
     case .electionsByTransfer, .transfersBegun, .transfersRefused, .transfersAborted, .transfersOverdue: .transfer
     case .secretariesHired, .secretariesRetiring, .secretariesLost, .batchesRelayed, .relaysTakenOver, .relaysDropped,
-      .responsesCarried, .readsByObservers, .feedSourcesChanged, .feedSnapshots, .fleetHired,
+      .responsesCarried, .readsByObservers, .feedSourcesChanged, .feedSnapshots, .snapshotsByObservers, .fleetHired,
       .fleetRevoked, .fleetNoticed, .fleetPaused, .fleetCutOff:
       .hire
     case .groupsAdded, .groupsRemoved, .keysMoved: .addGroup

@@ -90,5 +90,6 @@ extension FuzzRun {
     let observers = simulation.observerCounters
     coverage.count(.feedSourcesChanged, observers.sourceChanges)
     coverage.count(.feedSnapshots, observers.snapshots)
+    coverage.count(.snapshotsByObservers, observers.snapshotsTaken)
   }
 }

@@ -90,6 +90,7 @@ extension FuzzRun {
     coverage.count(.campaignsIgnored, nodes.campaignsIgnored)
     coverage.count(.commitsLearntFromVoters, nodes.commitsLearntFromVoters)
     coverage.count(.snapshotsUnneeded, nodes.snapshotsUnneeded)
+    coverage.count(.snapshotsFromDelegates, nodes.snapshotsFetched)
     coverage.count(.transfersOverdue, nodes.transfersOverdue)
     let links = simulation.linkCounters
     coverage.count(.messagesLost, Int(links.lost))

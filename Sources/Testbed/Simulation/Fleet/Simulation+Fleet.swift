@@ -40,7 +40,8 @@ extension Simulation {
     let endpoint = try network.addEndpoint(at: site)
     (machines + id.slot).initialize(
       to: Machine(
-        id: id, site: site, endpoint: endpoint, model: machine, process: process(role, id, site, machine, 1), role: role))
+        id: id, site: site, endpoint: endpoint, model: machine, process: process(role, id, site, machine, 1), role: role
+      ))
     fleetCount += 1
     start(id.slot)
     return id
@@ -104,8 +105,9 @@ extension Simulation {
 
   // MARK: Lives
 
-  private mutating func process(_ role: FleetMachineRole, _ id: NodeID, _ site: SiteID, _ machine: MachineModel, _ life: UInt64) -> ServerProcess
-  {
+  private mutating func process(
+    _ role: FleetMachineRole, _ id: NodeID, _ site: SiteID, _ machine: MachineModel, _ life: UInt64
+  ) -> ServerProcess {
     let incarnation = Incarnation(life)
     switch role {
     case .secretary(let capacity):
@@ -121,7 +123,8 @@ extension Simulation {
       return .secretary(server)
     case .observer(let settings):
       var server = ObserverServer(
-        id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine), raft: setup.raft,
+        id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine),
+        raft: setup.raft,
         sources: [], now: now)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }

@@ -1,4 +1,5 @@
 import Raft
+import RaftNetworkModel
 import RaftKeyValue
 import RaftStorage
 

@@ -22,9 +22,11 @@ import Testing
     #expect(outcome.mostInFlight <= TransferPath.limits.inflightBytes + TransferPath.limits.chunkBytes)
     // On the slowest link the first window is what queues.
     let floor = TimeSpan.nanoseconds(Int64(TransferWindow.initialBytes * 1_000_000_000 / bytesPerSecond))
-    #expect(outcome.queueing(percentile: 50) <= TransferWindow.target * 2 + floor, "\(outcome.queueing(percentile: 50))")
+    #expect(
+      outcome.queueing(percentile: 50) <= TransferWindow.target * 2 + floor, "\(outcome.queueing(percentile: 50))")
     // Probing for more capacity overshoots for a round trip.
-    #expect(outcome.queueing(percentile: 90) <= TransferWindow.target * 5 + floor * 2, "\(outcome.queueing(percentile: 90))")
+    #expect(
+      outcome.queueing(percentile: 90) <= TransferWindow.target * 5 + floor * 2, "\(outcome.queueing(percentile: 90))")
   }
 
   @Test func jitterIsNotTakenForAQueue() throws {

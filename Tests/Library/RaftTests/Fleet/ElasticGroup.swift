@@ -11,6 +11,8 @@ struct ElasticGroup {
   var seen: [Envelope] = []
   /// Messages for which this is true are lost.
   var isLost: (Envelope) -> Bool = { _ in false }
+  /// Changes a message in transit, as an earlier version's codec would.
+  var rewrite: (inout Envelope) -> Void = { _ in }
 
   struct Observer {
     var node: ObserverNode
@@ -71,6 +73,8 @@ struct ElasticGroup {
   }
 
   private mutating func deliver(_ envelope: Envelope) {
+    var envelope = envelope
+    rewrite(&envelope)
     seen.append(envelope)
     if isLost(envelope) || silent.contains(envelope.receiver) || silent.contains(envelope.sender) { return }
     let slot = Int(envelope.receiver.rawValue)
@@ -92,6 +96,7 @@ struct ElasticGroup {
   }
 
   mutating func settleObserver(_ place: Int) {
+    observers[place].node.endTurn(at: now)
     while !observers[place].node.effects.isEmpty {
       var effects = ObserverEffects()
       swap(&effects, &observers[place].node.effects)

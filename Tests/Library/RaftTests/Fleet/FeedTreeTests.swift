@@ -1,0 +1,85 @@
+import Testing
+
+@testable import Raft
+
+/// How observers spread over their sources and feed each other.
+@Suite struct FeedTreeTests {
+  /// Voters and observers of which all but the `remote` voters are at one site. The first voter leads.
+  private func site(observers count: Int, remote: Set<Int> = []) -> ElasticGroup {
+    var elastic = ElasticGroup(voters: 3)
+    elastic.begin()
+    let observers = (0..<count).map { _ in elastic.observe([]) }
+    let candidates =
+      (0..<3).map { FeedCandidate(node: n($0), distance: remote.contains($0) ? 1 : 0, kind: .member) }
+      + observers.map { FeedCandidate(node: $0, distance: 0, kind: .observer) }
+    for place in observers.indices {
+      elastic.observers[place].node.serveFeeds(Settings(), retaining: 1 << 20)
+      elastic.observers[place].node.setCandidates(candidates)
+    }
+    return elastic
+  }
+
+  private func feeds(_ elastic: ElasticGroup) -> [NodeID?: Int] {
+    Dictionary(
+      elastic.observers.filter { !elastic.silent.contains($0.node.id) }.map { ($0.node.source, 1) }, uniquingKeysWith: +
+    )
+  }
+
+  private func expectAllFed(_ elastic: inout ElasticGroup) throws {
+    let position = try elastic.propose("a")
+    elastic.run(for: .milliseconds(1))
+    #expect(elastic.observers.allSatisfy { elastic.silent.contains($0.node.id) || $0.node.last == position })
+  }
+
+  @Test func noSourceFeedsMoreThanTwoAndTheLeaderNone() throws {
+    var elastic = site(observers: 12)
+    elastic.run(for: .seconds(2))
+    try expectAllFed(&elastic)
+    #expect(feeds(elastic)[n(0)] == nil && feeds(elastic).values.max() == 2)
+  }
+
+  @Test(arguments: [[1, 2], [0, 1, 2]] as [Set<Int>]) func aSiteWithoutAFollowerTakesOneFeed(remote: Set<Int>) throws {
+    var elastic = site(observers: 7, remote: remote)
+    elastic.run(for: .seconds(2))
+    try expectAllFed(&elastic)
+    let members = (0..<3).map { feeds(elastic)[n($0)] ?? 0 }
+    #expect(members.reduce(0, +) == 1 && members[0] == (remote.contains(0) ? 0 : 1))
+  }
+
+  @Test func aTreeThatLosesItsRootFormsAgainWithoutACycle() throws {
+    var elastic = site(observers: 7, remote: [1, 2])
+    elastic.run(for: .seconds(2))
+    elastic.silent.insert(try #require(elastic.observers.first { $0.node.source == n(0) }).node.id)
+    elastic.run(for: .seconds(3))
+    try expectAllFed(&elastic)
+    elastic.run(for: .seconds(30))
+    try expectAllFed(&elastic)
+    #expect(feeds(elastic)[n(0)] == 1)
+  }
+
+  @Test func anObserverThatIsLeavingHandsItsFeedsOver() throws {
+    var elastic = site(observers: 5, remote: [1, 2])
+    elastic.run(for: .seconds(2))
+    let root = try #require(elastic.observers.firstIndex { $0.node.source == n(0) })
+    elastic.observers[root].node.stopServingFeeds()
+    elastic.settleObserver(root)
+    elastic.run(for: .milliseconds(1))
+    try expectAllFed(&elastic)
+    #expect(feeds(elastic)[elastic.observers[root].node.id] == nil)
+  }
+
+  @Test func anObserverIsReadyOnlyWhenItsBacklogHasArrived() throws {
+    var elastic = site(observers: 0)
+    for _ in 0..<40 { try elastic.propose(String(repeating: "x", count: 10_000)) }
+    elastic.observe([n(1)])
+    elastic.isLost = {
+      if case .feedEntries(let feed) = $0.message { feed.previous.index >= LogIndex(30) } else { false }
+    }
+    elastic.run(for: .milliseconds(400))
+    #expect(elastic.observers[0].node.last.index >= LogIndex(30) && !elastic.observers[0].node.isReady)
+    elastic.isLost = { _ in false }
+    elastic.run(for: .seconds(1))
+    #expect(elastic.observers[0].node.isReady)
+    try expectAllFed(&elastic)
+  }
+}
