@@ -1,5 +1,6 @@
 # An elastic Raft group in three AWS regions. The load rises and falls, a policy scales observers out and in, a spot instance is
 # revoked, and the leader crashes. Times are compressed so that the same spec runs in a minute with real processes.
+# To see what the policy gains, run it with `--set 'policy={name: none}'`.
 # `eraft validate experiments/quickstart.yaml` prints the plan; docs/spec-reference.md explains every key.
 
 name: quickstart             # names the run directory: runs/quickstart-simulated-1/
@@ -16,7 +17,6 @@ system: geo-raft             # Raft with secretaries and observers
 group:
   voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
   leader: us-east-1          # the site of the first leader
-  read_batch: 10ms           # reads share the leader's ReadIndex rounds
 resources: {preset: m5.large, egress: 4Mbps}   # a narrow NIC, which about 220 reads/s fill
 
 fleet: {instance: m5.large, market: spot}      # no observers at first: the policy adds them
@@ -24,19 +24,19 @@ spot:
   start_up: 1s               # from the request until the instance exists
   boot: 1s                   # from then until its node starts and fetches the state
 costs: {on_demand: 0.096}    # USD per hour of a voter; spot prices come from the catalog
-policy: {name: reactive, epoch: 3s, high: 0.5, low: 0.2, patience: 2}   # thresholds on CPU and NIC utilisation
+policy: {name: reactive, epoch: 2s, high: 0.5, low: 0.2, patience: 2}   # thresholds on CPU and NIC utilisation
 
 workload:                    # open-loop clients in all three regions
   - mix: {read: 99, update: 1}
-    trace: [[0s, 150/s], [8s, 375/s], [18s, 750/s], [34s, 375/s], [40s, 120/s]]
-    keys: {distribution: zipfian, count: 50}
+    trace: [[0s, 150/s], [4s, 375/s], [18s, 750/s], [42s, 375/s], [45s, 120/s]]
+    keys: {distribution: zipfian, count: 400}   # a state of 820 kB, which a half-busy NIC sends in 4 s
     value: 2KiB
     read: linearizable
 clients: {read_from: nearest}   # reads spread over the replicas at the clients' site
 
 faults:
-  - {at: 26s, revoke: observer@us-west-2, notice: 2s}
-  - {at: 50s, crash: leader, restart_after: 4s}
+  - {at: 24s, revoke: observer@us-west-2, notice: 14s}   # long enough for a replacement to catch up
+  - {at: 52s, crash: leader, restart_after: 4s}
 
 slo: {read: 400ms, write: 400ms}
 record: {windows: 1s}

@@ -87,7 +87,7 @@ struct ExplainCommandTests {
   func fullNIC() throws {
     let explanation = try slowest([
       "resources={preset: m5.large, egress: 4Mbps}", "workload[0].value=4KiB", "workload[0].mix=ycsb-c",
-      "workload[0].rate=115/s",
+      "workload[0].rate=115/s", "clients.sessions=4",
     ])
     #expect(explanation.cause?.part == .nicQueue && explanation.cause?.step.location == "us-east-1.0")
     let queued = length(of: .clientQueue, in: explanation)

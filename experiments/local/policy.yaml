@@ -7,7 +7,7 @@ warmup: 5s
 system: geo-raft
 sites: [us-east-1]
 zones: 3
-group: {voters: {us-east-1: 3}, snapshot_chunk: 4KiB, max_batch_bytes: 8KiB, max_inflight_bytes: 32KiB}
+group: {voters: {us-east-1: 3}}
 resources: {preset: m5.large, egress: 700kbps}
 fleet: {instance: c5.large, drain: 1s}
 spot: {start_up: 1s, boot: 1s, notice: 8s, revocation: {model: exponential, mean: 2min}}

@@ -17,7 +17,7 @@ import Testing
       group: {voters: {us-east-1: 1}}
       resources: t3.micro
       costs: {transfer: true}
-      clients: {deadline: 1s, timeout: 1s, sessions: 400}
+      clients: {deadline: 1s, timeout: 1s, sessions: 400, max_queueing: none}
       workload:
         - {sites: [us-west-2], mix: {read: 95, update: 5}, rate: \(rate)/s, value: 32KiB, keys: {count: 5}}
       record: {history: false}

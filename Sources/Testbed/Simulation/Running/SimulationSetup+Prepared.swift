@@ -1,6 +1,6 @@
 import Raft
-import RaftNetworkModel
 import RaftKeyValue
+import RaftNetworkModel
 import RaftStorage
 
 extension SimulationSetup {
