@@ -86,7 +86,8 @@ import Testing
     #expect(try rows(RevocationRow.self, revoked).map(\.activity) == ["catching up"])
     let pending = try run(["duration=2s", "spot.start_up=5s"], in: scratch)
     #expect(try rows(InstanceRow.self, pending).map(\.endedBy) == [.endOfRun])
-    #expect(!pending.remarks.contains { $0.contains("never served") })
+    #expect(
+      pending.remarks == ["1 of the initial fleet never served: the run ended before spot.start_up and spot.boot did"])
   }
 
   @Test("A wrong cell or a missing row in instances.csv is found")

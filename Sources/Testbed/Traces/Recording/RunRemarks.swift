@@ -16,8 +16,18 @@ package enum RunRemarks {
     operations(summary) + reads(summary) + voters(summary)
   }
 
-  /// Names the nodes that started and never served: one sentence for each way in which their instances ended.
-  package static func on(_ instances: [InstanceRow]) -> [String] {
+  /// The caveats about new nodes that never served.
+  package static func on(_ instances: [InstanceRow]) -> [String] { notStarted(instances) + notReady(instances) }
+
+  /// A policy's last requests are often still starting at the end, but a run without its initial fleet misleads.
+  private static func notStarted(_ instances: [InstanceRow]) -> [String] {
+    let count = instances.count { $0.requested == .zero && $0.started == nil && $0.endedBy == .endOfRun }
+    guard count > 0 else { return [] }
+    return ["\(count) of the initial fleet never served: the run ended before spot.start_up and spot.boot did"]
+  }
+
+  /// One sentence for each way in which the instances of nodes that started have ended.
+  private static func notReady(_ instances: [InstanceRow]) -> [String] {
     InstanceEnd.allCases.compactMap { end in
       let idle = instances.filter { $0.endedBy == end && $0.started != nil && !$0.hasServed }
       guard let longest = idle.compactMap({ row in row.started.map { row.end - $0 } }).max() else { return nil }

@@ -21,17 +21,17 @@ import Testing
     let leader = try simulation.begin()
     try simulation.addClients(
       makeClients(
-        servers: [leader], arrival: .closed(clients: 16 * max(1, observers), think: .zero), mix: [(.read, 1)],
+        servers: [leader], arrival: .closed(clients: 64 * max(1, observers), think: .zero), mix: [(.read, 1)],
         stop: .seconds(100)))
     simulation.run(until: simulation.now + .milliseconds(500))
     simulation.observations.removeAll()
     let start = simulation.now
-    simulation.run(until: start + .seconds(2))
+    simulation.run(until: start + .seconds(10))
     let (records, violation) = (simulation.observations.records, simulation.violation)
     #expect(violation == nil)
     let served = records.filter { $0.role == (observers > 0 ? .observer : .leader) }
     #expect(served.count == records.count)
-    return Double(records.count) / 2
+    return Double(records.count) / 10
   }
 
   @Test("Read throughput grows linearly with observers while machines are busy") func linearGrowth() throws {
