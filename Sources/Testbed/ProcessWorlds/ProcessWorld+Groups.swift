@@ -108,10 +108,12 @@ extension ProcessWorld {
 
   // MARK: Clients
 
-  /// Tells clients whom to ask in a group, nearest first.
+  /// Tells clients which members of a group have caught up, nearest first.
   func tellServers(of group: GroupID) {
     for load in loads {
-      let members = memberGroups[group.place].configuration.members
+      let members = memberGroups[group.place].configuration.members.filter {
+        nodes[$0.slot].hasCaughtUp || memberGroups[group.place].first.contains($0)
+      }
       let servers = plan.servers(nearest: load.site, among: members, at: { self.nodes[$0.slot].site })
       let list = servers.map { "\($0.rawValue)" }.joined(separator: " ")
       load.child.send(group == .first ? "servers \(list)" : "group \(group.rawValue) \(list)")

@@ -220,6 +220,7 @@ extension ProcessWorld {
     nodes[slot].hasCaughtUp = true
     events.append(.ready(nodes[slot].id, at: moment, bytesReceived: bytesReceived))
     if nodes[slot].role == .observer { tellReaders(nodes[slot].site) }
+    if nodes[slot].role.isMember { tellServers(of: nodes[slot].group) }
   }
 
   /// A node can no longer lead.

@@ -98,7 +98,7 @@ import Testing
       entries.progress = FeedProgress(depth: 1, isCatchingUp: flags == 1)
       return .feedEntries(entries)
     case .feedRefusal(var refusal):
-      refusal.load = SourceLoad(feeds: 1, depth: 2, isBusy: flags == 1)
+      refusal.load = SourceLoad(feeds: 1, depth: 2, isBusy: flags != 1, isSaturated: flags != 2)
       return .feedRefusal(refusal)
     default: return message
     }

@@ -19,7 +19,7 @@ import Testing
     var (conditional, progressing, loaded, offered, delegated) = (request, entries, refusal, chunk, ack)
     conditional.conditions = FeedConditions(mostFeeds: 300, depth: 3, acceptsLeader: false, needsSnapshot: true)
     progressing.progress = FeedProgress(depth: 2, isCatchingUp: true)
-    loaded.load = SourceLoad(feeds: 258, depth: 1, isBusy: true)
+    loaded.load = SourceLoad(feeds: 258, depth: 1, isBusy: false, isSaturated: true)
     (offered.delegate, offered.retainedEntries) = (NodeID(6), 5_000)
     delegated.isDelegated = true
     return [

@@ -65,7 +65,7 @@ import Testing
     }
   }
 
-  /// The site needs its observers all the time. They are there only early in each epoch, for 20 s,
+  /// The only voter needs its observers all the time. They are there only early in each epoch, for 20 s,
   /// when a fixed sampling window would look.
   @Test("Capacity that is there only after each cut is scored as in a full run")
   func oscillating() throws {
@@ -90,7 +90,7 @@ import Testing
         slo: {read: 500ms}
         """,
         [
-          "duration=1200s", "policy.epoch=200s", sampling, "group.bounded_age=5s", "group.snapshot_chunk=4KiB",
+          "duration=1200s", "policy.epoch=200s", sampling, "group.bounded_age=5s", "group.voters={us-east-1: 1}",
           "workload=[{mix: {read: 1}, sites: [us-east-1], rate: 40/s, value: 4KiB, keys: {count: 5}, read: bounded}]",
         ], in: scratch)
       let epochs = try rows(EpochRow.self, outcome).map(\.operations)

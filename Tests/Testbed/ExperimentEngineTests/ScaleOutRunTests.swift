@@ -14,6 +14,8 @@ import Testing
     var traffic: [TrafficRow]
     var windows: [LatencyWindowRow]
     var elections: [ElectionRow]
+    /// Empty unless `record.latency` is overridden.
+    var operations: [LatencyRow]
     var wanBytes: Int
     var missed: Int
 
@@ -49,7 +51,9 @@ import Testing
     return Run(
       instances: try rows(InstanceRow.self, outcome), traffic: traffic,
       windows: try rows(LatencyWindowRow.self, outcome).filter { $0.site == "all" && $0.operation == "all" },
-      elections: try rows(ElectionRow.self, outcome), wanBytes: traffic.reduce(0) { $0 + $1.counters.wanBytesOut },
+      elections: try rows(ElectionRow.self, outcome),
+      operations: overrides.contains("record.latency=all") ? try rows(LatencyRow.self, outcome) : [],
+      wanBytes: traffic.reduce(0) { $0 + $1.counters.wanBytesOut },
       missed: total.offered - total.good)
   }
 
@@ -166,6 +170,67 @@ import Testing
     let before = mean(run.goodput(8..<15))
     #expect(before < 1_900 && run.lastReady < 130 && run.elections.count == 1)
     #expect(mean(run.goodput(15..<25)) > 0.85 * before && mean(run.goodput(135..<149)) > 1.6 * before)
+  }
+
+  /// The local follower's NIC has no room for the log's growth, let alone for the state.
+  @Test(arguments: [1, 2]) func aSaturatedFollowerSendsObserversToAnIdleOne(observers: Int) throws {
+    let run = try simulate(
+      """
+      duration: 50s
+      warmup: 5s
+      group: {voters: {us-east-1: 2, us-east-2: 1}, leader: us-east-1}
+      fleet: {observers: {us-east-2: \(observers)}}
+      spot: {start_up: 10s}
+      clients: {read_from: nearest}
+      workload: [{mix: {read: 2, update: 1}, rate: {us-east-2: 1650/s}, value: 16KiB, keys: {count: 6000}}]
+      slo: {read: 100ms, write: 100ms}
+      """, ["sites=[us-east-1, us-east-2]", "resources=t3.medium"])
+    #expect(run.lastReady < 45 && run.missed < 400, "of 74,000")
+  }
+
+  @Test func transfersFinishWhenWritesOverloadEverySource() throws {
+    let run = try simulate(
+      """
+      duration: 180s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {us-east-1: 4}}
+      spot: {start_up: 10s}
+      clients: {read_from: nearest}
+      workload: [{sites: [us-east-1], mix: ycsb-a, rate: 900/s, value: 16KiB, keys: {count: 3000}}]
+      """, ["resources=t3.micro"])
+    #expect(run.lastReady < 180 && run.elections.count == 1)
+  }
+
+  @Test func readsThatAWeakObserverCannotServeGoToMembers() throws {
+    let run = try simulate(
+      """
+      duration: 60s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {us-east-1: 1}, instance: t3.micro}
+      spot: {start_up: 10s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 800/s, value: 16KiB, keys: {count: 2000}}]
+      """, ["resources=t3.medium", "costs=none"])
+    // The observer's NIC carries 470 of the 760 reads per second.
+    #expect(run.lastReady < 30 && run.missed < 500, "of 48,000")
+  }
+
+  @Test func aLearnerGetsNoReadsUntilItHasCaughtUp() throws {
+    let run = try simulate(
+      """
+      duration: 30s
+      warmup: 4s
+      links: {bandwidth: 100Mbps}
+      group: {voters: {us-east-1: 3}}
+      spot: {start_up: 5s}
+      clients: {read_from: nearest}
+      workload: [{sites: [eu-central-1], mix: ycsb-c, rate: 200/s, value: 1KiB, keys: {count: 100000}}]
+      faults: [{at: 0s, add: eu-central-1, as: learner}]
+      """, ["record.latency=all"])
+    let (learner, early) = (
+      run.instances[0].node, run.operations.filter { (4..<run.lastReady).contains($0.intended.seconds) }
+    )
+    #expect(early.count > 1_500 && early.allSatisfy { $0.server != learner && $0.attempts == 1 })
+    #expect(run.operations.last?.server == learner)
   }
 
   @Test(arguments: ["reactive", "target-tracking", "predictive"]) func scalingPoliciesCostNoMisses(policy: String)

@@ -18,6 +18,8 @@ struct FeedSource: Sendable {
 
   /// A silent observer's snapshot transfer is kept for this long, so that it continues after a partition.
   private static var transferRetention: TimeSpan { .seconds(60) }
+  /// After this long an observer that had no better source is sent to look again, if its transfer makes no headway.
+  private static var lastResortLifetime: TimeSpan { .seconds(30) }
   /// The size of a message to an observer that keeps up. A longer one would look like silence on a slow link.
   private static var liveMessageBytes: Int { 64 << 10 }
 
@@ -103,6 +105,13 @@ struct FeedSource: Sendable {
     (isCatchingUp, deadline) = (false, .distantFuture)
   }
 
+  /// Sends all observers away, but pushes entries until their feeds lapse, which covers their search for another source.
+  mutating func handOver() {
+    for feed in subscriptions { reject(feed.stream, of: feed.observer) }
+    subscriptions.removeAll { $0.pacer != nil }
+    (isCatchingUp, deadline) = (false, .distantFuture)
+  }
+
   mutating func expire(at now: Instant) {
     subscriptions.removeAll { $0.expires <= now && ($0.transfer == nil || $0.expires + Self.transferRetention <= now) }
   }
@@ -143,6 +152,9 @@ struct FeedSource: Sendable {
       observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
     (feed.acknowledgesPromptly, feed.needsSnapshot) = (request.conditions != nil, needsSnapshot)
     if position == .zero { feed.initialEnd = context.end }
+    if position == .zero, let conditions = request.conditions, !needsSnapshot {
+      feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
+    }
     if plan != .log { feed.state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil) }
     if plan != .log || (isBulk && feed.acknowledgesPromptly) { feed.pacer = TransferPacer() }
     subscriptions.append(feed)
@@ -153,11 +165,13 @@ struct FeedSource: Sendable {
   private func objection(to conditions: FeedConditions, isTransfer: Bool, _ context: Context) -> SourceLoad? {
     let active = subscriptions.filter { $0.expires > context.now }
     let transfers = active.count { $0.isTransferring || $0.firstNeeded == nil } + context.otherTransfers
-    let isBusy = isTransfer && transfers >= limits.concurrentTransfers
+    let isSaturated = active.contains { $0.pacer?.progress.isStarved == true }
+    let isBusy = isTransfer && (isSaturated || transfers >= limits.concurrentTransfers)
     guard isBusy || active.count > conditions.mostFeeds || (context.depth == 0 && !conditions.acceptsLeader) else {
       return nil
     }
-    return SourceLoad(feeds: UInt16(clamping: active.count), depth: context.depth, isBusy: isBusy)
+    return SourceLoad(
+      feeds: UInt16(clamping: active.count), depth: context.depth, isBusy: isBusy, isSaturated: isSaturated)
   }
 
   private mutating func serveEntries(
@@ -193,11 +207,33 @@ struct FeedSource: Sendable {
       }
       index += 1
     }
+    if isCatchingUp { shedTransferIfStarved(context) }
+  }
+
+  /// Sends the newest transfer elsewhere if the interface has no room for it. The only one stays if this is its last resort.
+  private mutating func shedTransferIfStarved(_ context: Context) {
+    guard let index = subscriptions.lastIndex(where: { $0.isReceivingBacklog(at: context.now) }),
+      let progress = subscriptions[index].pacer?.progress, progress.isStarved, progress.hasLittleToLose,
+      let staysUntil = subscriptions[index].staysUntil,
+      context.now >= staysUntil || !isFirstBacklog(index, at: context.now)
+    else { return }
+    let feed = subscriptions.remove(at: index)
+    let load = SourceLoad(
+      feeds: UInt16(clamping: subscriptions.count), depth: context.depth, isBusy: false, isSaturated: true)
+    reject(feed.stream, of: feed.observer, load: load)
+    for other in subscriptions.indices { subscriptions[other].pacer?.progress.restartPeriod() }
+  }
+
+  private func isFirstBacklog(_ index: Int, at now: Instant) -> Bool {
+    !subscriptions.prefix(index).contains { $0.isReceivingBacklog(at: now) }
   }
 
   /// Returns false if the observer needs a snapshot that this source cannot provide.
   private mutating func push(at index: Int, _ log: borrowing RaftLog, _ context: Context) -> Bool {
-    subscriptions[index].pacer?.update(log, end: context.end, egress: egress, at: context.now)
+    if subscriptions[index].isReceivingBacklog(at: context.now) {
+      let isFirst = isFirstBacklog(index, at: context.now)
+      subscriptions[index].pacer!.update(log, end: context.end, egress: egress, isGuaranteed: isFirst, at: context.now)
+    }
     guard pushEntries(at: index, evenIfEmpty: false, log, context) else { return false }
     if case .awaitingSnapshot(let stale) = subscriptions[index].state {
       let isAwaited = stale.map { $0 >= log.snapshot.last.index } ?? false
@@ -205,6 +241,7 @@ struct FeedSource: Sendable {
       guard isUsable(log, for: index) else { return replan(at: index, log, context) }
       guard transferCount(at: context.now) + context.otherTransfers < limits.concurrentTransfers else { return true }
       subscriptions[index].state = .snapshot(SnapshotTransfer(log.snapshot, at: context.now))
+      subscriptions[index].pacer = TransferPacer()
     }
     requestChunk(at: index, at: context.now)
     return true
@@ -297,15 +334,13 @@ struct FeedSource: Sendable {
     chunkRequests.append(request)
   }
 
-  /// Returns whether the acknowledgement is new.
+  /// Returns whether the acknowledgement is new, or reveals a loss.
   private mutating func acknowledgeChunks(at index: Int, of last: LogIndex, through offset: Int, _ context: Context)
     -> Bool
   {
-    guard var transfer = subscriptions[index].transfer, transfer.last == last,
-      transfer.acknowledge(offset, in: nil, &subscriptions[index].pacer!, limits, at: context.now)
-    else { return false }
-    subscriptions[index].state = .snapshot(transfer)
-    return true
+    guard var transfer = subscriptions[index].transfer, transfer.last == last else { return false }
+    defer { subscriptions[index].state = .snapshot(transfer) }
+    return transfer.acknowledge(offset, in: nil, &subscriptions[index].pacer!, limits, at: context.now)
   }
 
   /// Replies to an observer that made no progress, so that it does not take a slow source for a dead one, and retransmits

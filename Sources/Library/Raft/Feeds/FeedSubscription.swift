@@ -21,6 +21,8 @@ struct FeedSubscription: Sendable {
   var pacer: TransferPacer?
   /// The end of the log when an empty observer subscribed. Until it has that much, the feed counts as a transfer.
   var initialEnd = LogIndex.zero
+  /// Until when a saturated source keeps the observer, which knows of no better one; nil if it always does.
+  var staysUntil: Instant?
   /// Whether the observer acknowledges every message while it catches up, which pacing entries needs.
   var acknowledgesPromptly = false
   /// Whether the subscriber is a member that fetches only a snapshot.
@@ -53,6 +55,9 @@ struct FeedSubscription: Sendable {
     case .snapshot: true
     }
   }
+
+  /// Whether the observer is there, and is being sent a snapshot or entries in the background.
+  func isReceivingBacklog(at now: Instant) -> Bool { pacer != nil && firstNeeded != nil && expires > now }
 
   /// Continues with the entries after a position; whatever is in flight is obsolete.
   mutating func restart(after position: LogIndex) {

@@ -17,7 +17,8 @@ package struct FeedCandidate: Sendable, Hashable {
   }
 }
 
-/// What an observer knows of its possible sources, and their order: by distance, the leader last, then by load.
+/// What an observer knows of its possible sources, and their order: saturated ones last, then by distance, the leader last, then
+/// by load.
 ///
 /// A source counts as idle until it rejects a request with its load, so the observer finds the least loaded by asking.
 struct SourceTable: Sendable {
@@ -25,6 +26,11 @@ struct SourceTable: Sendable {
   static var fanOut: UInt16 { 2 }
   /// How many times as long as at first a source is avoided at most.
   private static var longestAvoidance: Int64 { 64 }
+
+  /// For how long a source counts as saturated.
+  private static var saturationLifetime: TimeSpan { .seconds(30) }
+  /// With this many saturated sources the group is overloaded, and trying more of them would only lose time.
+  private static var saturatedInOverload: Int { 3 }
 
   struct Source: Sendable {
     var candidate: FeedCandidate
@@ -34,12 +40,14 @@ struct SourceTable: Sendable {
     /// Its last reported load, and until when that is believed.
     var load: SourceLoad?
     var loadExpires = Instant.zero
+    var saturatedUntil = Instant.zero
 
     var node: NodeID { candidate.node }
   }
 
   /// The position of a source in the order; lower is better.
   struct Rank: Comparable {
+    var isSaturated: Bool
     var distance: Int64
     var isLeader: Bool
     var feeds: UInt16
@@ -47,7 +55,9 @@ struct SourceTable: Sendable {
     var depth: UInt8
 
     /// The part of the order that is worth waiting for.
-    var tier: (Int64, Int, UInt16) { (distance, isLeader ? 1 : 0, feeds / SourceTable.fanOut) }
+    var tier: (Int, Int64, Int, UInt16) {
+      (isSaturated ? 1 : 0, distance, isLeader ? 1 : 0, isSaturated ? feeds : feeds / SourceTable.fanOut)
+    }
 
     static func < (left: Rank, right: Rank) -> Bool {
       guard left.tier == right.tier else { return left.tier < right.tier }
@@ -58,6 +68,7 @@ struct SourceTable: Sendable {
   /// The leader, if known.
   var leader: NodeID?
   private var sources: ContiguousArray<Source> = []
+  private var anySaturatedUntil = Instant.zero
   private let settings: ObserverSettings
 
   init(_ settings: ObserverSettings) { self.settings = settings }
@@ -68,6 +79,10 @@ struct SourceTable: Sendable {
 
   func isAvailable(_ node: NodeID, at now: Instant) -> Bool {
     index(of: node).map { sources[$0].avoidedUntil <= now } ?? false
+  }
+
+  func isSaturated(_ node: NodeID, at now: Instant) -> Bool {
+    index(of: node).map { sources[$0].saturatedUntil > now } ?? false
   }
 
   /// Whether a source has recently said that it is busy, and nothing else since.
@@ -109,14 +124,15 @@ struct SourceTable: Sendable {
   /// A source that is worth leaving `current` for: it is nearer, spares the leader, or is a secretary with room.
   func improvement(on current: NodeID, at now: Instant) -> NodeID? {
     guard let index = index(of: current) else { return nil }
-    let own = rank(of: sources[index], at: now)
+    var own = rank(of: sources[index], at: now)
+    own.isSaturated = false
     var best: (node: NodeID, rank: Rank)?
     for source in sources where source.avoidedUntil <= now && source.node != current {
       let other = rank(of: source, at: now)
       let isBetter =
         other.distance != own.distance || other.isLeader != own.isLeader
         ? other < own : other.kind == .secretary && own.kind != .secretary && other.feeds < Self.fanOut
-      if isBetter, best.map({ other < $0.rank }) ?? true { best = (source.node, other) }
+      if isBetter, !other.isSaturated, best.map({ other < $0.rank }) ?? true { best = (source.node, other) }
     }
     return best?.node
   }
@@ -127,14 +143,17 @@ struct SourceTable: Sendable {
       return FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
     }
     let rank = rank(of: sources[index], at: now)
-    return FeedConditions(mostFeeds: rank.feeds, depth: depth, acceptsLeader: rank.isLeader)
+    let isLastResort = rank.isSaturated || sources.count { $0.saturatedUntil > now } >= Self.saturatedInOverload
+    return FeedConditions(mostFeeds: isLastResort ? .max : rank.feeds, depth: depth, acceptsLeader: rank.isLeader)
   }
 
   private func rank(of source: Source, at now: Instant) -> Rank {
-    let load = source.loadExpires > now ? source.load : nil
+    let load = max(source.loadExpires, source.saturatedUntil) > now ? source.load : nil
+    let isLeader = load.map { $0.depth == 0 } ?? (source.node == leader)
+    // The leader sends more than its followers, so it is no alternative to a saturated one.
     var rank = Rank(
-      distance: source.candidate.distance, isLeader: load.map { $0.depth == 0 } ?? (source.node == leader),
-      feeds: load?.feeds ?? 0, kind: source.candidate.kind, depth: load?.depth ?? 0)
+      isSaturated: (isLeader ? anySaturatedUntil : source.saturatedUntil) > now, distance: source.candidate.distance,
+      isLeader: isLeader, feeds: load?.feeds ?? 0, kind: source.candidate.kind, depth: load?.depth ?? 0)
     if settings.feed == .leader, source.node == leader { rank.distance = .min }
     return rank
   }
@@ -160,6 +179,9 @@ struct SourceTable: Sendable {
     let pause = load.isBusy ? settings.requestInterval * Int64(1 + sources.count / 16) : .zero
     (sources[index].load, sources[index].loadExpires) = (load, now + pause + settings.sourceAvoidance * 4)
     (sources[index].failures, sources[index].avoidedUntil) = (0, now + pause)
+    guard load.isSaturated else { return }
+    anySaturatedUntil = now + Self.saturationLifetime
+    sources[index].saturatedUntil = anySaturatedUntil
   }
 
   private func index(of node: NodeID) -> Int? { sources.firstIndex { $0.node == node } }

@@ -67,6 +67,8 @@ extension ObserverNode {
     if message.offset > snapshot.received {
       snapshot.early.keep(message, limit: ObserverNode.longestEarly)
       arriving = snapshot
+      // The duplicate acknowledgement tells the source of the gap.
+      request()
     }
     guard message.offset == snapshot.received else { return }
     var chunk: FeedSnapshot? = message

@@ -17,7 +17,7 @@ extension ObserverNode {
   /// Sends its observers elsewhere, because it is about to be shut down.
   package mutating func stopServingFeeds() {
     isLeaving = true
-    feeds?.rejectAll()
+    feeds?.handOver()
     drainFeeds()
   }
 
@@ -77,17 +77,22 @@ extension ObserverNode {
     guard feeds != nil, let conditions = request.conditions else { return }
     let hasFeed = upstream.map { $0.accepted != nil && !$0.isSilent(at: now) } ?? false
     let isAbove = (depth, id) < (conditions.depth, from) && depth < Self.deepestSource
-    if feeds!.hasSubscription(of: from) || (isCaughtUp && hasFeed && isAbove && !isLeaving && !conditions.needsSnapshot)
-    {
+    if !isLeaving, feeds!.hasSubscription(of: from) || (isCaughtUp && hasFeed && isAbove && !conditions.needsSnapshot) {
       feeds!.receive(request, from: from, log, feedContext)
     } else if case .entries(_, 0) = request.want {
       return
     } else {
       // Of observers that start together, the one with the lowest ID fetches the state for all.
       let isInLine = now < started + settings.sourceAvoidance * 2 || sources.hasBusySource(at: now)
-      let isWorthWaiting = !isReady && !isLeaving && (hasFeed || (id < from && isInLine))
-      feeds!.reject(
-        request.stream, of: from, load: isWorthWaiting ? SourceLoad(feeds: 0, depth: .max, isBusy: true) : nil)
+      // On a long path a single large entry can look like silence.
+      let isFetching =
+        upstream.map { $0.accepted != nil && now < $0.heard + settings.sourceTimeout * Upstream.longestTimeout }
+        ?? false
+      let isWorthWaiting = !isReady && !isLeaving && (isFetching || (id < from && isInLine))
+      // Waiting for a slow transfer is no better than starting another.
+      let isSlow = upstream.map { sources.isSaturated($0.node, at: now) } ?? false
+      let load = SourceLoad(feeds: 0, depth: .max, isBusy: true, isSaturated: isSlow)
+      feeds!.reject(request.stream, of: from, load: isWorthWaiting ? load : nil)
     }
     drainFeeds()
   }

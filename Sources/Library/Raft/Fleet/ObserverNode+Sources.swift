@@ -74,7 +74,8 @@ extension ObserverNode {
       sources.recordFailure(of: from, at: now)
     }
     guard isTrial else {
-      upstream = nil
+      // An acknowledgement in flight would subscribe it again.
+      if let old = upstream.take(), old.accepted != nil { unsubscribe(from: old) }
       // Without a pause, sources that all reject would be asked at the speed of the network.
       return subscribeToBestSource(onlyIfAvailable: true)
     }

@@ -43,7 +43,7 @@ public struct FeedRequest: Sendable, Hashable {
 
 /// What a subscriber expects of a new source. A source that does not meet it replies with its ``SourceLoad``.
 public struct FeedConditions: Sendable, Hashable {
-  /// The most other feeds that the source may have.
+  /// The most other feeds that the source may have. With `UInt16.max` it may also be saturated.
   public var mostFeeds: UInt16
   /// The subscriber's own depth. An observer feeds only deeper ones, so that feeds form no cycle.
   public var depth: UInt8
@@ -83,12 +83,15 @@ public struct SourceLoad: Sendable, Hashable {
   public var depth: UInt8
   /// Whether it cannot start another transfer at present, or is still receiving its own state.
   public var isBusy: Bool
+  /// Whether its network interface has too little spare capacity for a transfer.
+  public var isSaturated: Bool
 
   /// Creates the load.
-  public init(feeds: UInt16, depth: UInt8, isBusy: Bool) {
+  public init(feeds: UInt16, depth: UInt8, isBusy: Bool, isSaturated: Bool = false) {
     self.feeds = feeds
     self.depth = depth
     self.isBusy = isBusy
+    self.isSaturated = isSaturated
   }
 }
 

@@ -96,11 +96,20 @@ extension RaftNode {
     return true
   }
 
+  private mutating func isReceivingFromLeader(_ index: Int) -> Bool {
+    let slot = leadership.catchUps[index].slot
+    return progress[slot].isCatchingUp && !isSilent(slot) && !leadership.catchUps[index].awaitsSnapshot
+      && leadership.catchUps[index].delegate == nil
+  }
+
   private mutating func continueCatchUp(_ index: Int) {
     let slot = leadership.catchUps[index].slot
     var egress = feeds.egress
     if egress.isBusy, isNeededForQuorum(slot) { egress.isBusy = false }
-    leadership.catchUps[index].pacer.update(log, end: log.lastIndex, egress: egress, at: now)
+    let isFirst = leadership.catchUps.indices.first { isReceivingFromLeader($0) } == index
+    let isSlow = progress[slot].handicap.isStorageSlow
+    leadership.catchUps[index].pacer.update(
+      log, end: log.lastIndex, egress: egress, isGuaranteed: isFirst, hasSlowStorage: isSlow, at: now)
     if case .snapshot = progress[slot].state { return requestSnapshotChunk(index) }
     if isSilent(slot) {
       // It starts again when the member responds.

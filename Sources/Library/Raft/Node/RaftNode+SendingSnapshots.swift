@@ -144,11 +144,11 @@ extension RaftNode {
     case .wanted(let offset) where message.isDelegated:
       leadership.catchUps[index].fetched = (message.last, offset)
     case .wanted(let offset):
-      guard transfer.last == message.last,
-        transfer.acknowledge(offset, in: message.round, &leadership.catchUps[index].pacer, feeds.limits, at: now)
-      else { return }
+      guard transfer.last == message.last else { return }
+      let isNews = transfer.acknowledge(
+        offset, in: message.round, &leadership.catchUps[index].pacer, feeds.limits, at: now)
       progress[slot].state = .snapshot(transfer)
-      (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil)
+      if isNews { (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil) }
     case .installed:
       let before = progress[slot].match
       // An older snapshot counts, too: a member that was slow to install it continues from there.
@@ -156,6 +156,7 @@ extension RaftNode {
       _ = progress[slot].accept(message.last)
       progress[slot].becomeProbe()
       progress[slot].becomeReplicate()
+      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
       leadership.catchUps[index].isPlanned = message.last > .zero || leadership.catchUps[index].isPlanned
       (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil)
       endCatchUpIfSmall(index)

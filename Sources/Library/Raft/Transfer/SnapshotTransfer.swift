@@ -1,7 +1,7 @@
 /// A pipelined snapshot transfer to a member or an observer.
 ///
-/// Acknowledgements are cumulative, and everything after the last one is retransmitted on a timeout (go-back-N). This
-/// also works for receivers that accept chunks only in order, or do not acknowledge the last one.
+/// Acknowledgements are cumulative. Duplicates of one bring the missing chunk again, as in TCP NewReno (RFC 6582), and a timeout
+/// everything after it (go-back-N). This also works for receivers that accept chunks only in order, or do not acknowledge the last.
 struct SnapshotTransfer: Sendable {
   /// The state of reading the next chunk from the host.
   private enum Reading: Sendable {
@@ -10,6 +10,17 @@ struct SnapshotTransfer: Sendable {
     /// The last chunk was sent.
     case ended
   }
+
+  /// The state of sending the first missing chunk again.
+  private enum Repair: Sendable {
+    case none
+    case due(bytes: Int)
+    case requested
+    case sent
+  }
+
+  /// This many duplicate acknowledgements indicate a loss.
+  private static var duplicatesForLoss: Int { 3 }
 
   /// The snapshot, pinned: chunks of two snapshots never mix.
   let snapshot: SnapshotBox
@@ -21,6 +32,11 @@ struct SnapshotTransfer: Sendable {
   private var timerStart: Instant
   private var timeouts = 0
   private var reading = Reading.idle
+  private var repair = Repair.none
+  /// How many chunks beyond a gap have arrived, judging by duplicate acknowledgements.
+  private var duplicates = 0
+  /// Whether the last repair brought the receiver no further than the repaired chunk.
+  private var repairedAlone = false
   /// The newest round in which the receiver made progress.
   private var round = Round.zero
 
@@ -39,6 +55,10 @@ struct SnapshotTransfer: Sendable {
   mutating func nextChunk(
     for receiver: NodeID, _ pacer: inout TransferPacer, _ limits: TransferLimits, at now: Instant
   ) -> SnapshotChunkRequest? {
+    if case .due(let bytes) = repair {
+      repair = .requested
+      return SnapshotChunkRequest(to: receiver, last: last, offset: received, limit: bytes)
+    }
     guard case .idle = reading,
       let grant = pacer.grant(largest: limits.chunkBytes, limit: limits.inflightBytes, at: now)
     else { return nil }
@@ -51,6 +71,10 @@ struct SnapshotTransfer: Sendable {
   mutating func supplied(
     _ count: Int, for request: SnapshotChunkRequest, isLast: Bool, _ pacer: inout TransferPacer, at now: Instant
   ) -> Bool {
+    if case .requested = repair, request.last == last, request.offset == received {
+      repair = .sent
+      return true
+    }
     guard case .requested(let grant) = reading, request.last == last, request.offset == next else { return false }
     next += count
     reading = isLast || count == 0 ? .ended : .idle
@@ -58,25 +82,50 @@ struct SnapshotTransfer: Sendable {
     return true
   }
 
-  /// Records a cumulative acknowledgement, with its round if any. Returns whether it is new.
+  /// Records a cumulative acknowledgement, with its round if any. Returns whether it is new, or reveals a loss.
   mutating func acknowledge(
     _ offset: Int, in answered: Round?, _ pacer: inout TransferPacer, _ limits: TransferLimits, at now: Instant
   ) -> Bool {
     if offset > received {
-      pacer.acknowledge(through: UInt64(offset), limit: limits.inflightBytes, at: now)
+      let chunks = pacer.acknowledge(through: UInt64(offset), limit: limits.inflightBytes, at: now)
       received = offset
       // A retransmission was not needed.
       if next < offset { (next, reading) = (offset, .idle) }
+      continueRepair(afterAcknowledging: chunks, &pacer, at: now)
     } else if offset == 0, received > 0, let answered, answered > round {
       // The receiver lost what it had. An acknowledgement of the same round or an older one may only be late.
       received = 0
       retransmit(&pacer, at: now)
     } else {
-      return false
+      if offset == received, next > received { duplicates += 1 }
+      guard offset == received, duplicates >= Self.duplicatesForLoss else { return false }
+      return startRepair(&pacer, at: now)
     }
     (timerStart, timeouts) = (now, 0)
     if let answered { round = max(round, answered) }
     return true
+  }
+
+  private mutating func startRepair(_ pacer: inout TransferPacer, at now: Instant) -> Bool {
+    guard let bytes = pacer.resendOldestIfOverdue(at: now) else { return false }
+    repair = .due(bytes: bytes)
+    return true
+  }
+
+  /// Repairs the next gap, if more chunks have arrived early than an acknowledgement accounts for.
+  private mutating func continueRepair(afterAcknowledging chunks: Int, _ pacer: inout TransferPacer, at now: Instant) {
+    let wasRepairing = if case .sent = repair { true } else { false }
+    repair = .none
+    duplicates = next > received ? max(0, duplicates - max(1, chunks - 1)) : 0
+    guard wasRepairing, duplicates > 0 else { return }
+    if chunks == 1, duplicates > 2 * Self.duplicatesForLoss, repairedAlone {
+      // The receiver drops early chunks.
+      (next, reading, duplicates) = (received, .idle, 0)
+      pacer.forgetFlights(areLost: false)
+    } else {
+      _ = startRepair(&pacer, at: now)
+    }
+    repairedAlone = chunks == 1
   }
 
   /// Whether the receiver or the host has been awaited for too long. The timeout backs off, since a chunk may only be slow.
@@ -88,6 +137,7 @@ struct SnapshotTransfer: Sendable {
   /// Continues from the last acknowledgement.
   mutating func retransmit(_ pacer: inout TransferPacer, at now: Instant) {
     (next, reading, timerStart) = (received, .idle, now)
+    (repair, duplicates) = (.none, 0)
     timeouts += 1
     pacer.forgetFlights(areLost: true)
   }

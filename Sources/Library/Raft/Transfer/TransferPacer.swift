@@ -1,17 +1,17 @@
 /// Decides when a replica that is catching up gets its next message, whether that holds a snapshot chunk or entries.
 ///
-/// | bytes | sent when |
-/// | --- | --- |
-/// | spare capacity | the host's interface is idle and the ``TransferWindow`` has room |
-/// | the growth of the log, plus an eighth | always: the replica needs that rate from now on, and must gain on the log |
-/// | a tenth of the host's egress | while the interface is never idle, since the new replica is the cure for overload |
+/// The transfer gets the spare capacity: it sends while the host's interface is idle and the ``TransferWindow`` has room. It is
+/// also owed a minimum rate, which it makes up with credit unless the path to the replica is backed up:
 ///
-/// The last two are credit, which is not spent while the path to the replica is backed up.
+/// * the growth of the log plus an eighth, since the replica needs that rate from now on and must gain on the log;
+/// * a tenth of the host's egress while the interface is never idle, since the new replica is the cure for overload.
 struct TransferPacer: Sendable {
   /// A paced message takes about this long at the window's rate, so foreground traffic never waits long behind one.
   private static var quantum: TimeSpan { .microseconds(1_500) }
   /// An interface that is busy for this long is overloaded.
-  private static var overloadedAfter: TimeSpan { .milliseconds(20) }
+  private static var overloadedAfter: TimeSpan { .milliseconds(200) }
+  /// A busy interface is checked again after at most this long.
+  private static var longestPoll: TimeSpan { .milliseconds(20) }
   /// A path is backed up if a message is unacknowledged for this long beyond the base round trip.
   private static var backedUpAfter: TimeSpan { .milliseconds(250) }
   private static var mostCredit: Int { 4 << 20 }
@@ -32,6 +32,7 @@ struct TransferPacer: Sendable {
     var usedCredit: Bool
   }
 
+  var progress = TransferProgress()
   /// When to ask again; `distantFuture` if only an acknowledgement or new entries can bring a grant.
   private(set) var deadline = Instant.distantFuture
   private var window = TransferWindow()
@@ -40,25 +41,39 @@ struct TransferPacer: Sendable {
   /// The part of them that counts against the window.
   private var pacedInFlight = 0
   private var nextSend = Instant.zero
+  /// The bytes by which the transfer is behind its minimum rate; negative if it is ahead.
   private var credit = 0
+  private var isGuaranteed = true
+  private var waitsForStorage = false
   /// The last entry that has earned credit.
   private var credited: LogIndex?
   private var busySince: Instant?
   private var hostBytesSent = 0
+  private var resentAt = Instant.zero
 
   var roundTrip: TimeSpan { window.roundTrip }
 
-  /// Takes in what happened at the source since the last call; `end` is the last entry that the replica is to get.
-  mutating func update(_ log: borrowing RaftLog, end: LogIndex, egress: EgressStatus, at now: Instant) {
-    if let credited, credited < end, credited >= log.base.index {
-      let growth = log.cost(from: credited.next, through: end)
-      credit += growth + growth / 8
-    }
+  /// Takes in what happened at the source since the last call.
+  ///
+  /// - Parameters:
+  ///   - end: The last entry that the replica is to get.
+  ///   - isGuaranteed: Whether the transfer may use credit. A source grants that to one at a time, or they would overload it.
+  ///   - hasSlowStorage: Whether the replica's fsyncs are so slow that they look like a queue, and keep the window shut. While
+  ///     the interface is idle it then gets the growth of the log twice, however late its acknowledgements are.
+  mutating func update(
+    _ log: borrowing RaftLog, end: LogIndex, egress: EgressStatus, isGuaranteed: Bool = true,
+    hasSlowStorage: Bool = false, at now: Instant
+  ) {
+    var growth = 0
+    if let credited, credited < end, credited >= log.base.index { growth = log.cost(from: credited.next, through: end) }
     credited = end
-    if let busySince, egress.isBusy, now >= busySince + Self.overloadedAfter {
-      credit += max(0, egress.bytesSent - hostBytesSent) / 10
-    }
-    credit = min(credit, Self.mostCredit)
+    let hostBytes = max(0, egress.bytesSent - hostBytesSent)
+    progress.update(logGrowth: growth, hostBytes: hostBytes, at: now)
+    waitsForStorage = hasSlowStorage && !egress.isBusy
+    var owed = growth + (waitsForStorage ? growth : growth / 8)
+    if let busySince, egress.isBusy, now >= busySince + Self.overloadedAfter { owed += hostBytes / 10 }
+    self.isGuaranteed = isGuaranteed
+    credit = min(credit + owed, isGuaranteed ? Self.mostCredit : 0)
     busySince = egress.isBusy ? busySince ?? now : nil
     hostBytesSent = egress.bytesSent
     deadline = .distantFuture
@@ -70,9 +85,10 @@ struct TransferPacer: Sendable {
     guard flights.isEmpty || bytesInFlight < limit else { return nil }
     let least = min(largest, TransferWindow.leastBytes)
     // A window of very small chunks would be hundreds of messages.
-    if pacedInFlight < min(window.bytes, largest * 1_024), window.base != nil || flights.count < 2 {
+    if pacedInFlight < min(window.bytes, largest * 1_024), window.base != nil || pacedInFlight < 2 * least {
       if let busySince {
-        deadline = now + min(max((now - busySince) / 4, .milliseconds(1)), Self.overloadedAfter)
+        progress.recordBlocked(at: now)
+        deadline = now + min(max((now - busySince) / 4, .milliseconds(1)), Self.longestPoll)
       } else if nextSend > now + Self.timerSlack {
         deadline = nextSend
       } else {
@@ -81,8 +97,9 @@ struct TransferPacer: Sendable {
         return Grant(bytes: min(largest, max(least, Int(Double(window.bytes) * share))), usesCredit: false)
       }
     }
-    guard credit >= least else { return nil }
-    if let oldest = flights.first, now > oldest.sent + (window.base ?? .zero) + Self.backedUpAfter { return nil }
+    guard isGuaranteed, credit >= least else { return nil }
+    let isBackedUp = flights.first.map { now > $0.sent + (window.base ?? .zero) + Self.backedUpAfter } ?? false
+    guard !isBackedUp || waitsForStorage else { return nil }
     return Grant(bytes: min(largest, credit), usesCredit: true)
   }
 
@@ -90,26 +107,42 @@ struct TransferPacer: Sendable {
   mutating func sent(_ bytes: Int, through end: UInt64, under grant: Grant, at now: Instant) {
     flights.append(Flight(end: end, bytes: bytes, sent: now, usedCredit: grant.usesCredit))
     bytesInFlight += bytes
-    if grant.usesCredit {
-      credit -= bytes
-    } else {
-      pacedInFlight += bytes
-      // At twice the window's rate, as Linux paces TCP in slow start.
-      let gap = Double(window.roundTrip.nanoseconds) * min(1, Double(bytes) / Double(window.bytes)) / 2
-      nextSend = max(nextSend, now) + .nanoseconds(Int64(gap))
-    }
+    progress.recordSent(bytes, isSpare: !grant.usesCredit)
+    guard !grant.usesCredit else { return credit -= bytes }
+    // A lead of a quarter of a second bridges bursts of other traffic, but not an overload.
+    credit = max(credit - bytes, min(credit, -Int(window.peakRate / 4)))
+    pacedInFlight += bytes
+    // At twice the window's rate, as Linux paces TCP in slow start.
+    let gap = Double(window.roundTrip.nanoseconds) * min(1, Double(bytes) / Double(window.bytes)) / 2
+    nextSend = max(nextSend, now) + .nanoseconds(Int64(gap))
   }
 
-  /// Records a cumulative acknowledgement.
-  mutating func acknowledge(through end: UInt64, limit: Int, at now: Instant) {
-    var (paced, sent) = (0, Instant.zero)
+  /// The size of the oldest message in flight, which the caller sends again; nil unless its acknowledgement is overdue.
+  mutating func resendOldestIfOverdue(at now: Instant) -> Int? {
+    guard let oldest = flights.first, window.base != nil, now >= oldest.sent + window.longestRoundTrip else {
+      return nil
+    }
+    flights[0].sent = now
+    resentAt = now
+    return oldest.bytes
+  }
+
+  /// Records a cumulative acknowledgement, and returns how many messages it covers.
+  @discardableResult
+  mutating func acknowledge(through end: UInt64, limit: Int, at now: Instant) -> Int {
+    var (count, paced, sent) = (0, 0, Instant.zero)
     while let flight = flights.first, flight.end <= end {
       bytesInFlight -= flights.removeFirst().bytes
+      count += 1
       if !flight.usedCredit { (paced, sent) = (paced + flight.bytes, flight.sent) }
     }
-    guard paced > 0 else { return }
-    window.acknowledge(paced, of: pacedInFlight, sent: sent, at: now, limit: limit)
+    guard paced > 0 else { return count }
+    // What waited for a lost message is timed from its retransmission, unless the original was only late.
+    if resentAt <= sent || now - resentAt >= window.base ?? .zero {
+      window.acknowledge(paced, of: pacedInFlight, sent: max(sent, resentAt), at: now, limit: limit)
+    }
     pacedInFlight -= paced
+    return count
   }
 
   /// Forgets the messages in flight, because they are lost or because entries follow a snapshot.

@@ -26,7 +26,7 @@ struct TransferWindow: Sendable {
   /// The delay that is put down to noise: the spread of round trips, as far as every recent round had it.
   private var jitter = TimeSpan.zero
   /// The highest delivery rate of a round, in bytes per second.
-  private var peakRate = 0.0
+  private(set) var peakRate = 0.0
   /// The share of the acknowledged bytes by which the window grows: at one it doubles every round trip.
   private var gain = 1.0
   private var round = Round(start: .zero)
@@ -40,6 +40,9 @@ struct TransferWindow: Sendable {
 
   /// The bytes that the transfer may keep in queues.
   private var allowedBacklog: Double { max(Double(2 * Self.leastBytes), peakRate * Self.target.seconds) }
+
+  /// The round trip beyond which a message that others have overtaken counts as lost.
+  var longestRoundTrip: TimeSpan { roundTrip + roundTrip / 4 + jitter }
 
   /// Records that `count` of the `inFlight` bytes have arrived, the newest of which were sent at `sent`.
   mutating func acknowledge(_ count: Int, of inFlight: Int, sent: Instant, at now: Instant, limit: Int) {

@@ -115,13 +115,14 @@ extension FeedRefusal {
     guard let load else { return }
     writer.number(load.feeds)
     writer.byte(load.depth)
-    writer.byte(load.isBusy ? 1 : 0)
+    writer.byte((load.isBusy ? 1 : 0) | (load.isSaturated ? 2 : 0))
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     try reader.need(8, .fields)
     self.init(stream: FeedStream(reader.number(UInt64.self)))
     guard reader.remaining >= FeedRefusal.loadSize else { return }
-    load = SourceLoad(feeds: reader.number(UInt16.self), depth: reader.byte(), isBusy: reader.byte() & 1 != 0)
+    let (feeds, depth, flags) = (reader.number(UInt16.self), reader.byte(), reader.byte())
+    load = SourceLoad(feeds: feeds, depth: depth, isBusy: flags & 1 != 0, isSaturated: flags & 2 != 0)
   }
 }

@@ -120,12 +120,7 @@ extension SimulatedWorld {
       do throws(TransferRefusal) { try simulation.transferLeadership(from: leader, to: node) } catch {
         events.append(.transferRejected(effect, reason: "\(error)"))
       }
-    case .propose(let change, let group):
-      guard (try? simulation.propose(change, to: leader)) != nil, case .addLearner(let node) = change.steps.first else {
-        return
-      }
-      let members = simulation.configuration(of: group).members
-      tellClients(of: group, members.contains(node) ? members : members + [node])
+    case .propose(let change, _): _ = try? simulation.propose(change, to: leader)
     }
   }
 
@@ -136,9 +131,9 @@ extension SimulatedWorld {
     events.append(.groupViewed(group, view))
   }
 
-  /// Tells all clients which nodes serve a group.
-  func tellClients(of group: GroupID, _ nodes: [NodeID]) {
-    let plan = plan
+  /// Tells all clients which members of a group have caught up, as a load balancer's health check would.
+  func tellClients(of group: GroupID, _ members: [NodeID]) {
+    let (plan, nodes) = (plan, members.filter { simulation.hasCaughtUp($0) })
     let sites = nodes.map { simulation.site(of: $0) }
     simulation.setServers(of: group) { site in
       plan.servers(nearest: site, among: nodes, at: { node in sites[nodes.firstIndex(of: node) ?? 0] })

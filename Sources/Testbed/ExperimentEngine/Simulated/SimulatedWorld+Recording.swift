@@ -18,13 +18,17 @@ extension SimulatedWorld {
       let confirmed = memberships[group.place].applied(
         configuration, at: index, by: event.node, time: event.at, into: traces)
       for (configuration, removed) in confirmed {
-        if !removed.isEmpty { tellClients(of: group, configuration.members) }
+        tellClients(of: group, configuration.members)
         events.append(
           .configurationConfirmed(configuration, in: group, removed: removed, at: traces.clock.run(event.at)))
       }
     }
     for groupChange in simulation.observations.groupChanges { recordGroupChange(groupChange) }
     for ready in simulation.observations.ready {
+      if ready.bytesReceived > 0, !simulation.isFleet(ready.node) {
+        let group = simulation.group(of: ready.node)
+        tellClients(of: group, simulation.configuration(of: group).members)
+      }
       events.append(.ready(ready.node, at: traces.clock.run(ready.at), bytesReceived: ready.bytesReceived))
     }
     for observation in simulation.observations.applied {

@@ -222,7 +222,7 @@ extension Simulation {
   private var observersAtWork: [NodeID] {
     fleet.filter { id in
       guard case .observer = machines[id.slot].fleetRole else { return false }
-      return machines[id.slot].isUp && !machines[id.slot].isLeaving && machines[id.slot].bytesInAtLaunch == nil
+      return machines[id.slot].isUp && !machines[id.slot].isLeaving && hasCaughtUp(id)
     }
   }
 

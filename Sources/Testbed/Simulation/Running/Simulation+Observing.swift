@@ -24,6 +24,9 @@ extension Simulation {
     if setup.checksEveryStep { checkInvariants(slot) }
   }
 
+  /// Whether a node has received its state since it was launched.
+  package func hasCaughtUp(_ node: NodeID) -> Bool { machines[node.slot].bytesInAtLaunch == nil }
+
   @inline(never)
   private mutating func reportReady(_ slot: Int, since bytesIn: Int) {
     machines[slot].bytesInAtLaunch = nil

@@ -88,23 +88,24 @@ extension SiteClients {
       // First come, first served would make every operation as late as the backlog is long (adaptive LIFO).
       let newestFirst = isBacklog(oldest, at: now)
       var wake = expiry
-      var next: (index: Int, intended: Instant)?
+      var next: (index: Int, intended: Instant, overflow: NodeID?)?
       for index in queues.indices where hasSession && !queues.isEmpty(index) {
         let (waiting, group) = (queues.peek(index, newest: newestFirst), ArrivalQueues.group(of: index))
         let hasBacklog = isBacklog(queues.peek(index, newest: false).intended, at: now)
         let start = nextStart(
           of: waiting.choice, in: group, hasBacklog: hasBacklog, isLate: isBacklog(waiting.intended, at: now), at: now)
-        if start > now {
+        let overflow = start > now && hasBacklog ? overflowServer(for: waiting.choice, in: group, at: now) : nil
+        if start > now, overflow == nil {
           wake = min(wake, start)
         } else if next.map({ (waiting.intended > $0.intended) == newestFirst }) ?? true {
-          next = (index, waiting.intended)
+          next = (index, waiting.intended, overflow)
         }
       }
       guard let next else {
         nextQueueEvent = wake
         return
       }
-      begin(takeSession(), queues.remove(next.index, newest: newestFirst), at: now)
+      begin(takeSession(), queues.remove(next.index, newest: newestFirst), overflowingTo: next.overflow, at: now)
     }
   }
 

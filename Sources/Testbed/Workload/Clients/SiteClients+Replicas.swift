@@ -8,7 +8,7 @@ import RaftNetworkModel
 /// The site's observers do, unless linearizable reads are to go to the leader only.
 /// With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site without
 /// any replica spreads its reads over the members at the nearest site. Each read goes to the replica with the fewest reads in
-/// flight, so shares follow what the replicas can serve.
+/// flight, so shares follow what the replicas can serve. A backlog that they cannot serve overflows to other members.
 extension SiteClients {
   /// How long a replica is avoided after it rejected a read. Short, since trying it again costs one local round trip.
   static let rejectionAvoidance = TimeSpan.milliseconds(100)
@@ -65,6 +65,24 @@ extension SiteClients {
     return replicas[place].share(at: now, trial: settings.attemptTimeout) {
       lanes.load(ofReplica: $0, at: now)
     }
+  }
+
+  /// The nearest member with spare capacity for a read that the site's replicas hold back; nil if there is none.
+  mutating func overflowServer(for choice: OperationSource.Choice, in group: GroupID, at now: Instant) -> NodeID? {
+    let consistency = phases[choice.phase].consistency
+    guard choice.kind.isRead, sharesReads(of: group, consistency) else { return nil }
+    let needsLeader = consistency == .linearizable && settings.linearizableReads != .nearest
+    let isLeaderFull = !queues.isEmpty(ArrivalQueues.index(group, isForLeader: true))
+    for position in routes[group].positions {
+      let (node, isUsable) = routes[group].server(position, at: now)
+      guard isUsable, node == routes[group].leader ? !isLeaderFull : !needsLeader,
+        !replicas[Int(group.rawValue)].contains(node)
+      else { continue }
+      let lane = lanes.lane(ofReplica: node)
+      lanes.holdBacklog(in: lane, at: now)
+      if lanes.nextStart(in: lane, isLate: true) <= now { return node }
+    }
+    return nil
   }
 
   /// Records that a server rejected a read. Returns another replica to ask if the server is one of those that share reads.

@@ -10,35 +10,38 @@ extension SiteClients {
   }
 
   /// Begins an arrival of an open loop in an idle session.
-  mutating func begin(_ slot: Int, _ arrival: ArrivalQueues.Waiting, at now: Instant) {
+  mutating func begin(
+    _ slot: Int, _ arrival: ArrivalQueues.Waiting, overflowingTo server: NodeID? = nil, at now: Instant
+  ) {
     let draft = source.draft(arrival.choice, client: client(slot), sequence: nextSequence(slot))
-    begin(slot, draft, phase: arrival.choice.phase, intended: arrival.intended, at: now)
+    begin(slot, draft, phase: arrival.choice.phase, intended: arrival.intended, overflow: server, at: now)
   }
 
   @inline(__always)
   private mutating func begin(
-    _ slot: Int, _ draft: consuming OperationSource.Draft, phase: Int, intended: Instant, at now: Instant
+    _ slot: Int, _ draft: consuming OperationSource.Draft, phase: Int, intended: Instant, overflow: NodeID? = nil,
+    at now: Instant
   ) {
     let sequence = nextSequence(slot)
     let (kind, continuation) = (draft.kind, draft.continuation)
     slots[slot].startCommand((consume draft).operation, continuation, sequence: sequence, at: now)
     slots[slot].begin(kind, consistency: phases[phase].consistency, intended: intended)
     busyCount += 1
-    attempt(slot, at: now)
+    attempt(slot, to: overflow, isOverflow: overflow != nil, at: now)
     if source.isExhausted { stop(at: now) }
   }
 
   private func nextSequence(_ slot: Int) -> SequenceNumber { SequenceNumber(slots[slot].sequence.rawValue + 1) }
 
   /// Sends the command to `target`, or else to a replica that shares reads or the best known server.
-  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, at now: Instant) {
+  private mutating func attempt(_ slot: Int, to target: NodeID? = nil, isOverflow: Bool = false, at now: Instant) {
     let deadline = slots[slot].intended + settings.operationDeadline
     if !routes.isSingle, slots[slot].kind == .scan { splitScan(slot, at: now) }
     routeAnew(slot)
     let replica = target == nil && slots[slot].isRead ? replica(for: slot, at: now) : nil
     let target = target ?? replica ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
-    recordAttempt(of: slot, to: target, isReplica: replica != nil, at: now)
+    recordAttempt(of: slot, to: target, isReplica: replica != nil || isOverflow, at: now)
     deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(

@@ -57,6 +57,36 @@ import Testing
     #expect(outcome.took.seconds * Double(path.logGrowth) < 20_000_000, "\(outcome.took)")
   }
 
+  /// Entries that credit keeps in flight must not stand in for the window's first messages.
+  @Test func theWindowOpensWhileCreditIsInFlight() throws {
+    var (pacer, log) = (TransferPacer(), RaftLog(after: at(9, 1)))
+    let busy = EgressStatus(isBusy: true, bytesSent: 0)
+    pacer.update(log, end: log.lastIndex, egress: busy, at: .zero)
+    for end in 1...3 as ClosedRange<UInt64> {
+      log.append(Entry(term: Term(1), payload: .command(Array(repeating: 0, count: 16 << 10))))
+      pacer.update(log, end: log.lastIndex, egress: busy, at: .zero)
+      let grant = pacer.grant(largest: 1 << 20, limit: 1 << 24, at: .zero)
+      pacer.sent(try #require(grant).bytes, through: end, under: try #require(grant), at: .zero)
+    }
+    #expect(pacer.grant(largest: 1 << 20, limit: 1 << 24, at: .zero) == nil)
+    pacer.update(log, end: log.lastIndex, egress: EgressStatus(isBusy: false, bytesSent: 0), at: .zero)
+    #expect(pacer.grant(largest: 1 << 20, limit: 1 << 24, at: .zero) != nil)
+  }
+
+  @Test func theMinimumRateIsNotAddedToTheSpareCapacity() throws {
+    var path = TransferPath(roundTrip: .milliseconds(1), bytesPerSecond: 20_000_000, foreignLoad: 0.6, isLocal: true)
+    path.logGrowth = 5_000_000
+    let outcome = try #require(path.send(80_000_000))
+    #expect(outcome.queueing(percentile: 99) <= .milliseconds(10), "\(outcome.queueing(percentile: 99))")
+  }
+
+  @Test func aLostChunkIsTheOnlyOneSentAgain() throws {
+    var path = TransferPath(roundTrip: .milliseconds(90), bytesPerSecond: 90_000_000)
+    path.lost = 1
+    let outcome = try #require(path.send(300_000_000))
+    #expect(outcome.took <= .seconds(10) && outcome.bytesSent < 320_000_000, "\(outcome.took), \(outcome.bytesSent) B")
+  }
+
   @Test(arguments: [false, true]) func whateverTheNetworkDoesEverythingArrives(isOld: Bool) throws {
     for seed in 0..<16 as Range<UInt64> {
       var path = TransferPath()

@@ -68,6 +68,16 @@ import Testing
     #expect(feeds(elastic)[elastic.observers[root].node.id] == nil)
   }
 
+  @Test func anObserverThatIsLeavingFeedsOnUntilTheOthersHaveMoved() throws {
+    var elastic = site(observers: 3, remote: [1, 2])
+    elastic.run(for: .seconds(2))
+    let root = try #require(elastic.observers.firstIndex { $0.node.source == n(0) })
+    elastic.isLost = { if case .feedRefusal = $0.message { true } else { false } }
+    elastic.observers[root].node.stopServingFeeds()
+    elastic.settleObserver(root)
+    try expectAllFed(&elastic)
+  }
+
   @Test func anObserverIsReadyOnlyWhenItsBacklogHasArrived() throws {
     var elastic = site(observers: 0)
     for _ in 0..<40 { try elastic.propose(String(repeating: "x", count: 10_000)) }
