@@ -14,12 +14,13 @@ import Testing
 
   /// A group whose members are 200 ms apart and write 300 entries a second. Its state takes over 100 chunks, which would
   /// need 20 s one after the other, and the log is cut every second.
-  func busyGroup() throws -> Simulation {
+  func busyGroup(window: Int? = nil) throws -> Simulation {
     var server = ServerSettings()
     server.snapshotEvery = 300
     server.keepEntries = 150
     var raft = Settings()
     raft.snapshotChunkBytes = 1 << 10
+    if let window { raft.maximumInflightMessages = window }
     var simulation = try makeGroup(
       roundTrip: .milliseconds(200), machine: FaultTests.machine, server: server, raft: raft)
     let elected = simulation.electLeader()
@@ -41,7 +42,8 @@ import Testing
   /// for each write needs that time for the snapshot, and once more for the rest.
   @Test("A member far away comes back under load", arguments: [(0, 4), (1_500, 12)] as [(Int64, Int64)])
   func memberFarAway(diskDelay: Int64, bound: Int64) throws {
-    var simulation = try busyGroup()
+    // Two slow writes take 900 messages. A smaller window would add a wait that has nothing to do with catching up.
+    var simulation = try busyGroup(window: diskDelay > 0 ? 1_024 : nil)
     let found = simulation.leader
     let leader = try #require(found)
     let member = NodeID(leader.rawValue == 0 ? 1 : 0)
@@ -52,8 +54,8 @@ import Testing
     #expect(restarted)
     simulation.observations.removeAll()
     simulation.run(until: simulation.now + .seconds(bound))
-    for _ in 0..<4 {
-      simulation.run(until: simulation.now + .milliseconds(500))
+    for _ in 0..<30 {
+      simulation.run(until: simulation.now + .milliseconds(100))
       let lag = lag(of: member, behind: leader, in: simulation)
       // A slow disk keeps whatever is written to it waiting for up to two of its writes.
       #expect(lag <= Self.usualLag + Int(2 * diskDelay * 300 / 1_000))

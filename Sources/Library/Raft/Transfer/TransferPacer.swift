@@ -59,7 +59,7 @@ struct TransferPacer: Sendable {
   ///   - end: The last entry that the replica is to get.
   ///   - isGuaranteed: Whether the transfer may use credit. A source grants that to one at a time, or they would overload it.
   ///   - hasSlowStorage: Whether the replica's fsyncs are so slow that they look like a queue, and keep the window shut. While
-  ///     the interface is idle it then gets the growth of the log twice, however late its acknowledgements are.
+  ///     the interface is idle it then gets the growth of the log three times, however late its acknowledgements are.
   mutating func update(
     _ log: borrowing RaftLog, end: LogIndex, egress: EgressStatus, isGuaranteed: Bool = true,
     hasSlowStorage: Bool = false, at now: Instant
@@ -70,7 +70,7 @@ struct TransferPacer: Sendable {
     let hostBytes = max(0, egress.bytesSent - hostBytesSent)
     progress.update(logGrowth: growth, hostBytes: hostBytes, at: now)
     waitsForStorage = hasSlowStorage && !egress.isBusy
-    var owed = growth + (waitsForStorage ? growth : growth / 8)
+    var owed = growth + (waitsForStorage ? 2 * growth : growth / 8)
     if let busySince, egress.isBusy, now >= busySince + Self.overloadedAfter { owed += hostBytes / 10 }
     self.isGuaranteed = isGuaranteed
     credit = min(credit + owed, isGuaranteed ? Self.mostCredit : 0)
