@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftWire
 
-/// The optional fields of feeds and snapshots follow the released ones, so that earlier versions skip them.
+/// The optional fields of transfers follow the released ones, so that earlier versions skip them.
 @Suite struct TransferFieldTests {
   /// Messages without and with the fields, and how many bytes those take.
   private static var pairs: [(plain: Message, extended: Message, bytes: Int)] {
@@ -22,10 +22,13 @@ import Testing
     loaded.load = SourceLoad(feeds: 258, depth: 1, isBusy: false, isSaturated: true)
     (offered.delegate, offered.retainedEntries) = (NodeID(6), 5_000)
     delegated.isDelegated = true
+    let heartbeat = Heartbeat(term: Term(2), round: Round(3), commit: LogIndex(9))
+    var retaining = heartbeat
+    retaining.firstNeeded = LogIndex(7)
     return [
       (.feedRequest(request), .feedRequest(conditional), 4), (.feedEntries(entries), .feedEntries(progressing), 2),
       (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 6),
-      (.snapshotReceived(ack), .snapshotReceived(delegated), 1),
+      (.snapshotReceived(ack), .snapshotReceived(delegated), 1), (.heartbeat(heartbeat), .heartbeat(retaining), 8),
     ]
   }
 

@@ -57,6 +57,25 @@ import Testing
       missed: total.offered - total.good)
   }
 
+  @Test func leaderChangesWasteNoSnapshot() throws {
+    let run = try simulate(
+      """
+      duration: 60s
+      group: {voters: {us-east-1: 2, eu-central-1: 1}, leader: us-east-1}
+      resources: t3.medium
+      spot: {start_up: 1s}
+      workload: [{mix: ycsb-a, rate: 1500/s, value: 4KiB, keys: {count: 100000}}]
+      faults:
+        - {at: 10s, add: eu-central-1, as: learner}
+        - {every: 20s, from: 26s, transfer: us-east-1.1}
+        - {every: 20s, from: 36s, transfer: us-east-1.0}
+      """)
+    let learner = try #require(run.instances.first)
+    #expect(run.elections.count >= 4 && run.lastReady < 60)
+    // The state of 410 MB once, and 3 MB/s of log.
+    #expect(try #require(learner.bytesReceived) < 600_000_000)
+  }
+
   @Test(arguments: ["fleet.observers={us-east-1: 1}", "faults=[{at: 0s, add: us-east-1, as: learner}]"])
   func aGigabyteJoinsWithoutAMissAndSparesTheLeader(joiner: String) throws {
     let run = try simulate(

@@ -27,7 +27,7 @@ _ROLES = {"voters": theme.GREY, "learners": theme.PURPLE, "secretaries": theme.O
 #: Nodes that do not serve are hatched, above those that do.
 _STATES = {
     "starting": (theme.GREY, "...."),
-    "catching up": (theme.BLUE, "/////"),
+    "catching up": (theme.BLUE, "|||||"),
     "draining": (theme.VERMILLION, "xxxx"),
 }
 _PERCENTILES: dict[str, dict[str, Any]] = {"p99": {"linewidth": 1.2}, "p50": {"linewidth": 0.7, "alpha": 0.55}}

@@ -264,6 +264,19 @@ struct EntryBatches: Sendable {
     return (entries, bytes)
   }
 
+  /// What the entries up to `last` that each exceed `size` take together.
+  func cost(ofEntriesAbove size: Int, through last: LogIndex) -> Int {
+    var bytes = 0
+    for offset in 0..<count {
+      let place = place(offset)
+      guard ring[place].first <= last else { break }
+      for entry in ring[place].entries.prefix(last.next - ring[place].first) where entry.cost > size {
+        bytes += entry.cost
+      }
+    }
+    return bytes
+  }
+
   /// What the entries from `first` to `last` take together; both are held.
   func cost(from first: LogIndex, through last: LogIndex) -> Int {
     var (offset, next, bytes) = (offset(of: first), first, 0)

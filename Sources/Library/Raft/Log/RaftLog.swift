@@ -72,6 +72,12 @@ struct RaftLog: Sendable {
     return first <= last ? batches.cost(from: first, through: last) : 0
   }
 
+  /// What the entries up to `last` that each exceed `size` cost together, in a log that was never compacted.
+  func cost(ofEntriesAbove size: Int, through last: LogIndex) -> Int {
+    precondition(base.index == .zero, "the log is compacted")
+    return batches.cost(ofEntriesAbove: size, through: last)
+  }
+
   /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; at least `floor`, which
   /// must be in the log.
   func start(ofLast maximumBytes: Int, through last: LogIndex, notBefore floor: LogIndex) -> LogIndex {

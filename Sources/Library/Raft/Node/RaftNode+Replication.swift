@@ -225,7 +225,9 @@ extension RaftNode {
   @inline(__always)
   mutating func sendHeartbeat(to slot: Int) {
     let commit = min(progress[slot].match, commitIndex)
-    send(Heartbeat(term: term, round: leadership.round, commit: commit), to: NodeID(UInt32(slot)))
+    var heartbeat = Heartbeat(term: term, round: leadership.round, commit: commit)
+    if !leadership.catchUps.isEmpty { heartbeat.firstNeeded = firstNeededForCatchUps() }
+    send(heartbeat, to: NodeID(UInt32(slot)))
   }
 
   // MARK: Answers

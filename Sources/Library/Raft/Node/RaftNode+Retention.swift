@@ -16,7 +16,8 @@ extension RaftNode {
   /// A node that is receiving a snapshot needs the entries after it, and a node that is receiving entries needs its
   /// next one. They are retained up to `maximumBytes`; beyond that, the node gets a new snapshot. For a node that is
   /// catching up the limit is at least twice `snapshotBytes`, so that a large transfer is not in vain. For an
-  /// unresponsive one it is at most the `snapshotBytes` that it would be sent instead.
+  /// unresponsive one it is at most the `snapshotBytes` that it would be sent instead. Followers retain what members that
+  /// are catching up need, too.
   public func firstIndexNeeded(behind last: LogIndex, maximumBytes: Int, snapshotBytes: Int) -> LogIndex {
     var needed = last.next
     func need(_ first: LogIndex, isSilent: Bool, isCatchingUp: Bool) {
@@ -28,14 +29,31 @@ extension RaftNode {
     }
     if role == .leader {
       for slot in peers {
-        let last = snapshotInTransit(to: slot)?.last ?? progress[slot].match
-        need(last.next, isSilent: isSilent(slot), isCatchingUp: progress[slot].isCatchingUp)
+        need(firstNeeded(by: slot), isSilent: isSilent(slot), isCatchingUp: progress[slot].isCatchingUp)
       }
     }
+    if let retention, now < retention.expires { need(retention.first, isSilent: false, isCatchingUp: true) }
     for feed in feeds.subscriptions {
       if let first = feed.firstNeeded { need(first, isSilent: feed.expires <= now, isCatchingUp: feed.pacer != nil) }
     }
     return needed
+  }
+
+  /// See ``Heartbeat/firstNeeded``.
+  @inline(never)
+  mutating func firstNeededForCatchUps() -> LogIndex {
+    var first: LogIndex?
+    for index in leadership.catchUps.indices {
+      let slot = leadership.catchUps[index].slot
+      guard progress[slot].isCatchingUp, !isSilent(slot) else { continue }
+      let needed = firstNeeded(by: slot)
+      if needed >= log.firstIndex { first = min(first ?? needed, needed) }
+    }
+    return first ?? .zero
+  }
+
+  private func firstNeeded(by slot: Int) -> LogIndex {
+    (snapshotInTransit(to: slot)?.last ?? progress[slot].match).next
   }
 
   /// The start of the longest run of entries that ends at `last` and fits in `maximumBytes`; not before `floor` or the

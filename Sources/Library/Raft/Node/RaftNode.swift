@@ -76,6 +76,8 @@ public struct RaftNode: Sendable {
   var arriving: ArrivingSnapshot?
   /// The snapshot that is being fetched from another member than the leader.
   var delegation = SnapshotDelegation.none
+  /// What a leader last said that lagging members need.
+  var retention: RetentionHint?
   /// Whether the node started empty and has not yet caught up with a leader.
   package internal(set) var isJoining: Bool
 

@@ -35,7 +35,9 @@ enum CatchUpPlan: Sendable {
     if !needsSnapshot, position >= log.base.index {
       // A replica that lags by what was in flight should not stop serving for a snapshot.
       let bonus = position == .zero ? limits.foregroundBytes : limits.inflightBytes
-      options.append((.log, log.bytes(after: position, through: end) - bonus))
+      // Entries cannot be split, so clients would wait behind those of a bulk load. They count twice.
+      let unpaced = position == .zero ? log.cost(ofEntriesAbove: limits.foregroundBytes, through: end) : 0
+      options.append((.log, log.bytes(after: position, through: end) + unpaced - bonus))
     }
     let latest = log.snapshot.last.index
     guard let sizes else { return options.first?.plan ?? (latest > position ? .latestSnapshot : nil) }

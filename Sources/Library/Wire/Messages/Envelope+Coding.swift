@@ -65,7 +65,7 @@ extension Message {
   @inline(__always)
   var fieldsSize: Int {
     switch self {
-    case .heartbeat: Heartbeat.encodedSize
+    case .heartbeat(let message): message.encodedSize
     case .heartbeatResponse(let message): message.encodedSize
     case .appendEntries: AppendEntries.headSize
     case .appendAccepted: AppendAccepted.encodedSize

@@ -68,21 +68,26 @@ extension AppendRejected {
 }
 
 extension Heartbeat {
-  static let encodedSize = 24
+  private static let numbersSize = 24
+
+  /// With `firstNeeded` unless it is zero. Earlier versions neither write nor read it.
+  var encodedSize: Int { Heartbeat.numbersSize + (firstNeeded == .zero ? 0 : 8) }
 
   @inline(__always)
   func write(to writer: inout WireWriter) {
     writer.term(term)
     writer.round(round)
     writer.index(commit)
+    if firstNeeded != .zero { writer.index(firstNeeded) }
   }
 
   @inline(__always)
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(Heartbeat.encodedSize, .fields)
+    try reader.need(Heartbeat.numbersSize, .fields)
     let term = reader.term()
     let round = reader.round()
     self.init(term: term, round: round, commit: reader.index())
+    if reader.remaining >= 8 { firstNeeded = reader.index() }
   }
 }
 

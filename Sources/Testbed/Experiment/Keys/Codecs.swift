@@ -20,7 +20,8 @@ extension Codec<[String]> {
 
 extension Codec<Target> {
   static let expected =
-    "a node (us-east-1.0), a site, leader, or follower, learner or any (also with a site: follower@us-west-2)"
+    "a node (us-east-1.0), a site, leader, or follower, learner, secretary, observer or any "
+    + "(also with a site: follower@us-west-2)"
 
   /// Whom a fault concerns.
   static let target = parsed("target", expected: expected) { Target($0) }

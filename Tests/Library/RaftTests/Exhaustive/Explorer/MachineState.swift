@@ -12,7 +12,7 @@
 /// - what follows from the rest, as ``flawInDerivedState`` makes sure: `quorum`, `peers`, `pendingConfigurations`,
 ///   `ahead`, `isMember`, `votes`, the slice that a leader keeps of its log, and `next` of the leader itself;
 /// - what is only told: `effects`, which are drained, and `wasReportedCaughtUp`; `settings`, which never change;
-/// - what compaction needs, since there is none: `earlierConfigurations`, `arriving`, `delegation`;
+/// - what compaction needs, since there is none: `earlierConfigurations`, `arriving`, `delegation`, `retention`;
 /// - what background catch-up needs, since no backlog is that large: `catchUps`, `isCatchingUp`, `isTransferringState`,
 ///   `transferDeadline`; and `isJoining`, which only reads and feeds depend on;
 /// - what an earlier part left behind and the next one begins anew: ballots of who does not campaign, progress of who

@@ -44,7 +44,7 @@ import Testing
         // Nothing is in them without secretaries and observers.
         "localities", "feeds",
         // Nothing is in them without compaction, empty nodes and large backlogs.
-        "isTransferringState", "transferDeadline", "delegation", "isJoining",
+        "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining",
       ])
     #expect(
       fields(leader.node.leadership) == [
