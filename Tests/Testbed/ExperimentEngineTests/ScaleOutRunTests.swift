@@ -92,6 +92,23 @@ import Testing
     #expect(run.bytesOut(of: run.leader) < 400_000_000)
   }
 
+  @Test func hundredsOfObserversFetchOneCopyAndAskFewPeers() throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {eu-central-1: 300}}
+      policy: {instances_per_site: 300, instances: 300}
+      spot: {start_up: 4s}
+      workload: [{sites: [us-east-1], mix: read-only, rate: 10/s, value: 1000B, keys: {count: 1000}}]
+      """)
+    #expect(run.instances.count == 300 && run.lastReady < 14)
+    // The state has 1 MB.
+    #expect(run.wanBytes < 2_000_000)
+    let messages = run.traffic.filter { $0.start.seconds == 4 }.reduce(0) { $0 + $1.counters.messagesOut }
+    #expect(messages > 0 && messages < 300 * 150)
+  }
+
   @Test func aSiteFetchesOneCopyOverANarrowLink() throws {
     let run = try simulate(
       """

@@ -46,7 +46,8 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         verdict=row["verdict"],
         faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
         cost_usd=float(row["cost_usd"]),
-        within_slo_ratio=float(row["within_slo_ratio"]),
+        # The price probe has so little load that a sampled run may contain no operation.
+        within_slo_ratio=float(row["within_slo_ratio"] or "nan"),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],

@@ -109,15 +109,20 @@ struct SourceTable: Sendable {
   /// each of whose backoffs expires while it waits for the others. With `waitsForBusy`, a busy source is not passed over for
   /// one of a worse tier: that is how a site fetches one copy of the state, and the leader sends at most one.
   func best(besides current: NodeID?, waitsForBusy: Bool, at now: Instant) -> NodeID? {
-    let others = sources.lazy.filter { $0.node != current }
-    let available = others.filter { $0.avoidedUntil <= now }.min {
-      $0.failures != $1.failures ? $0.failures < $1.failures : rank(of: $0, at: now) < rank(of: $1, at: now)
+    var available: (node: NodeID, failures: Int, rank: Rank)?
+    var busy: Rank?
+    for source in sources where source.node != current {
+      let rank = rank(of: source, at: now)
+      if source.avoidedUntil > now {
+        if source.failures == 0 { busy = min(busy ?? rank, rank) }
+      } else if available.map({ (source.failures, rank) < ($0.failures, $0.rank) }) ?? true {
+        available = (source.node, source.failures, rank)
+      }
     }
-    let busy = others.filter { $0.avoidedUntil > now && $0.failures == 0 }.map { rank(of: $0, at: now) }.min()
     guard let available else {
       return busy == nil && current == nil ? sources.min { $0.avoidedUntil < $1.avoidedUntil }?.node : nil
     }
-    if waitsForBusy, let busy, busy.tier < rank(of: available, at: now).tier { return nil }
+    if waitsForBusy, let busy, busy.tier < available.rank.tier { return nil }
     return available.node
   }
 

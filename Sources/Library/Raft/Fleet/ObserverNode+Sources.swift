@@ -10,7 +10,7 @@ extension ObserverNode {
 
   /// Replaces the feed sources, which the observer ranks by distance and load.
   package mutating func setCandidates(_ candidates: [FeedCandidate]) {
-    sources.replace(with: candidates.filter { $0.node != id })
+    sources.replace(with: PeerSample.of(candidates.filter { $0.node != id }, for: id, inUse: [source, trial?.node]))
     if let node = trial?.node, !sources.contains(node) { endTrial() }
     if let node = upstream?.node, !sources.contains(node) {
       upstream = nil

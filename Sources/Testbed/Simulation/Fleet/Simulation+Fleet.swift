@@ -148,7 +148,7 @@ extension Simulation {
     closeConnections(of: machines[slot].endpoint)
     machines[slot].timerArmed = .distantFuture
     machines[slot].clock = LocalClock()
-    refreshFleet()
+    hasUnannouncedFleet = true
     // Observers that start in the same instant are to know of each other before they choose a source.
     if case .observer = machines[slot].process { armTimer(slot) } else { endTurn(slot) }
   }
@@ -191,6 +191,7 @@ extension Simulation {
   /// Broadcasts changes of the fleet and of members' machines, as an operator would.
   mutating func refreshFleet() {
     guard fleetCount > 0 else { return }
+    hasUnannouncedFleet = false
     let contacts = members
     var sources = [[FeedCandidate]?](repeating: nil, count: setup.links.siteCount)
     for id in fleet where machines[id.slot].isUp {

@@ -84,6 +84,7 @@ extension Simulation {
   /// Ends a server's turn: fires a deadline that has come, carries out what the server wants at the times that the
   /// resources allow, and sets the timer.
   mutating func endTurn(_ slot: Int) {
+    if hasUnannouncedFleet { refreshFleet() }
     let machine = machines + slot
     let local = machine.pointee.clock.local(now)
     if machine.pointee.process.deadline <= local {

@@ -159,6 +159,8 @@ package struct Simulation: ~Copyable {
   package internal(set) var machineCount = 0
   /// How many machines of the fleet there ever were at a time; they stand behind ``firstFleetNode``.
   var fleetCount = 0
+  /// Whether fleet nodes have started since the last broadcast. The next turn makes one for all, since each takes quadratic time.
+  var hasUnannouncedFleet = false
   private var machineCapacity: Int
   /// Whether a violation was seen.
   var isHalted = false
