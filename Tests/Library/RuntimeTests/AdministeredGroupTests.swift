@@ -55,6 +55,18 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func aTransferThatTheLeaderAbortsIsRepeated() async throws {
+    let group = try await TestGroup.voters(3)
+    try await waitUntilConnected(group)
+    let leader = try await group.leader()
+    let target = leader == first ? second : first
+    let host = try #require(group.nodes[leader]).host
+    try await host.loop.submit { host.peers.shaper = TimeoutNowDropper(host) }.get()
+    try await group.administered(by: leader).transfer(to: target)
+    #expect(try await host.loop.submit { (host.peers.shaper as? TimeoutNowDropper)?.hasDropped }.get() == true)
+    await group.stopAll()
+  }
+
   @Test func aNodeThatDoesNotAnswerIsTakenOutAgain() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()

@@ -6,6 +6,9 @@ import RaftWire
 
 /// Membership and leadership.
 extension AdministeredGroup {
+  /// Few, because each attempt blocks writes.
+  private static let transferAttempts = 3
+
   /// Transfers leadership to another voter, waits until it leads, and returns its term.
   @discardableResult
   package func transfer(to node: NodeID) async throws -> Term {
@@ -22,8 +25,21 @@ extension AdministeredGroup {
         throw GroupProblem.unfit(node, "its machine is about to be shut down")
       }
     }
-    _ = try await order(.transferLeadership(to: node), called: "transfer")
-    return try await poll(orThrow: .notLeading(node)) { await term(ledBy: node, after: leader.term) }
+    // The leader aborts a transfer after an election timeout, so a lost message or a slow fsync defeats one attempt.
+    let end = ContinuousClock.now + timeout
+    let interval = Duration.nanoseconds(configuration.group.raft.electionTimeout.upperBound.nanoseconds * 2)
+    for attempt in 1...Self.transferAttempts where attempt == 1 || ContinuousClock.now < end {
+      do {
+        _ = try await order(.transferLeadership(to: node), called: "transfer")
+      } catch GroupProblem.refused(_, .transfer(.alreadyLeader)), GroupProblem.refused(
+        _, .transfer(.alreadyTransferring))
+      {
+        // An earlier attempt has just succeeded, or still may.
+      }
+      let deadline = attempt < Self.transferAttempts ? min(end, .now + interval) : end
+      if let term = try await poll(until: deadline, { await term(ledBy: node, after: leader.term) }) { return term }
+    }
+    throw GroupProblem.notLeading(node)
   }
 
   /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.

@@ -213,14 +213,13 @@ package final class AdministeredGroup: Sendable {
 
   // MARK: Waiting
 
-  /// Polls until there is a result; throws the problem on timeout.
-  func poll<Found>(orThrow problem: GroupProblem, _ look: () async -> Found?) async throws -> Found {
-    let end = ContinuousClock.now + timeout
+  /// Polls until there is a result; nil on timeout.
+  func poll<Found>(until end: ContinuousClock.Instant, _ look: () async -> Found?) async throws -> Found? {
     while ContinuousClock.now < end {
       if let found = await look() { return found }
       try await Task.sleep(for: AdministeredGroup.pause)
     }
-    throw problem
+    return nil
   }
 
   /// Has the leader execute a control command, and retries transient rejections.
