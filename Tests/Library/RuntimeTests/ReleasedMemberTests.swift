@@ -6,16 +6,17 @@ import Testing
 
 @testable import RaftRuntime
 
-/// A voter that d637354 ran, alone in its group, until it was killed: its file, and its directory with a snapshot, sessions of
-/// clients and the log after them.
+/// Voters that released versions ran, alone in their groups, until they were killed: a node file, and a directory with a
+/// snapshot, clients' sessions and the log after them.
 @Suite(.serialized) struct ReleasedMemberTests {
   private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .appendingPathComponent("Released").path
 
   /// Copies the member and gives it free ports; its file.
-  private func copy(to directory: String) throws -> String {
-    for name in try FileManager.default.contentsOfDirectory(atPath: Self.folder) {
-      try FileManager.default.copyItem(atPath: "\(Self.folder)/\(name)", toPath: "\(directory)/\(name)")
+  private func copy(_ commit: String, to directory: String) throws -> String {
+    let folder = "\(Self.folder)/\(commit)"
+    for name in try FileManager.default.contentsOfDirectory(atPath: folder) {
+      try FileManager.default.copyItem(atPath: "\(folder)/\(name)", toPath: "\(directory)/\(name)")
     }
     // The room that a segment has set aside is left out here.
     let segment = try #require(FileHandle(forUpdatingAtPath: "\(directory)/data-1/log/wal-0000000000000001"))
@@ -31,9 +32,9 @@ import Testing
     return file
   }
 
-  @Test func itStartsWithAllItsKeysAndGoesOn() async throws {
+  @Test(arguments: ["d637354", "302e971a"]) func itStartsWithAllItsKeysAndGoesOn(commit: String) async throws {
     let group = TestGroup()
-    try await group.start(from: try copy(to: group.directory))
+    try await group.start(from: try copy(commit, to: group.directory))
     let node = try await group.leader()
     var client = try RESPClient(group.clients(of: node))
     let keys = (2..<20).map { ("key\($0)", "value \($0 + 20)") } + (0..<5).map { ("late\($0)", "\($0 * $0)") }
