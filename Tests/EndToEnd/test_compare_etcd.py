@@ -19,11 +19,14 @@ import re
 import sys
 from statistics import median
 
+import pytest
+
+from harness.cluster import Cluster
 from harness.etcd import ETCD_PACKAGES, EtcdGroup, etcd_version, grpc_request
 from harness.load import Operation
-from harness.options import Parser, integers
-from harness.processes import cpu_seconds, install_missing_programs, run
-from harness.reports import MachineLoad, print_columns, require_disk
+from harness.options import Parser, executable_file, integers
+from harness.processes import ERAFT, cpu_seconds, install_missing_programs, run
+from harness.reports import MachineLoad, cell, print_columns, ratio, require_disk
 
 KEY = "key:__rand_int__"
 VALUE_BYTES = 128
@@ -45,6 +48,7 @@ def parse(arguments):
 
     parser = Parser(__doc__)
     parser.add_json(required=True)
+    parser.add_argument("--against", type=executable_file, metavar="OLD_ERAFT", help="also measure this executable")
     parser.add_integer("--seconds", 5, "the approximate duration of each measurement")
     clients = 'the numbers of connections (default: "%(default)s")'
     parser.add_argument("--clients", type=integers, default="1 16 64 256", metavar="LIST", help=clients)
@@ -119,12 +123,10 @@ def measure(side, operation, connections, count):
 
 
 def compare(sides, operation, connections, options):
-    counts = {name: warm_up(sides[name], operation, connections, options.seconds) for name in ("ours", "etcd")}
-    counts["redis"] = counts["ours"]
-    rounds = [
-        {name: measure(side, operation, connections, counts[name]) for name, side in sides.items()}
-        for _ in range(options.rounds)
-    ]
+    counts = {name: warm_up(side, operation, connections, options.seconds) for name, side in sides.items()}
+    # The order alternates, so that no side always inherits the same side's background work.
+    orders = [list(sides)[:: -1 if number % 2 else 1] for number in range(options.rounds)]
+    rounds = [{name: measure(sides[name], operation, connections, counts[name]) for name in order} for order in orders]
     print(f"{operation}: measured at {connections} connections", file=sys.stderr)
     row = {"load": f"{operation}-{connections}", "operation": operation, "connections": connections}
     for name in sides:
@@ -136,35 +138,58 @@ def compare(sides, operation, connections, options):
 
 
 def print_table(loads):
-    titles = [cell for title in ("ops/s", "p50 ms", "p99 ms", "CPU us/op") for cell in (title, "etcd", "ratio")]
+    titles = [text for title in ("ops/s", "p50 ms", "p99 ms", "CPU us/op") for text in (title, "etcd", "ratio")]
     rows = [["load", *titles, "Redis ops/s", "CPU us/op"]]
     for load in loads:
         cells = [load["load"]]
         for metric, form in METRICS.items():
-            ratio = load["ratio"][metric]
             cells += [format(load[side][metric], form) for side in ("ours", "etcd")]
-            cells.append("-" if ratio is None else f"{ratio:.2f}")
+            cells.append(cell(load["ratio"][metric], ".2f"))
         rows.append([*cells, f"{load['redis']['per_second']:.0f}", f"{load['redis']['cpu_us_per_operation']:.1f}"])
     print_columns(rows)
 
 
-def test_against_etcd(cluster, options):
-    install_missing_programs(PACKAGES)
-    require_disk(cluster.directory)
-    cluster.create("--voters", 3)
+def print_ratios_to_old(loads):
+    rows = [["load", "ops/s", "p50", "p99", "CPU/op", "ops/s by round"]]
+    for load in loads:
+        ours, old = load["ours"], load["old"]
+        cells = [cell(ratio(ours[metric], old[metric]), ".2f") for metric in METRICS]
+        rounds = [new / before for new, before in zip(ours["runs_per_second"], old["runs_per_second"], strict=True)]
+        rows.append([load["load"], *cells, f"{min(rounds):.2f} to {max(rounds):.2f}"])
+    print_columns(rows)
+
+
+def start_eraft(cluster, program, options):
+    cluster.create("--voters", 3, program=program)
     lease = options.lease and f"{{lease: {options.lease}}}"
     settings = {"read_batch": options.read_batch, "busy_poll": options.busy_poll, "read_confirmation": lease}
     cluster.configure(**{key: value for key, value in settings.items() if value})
-    cluster.start(1, 2, 3, create=True)
-    ours = RespServer(cluster.client_port(cluster.wait_for_leader()), list(cluster.nodes.values()))
+    cluster.start(1, 2, 3, create=True, program=program)
+    return RespServer(cluster.client_port(cluster.wait_for_leader()), list(cluster.nodes.values()))
+
+
+@pytest.fixture
+def old_cluster(cluster):
+    with Cluster(cluster.directory / "old") as made:
+        # The ports of nodes 6 to 8, which the first cluster does not use.
+        made.base = cluster.peer_port(5)
+        yield made
+
+
+def test_against_etcd(cluster, old_cluster, options):
+    install_missing_programs(PACKAGES)
+    require_disk(cluster.directory)
+    sides = {"ours": start_eraft(cluster, ERAFT, options)}
+    if options.against:
+        sides["old"] = start_eraft(old_cluster, options.against, options)
     etcd = Etcd(cluster)
     redis = RespServer(cluster.redis_port, [cluster.start_redis("--appendonly", "yes", "--appendfsync", "always")])
-    versions = f"eraft{' with leases' if lease else ''} against etcd {etcd_version()}"
+    versions = f"eraft{' with leases' if options.lease else ''} against etcd {etcd_version()}"
 
     etcd.drive("write", 1, 10)
     assert run(*etcd.etcdctl, "get", KEY, "--print-value-only") == "x" * VALUE_BYTES, "etcd does not have the value"
     machine_load = MachineLoad()
-    sides = {"ours": ours, "etcd": etcd, "redis": redis}
+    sides |= {"etcd": etcd, "redis": redis}
     loads = [compare(sides, operation, count, options) for operation in ("write", "read") for count in options.clients]
     machine = machine_load.describe()
 
@@ -176,3 +201,6 @@ def test_against_etcd(cluster, options):
     print(f"{VALUE_BYTES}-byte values; reads are linearizable")
     print("differences:", *DIFFERENCES, sep="\n  ", end="\n\n")
     print_table(loads)
+    if options.against:
+        print(f"\nratios to version {run(options.against, '--version')}")
+        print_ratios_to_old(loads)
