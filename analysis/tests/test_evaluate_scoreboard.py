@@ -9,7 +9,7 @@ from benchmark import SUITE, result
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants, report, scoreboard, tuning
 from eraft_analysis.evaluate.entrants import Entrant
-from eraft_analysis.evaluate.measures import time_without_spare_voter
+from eraft_analysis.evaluate.measures import measure, time_without_spare_voter
 from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
 
 SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
@@ -51,6 +51,11 @@ def test_the_report_has_the_frontier_and_escapes_what_policies_say():
     assert "<script" not in page
     assert "<mine>" not in page
     assert "&lt;mine&gt;" in page
+
+
+def test_a_run_without_operations_gets_no_score(tmp_path):
+    with pytest.raises(AnalysisError, match="no operation with an SLO"):
+        measure(tmp_path, {"within_slo_ratio": ""})
 
 
 def test_time_without_a_spare_voter():

@@ -84,7 +84,8 @@ def _probe(spec: Spec) -> Spec:
         "budget": {"per_epoch": "none", "total": "none"},
         "faults": [],
         "workload": [{"rate": "1/s"}],
-        "sampling": {"epoch": half, "window": "100ms"},
+        # Long enough to contain operations at this rate.
+        "sampling": {"epoch": half, "window": "3s"},
         "record": {**spec["record"], "windows": half},
         "policy": {**script("probe"), "epoch": half, "instances_per_site": 100, "instances": 100},
     }

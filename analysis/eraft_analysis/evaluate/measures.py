@@ -8,6 +8,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TypedDict
 
+from eraft_analysis.errors import AnalysisError
+
 _VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
 #: The most decisions of a run that the report lists.
 MOST_DECISIONS = 100
@@ -36,6 +38,8 @@ class Result(TypedDict):
 
 def measure(run: Path, row: dict[str, str]) -> Result:
     """Read a run directory, given its row of `sweep.csv`."""
+    if not row["within_slo_ratio"]:
+        raise AnalysisError(f"cannot score {run}: no operation with an SLO was measured")
     summary = json.loads((run / "manifest.json").read_text(encoding="utf-8"))["summary"]
     bill = [line for line in table(run / "cost.csv") if line["kind"] == "instance" and line["start_s"]]
     actions = table(run / "actions.csv")
@@ -46,8 +50,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         verdict=row["verdict"],
         faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
         cost_usd=float(row["cost_usd"]),
-        # The price probe has so little load that a sampled run may contain no operation.
-        within_slo_ratio=float(row["within_slo_ratio"] or "nan"),
+        within_slo_ratio=float(row["within_slo_ratio"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
