@@ -85,6 +85,22 @@ import Testing
     #expect(try run.leftovers().isEmpty)
   }
 
+  @Test func aRevocationJustAfterAnEpochCountsInTheNext() async throws {
+    let run = try RealProgram(
+      """
+      duration: 6s
+      system: geo-raft
+      costs: none
+      fleet: {observers: {us-east-1: 1}}
+      spot: {start_up: 0s, boot: 0s}
+      policy: {name: static, epoch: 5s}
+      faults: [{at: 5001ms, revoke: observer, notice: 0s}]
+      """)
+    #expect(try await run.finish() == 0, "\(run.text)")
+    let epochs = try run.rows(EpochRow.self)
+    #expect(epochs.map(\.revocations) == [0, 1] && epochs.first?.counts.observers == 1)
+  }
+
   @Test func aPolicyHiresDismissesAddsAndHandsOver() async throws {
     let scratch = try Scratch()
     let policy = try scratch.file(

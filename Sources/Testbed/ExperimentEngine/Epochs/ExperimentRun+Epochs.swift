@@ -12,13 +12,13 @@ extension ExperimentRun {
   func endEpoch(at moment: Instant, isLast: Bool = false) {
     guard epochs != nil, moment > epochs!.start else { return }
     advanceMarkets()
+    let (counts, revocations) = fleet.changes.closeEpoch(at: moment, current: memberCounts)
     // What it cost, and what came of the policy's actions, is known at the end of the run.
     epochs!.rows.append(
       EpochRow(
         epoch: epochs!.number, start: epochs!.start, end: moment,
         sampledStart: epochs!.start, sampledEnd: moment, operations: world.recording.statistics!.operations,
-        counts: memberCounts, revocations: fleet.lostInEpoch, cost: 0, actions: .init()))
-    fleet.lostInEpoch = 0
+        counts: counts, revocations: revocations, cost: 0, actions: .init()))
     if !isLast {
       settleFleet()
       askPolicy(at: moment, trigger: nil)

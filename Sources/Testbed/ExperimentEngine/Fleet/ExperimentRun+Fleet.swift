@@ -193,7 +193,7 @@ extension ExperimentRun {
 
   /// The provider took an instance back.
   private func lose(_ place: Int, cause: String) {
-    let fleetInstance = fleet.fleetInstances[place]
+    let (fleetInstance, now) = (fleet.fleetInstances[place], now)
     notifyPolicy(.termination, of: place, detail: cause)
     seen(.isOver(fleetInstance.instance), at: now)
     failed(.hasJoined(fleetInstance.instance), "its instance was revoked")
@@ -208,7 +208,7 @@ extension ExperimentRun {
         activity: activity(of: node, fleetInstance)))
     world.perform(.terminate, on: node)
     fleet.end(place, of: node)
-    fleet.lostInEpoch += 1
+    fleet.changes.recordRevocation(at: now)
     if fleetInstance.isMember { memberLost(node, fleetInstance) }
     if fleetInstance.wasHired { reportFleet(.revoke, place, node, cause) }
   }
@@ -258,7 +258,8 @@ extension ExperimentRun {
   // MARK: Reporting
 
   private func reportFleet(_ change: MembershipChange, _ place: Int, _ node: NodeID, _ reason: String) {
-    let fleetInstance = fleet.fleetInstances[place]
+    let (fleetInstance, now) = (fleet.fleetInstances[place], now)
+    fleet.changes.record(change, of: fleetInstance.role, at: now)
     traces.recorder.membershipChanged(
       at: now, change, node: node, role: fleetInstance.role,
       market: fleet.markets.instances[fleetInstance.instance.slot].purchase.rawValue,

@@ -81,8 +81,7 @@ package struct FleetManager {
   package private(set) var present: [Int] = []
   /// How many nodes there ever were of each role at each site, for names.
   private var counts: [Int]
-  /// How many instances were lost since the last epoch.
-  package var lostInEpoch = 0
+  var changes = FleetChanges()
   /// What instances cost that are over and billed for no longer.
   package var paid = Money.zero
   /// The time of the next budget check.
