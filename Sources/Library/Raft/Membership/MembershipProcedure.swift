@@ -3,7 +3,7 @@
 ///
 /// The rules:
 ///
-/// * A new node joins as a learner. It is promoted when it is reachable and has the log.
+/// * A new node joins as a learner. It is promoted when it is reachable and lags by less than an election timeout.
 /// * A change is proposed only when a majority knows the configuration before it, and a majority of the one after it is reachable.
 /// * A leader transfers leadership before it loses its vote.
 /// * The goal is reached when a majority of the new voters has applied it. Configurations take effect when they are applied, so
@@ -43,12 +43,20 @@ package struct MembershipProcedure: Sendable {
   /// What a timeout would be blamed on.
   private var obstacle = MembershipFailure.timedOut
   private var unreachableSince: Instant?
-  /// The end of the leader's log when the learner was first seen. A lag in entries says nothing while the log is short.
-  private var catchUpTarget: LogPosition?
+  private var catchUpRound: CatchUpRound?
   /// The end of the leader's log when the goal was first seen. It covers changes that were still in flight then.
   private var confirmationTarget: LogPosition?
   private var transfers: [(target: NodeID, at: Instant)] = []
   private var hasProposedPromotion = false
+
+  /// The learner's way to where the leader's log ended at `start` (Raft thesis, 4.2.1). A lag in entries alone says nothing
+  /// while the log is short, or its entries are large.
+  private struct CatchUpRound {
+    var target: LogPosition
+    var start: Instant
+    /// Whether it was seen to be unfinished after an election timeout. Hosts may poll less often than that.
+    var isSlow = false
+  }
 
   /// The state that changes while the procedure makes progress.
   private struct Progress: Equatable {
@@ -128,7 +136,7 @@ package struct MembershipProcedure: Sendable {
     do { next = try configuration.applying(change) } catch { return .failed(.invalid(error)) }
 
     let learner = goal.promoted.flatMap { configuration.isLearner($0) ? $0 : nil }
-    if let learner, let reason = reasonNotToPromote(learner, view) {
+    if let learner, let reason = reasonNotToPromote(learner, view, at: now) {
       obstacle = reason
       // A node that has just been added may still be starting.
       return goal.joining == nil && reason == .unreachable(learner) ? failAfterGracePeriod(since, now) : .wait
@@ -162,11 +170,18 @@ package struct MembershipProcedure: Sendable {
     return now - since >= gracePeriod ? .failed(obstacle) : .wait
   }
 
-  private mutating func reasonNotToPromote(_ node: NodeID, _ view: GroupView) -> MembershipFailure? {
-    let target = Self.target(&catchUpTarget, view)
+  private mutating func reasonNotToPromote(_ node: NodeID, _ view: GroupView, at now: Instant) -> MembershipFailure? {
     guard view.isReachable(node), let learner = view.member(node) else { return .unreachable(node) }
     let lag = max(0, view.lastIndex - learner.match)
-    let hasLog = learner.snapshotBytes == nil && learner.match >= target && lag <= promotionLag
+    var round = CatchUpRound(target: LogPosition(index: view.lastIndex, term: view.term), start: now)
+    // A slow round is followed by another, and so is one of an earlier leader, whose log may have been longer.
+    if let last = catchUpRound, last.target.term == view.term, !last.isSlow || learner.match < last.target.index {
+      round = last
+    }
+    let isFinished = learner.match >= round.target.index
+    round.isSlow = !isFinished && now - round.start > gracePeriod
+    catchUpRound = round
+    let hasLog = learner.snapshotBytes == nil && isFinished && lag <= promotionLag
     return hasLog ? nil : .stalled(node, lag: lag)
   }
 
@@ -187,7 +202,11 @@ package struct MembershipProcedure: Sendable {
   }
 
   private mutating func confirm(_ view: GroupView) -> Step {
-    let target = Self.target(&confirmationTarget, view)
+    // The next leader's log may be shorter.
+    if confirmationTarget?.term != view.term {
+      confirmationTarget = LogPosition(index: view.lastIndex, term: view.term)
+    }
+    let target = confirmationTarget!.index
     let configuration = view.configuration
     // Reports are younger than the leader's status, and may show that a change in flight has undone the goal.
     func agrees(_ node: NodeID) -> Bool {
@@ -197,12 +216,5 @@ package struct MembershipProcedure: Sendable {
     if isForced, !configuration.isQuorum(where: view.isReachable) { return .done(isConfirmed: false) }
     obstacle = .unconfirmed
     return .wait
-  }
-
-  /// The end of the leader's log when this was first asked in its term. The next leader's log may be shorter.
-  private static func target(_ recorded: inout LogPosition?, _ view: GroupView) -> LogIndex {
-    if let recorded, recorded.term == view.term { return recorded.index }
-    recorded = LogPosition(index: view.lastIndex, term: view.term)
-    return view.lastIndex
   }
 }

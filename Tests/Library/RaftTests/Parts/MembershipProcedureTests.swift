@@ -82,6 +82,20 @@ import Testing
     #expect(run(.promote(n(1)), in: &group) == [.failed(.stalled(n(1), lag: 1))])
   }
 
+  @Test("A learner that lags by few entries but many seconds is not promoted", arguments: [1, 5] as [UInt64])
+  func laggingLearner(seconds: UInt64) {
+    let group = group(voters: 1, learners: 1)
+    var procedure = MembershipProcedure(.promote(n(1)), settings: Settings(), timeout: nil, at: .zero)
+    var view = GroupView(leader: group[0])
+    for slot in 0...1 { view.reports[n(slot)] = GroupView.Report(of: group[slot]) }
+    // One entry per second.
+    let steps = (10..<40 as Range<UInt64>).map { second in
+      (view.lastIndex, view.members[1].match) = (LogIndex(second), LogIndex(second - seconds))
+      return procedure.nextStep(view, at: .zero + .seconds(Int64(second)))
+    }
+    #expect(steps.contains(propose(.addVoter(n(1)))) == (seconds == 1))
+  }
+
   @Test("A leader transfers leadership before it is removed, to a voter that stays")
   func removeLeader() {
     var group = group(voters: 3)
