@@ -11,7 +11,7 @@ import Testing
     var service = TimeSpan.milliseconds(2)
     var path = TimeSpan.milliseconds(70)
     var now = Instant.zero
-    private var free = Instant.zero
+    var free = Instant.zero
     private var inFlight: [(sent: Instant, done: Instant)] = []
 
     /// The completions per second, the rejections and the highest latency of a stretch of load.
@@ -58,6 +58,17 @@ import Testing
     bottleneck.path = .milliseconds(milliseconds)
     #expect(bottleneck.offer(450, seconds: 10).rejected == 0)
     #expect(!bottleneck.limit.isActive)
+  }
+
+  @Test func aQueueThatPausesOnItsWayUpIsNotTakenForThePath() {
+    var bottleneck = Bottleneck()
+    bottleneck.offer(500, seconds: 2)
+    // A stall leaves a queue that a load at capacity neither drains nor lengthens.
+    bottleneck.free = bottleneck.now + .milliseconds(300)
+    #expect(bottleneck.offer(500, seconds: 3).rejected == 0)
+    bottleneck.offer(600, seconds: 8)
+    let steady = bottleneck.offer(600, seconds: 5)
+    #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
   }
 
   @Test func aSlowStartFindsTheCapacity() {

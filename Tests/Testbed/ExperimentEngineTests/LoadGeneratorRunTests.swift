@@ -103,4 +103,35 @@ import Testing
     // The backlog lasts until 21 s. First come, first served would leave no goodput until then.
     for second in 13..<21 { #expect(goodput(operations, second: second) > 300 / 2, "second \(second)") }
   }
+
+  @Test func localReadsQueueNoLongerThanTheTargetUnderOverload() throws {
+    let operations = try simulate(
+      """
+      duration: 40s
+      sites: [us-west-2]
+      group: {voters: {us-west-2: 3}}
+      resources: {egress: 4Mbps}
+      clients: {read_from: nearest, max_queueing: 500ms}
+      workload: [{mix: read-only, read: local, rate: 500/s, value: 4KiB, keys: {count: 10}}]
+      """, from: 20)
+    let inFlight = operations.filter { $0.outcome == .ok }.map { $0.latency - ($0.started - $0.intended) }.sorted()
+    // Each voter's NIC carries 113 reads/s.
+    #expect(inFlight.count > 3 * 105 * 20 && inFlight[inFlight.count / 2] <= .milliseconds(500))
+  }
+
+  @Test(arguments: ["leader", "eu-central-1.0"], [600, 3_000])
+  func aSiteThatLosesItsOnlyReplicaFailsNothing(target: String, rate: Int) throws {
+    let operations = try simulate(
+      """
+      duration: 26s
+      sites: [us-east-1, us-west-2, eu-central-1]
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+      resources: m5.large
+      clients: {read_from: nearest}
+      workload: [{mix: ycsb-b, rate: \(rate)/s, value: 4KiB, keys: {count: 100}}]
+      faults: [{at: 15s, crash: \(target)}]
+      """, from: 14)
+    #expect(operations.count > 11 * rate && operations.count { $0.outcome != .ok } == 0)
+    #expect(operations.count { $0.intended.seconds > 21 && $0.started > $0.intended } == 0)
+  }
 }

@@ -12,8 +12,12 @@ import Testing
   struct Scenario: CustomTestStringConvertible {
     var testDescription: String
     var text: String
+    /// The number of seeds whose results are averaged.
+    var seeds: Int
 
-    init(_ name: String, _ text: String) { (testDescription, self.text) = (name, text) }
+    init(_ name: String, seeds: Int = 1, _ text: String) {
+      (testDescription, self.seeds, self.text) = (name, seeds, text)
+    }
   }
 
   struct Metrics {
@@ -76,8 +80,9 @@ import Testing
         - {every: 12min, from: 2min, pause: us-east-1.1, for: 10min}
       slo: {write: 400ms}
       """),
+    // Under overload the clients hold the latency at about the SLO, so the misses of two full runs already differ by up to 10 %.
     Scenario(
-      "slow start-up",
+      "slow start-up", seeds: 8,
       """
       \(risingLoad)
       fleet: {instance: m5.large}
@@ -203,10 +208,18 @@ import Testing
       simulated: summary.sampling.map { $0.simulated.seconds / spec.duration.seconds } ?? 1)
   }
 
+  static func meanMetrics(_ scenario: Scenario, sampled: Bool) throws -> Metrics {
+    let runs = try (1...scenario.seeds).map { try metrics(scenario.text, sampled: sampled, overrides: ["seed=\($0)"]) }
+    func mean(_ metric: (Metrics) -> Double) -> Double { runs.map(metric).reduce(0, +) / Double(runs.count) }
+    return Metrics(
+      unavailable: mean(\.unavailable), missed: mean(\.missed), p99: mean(\.p99), cost: mean(\.cost),
+      simulated: mean(\.simulated))
+  }
+
   @Test("Unavailability, SLO misses, p99 and cost are within 10 % or 0.05 percentage points", arguments: scenarios)
   func agrees(_ scenario: Scenario) throws {
     let (full, sampled) = (
-      try Self.metrics(scenario.text, sampled: false), try Self.metrics(scenario.text, sampled: true)
+      try Self.meanMetrics(scenario, sampled: false), try Self.meanMetrics(scenario, sampled: true)
     )
     print("\(scenario.testDescription): full \(full), sampled \(sampled)")
     #expect(abs(sampled.unavailable - full.unavailable) <= max(0.1 * full.unavailable, 0.0005))

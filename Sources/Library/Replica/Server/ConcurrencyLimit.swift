@@ -19,6 +19,8 @@ package struct ConcurrencyLimit: Sendable {
   static var windowLength: TimeSpan { .milliseconds(500) }
   /// After this many rounds a flat latency is the path's own, and a limit that is not reached is lifted.
   static let settlingRounds = 10
+  /// Just above capacity a queue grows in steps, with plateaus of up to about this length.
+  static var longestPlateau: TimeSpan { .seconds(30) }
   /// This many rounds in a row are evidence and not noise.
   static let conclusiveRounds = 3
   /// The most requests that pile up for longer than a window before the first one completes.
@@ -28,16 +30,19 @@ package struct ConcurrencyLimit: Sendable {
   package private(set) var limit = Int.max
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero
+  /// The most completions per second that were seen or are expected.
+  package private(set) var peakThroughput = 0.0
 
   private let target: TimeSpan
   private let floor: Int
   private let waitsForOthers: Bool
   /// The latency without queueing.
   private var base = TimeSpan(nanoseconds: .max)
+  /// The base before a plateau was taken for a longer path, and until when a growing queue refutes that.
+  private var formerBase = (latency: TimeSpan.zero, until: Instant(nanoseconds: .min))
   private var round = Round(start: .zero)
   private var previousMinimum = TimeSpan.zero
   private var window = Window(start: .zero)
-  private var peakThroughput = 0.0
   /// When the last request was sent that completed on time or was one of few, and the requests in flight at that point.
   private var calm = (sent: Instant.zero, inFlight: 0)
   private var rise: Rise?
@@ -127,7 +132,9 @@ package struct ConcurrencyLimit: Sendable {
     guard base.nanoseconds != .max else {
       // Nothing is known about a server that has yet to complete a request, as during the first election.
       if inFlight <= few { calm = (now, inFlight) }
-      if inFlight > Self.untriedLimit, now - calm.sent > Self.windowLength { activate(inFlight, at: now) }
+      let age = now - calm.sent
+      let expected = calm.inFlight + Int(2 * peakThroughput * age.seconds)
+      if inFlight > max(Self.untriedLimit, expected), age > Self.windowLength { activate(inFlight, at: now) }
       return
     }
     if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
@@ -141,6 +148,16 @@ package struct ConcurrencyLimit: Sendable {
     guard !isActive else { return }
     activate(inFlight + floor, at: now)
     drainingSince = nil
+  }
+
+  /// Takes over a load that other servers have completed at this rate, and that is therefore no surge.
+  package mutating func expect(throughput: Double) { peakThroughput = max(peakThroughput, throughput) }
+
+  /// Forgets the limit and all latencies, because the requests take another path, or the server has long had none.
+  package mutating func restart(inFlight: Int, at now: Instant) {
+    let peak = peakThroughput
+    self = ConcurrencyLimit(target: target, floor: floor, waitsForOthers: waitsForOthers)
+    (peakThroughput, calm) = (peak, (now, inFlight))
   }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
@@ -232,6 +249,7 @@ package struct ConcurrencyLimit: Sendable {
     if latency > rise.plateau + target / 2 {
       (rise.plateau, rise.isStep, rise.flatRounds) = (latency, latency - previousMinimum > target / 2, 0)
     } else if rise.isStep, rise.flatRounds >= Self.settlingRounds {
+      formerBase = (provenBase(at: now), now + Self.longestPlateau)
       base = min(latency, rise.plateau)
       return
     }
@@ -242,9 +260,13 @@ package struct ConcurrencyLimit: Sendable {
     let isGrowing = round.peakInFlight > few && (isSteep || latency > rise.reference + rise.reference / 2)
     rise.newHighs = isGrowing ? rise.newHighs + (latency > rise.highest ? 1 : 0) : 0
     rise.highest = max(rise.highest, latency)
-    if rise.newHighs > Self.conclusiveRounds { return activate(Int(throughput(at: now) * setPoint.seconds), at: now) }
-    self.rise = rise
+    guard rise.newHighs > Self.conclusiveRounds else { return self.rise = rise }
+    // The limit would preserve a queue that is part of the base.
+    base = provenBase(at: now)
+    activate(Int(throughput(at: now) * setPoint.seconds), at: now)
   }
+
+  private func provenBase(at now: Instant) -> TimeSpan { now < formerBase.until ? min(base, formerBase.latency) : base }
 
   private mutating func activate(_ initial: Int, at now: Instant) {
     limit = max(floor, initial)

@@ -54,8 +54,4 @@ struct GroupRoutes: Sendable {
   func mayBelong(_ server: NodeID, to group: GroupID) -> Bool {
     isSingle || self[group].contains(server)
   }
-
-  mutating func recordLeader(_ server: NodeID, of group: GroupID) {
-    if mayBelong(server, to: group) { self[group].leader = server }
-  }
 }

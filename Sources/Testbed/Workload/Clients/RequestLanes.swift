@@ -1,15 +1,18 @@
 import Raft
 import RaftKeyValue
 
-/// The operations of one site in flight, by lane: the reads at one replica, or one class of a group's other operations.
+/// The operations of one site in flight, by lane: one class of the reads at a replica, or of a group's other operations.
 ///
 /// Each lane has its own latency without load, and so its own ``RaftReplica/ConcurrencyLimit``. A group's lanes follow its leader,
 /// so that redirects and timeouts do not let requests bypass the limit.
 struct RequestLanes: Sendable {
   /// The lowest limit of a lane.
   static let floor = 4
+  /// The three classes at a group, and then the two classes of reads at a replica.
+  private static let keysPerID = 5
+  private static var idleAfter: TimeSpan { .seconds(1) }
 
-  /// The operations that share a lane if no replica takes them.
+  /// The operations that share a lane.
   enum Class: Int, Sendable {
     case write, linearizableRead, staleRead
 
@@ -21,7 +24,14 @@ struct RequestLanes: Sendable {
 
   private struct Lane: Sendable {
     var limit: ConcurrencyLimit
+    let isAtReplica: Bool
+    /// Whether it takes a group's reads when no replica does.
+    let isFallback: Bool
+    /// In a group's lane of writes, the last leader that completed a request.
+    var leader: NodeID?
     var inFlight = 0
+    /// When an operation last entered it, or a backlog waited for it.
+    var lastUsed = Instant.zero
     /// Who sent the last result and when, its latency, and the latest time at which a request with a result was sent.
     var server: NodeID?
     var lastResult = Instant.zero
@@ -46,27 +56,33 @@ struct RequestLanes: Sendable {
 
   @inline(__always)
   mutating func lane(of group: GroupID, _ class: Class) -> Int {
-    lane(key: 4 * Int(group.rawValue) + `class`.rawValue, isReplica: false)
+    lane(key: Self.keysPerID * Int(group.rawValue) + `class`.rawValue, waitsForLeader: false)
   }
 
   /// The lane of the reads that a replica shares.
   @inline(__always)
-  mutating func lane(ofReplica node: NodeID) -> Int { lane(key: 4 * min(node, .largest).slot + 3, isReplica: true) }
+  mutating func lane(ofReplica node: NodeID, _ consistency: ReadConsistency) -> Int {
+    let isLinearizable = consistency == .linearizable
+    return lane(
+      key: Self.keysPerID * min(node, .largest).slot + (isLinearizable ? 3 : 4), waitsForLeader: isLinearizable)
+  }
 
   @inline(__always)
-  private mutating func lane(key: Int, isReplica: Bool) -> Int {
-    if key >= indices.count || indices[key] < 0 { addLane(key, isReplica: isReplica) }
+  private mutating func lane(key: Int, waitsForLeader: Bool) -> Int {
+    if key >= indices.count || indices[key] < 0 { addLane(key, waitsForLeader: waitsForLeader) }
     return Int(indices[key])
   }
 
   @inline(never)
-  private mutating func addLane(_ key: Int, isReplica: Bool) {
+  private mutating func addLane(_ key: Int, waitsForLeader: Bool) {
     while indices.count <= key { indices.append(-1) }
     indices[key] = Int32(lanes.count)
-    // A replica's reads wait behind the leader's writes for their read index, and then in the replica's own queue. Holding them
-    // back for the first wait would not relieve the leader.
-    let limit = ConcurrencyLimit(target: isReplica ? target * 2 : target, floor: Self.floor, waitsForOthers: isReplica)
-    lanes.append(Lane(limit: limit))
+    // Linearizable reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
+    // Holding them back for the first wait would not relieve the leader.
+    let limit = ConcurrencyLimit(
+      target: waitsForLeader ? target * 2 : target, floor: Self.floor, waitsForOthers: waitsForLeader)
+    let `class` = Class(rawValue: key % Self.keysPerID)
+    lanes.append(Lane(limit: limit, isAtReplica: `class` == nil, isFallback: `class` != nil && `class` != .write))
   }
 
   /// When another operation may start in a lane; `distantFuture` while it is full.
@@ -81,21 +97,45 @@ struct RequestLanes: Sendable {
 
   /// The rank of a replica for the next read, lowest first: its reads in flight, behind all others if its limit holds it back.
   @inline(__always)
-  mutating func load(ofReplica node: NodeID, at now: Instant) -> Int {
-    let index = lane(ofReplica: node)
+  mutating func load(ofReplica node: NodeID, _ consistency: ReadConsistency, at now: Instant) -> Int {
+    let index = lane(ofReplica: node, consistency)
     return lanes[index].inFlight + (wasLimited && nextStart(in: index) > now ? SiteClients.maximumSessions : 0)
   }
 
   @inline(__always)
   mutating func enter(_ index: Int, at now: Instant) {
+    if now - lanes[index].lastUsed > Self.idleAfter { resume(index, at: now) }
+    lanes[index].lastUsed = now
     lanes[index].inFlight += 1
     if target > .zero { updateLimit(index) { $0.recordSend(inFlight: $1, at: now) } }
+  }
+
+  /// Prepares a lane that was idle.
+  @inline(never)
+  private mutating func resume(_ index: Int, at now: Instant) {
+    // Only results lift a limit, so one from an earlier overload would still be there.
+    if lanes[index].inFlight == 0, lanes[index].limit.isActive { lanes[index].limit.restart(inFlight: 0, at: now) }
+    guard lanes[index].isFallback else { return }
+    // When a site loses its replicas, their reads move here, and would look like a surge.
+    let recent = lanes.lazy.filter { $0.isAtReplica && now - $0.lastResult < Self.idleAfter * 10 }
+    lanes[index].limit.expect(throughput: recent.reduce(0) { $0 + $1.limit.peakThroughput })
+  }
+
+  /// Records that a group's leader completed a request. Under a new leader, the latencies of the old one would look like queues.
+  @inline(__always)
+  mutating func recordLeader(_ leader: NodeID, of group: GroupID, replicas: () -> [NodeID], at now: Instant) {
+    let writes = lane(of: group, .write)
+    guard let old = exchange(&lanes[writes].leader, with: leader), old != leader else { return }
+    for index in [writes, lane(of: group, .linearizableRead)] + replicas().map({ lane(ofReplica: $0, .linearizable) }) {
+      updateLimit(index) { $0.restart(inFlight: $1, at: now) }
+    }
   }
 
   @inline(__always)
   mutating func leave(_ index: Int) { lanes[index].inFlight -= 1 }
 
   mutating func holdBacklog(in index: Int, at now: Instant) {
+    lanes[index].lastUsed = now
     updateLimit(index) { $0.holdBacklog(inFlight: $1, at: now) }
   }
 
@@ -111,9 +151,10 @@ struct RequestLanes: Sendable {
 
   mutating func recordRejection(in index: Int) { updateLimit(index) { $0.recordRejection(inFlight: $1) } }
 
-  /// Records a timeout, and returns whether the lane is limited.
-  mutating func recordTimeout(in index: Int) -> Bool {
-    guard lanes[index].limit.isActive else { return false }
+  /// Records a timeout, and returns whether overload caused it: the lane is limited, and replies still arrive. In an outage none do.
+  mutating func recordTimeout(in index: Int, timeout: TimeSpan, at now: Instant) -> Bool {
+    let lastReply = max(lanes[index].lastResult, lateReplies?.last ?? .zero)
+    guard lanes[index].limit.isActive, now - lastReply < timeout / 2 else { return false }
     lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight)
     return true
   }

@@ -12,7 +12,8 @@ extension SiteClients {
       slots[slot].isInReplicaLane = isReplica && kind.isRead
       let lane =
         slots[slot].isInReplicaLane
-        ? lanes.lane(ofReplica: server) : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
+        ? lanes.lane(ofReplica: server, slots[slot].consistency)
+        : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
       slots[slot].lane = lane
       lanes.enter(lane, at: now)
     } else if slots[slot].unanswered > 1 || (slots[slot].isInReplicaLane && server != slots[slot].timed.server) {
@@ -49,8 +50,10 @@ extension SiteClients {
   }
 
   /// Records a timeout, and returns whether to retry. Under overload retries need budget, or they would keep the group overloaded.
-  mutating func mayRetryAfterTimeout(_ slot: Int) -> Bool {
-    guard let lane = slots[slot].lane, lanes.recordTimeout(in: lane) else { return true }
+  mutating func mayRetryAfterTimeout(_ slot: Int, at now: Instant) -> Bool {
+    guard let lane = slots[slot].lane, lanes.recordTimeout(in: lane, timeout: settings.attemptTimeout, at: now) else {
+      return true
+    }
     return !hasWaitingArrivals(behind: slot) || retryBudget.withdraw()
   }
 

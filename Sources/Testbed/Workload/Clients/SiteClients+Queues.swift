@@ -57,7 +57,7 @@ extension SiteClients {
       var earliest: Instant?
       for position in replicas[Int(group.rawValue)].positions {
         let (node, isUsable) = replicas[Int(group.rawValue)].server(position, at: now)
-        let start = start(in: lanes.lane(ofReplica: node), of: &lanes)
+        let start = start(in: lanes.lane(ofReplica: node, consistency), of: &lanes)
         if isUsable { earliest = min(earliest ?? start, start) }
       }
       if let earliest { return earliest }

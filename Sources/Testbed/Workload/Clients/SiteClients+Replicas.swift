@@ -57,13 +57,13 @@ extension SiteClients {
   /// The replica for the next attempt of a read; nil when none is usable.
   @inline(__always)
   mutating func replica(for slot: Int, at now: Instant) -> NodeID? {
-    let place = Int(slots[slot].group.rawValue)
-    guard sharesReads(of: slots[slot].group, slots[slot].consistency), slots[slot].skipped == 0 else { return nil }
+    let (place, consistency) = (Int(slots[slot].group.rawValue), slots[slot].consistency)
+    guard sharesReads(of: slots[slot].group, consistency), slots[slot].skipped == 0 else { return nil }
     guard slots[slot].attempts == 0 else {
-      return replicas[place].shareRetry { lanes.load(ofReplica: $0, at: now) }
+      return replicas[place].shareRetry { lanes.load(ofReplica: $0, consistency, at: now) }
     }
     return replicas[place].share(at: now, trial: settings.attemptTimeout) {
-      lanes.load(ofReplica: $0, at: now)
+      lanes.load(ofReplica: $0, consistency, at: now)
     }
   }
 
@@ -78,7 +78,7 @@ extension SiteClients {
       guard isUsable, node == routes[group].leader ? !isLeaderFull : !needsLeader,
         !replicas[Int(group.rawValue)].contains(node)
       else { continue }
-      let lane = lanes.lane(ofReplica: node)
+      let lane = lanes.lane(ofReplica: node, consistency)
       lanes.holdBacklog(in: lane, at: now)
       if lanes.nextStart(in: lane, isLate: true) <= now { return node }
     }

@@ -162,7 +162,7 @@ extension SiteClients {
           of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
         replicas[Int(slots[slot].group.rawValue)].recordTimeout(
           of: slots[slot].target, asked: slots[slot].asked, at: now, avoidance: settings.serverAvoidance)
-        guard mayRetryAfterTimeout(slot) else { return giveUp(slot, at: now) }
+        guard mayRetryAfterTimeout(slot, at: now) else { return giveUp(slot, at: now) }
       }
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
       attempt(slot, at: now)

@@ -83,7 +83,11 @@ extension SiteClients {
     let isAwaited = slots[slot].state == .waiting && slots[slot].target == server
     switch reply.outcome {
     case .done(let result):
-      if reply.role == .leader { routes.recordLeader(server, of: slots[slot].group) }
+      let group = slots[slot].group
+      if reply.role == .leader, routes.mayBelong(server, to: group) {
+        routes[group].leader = server
+        lanes.recordLeader(server, of: group, replicas: { replicas[Int(group.rawValue)].nodes }, at: now)
+      }
       recordResult(of: slot, from: server, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
