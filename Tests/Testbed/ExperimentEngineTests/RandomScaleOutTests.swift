@@ -10,18 +10,23 @@ import Testing
 
 /// Random scale-outs on stock machines with default settings, each run with and without its joiners.
 ///
-/// `ERAFT_SCALE_OUTS=200` runs that many seeds in place of the first six, and prints a line for each.
+/// `ERAFT_SCALE_OUTS=200` runs that many seeds in place of the first six, and prints a line for each; `71..80` runs those seeds.
+/// A failure prints its spec, for `eraft run`.
 @Suite struct RandomScaleOutTests {
-  private static let requested = ProcessInfo.processInfo.environment["ERAFT_SCALE_OUTS"].flatMap { UInt64($0) }
+  private static let requested = ProcessInfo.processInfo.environment["ERAFT_SCALE_OUTS"].map { text in
+    let bounds = text.split(separator: "..").map { UInt64($0)! }
+    return (bounds.count > 1 ? bounds[0] : 1)...bounds[bounds.count - 1]
+  }
 
-  @Test(arguments: 1...(requested ?? 6)) func joinersDoNoHarmAndAreReadyInTime(seed: UInt64) throws {
+  @Test(arguments: requested ?? 1...6) func joinersDoNoHarmAndAreReadyInTime(seed: UInt64) throws {
     let scratch = try Scratch()
     var scenario = ScaleOut(seed: seed)
     try scenario.calibrate(in: scratch.path + "/pilot")
 
     let disturbed = try scenario.run(withJoiners: true, until: scenario.deadline, in: scratch.path + "/with")
     let ready = try rows(InstanceRow.self, disturbed).map { $0.ready?.seconds ?? .infinity }
-    try #require(ready.count == scenario.joiners.count && ready.max()! <= scenario.deadline, "\(scenario): \(ready)")
+    let spec = scenario.spec(withJoiners: true, until: scenario.deadline)
+    try #require(ready.count == scenario.joiners.count && ready.max()! <= scenario.deadline, "\(ready)\n\(spec)")
     // Only the time of the scale-out counts, so that a long run does not dilute the harm.
     let window = ScaleOut.join..<max(ready.max()! + 2, ScaleOut.join + 10)
     let undisturbed = try scenario.run(withJoiners: false, until: window.upperBound, in: scratch.path + "/without")
@@ -30,7 +35,7 @@ import Testing
     let limit = 1.5 * before.sorted()[before.count * 99 / 100] + 20
     func missed(_ all: [Double]) -> Double { 100 * Double(all.count { $0 > limit }) / Double(all.count) }
     let (harm, took) = (missed(after) - missed(before), ready.max()! - ScaleOut.join)
-    #expect(limit.isFinite && harm <= 1, "\(scenario)")
+    #expect(limit.isFinite && harm <= 1, "\(spec)")
     guard Self.requested != nil else { return }
     print(
       String(format: "scale-out %3d: harm %.2f %%, ready %.1f s, one copy %.1f s;", seed, harm, took, scenario.oneCopy),
@@ -116,8 +121,7 @@ private struct ScaleOut: CustomStringConvertible {
     }
   }
 
-  /// Runs until `end`, or until the joiners have been ready for a while.
-  func run(withJoiners: Bool, until end: Double, in directory: String) throws -> RunOutcome {
+  func spec(withJoiners: Bool, until end: Double) -> String {
     func counts(_ names: [String]) -> String {
       "{"
         + sites.filter(names.contains).map { site in "\(site): \(names.count { $0 == site })" }.joined(separator: ", ")
@@ -126,8 +130,8 @@ private struct ScaleOut: CustomStringConvertible {
     let joining = withJoiners ? joiners : []
     let learners = joining.filter(\.isLearner).map { "{at: 0s, add: \($0.site), as: learner}" }
     let mix = writeShare == 0 ? "ycsb-c" : writeShare == 0.5 ? "ycsb-a" : "ycsb-b"
-    let spec = try SpecLoader.parse(
-      """
+    return """
+      seed: \(seed)
       name: scale-out
       duration: \(Int(end) + 8)s
       system: geo-raft
@@ -141,12 +145,16 @@ private struct ScaleOut: CustomStringConvertible {
       workload: [{mix: \(mix), rate: \(String(format: "%.3f", rate))/s, value: \(valueBytes)B, keys: {count: \(stateBytes / valueBytes)}}]
       faults: [\(learners.joined(separator: ", "))]
       record: {history: false}
-      """, seed: seed
-    ).spec
+      """
+  }
+
+  /// Runs until `end`, or until the joiners have been ready for a while.
+  func run(withJoiners: Bool, until end: Double, in directory: String) throws -> RunOutcome {
+    let spec = try SpecLoader.parse(spec(withJoiners: withJoiners, until: end)).spec
     let run = try ExperimentRun(spec, directory: directory)
     let outcome = try run.run(isInterrupted: {
       let instances = run.fleet.fleetInstances.filter { !$0.isInitial }
-      guard withJoiners, instances.count == joining.count, instances.allSatisfy({ $0.caughtUp != nil }) else {
+      guard withJoiners, instances.count == joiners.count, instances.allSatisfy({ $0.caughtUp != nil }) else {
         return false
       }
       return run.now.seconds > max(instances.map { $0.caughtUp!.at.seconds }.max()!, Self.join + 8) + 7

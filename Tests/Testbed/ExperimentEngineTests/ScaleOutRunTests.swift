@@ -109,6 +109,21 @@ import Testing
     #expect(messages > 0 && messages < 300 * 150)
   }
 
+  @Test func withoutWritesAnObserverSendsTheSameStateASecondTime() throws {
+    let run = try simulate(
+      """
+      duration: 30s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {eu-central-1: 2}}
+      policy: {name: static, epoch: 2s}
+      spot: {start_up: 3s}
+      workload: [{sites: [us-east-1], mix: ycsb-c, rate: 20/s, value: 1KiB, keys: {count: 5000}}]
+      faults: [{at: 20s, revoke: observer@eu-central-1}]
+      """)
+    // The state has 5 MB.
+    #expect(run.instances.count == 3 && run.lastReady < 25 && run.wanBytes < 6_000_000)
+  }
+
   @Test func aSiteFetchesOneCopyOverANarrowLink() throws {
     let run = try simulate(
       """
@@ -147,6 +162,52 @@ import Testing
       faults: [{at: 15s, partition: [[us-east-1], [eu-central-1]], for: 12s}\(learner)]
       """, isLearner ? [] : ["fleet.observers={eu-central-1: 1}"])
     #expect(run.lastReady < 45 && run.instances[0].bytesReceived ?? .max < 48_000_000)
+  }
+
+  @Test func aSiteWaitsForItsOneCopyDuringAPartition() throws {
+    let run = try simulate(
+      """
+      duration: 50s
+      links: {bandwidth: 20Mbps}
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {eu-central-1: 3}}
+      spot: {start_up: 3s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 20/s, value: 1KiB, keys: {count: 40000}}]
+      faults: [{at: 15s, partition: [[us-east-1], [eu-central-1]], for: 8s}]
+      """)
+    #expect(run.lastReady < 45 && run.wanBytes < 48_000_000)
+  }
+
+  /// From 20 s on, the log grows faster than an observer's NIC could relay it.
+  @Test func observersLeaveSourcesThatCannotRelayTheLog() throws {
+    let run = try simulate(
+      """
+      duration: 50s
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {us-east-1: 9}, instance: t3.micro}
+      spot: {start_up: 3s}
+      clients: {read_from: nearest}
+      workload:
+        - {sites: [us-east-1], mix: ycsb-a, rate: 40/s, value: 32KiB, keys: {count: 300}}
+        - {from: 20s, rate: 550/s}
+      """, ["resources=m5.large", "costs=none", "record.latency=all"])
+    let timely = run.operations.filter { $0.intended.seconds > 45 && $0.latency < .milliseconds(50) }
+    #expect(Set(timely.filter { $0.role == .observer }.map(\.server)).count == 9)
+  }
+
+  @Test func aLostReadIndexDoesNotStallAnObserver() throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      links: {loss: 2%, ordering: unordered}
+      group: {voters: {us-east-1: 3}}
+      fleet: {observers: {eu-central-1: 1}}
+      spot: {start_up: 3s}
+      workload: [{sites: [eu-central-1], mix: ycsb-c, rate: 200/s, keys: {count: 100}}]
+      """, ["record.latency=all"])
+    let late = run.operations.filter { $0.intended.seconds > 10 }
+    // Up to 4 % lose their own request or reply.
+    #expect(late.count { $0.latency > .milliseconds(300) } < late.count / 15)
   }
 
   @Test func aLoneVoterSendsOneCopyHoweverManyAsk() throws {

@@ -17,9 +17,11 @@ struct FeedSource: Sendable {
   }
 
   /// A silent observer's snapshot transfer is kept for this long, so that it continues after a partition.
-  private static var transferRetention: TimeSpan { .seconds(60) }
+  static var transferRetention: TimeSpan { .seconds(60) }
   /// After this long an observer that had no better source is sent to look again, if its transfer makes no headway.
   private static var lastResortLifetime: TimeSpan { .seconds(30) }
+  /// A feed between observers that lags by this much is catching up again. They are at one site, so the path is not the cause.
+  private static var longestLiveLag: TimeSpan { .seconds(1) }
   /// The size of a message to an observer that keeps up. A longer one would look like silence on a slow link.
   private static var liveMessageBytes: Int { 64 << 10 }
 
@@ -58,6 +60,10 @@ struct FeedSource: Sendable {
   func isSending(snapshotAt last: LogIndex) -> Bool { subscriptions.contains { $0.transfer?.last == last } }
 
   func hasSubscription(of observer: NodeID) -> Bool { index(of: observer) != nil }
+
+  func hasBacklog(for observer: NodeID) -> Bool {
+    subscriptions.contains { $0.observer == observer && $0.pacer != nil }
+  }
 
   /// How many observers are being sent a state.
   func transferCount(at now: Instant) -> Int { subscriptions.count { $0.isTransferring && $0.expires > now } }
@@ -152,7 +158,7 @@ struct FeedSource: Sendable {
       observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
     (feed.acknowledgesPromptly, feed.needsSnapshot) = (request.conditions != nil, needsSnapshot)
     if position == .zero { feed.initialEnd = context.end }
-    if position == .zero, let conditions = request.conditions, !needsSnapshot {
+    if let conditions = request.conditions, !needsSnapshot {
       feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
     }
     if plan != .log { feed.state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil) }
@@ -186,6 +192,10 @@ struct FeedSource: Sendable {
     // An acknowledgement in the middle of a catch-up needs no reply.
     let needsReply = subscriptions[index].pacer == nil || position <= subscriptions[index].received
     subscriptions[index].acknowledge(position, window: window, limits, at: context.now)
+    // An observer's machine may be too small to relay the log. The pacer finds that out, and the feed is then shed.
+    if context.depth > 1 {
+      subscriptions[index].paceIfLagging(behind: context.end, by: Self.longestLiveLag, at: context.now)
+    }
     if !pushEntries(at: index, evenIfEmpty: needsReply, log, context) { remove(at: index) }
   }
 
@@ -213,7 +223,9 @@ struct FeedSource: Sendable {
   /// Sends the newest transfer elsewhere if the interface has no room for it. The only one stays if this is its last resort.
   private mutating func shedTransferIfStarved(_ context: Context) {
     guard let index = subscriptions.lastIndex(where: { $0.isReceivingBacklog(at: context.now) }),
-      let progress = subscriptions[index].pacer?.progress, progress.isStarved, progress.hasLittleToLose,
+      let progress = subscriptions[index].pacer?.progress, progress.isStarved,
+      // An observer that had a state keeps the entries that it got.
+      progress.hasLittleToLose || (subscriptions[index].initialEnd == .zero && subscriptions[index].transfer == nil),
       let staysUntil = subscriptions[index].staysUntil,
       context.now >= staysUntil || !isFirstBacklog(index, at: context.now)
     else { return }
@@ -279,7 +291,9 @@ struct FeedSource: Sendable {
     let last = min(context.end, limit)
     while true {
       let entries = next <= last ? nextEntries(at: index, from: next, through: last, log, at: context.now) : []
-      if next + entries.count > context.end, subscriptions[index].pacer.take() != nil { needsMessage = true }
+      if next + entries.count > context.end, !subscriptions[index].isLagging, subscriptions[index].pacer.take() != nil {
+        needsMessage = true
+      }
       guard needsMessage || !entries.isEmpty else { break }
       // An observer that is ahead only gets a keepalive; it knows the term of its last entry.
       let previous = LogPosition(index: next.previous, term: log.term(at: next.previous) ?? .zero)
@@ -309,12 +323,20 @@ struct FeedSource: Sendable {
 
   // MARK: Snapshots
 
-  /// Sends a chunk that the host supplied; false if no observer is receiving that snapshot.
-  mutating func supply(_ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant) -> Bool {
-    guard let index = index(of: request.to), var transfer = subscriptions[index].transfer else { return false }
-    guard transfer.supplied(bytes.count, for: request, isLast: isLast, &subscriptions[index].pacer!, at: now) else {
-      return true
+  /// Ends the wait for a new snapshot. Without writes it has the same index as an earlier one that the host has dropped.
+  mutating func snapshotTaken() {
+    for index in subscriptions.indices {
+      if case .awaitingSnapshot = subscriptions[index].state {
+        subscriptions[index].state = .awaitingSnapshot(stale: nil)
+      }
     }
+  }
+
+  /// Sends a chunk that the host supplied; false if no feed has requested it.
+  mutating func supply(_ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant) -> Bool {
+    guard let index = index(of: request.to), var transfer = subscriptions[index].transfer,
+      transfer.supplied(bytes.count, for: request, isLast: isLast, &subscriptions[index].pacer!, at: now)
+    else { return false }
     subscriptions[index].state = .snapshot(transfer)
     let chunk = FeedSnapshot(
       stream: subscriptions[index].stream, snapshot: transfer.snapshot.value, offset: request.offset, bytes: bytes,

@@ -23,6 +23,10 @@ struct FeedSubscription: Sendable {
   var initialEnd = LogIndex.zero
   /// Until when a saturated source keeps the observer, which knows of no better one; nil if it always does.
   var staysUntil: Instant?
+  /// An end of the log that the observer has yet to reach, and when the log ended there.
+  private var awaited: (end: LogIndex, since: Instant)?
+  /// Whether it has been awaited for too long. The feed then stays paced, even if everything has been sent.
+  private(set) var isLagging = false
   /// Whether the observer acknowledges every message while it catches up, which pacing entries needs.
   var acknowledgesPromptly = false
   /// Whether the subscriber is a member that fetches only a snapshot.
@@ -65,6 +69,13 @@ struct FeedSubscription: Sendable {
     state = .entries(next: position.next, limit: position)
     inflights.removeAll()
     pacer?.forgetFlights(areLost: false)
+  }
+
+  /// Moves the feed to the background if it lags behind a log that ends at `end`. Call it after each acknowledgement.
+  mutating func paceIfLagging(behind end: LogIndex, by limit: TimeSpan, at now: Instant) {
+    isLagging = awaited.map { received < $0.end && now - $0.since > limit } ?? false
+    if received >= awaited?.end ?? .zero { awaited = (end, now) }
+    if isLagging, pacer == nil { pacer = TransferPacer() }
   }
 
   /// Records the observer's position and its window in entries.

@@ -32,6 +32,9 @@ struct SourceTable: Sendable {
   /// With this many saturated sources the group is overloaded, and trying more of them would only lose time.
   private static var saturatedInOverload: Int { 3 }
 
+  /// Observers tend to have equal machines and loads. If one is saturated, members are preferred to all of them for this long.
+  private static var distrustLifetime: TimeSpan { .seconds(300) }
+
   struct Source: Sendable {
     var candidate: FeedCandidate
     var avoidedUntil = Instant.zero
@@ -50,13 +53,15 @@ struct SourceTable: Sendable {
     var isSaturated: Bool
     var distance: Int64
     var isLeader: Bool
+    var isDistrusted: Bool
     var feeds: UInt16
     var kind: FeedCandidate.Kind
     var depth: UInt8
 
     /// The part of the order that is worth waiting for.
     var tier: (Int, Int64, Int, UInt16) {
-      (isSaturated ? 1 : 0, distance, isLeader ? 1 : 0, isSaturated ? feeds : feeds / SourceTable.fanOut)
+      let role = isLeader ? 2 : isDistrusted && !isSaturated ? 1 : 0
+      return (isSaturated ? 1 : 0, distance, role, isSaturated ? feeds : feeds / SourceTable.fanOut)
     }
 
     static func < (left: Rank, right: Rank) -> Bool {
@@ -69,6 +74,7 @@ struct SourceTable: Sendable {
   var leader: NodeID?
   private var sources: ContiguousArray<Source> = []
   private var anySaturatedUntil = Instant.zero
+  private var observersDistrustedUntil = Instant.zero
   private let settings: ObserverSettings
 
   init(_ settings: ObserverSettings) { self.settings = settings }
@@ -76,6 +82,8 @@ struct SourceTable: Sendable {
   var members: [NodeID] { sources.filter { $0.candidate.kind == .member }.map(\.node) }
 
   func contains(_ node: NodeID) -> Bool { index(of: node) != nil }
+
+  func candidate(_ node: NodeID) -> FeedCandidate? { index(of: node).map { sources[$0].candidate } }
 
   func isAvailable(_ node: NodeID, at now: Instant) -> Bool {
     index(of: node).map { sources[$0].avoidedUntil <= now } ?? false
@@ -107,7 +115,8 @@ struct SourceTable: Sendable {
   ///
   /// Sources that failed less often go first. Otherwise the observer could cycle for ever through a few dead nearby ones,
   /// each of whose backoffs expires while it waits for the others. With `waitsForBusy`, a busy source is not passed over for
-  /// one of a worse tier: that is how a site fetches one copy of the state, and the leader sends at most one.
+  /// one of a worse tier: that is how a site fetches one copy of the state, and the leader sends at most one. It is never
+  /// passed over for a saturated one.
   func best(besides current: NodeID?, waitsForBusy: Bool, at now: Instant) -> NodeID? {
     var available: (node: NodeID, failures: Int, rank: Rank)?
     var busy: Rank?
@@ -122,7 +131,7 @@ struct SourceTable: Sendable {
     guard let available else {
       return busy == nil && current == nil ? sources.min { $0.avoidedUntil < $1.avoidedUntil }?.node : nil
     }
-    if waitsForBusy, let busy, busy.tier < available.rank.tier { return nil }
+    if waitsForBusy || available.rank.isSaturated, let busy, busy.tier < available.rank.tier { return nil }
     return available.node
   }
 
@@ -137,7 +146,9 @@ struct SourceTable: Sendable {
       let isBetter =
         other.distance != own.distance || other.isLeader != own.isLeader
         ? other < own : other.kind == .secretary && own.kind != .secretary && other.feeds < Self.fanOut
-      if isBetter, !other.isSaturated, best.map({ other < $0.rank }) ?? true { best = (source.node, other) }
+      if isBetter, !other.isSaturated, !other.isDistrusted, best.map({ other < $0.rank }) ?? true {
+        best = (source.node, other)
+      }
     }
     return best?.node
   }
@@ -158,7 +169,8 @@ struct SourceTable: Sendable {
     // The leader sends more than its followers, so it is no alternative to a saturated one.
     var rank = Rank(
       isSaturated: (isLeader ? anySaturatedUntil : source.saturatedUntil) > now, distance: source.candidate.distance,
-      isLeader: isLeader, feeds: load?.feeds ?? 0, kind: source.candidate.kind, depth: load?.depth ?? 0)
+      isLeader: isLeader, isDistrusted: source.candidate.kind == .observer && observersDistrustedUntil > now,
+      feeds: load?.feeds ?? 0, kind: source.candidate.kind, depth: load?.depth ?? 0)
     if settings.feed == .leader, source.node == leader { rank.distance = .min }
     return rank
   }
@@ -187,6 +199,12 @@ struct SourceTable: Sendable {
     guard load.isSaturated else { return }
     anySaturatedUntil = now + Self.saturationLifetime
     sources[index].saturatedUntil = anySaturatedUntil
+    guard sources[index].candidate.kind == .observer else { return }
+    observersDistrustedUntil = now + Self.distrustLifetime
+    // The next source is the last resort, and must not be one more of the same.
+    let observers = sources.indices.filter { sources[$0].candidate.kind == .observer }
+    guard observers.count(where: { sources[$0].saturatedUntil > now }) >= Self.saturatedInOverload else { return }
+    for other in observers { sources[other].saturatedUntil = anySaturatedUntil }
   }
 
   private func index(of node: NodeID) -> Int? { sources.firstIndex { $0.node == node } }

@@ -47,6 +47,7 @@ extension ObserverNode {
   package mutating func snapshotTaken(_ snapshot: SnapshotDescription) {
     counters.snapshotsTaken += 1
     if snapshot.last.index >= log.snapshot.last.index { log.compact(to: snapshot, keepingFrom: log.firstIndex) }
+    feeds?.snapshotTaken()
   }
 
   /// Supplies a chunk requested in `effects.snapshotChunkRequests`.
@@ -77,17 +78,19 @@ extension ObserverNode {
     guard feeds != nil, let conditions = request.conditions else { return }
     let hasFeed = upstream.map { $0.accepted != nil && !$0.isSilent(at: now) } ?? false
     let isAbove = (depth, id) < (conditions.depth, from) && depth < Self.deepestSource
-    if !isLeaving, feeds!.hasSubscription(of: from) || (isCaughtUp && hasFeed && isAbove && !conditions.needsSnapshot) {
+    // Keepalives from an observer that is cut off would keep its subscribers from a source that has newer entries.
+    let isCutOff = now >= lastFed + settings.sourceTimeout * Upstream.longestTimeout
+    let isKept = isCutOff ? feeds!.hasBacklog(for: from) : feeds!.hasSubscription(of: from)
+    if !isLeaving, isKept || (isCaughtUp && hasFeed && isAbove && !conditions.needsSnapshot) {
       feeds!.receive(request, from: from, log, feedContext)
     } else if case .entries(_, 0) = request.want {
       return
     } else {
       // Of observers that start together, the one with the lowest ID fetches the state for all.
       let isInLine = now < started + settings.sourceAvoidance * 2 || sources.hasBusySource(at: now)
-      // On a long path a single large entry can look like silence.
-      let isFetching =
-        upstream.map { $0.accepted != nil && now < $0.heard + settings.sourceTimeout * Upstream.longestTimeout }
-        ?? false
+      // On a long path a single large entry can look like silence, and a snapshot continues after a partition.
+      let mayResume = arriving != nil && now < lastFed + FeedSource.transferRetention
+      let isFetching = upstream?.accepted != nil && (!isCutOff || mayResume)
       let isWorthWaiting = !isReady && !isLeaving && (isFetching || (id < from && isInLine))
       // Waiting for a slow transfer is no better than starting another.
       let isSlow = upstream.map { sources.isSaturated($0.node, at: now) } ?? false

@@ -10,7 +10,14 @@ extension ObserverNode {
 
   /// Replaces the feed sources, which the observer ranks by distance and load.
   package mutating func setCandidates(_ candidates: [FeedCandidate]) {
-    sources.replace(with: PeerSample.of(candidates.filter { $0.node != id }, for: id, inUse: [source, trial?.node]))
+    var candidates = candidates.filter { $0.node != id }
+    // Hosts list an observer only while it is connected, but a transfer from it outlasts a reconnect.
+    if arriving != nil, let current = source.flatMap({ sources.candidate($0) }), current.kind == .observer,
+      !candidates.contains(where: { $0.node == current.node })
+    {
+      candidates.append(current)
+    }
+    sources.replace(with: PeerSample.of(candidates, for: id, inUse: [source, trial?.node]))
     if let node = trial?.node, !sources.contains(node) { endTrial() }
     if let node = upstream?.node, !sources.contains(node) {
       upstream = nil
@@ -113,7 +120,7 @@ extension ObserverNode {
       (current.accepted, current.timeout, firstTimeout) = (now, settings.sourceTimeout, settings.sourceTimeout)
       sources.recordResponse(of: current.node)
     }
-    current.heard = now
+    (current.heard, lastFed) = (now, now)
     upstream = current
     if trial?.isImprovement == false { endTrial() }
   }

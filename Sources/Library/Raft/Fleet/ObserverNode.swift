@@ -31,6 +31,8 @@ public struct ObserverNode: Sendable {
   /// The subscription in use, and one at another source that is to replace it.
   var upstream: Upstream?
   var trial: Upstream?
+  /// When any source last responded.
+  var lastFed: Instant
   /// The newest stream ID.
   var stream: FeedStream
   var arriving: Arriving?
@@ -83,7 +85,7 @@ public struct ObserverNode: Sendable {
     self.settings = settings
     self.now = now
     stream = FeedStream(incarnation.rawValue << 32)
-    started = now
+    (started, lastFed) = (now, now)
     self.sources = SourceTable(settings)
     firstTimeout = settings.sourceTimeout
     requestDeadline = now

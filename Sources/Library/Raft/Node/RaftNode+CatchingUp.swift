@@ -134,6 +134,7 @@ extension RaftNode {
         leadership.catchUps[index].isPlanned = true
         let plan = CatchUpPlan.cheapest(
           after: position, through: commitIndex, in: log, sizes: feeds.snapshotSizes, feeds.limits)
+        leadership.catchUps[index].prefersSnapshot = plan != .log
         if plan != .log { return awaitSnapshot(for: slot, isNew: plan == .newSnapshot) }
       }
       guard !isWindowFull(slot),

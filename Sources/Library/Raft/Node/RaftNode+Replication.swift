@@ -310,12 +310,7 @@ extension RaftNode {
     case .replicate:
       progress[slot].freeWindow(through: message.match, resumes: isNews)
       if isNews { recordRelayAck(slot) }
-    case .snapshot:
-      // Entries that the leader still holds follow on what the member has: it needs no snapshot any more.
-      if progress[slot].match.next >= log.firstIndex {
-        progress[slot].becomeProbe()
-        progress[slot].becomeReplicate()
-      }
+    case .snapshot: cancelSnapshotIfUnneeded(to: slot)
     }
     if isNews {
       handleMatchAdvance(of: slot, from: before)

@@ -18,8 +18,7 @@ extension RaftNode {
     let index = beginCatchUp(of: slot)
     leadership.catchUps[index].awaitsSnapshot = true
     leadership.catchUps[index].staleSnapshot = isNew ? log.snapshot.last.index : nil
-    leadership.catchUps[index].delegate = nil
-    leadership.catchUps[index].fetched = nil
+    leadership.catchUps[index].endDelegation()
     // The offer must be of a snapshot that the member lacks.
     if progress[slot].match == .zero || progress[slot].next <= log.snapshot.last.index {
       leadership.catchUps[index].delegate = snapshotDelegate(for: slot)
@@ -67,6 +66,18 @@ extension RaftNode {
     requestSnapshotChunk(index)
   }
 
+  /// Continues with entries if an append's acknowledgement shows that the log follows on what the member has.
+  @inline(never)
+  mutating func cancelSnapshotIfUnneeded(to slot: Int) {
+    guard case .snapshot(let transfer) = progress[slot].state, progress[slot].match >= log.base.index else { return }
+    if let index = catchUpIndex(of: slot) {
+      if leadership.catchUps[index].prefersSnapshot, progress[slot].match < transfer.last { return }
+      leadership.catchUps[index].endDelegation()
+    }
+    progress[slot].becomeProbe()
+    progress[slot].becomeReplicate()
+  }
+
   /// Asks the host for the next chunk if the pacer allows one.
   mutating func requestSnapshotChunk(_ index: Int) {
     let slot = leadership.catchUps[index].slot
@@ -94,6 +105,10 @@ extension RaftNode {
     if transfer.waitsForHost, transfer.last != log.snapshot.last.index {
       progress[slot].becomeProbe()
       return startSnapshot(to: slot)
+    }
+    // The log is retained for the delegate's snapshot. If that fails, the one on offer must still reach the log.
+    if leadership.catchUps[index].delegate != nil, transfer.last < log.base.index {
+      transfer = SnapshotTransfer(log.snapshot, at: now)
     }
     transfer.retransmit(&leadership.catchUps[index].pacer, at: now)
     progress[slot].state = .snapshot(transfer)
@@ -148,17 +163,18 @@ extension RaftNode {
       let isNews = transfer.acknowledge(
         offset, in: message.round, &leadership.catchUps[index].pacer, feeds.limits, at: now)
       progress[slot].state = .snapshot(transfer)
-      if isNews { (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil) }
+      if isNews { leadership.catchUps[index].endDelegation() }
     case .installed:
       let before = progress[slot].match
       // An older snapshot counts, too: a member that was slow to install it continues from there.
       guard message.last == transfer.last || (message.last > before && message.last <= commitIndex) else { return }
       _ = progress[slot].accept(message.last)
       progress[slot].becomeProbe()
-      progress[slot].becomeReplicate()
+      // A new member is ready once an append shows it that nothing follows. Only a probe is repeated if that is lost.
+      if before > .zero || message.last < log.lastIndex { progress[slot].becomeReplicate() }
       leadership.catchUps[index].pacer.forgetFlights(areLost: false)
       leadership.catchUps[index].isPlanned = message.last > .zero || leadership.catchUps[index].isPlanned
-      (leadership.catchUps[index].delegate, leadership.catchUps[index].fetched) = (nil, nil)
+      leadership.catchUps[index].endDelegation()
       endCatchUpIfSmall(index)
       handleMatchAfterSnapshot(of: slot, from: before)
       reportCaughtUpLearner(slot)

@@ -78,7 +78,7 @@ public struct RaftNode: Sendable {
   var delegation = SnapshotDelegation.none
   /// What a leader last said that lagging members need.
   var retention: RetentionHint?
-  /// Whether the node started empty and has not yet caught up with a leader.
+  /// Whether the node is new and has not yet caught up with a leader.
   package internal(set) var isJoining: Bool
 
   // What leaders keep.
@@ -182,11 +182,14 @@ public struct RaftNode: Sendable {
     writes = WriteTracker(durableIndex: log.lastIndex, durableCommit: commitIndex)
     feeds = FeedSource(
       id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
-    isJoining = state.snapshot.configuration.voters.isEmpty
+    // After a restart, a joiner may have some of the log, but not yet the entry that adds it.
+    isJoining = !state.snapshot.configuration.members.contains(id)
     electionTimeout = .zero
     electionDeadline = now
-    for (offset, entry) in state.entries.enumerated() where entry.isConfiguration {
+    for (offset, entry) in state.entries.enumerated() {
+      guard case .configuration(let change) = entry.payload else { continue }
       pendingConfigurations.append(log.firstIndex + offset)
+      if change.steps.contains(where: { $0.node == id }) { isJoining = false }
     }
     // A restarted node has forgotten any lease that it granted, so it waits one out before voting. This includes term
     // zero, because rounds are acknowledged before their term is durable.

@@ -4,6 +4,8 @@ struct MemberCatchUp: Sendable {
   var pacer = TransferPacer()
   /// Whether the choice between log and snapshot was made. It is made once, or a busy log could cause snapshot after snapshot.
   var isPlanned = false
+  /// Whether that choice was a snapshot, although the log has the missing entries.
+  var prefersSnapshot = false
   /// Whether the member waits for a snapshot transfer to start.
   var awaitsSnapshot = false
   /// The snapshot that it waits for must be newer than this one.
@@ -12,6 +14,8 @@ struct MemberCatchUp: Sendable {
   var delegate: NodeID?
   /// The snapshot that it is fetching there, and how many bytes have arrived.
   var fetched: (last: LogIndex, received: Int)?
+
+  mutating func endDelegation() { (delegate, fetched) = (nil, nil) }
 
   func waits(forSnapshotAfter latest: LogIndex) -> Bool {
     awaitsSnapshot && staleSnapshot.map { $0 >= latest } ?? false

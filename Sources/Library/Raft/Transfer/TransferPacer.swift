@@ -57,7 +57,8 @@ struct TransferPacer: Sendable {
   ///
   /// - Parameters:
   ///   - end: The last entry that the replica is to get.
-  ///   - isGuaranteed: Whether the transfer may use credit. A source grants that to one at a time, or they would overload it.
+  ///   - isGuaranteed: Whether the transfer may use credit. A source grants that to one member and one feed
+  ///     at a time, or they would overload it.
   ///   - hasSlowStorage: Whether the replica's fsyncs are so slow that they look like a queue, and keep the window shut. While
   ///     the interface is idle it then gets the growth of the log three times, however late its acknowledgements are.
   mutating func update(
@@ -68,9 +69,10 @@ struct TransferPacer: Sendable {
     if let credited, credited < end, credited >= log.base.index { growth = log.cost(from: credited.next, through: end) }
     credited = end
     let hostBytes = max(0, egress.bytesSent - hostBytesSent)
-    progress.update(logGrowth: growth, hostBytes: hostBytes, at: now)
+    let toGain = growth + growth / 8
+    progress.update(logGrowth: growth, owed: toGain, hostBytes: hostBytes, at: now)
     waitsForStorage = hasSlowStorage && !egress.isBusy
-    var owed = growth + (waitsForStorage ? 2 * growth : growth / 8)
+    var owed = waitsForStorage ? 3 * growth : toGain
     if let busySince, egress.isBusy, now >= busySince + Self.overloadedAfter { owed += hostBytes / 10 }
     self.isGuaranteed = isGuaranteed
     credit = min(credit + owed, isGuaranteed ? Self.mostCredit : 0)

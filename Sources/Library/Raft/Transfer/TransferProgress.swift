@@ -4,7 +4,7 @@ struct TransferProgress: Sendable {
 
   private struct Period: Sendable {
     var start: Instant
-    var logGrowth = 0
+    var owed = 0
     var hostBytes = 0
     /// The bytes that the transfer sent in spare capacity.
     var spareBytes = 0
@@ -21,16 +21,16 @@ struct TransferProgress: Sendable {
   private var period: Period?
   private var blockedSince: Instant?
 
-  /// Records the bytes that were added to the log, and sent by the host, since the last call.
-  mutating func update(logGrowth: Int, hostBytes: Int, at now: Instant) {
+  /// Records the bytes that were added to the log, owed to the transfer for them, and sent by the host, since the last call.
+  mutating func update(logGrowth: Int, owed: Int, hostBytes: Int, at now: Instant) {
     gain -= logGrowth
     guard var current = period else { return period = Period(start: now) }
-    current.logGrowth += logGrowth
+    current.owed += owed
     current.hostBytes += hostBytes
     if let since = blockedSince.take() { current.blocked = current.blocked + (now - since) }
     period = current
     guard now >= current.start + Self.periodLength else { return }
-    let wanted = current.logGrowth + current.logGrowth / 8 + current.hostBytes / 7
+    let wanted = current.owed + current.hostBytes / 7
     isStarved = current.spareBytes < wanted && current.blocked > (now - current.start) / 2
     hasLittleToLose = gain < current.hostBytes / 2
     period = Period(start: now)

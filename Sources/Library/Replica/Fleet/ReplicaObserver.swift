@@ -40,7 +40,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40)
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
     node.serveFeeds(raft, retaining: settings.maximumRetainedBytes)
-    source = ObserverSnapshots(SnapshotShelf(model: settings.snapshotModel, capacity: settings.maximumSnapshots))
+    source = ObserverSnapshots(SnapshotShelf(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers))
     nextDeadline = node.nextDeadline
   }
 

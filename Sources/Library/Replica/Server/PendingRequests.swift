@@ -112,6 +112,12 @@ struct PendingReads<Query: Sendable>: Sendable {
     let place = batches.count - Int(age)
     guard case .asked = batches[place].state else { return }
     batches[place].state = outcome.index.map { .confirmed($0) } ?? .refused
+    guard let index = outcome.index else { return }
+    // The index was requested after the earlier reads arrived, so it holds for them too. Their own reply may be lost.
+    for earlier in (0..<place).reversed() {
+      guard case .asked = batches[earlier].state else { break }
+      batches[earlier].state = .confirmed(index)
+    }
   }
 
   /// Fails the batches that timed out waiting for their read index or for it to be applied, and returns whether there

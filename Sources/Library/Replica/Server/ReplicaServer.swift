@@ -59,7 +59,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     self.settings = settings
     mayFail = settings.state.mayFail
     clock = now
-    snapshots = SnapshotShelf(model: settings.snapshotModel, capacity: settings.maximumSnapshots)
+    snapshots = SnapshotShelf(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers)
     writes = PendingWrites(maximumQueueing: settings.maximumQueueing)
     reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
     if let snapshot {

@@ -13,8 +13,6 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   /// The most bytes of entries kept beyond that for lagging members and observers that are making progress. One that
   /// lags further is sent a snapshot. For a disconnected member, the limit is also the snapshot's size.
   package var maximumRetainedBytes = 256 << 20
-  /// The most snapshots kept: the newest, and older ones that are still being transferred.
-  package var maximumSnapshots = 3
   /// The most pending requests; further ones are rejected as busy.
   package var maximumPending = 65_536
   /// The most entries that one turn applies, and about the most waiting reads that it serves. The rest waits for the next

@@ -11,9 +11,10 @@ struct SnapshotShelf: Sendable {
   /// Oldest first.
   private var saves: [SnapshotSave] = []
 
-  init(model: SnapshotModel?, capacity: Int) {
+  /// Makes a shelf for the latest snapshot, and a different one for each of the concurrent `transfers`.
+  init(model: SnapshotModel?, transfers: Int) {
     self.model = model
-    self.capacity = max(1, capacity)
+    capacity = min(max(2, transfers), .max - 1) + 1
   }
 
   var latest: SnapshotSave? { saves.last }

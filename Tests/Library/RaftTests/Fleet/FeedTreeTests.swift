@@ -92,4 +92,31 @@ import Testing
     #expect(elastic.observers[0].node.isReady)
     try expectAllFed(&elastic)
   }
+
+  @Test func aRootThatIsCutOffFromTheMembersLetsItsSubscribersGo() throws {
+    var elastic = site(observers: 3, remote: [1, 2])
+    elastic.run(for: .seconds(2))
+    let root = try #require(elastic.observers.first { $0.node.source == n(0) }).node.id
+    elastic.isLost = { $0.to == root && $0.from.slot < 3 }
+    elastic.run(for: .seconds(8))
+    let position = try elastic.propose("a")
+    elastic.run(for: .milliseconds(1))
+    #expect(elastic.observers.allSatisfy { $0.node.id == root || $0.node.last == position })
+  }
+
+  @Test func aTransferFromAnObserverOutlastsAReconnect() throws {
+    let (id, source) = (n(201), n(200))
+    let member = FeedCandidate(node: n(0), distance: 1, kind: .member)
+    var node = ObserverNode(id: id, incarnation: Incarnation(1), settings: ObserverSettings(), sources: [], now: .zero)
+    node.setCandidates([member, FeedCandidate(node: source, distance: 0, kind: .observer)])
+    node.advance(to: .zero)
+    let chunk = FeedSnapshot(
+      stream: try #require(node.upstream).stream, snapshot: node.snapshotDescription(at: at(9, 1)), offset: 0,
+      bytes: [1, 2, 3], isLast: false)
+    node.receive(Envelope(from: source, to: id, message: .feedSnapshot(chunk)), at: .zero)
+    node.connectionLost(to: source, at: .zero)
+    node.setCandidates([member])
+    node.advance(to: .zero + .milliseconds(200))
+    #expect(node.source == source && node.arriving?.received == 3)
+  }
 }
