@@ -88,7 +88,7 @@ package enum GroupSettingsKeys {
         "How many members and observers may receive their state from one node concurrently."),
       Field(
         "promotion_lag", .integer(0...1_000_000_000), \.raft.promotionLag,
-        "A learner is promoted once it lags the leader by at most this many entries."),
+        "A learner is promoted once it lags by at most this many entries, and by less than an election timeout."),
       Field(
         "bounded_age", .positiveDuration, \.boundedAge,
         "The maximum staleness of a read with `read: bounded`."),

@@ -24,10 +24,8 @@ import Testing
     return numbers
   }
 
-  @Test mutating func anIndexConfirmsItsOwnBatchAndNoOther() {
+  @Test mutating func anIndexConfirmsItsOwnAndEarlierBatchesButNoLaterOne() {
     let ids = (1...4).map { ask($0) }
-    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
-    #expect(served() == [])
     reads.recordOutcome(ReadOutcome(id: ids[0], index: LogIndex(1)))
     #expect(served() == [1])
     // Of a batch that has left, of one that was never asked for, and of other incarnations.
@@ -35,7 +33,7 @@ import Testing
       reads.recordOutcome(ReadOutcome(id: ReadID(id), index: LogIndex(1)))
     }
     #expect(served() == [])
-    reads.recordOutcome(ReadOutcome(id: ids[1], index: LogIndex(1)))
+    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
     #expect(served() == [2, 3])
   }
 }

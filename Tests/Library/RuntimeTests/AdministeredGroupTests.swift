@@ -1,3 +1,4 @@
+import NIOCore
 import Raft
 import RaftExperiment
 import RaftKeyValue

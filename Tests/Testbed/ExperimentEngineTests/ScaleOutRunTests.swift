@@ -178,6 +178,23 @@ import Testing
     #expect(run.lastReady < 45 && run.wanBytes < 48_000_000)
   }
 
+  @Test func receiversOfADeadSourceDoNotWaitForEachOther() throws {
+    let run = try simulate(
+      """
+      seed: 9
+      duration: 50s
+      group: {voters: {us-east-1: 3}}
+      resources: {preset: m5.large, egress: 20Mbps}
+      fleet: {observers: {eu-central-1: 3}}
+      spot: {start_up: 3s}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 20/s, value: 1KiB, keys: {count: 10000}}]
+      faults: [{at: 12s, revoke: observer@eu-central-1}]
+      """)
+    try #require(run.instances[0].endedBy == .provider, "the seed must draw the first observer")
+    #expect(
+      run.instances[0].hasServed && run.instances.dropFirst().allSatisfy { (12..<35).contains($0.ready?.seconds ?? 0) })
+  }
+
   /// From 20 s on, the log grows faster than an observer's NIC could relay it.
   @Test func observersLeaveSourcesThatCannotRelayTheLog() throws {
     let run = try simulate(

@@ -20,8 +20,6 @@ struct FeedSource: Sendable {
   static var transferRetention: TimeSpan { .seconds(60) }
   /// After this long an observer that had no better source is sent to look again, if its transfer makes no headway.
   private static var lastResortLifetime: TimeSpan { .seconds(30) }
-  /// A feed between observers that lags by this much is catching up again. They are at one site, so the path is not the cause.
-  private static var longestLiveLag: TimeSpan { .seconds(1) }
   /// The size of a message to an observer that keeps up. A longer one would look like silence on a slow link.
   private static var liveMessageBytes: Int { 64 << 10 }
 
@@ -30,6 +28,8 @@ struct FeedSource: Sendable {
   /// What the host last reported.
   var egress = EgressStatus.idle
   var snapshotSizes: SnapshotSizes?
+  /// A feed that lags by more is paced again, and shed if the interface is the cause; nil means never.
+  var longestLiveLag: TimeSpan?
 
   private(set) var subscriptions: ContiguousArray<FeedSubscription> = []
   /// When a paced message is due.
@@ -192,9 +192,8 @@ struct FeedSource: Sendable {
     // An acknowledgement in the middle of a catch-up needs no reply.
     let needsReply = subscriptions[index].pacer == nil || position <= subscriptions[index].received
     subscriptions[index].acknowledge(position, window: window, limits, at: context.now)
-    // An observer's machine may be too small to relay the log. The pacer finds that out, and the feed is then shed.
-    if context.depth > 1 {
-      subscriptions[index].paceIfLagging(behind: context.end, by: Self.longestLiveLag, at: context.now)
+    if let longestLiveLag {
+      subscriptions[index].paceIfLagging(behind: context.end, by: longestLiveLag, at: context.now)
     }
     if !pushEntries(at: index, evenIfEmpty: needsReply, log, context) { remove(at: index) }
   }

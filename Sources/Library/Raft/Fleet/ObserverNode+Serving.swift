@@ -2,6 +2,8 @@
 extension ObserverNode {
   /// An observer this far from the leader feeds no others. That also breaks a cycle, in which depths keep rising.
   private static var deepestSource: UInt8 { 12 }
+  /// An observer's machine may be too small to relay the log. Its subscribers are at its site, so the path does not explain this lag.
+  private static var longestLiveLag: TimeSpan { .seconds(1) }
   /// The log that is kept for observers that change their source.
   private static var keptBytes: Int { 4 << 20 }
 
@@ -11,6 +13,7 @@ extension ObserverNode {
     feeds = FeedSource(
       id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
     feeds?.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
+    feeds?.longestLiveLag = Self.longestLiveLag
     retainedBytes = bytes
   }
 
@@ -88,8 +91,9 @@ extension ObserverNode {
     } else {
       // Of observers that start together, the one with the lowest ID fetches the state for all.
       let isInLine = now < started + settings.sourceAvoidance * 2 || sources.hasBusySource(at: now)
-      // On a long path a single large entry can look like silence, and a snapshot continues after a partition.
-      let mayResume = arriving != nil && now < lastFed + FeedSource.transferRetention
+      // On a long path a single large entry can look like silence, and a snapshot continues after a partition. The order of IDs
+      // keeps two receivers of a dead source from waiting for each other.
+      let mayResume = arriving != nil && id < from && now < lastFed + FeedSource.transferRetention
       let isFetching = upstream?.accepted != nil && (!isCutOff || mayResume)
       let isWorthWaiting = !isReady && !isLeaving && (isFetching || (id < from && isInLine))
       // Waiting for a slow transfer is no better than starting another.

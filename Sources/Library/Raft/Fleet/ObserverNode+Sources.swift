@@ -74,7 +74,9 @@ extension ObserverNode {
 
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
     let isTrial = trial?.node == from && trial?.stream == refusal.stream
-    guard isTrial || (from == source && upstream?.stream == refusal.stream) else { return }
+    // A saturated source's refusal waits behind its data, which may complete a snapshot and so start a new stream.
+    let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
+    guard isTrial || (from == source && (upstream?.stream == refusal.stream || isShed)) else { return }
     if let load = refusal.load {
       sources.record(load, of: from, at: now)
     } else {

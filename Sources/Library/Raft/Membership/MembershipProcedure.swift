@@ -171,17 +171,18 @@ package struct MembershipProcedure: Sendable {
   }
 
   private mutating func reasonNotToPromote(_ node: NodeID, _ view: GroupView, at now: Instant) -> MembershipFailure? {
+    let previous = catchUpRound.take()
     guard view.isReachable(node), let learner = view.member(node) else { return .unreachable(node) }
     let lag = max(0, view.lastIndex - learner.match)
     var round = CatchUpRound(target: LogPosition(index: view.lastIndex, term: view.term), start: now)
     // A slow round is followed by another, and so is one of an earlier leader, whose log may have been longer.
-    if let last = catchUpRound, last.target.term == view.term, !last.isSlow || learner.match < last.target.index {
+    if let last = previous, last.target.term == view.term, !last.isSlow || learner.match < last.target.index {
       round = last
     }
     let isFinished = learner.match >= round.target.index
     round.isSlow = !isFinished && now - round.start > gracePeriod
-    catchUpRound = round
     let hasLog = learner.snapshotBytes == nil && isFinished && lag <= promotionLag
+    if hasLog || !isFinished { catchUpRound = round }
     return hasLog ? nil : .stalled(node, lag: lag)
   }
 

@@ -171,7 +171,8 @@ extension RaftNode {
       _ = progress[slot].accept(message.last)
       progress[slot].becomeProbe()
       // A new member is ready once an append shows it that nothing follows. Only a probe is repeated if that is lost.
-      if before > .zero || message.last < log.lastIndex { progress[slot].becomeReplicate() }
+      let mayBeNew = before == .zero || !progress[slot].votes
+      if !mayBeNew || message.last < log.lastIndex { progress[slot].becomeReplicate() }
       leadership.catchUps[index].pacer.forgetFlights(areLost: false)
       leadership.catchUps[index].isPlanned = message.last > .zero || leadership.catchUps[index].isPlanned
       leadership.catchUps[index].endDelegation()

@@ -21,6 +21,8 @@ package struct ConcurrencyLimit: Sendable {
   static let settlingRounds = 10
   /// Just above capacity a queue grows in steps, with plateaus of up to about this length.
   static var longestPlateau: TimeSpan { .seconds(30) }
+  /// How long a server may need to reach the throughput of those it replaces: an election, and TCP's slow start.
+  static var takeoverTime: TimeSpan { .seconds(10) }
   /// This many rounds in a row are evidence and not noise.
   static let conclusiveRounds = 3
   /// The most requests that pile up for longer than a window before the first one completes.
@@ -30,7 +32,7 @@ package struct ConcurrencyLimit: Sendable {
   package private(set) var limit = Int.max
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero
-  /// The most completions per second that were seen or are expected.
+  /// The most completions per second that were seen.
   package private(set) var peakThroughput = 0.0
 
   private let target: TimeSpan
@@ -45,6 +47,8 @@ package struct ConcurrencyLimit: Sendable {
   private var window = Window(start: .zero)
   /// When the last request was sent that completed on time or was one of few, and the requests in flight at that point.
   private var calm = (sent: Instant.zero, inFlight: 0)
+  /// A throughput that counts as proven for a while, although it was not seen here.
+  private var expected = (throughput: 0.0, until: Instant.zero)
   private var rise: Rise?
   /// When the limit was set, while the requests sent before are still completing.
   private var drainingSince: Instant?
@@ -133,8 +137,8 @@ package struct ConcurrencyLimit: Sendable {
       // Nothing is known about a server that has yet to complete a request, as during the first election.
       if inFlight <= few { calm = (now, inFlight) }
       let age = now - calm.sent
-      let expected = calm.inFlight + Int(2 * peakThroughput * age.seconds)
-      if inFlight > max(Self.untriedLimit, expected), age > Self.windowLength { activate(inFlight, at: now) }
+      let usual = calm.inFlight + Int(2 * provenThroughput(at: now) * age.seconds)
+      if inFlight > max(Self.untriedLimit, usual), age > Self.windowLength { activate(inFlight, at: now) }
       return
     }
     if Double(inFlight) > Double(few) + 2 * peakThroughput * base.seconds { return detectSurge(inFlight, at: now) }
@@ -151,13 +155,13 @@ package struct ConcurrencyLimit: Sendable {
   }
 
   /// Takes over a load that other servers have completed at this rate, and that is therefore no surge.
-  package mutating func expect(throughput: Double) { peakThroughput = max(peakThroughput, throughput) }
+  package mutating func expect(throughput: Double, at now: Instant) { expected = (throughput, now + Self.takeoverTime) }
 
   /// Forgets the limit and all latencies, because the requests take another path, or the server has long had none.
   package mutating func restart(inFlight: Int, at now: Instant) {
-    let peak = peakThroughput
+    let old = self
     self = ConcurrencyLimit(target: target, floor: floor, waitsForOthers: waitsForOthers)
-    (peakThroughput, calm) = (peak, (now, inFlight))
+    (peakThroughput, expected, calm) = (old.peakThroughput, old.expected, (now, inFlight))
   }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
@@ -192,12 +196,17 @@ package struct ConcurrencyLimit: Sendable {
     if drainingSince == nil { window = Window(start: now) }
   }
 
+  private func provenThroughput(at now: Instant) -> Double {
+    now < expected.until ? max(peakThroughput, expected.throughput) : peakThroughput
+  }
+
   /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
   private mutating func detectSurge(_ inFlight: Int, at now: Instant) {
     let age = now - calm.sent
+    let peak = provenThroughput(at: now)
     // The first replies say little about throughput and jitter.
-    guard age - base > (peakThroughput > 0 ? target : max(target, base)) else { return }
-    let proven = peakThroughput > 0 ? peakThroughput : throughput(at: now)
+    guard age - base > (peak > 0 ? target : max(target, base)) else { return }
+    let proven = peak > 0 ? peak : throughput(at: now)
     guard Double(inFlight - calm.inFlight - few) > 2 * proven * (base + age).seconds else { return }
     activate(Int(max(proven, throughput(at: now)) * setPoint.seconds), at: now)
   }

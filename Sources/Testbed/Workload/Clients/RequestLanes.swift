@@ -62,9 +62,9 @@ struct RequestLanes: Sendable {
   /// The lane of the reads that a replica shares.
   @inline(__always)
   mutating func lane(ofReplica node: NodeID, _ consistency: ReadConsistency) -> Int {
-    let isLinearizable = consistency == .linearizable
+    let needsIndex = consistency != .local
     return lane(
-      key: Self.keysPerID * min(node, .largest).slot + (isLinearizable ? 3 : 4), waitsForLeader: isLinearizable)
+      key: Self.keysPerID * min(node, .largest).slot + (needsIndex ? 3 : 4), waitsForLeader: needsIndex)
   }
 
   @inline(__always)
@@ -77,7 +77,7 @@ struct RequestLanes: Sendable {
   private mutating func addLane(_ key: Int, waitsForLeader: Bool) {
     while indices.count <= key { indices.append(-1) }
     indices[key] = Int32(lanes.count)
-    // Linearizable reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
+    // Reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
     // Holding them back for the first wait would not relieve the leader.
     let limit = ConcurrencyLimit(
       target: waitsForLeader ? target * 2 : target, floor: Self.floor, waitsForOthers: waitsForLeader)
@@ -118,7 +118,7 @@ struct RequestLanes: Sendable {
     guard lanes[index].isFallback else { return }
     // When a site loses its replicas, their reads move here, and would look like a surge.
     let recent = lanes.lazy.filter { $0.isAtReplica && now - $0.lastResult < Self.idleAfter * 10 }
-    lanes[index].limit.expect(throughput: recent.reduce(0) { $0 + $1.limit.peakThroughput })
+    lanes[index].limit.expect(throughput: recent.reduce(0) { $0 + $1.limit.peakThroughput }, at: now)
   }
 
   /// Records that a group's leader completed a request. Under a new leader, the latencies of the old one would look like queues.
