@@ -10,17 +10,10 @@ import RaftWorkload
 
 /// The loads and busy ratios of one epoch.
 struct EpochMeasurements {
-  struct Node {
-    var cpuBusyRatio = 0.0
-    var egressBusyRatio = 0.0
-    var egressBytesPerSecond = 0.0
-    var readsPerSecond = 0.0
-  }
-
   /// By site; empty in the first epoch.
   var sites: [(reads: OperationObservation, writes: OperationObservation)] = []
   /// By instance.
-  var nodes: [Int: Node] = [:]
+  var nodes: [Int: NodeLoad] = [:]
 }
 
 /// What a policy is told.
@@ -61,7 +54,12 @@ extension ExperimentRun {
       ($0.observation(over: length), $1.observation(over: length))
     }
     for place in fleet.present {
-      measured.nodes[place] = fleet.fleetInstances[place].node.map { measure($0, length) }
+      measured.nodes[place] = fleet.fleetInstances[place].node.map { node in
+        NodeLoad(
+          from: epochs!.counters[node]!, to: world.counters(of: node),
+          readsPerSecond: Double(statistics.readsServed[node] ?? 0) / length.seconds,
+          on: plan.machine(of: fleet.market(of: fleet.fleetInstances[place]).type))
+      }
     }
     return measured
   }
@@ -132,26 +130,8 @@ extension ExperimentRun {
       seen.isDismissed = !isMember || removing.contains(seen.id)
       if isMember, epochs!.watchesHealth { seen.health = epochs!.monitor.health(of: seen.id, in: seen.group, at: now) }
     }
-    let measured = epochs!.measured.nodes[place] ?? .init()
-    (seen.cpuBusyRatio, seen.egressBusyRatio) = (measured.cpuBusyRatio, measured.egressBusyRatio)
-    (seen.egressBytesPerSecond, seen.readsPerSecond) = (measured.egressBytesPerSecond, measured.readsPerSecond)
+    epochs!.measured.nodes[place]?.report(in: &seen)
     return seen
-  }
-
-  private func measure(_ node: NodeID, _ length: TimeSpan) -> EpochMeasurements.Node {
-    var measured = EpochMeasurements.Node()
-    let counters = world.counters(of: node)
-    let before = epochs!.counters[node]
-    let change = counters - (before ?? MachineCounters())
-    // What real processes did is known up to the last look at them.
-    let span = (counters.until - (before?.until ?? epochs!.start)).seconds
-    if span > 0 {
-      measured.cpuBusyRatio = change.cpuBusy.seconds / span
-      measured.egressBusyRatio = change.egressBusy.seconds / span
-      measured.egressBytesPerSecond = Double(change.bytesOut) / span
-    }
-    measured.readsPerSecond = Double(statistics.readsServed[node] ?? 0) / length.seconds
-    return measured
   }
 
   // MARK: Capacity and money

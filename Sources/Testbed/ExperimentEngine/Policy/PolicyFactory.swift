@@ -1,0 +1,68 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftPolicies
+
+/// Makes the policy that a spec names.
+enum PolicyFactory {
+  static func policy(
+    _ spec: ExperimentSpec, _ policies: PolicyRegistry
+  ) throws -> (any MembershipPolicy)? {
+    let market = spec.system.hasFleet ? spec.fleet.purchase : spec.group.market
+    func adapted(_ policy: any MembershipPolicy) -> any MembershipPolicy {
+      spec.system.hasFleet ? policy : LearnerAdapter(policy)
+    }
+    func sizing(_ shipped: ShippedPolicy) -> any MembershipPolicy {
+      var policy = shipped.makePolicy()
+      if spec.policy.fallsBack ?? true { policy = OnDemandFallback(policy) }
+      if let voters = spec.policy.voters { policy = ManagedVoters(policy, keeper: VoterKeeper(market: voters)) }
+      return adapted(policy)
+    }
+    switch spec.policy.choice {
+    case .none: return nil
+    case .registered(let name): return try policies.makePolicy(named: name)
+    case .external(let command, let timeout, let lookahead):
+      var settings = ExternalPolicy.Settings(command: command, timeout: timeout, lookahead: lookahead)
+      settings.wakeUps = spec.policy.wakeUps
+      return ExternalPolicy(settings)
+    case .shipped(.fixed(var settings)):
+      settings.fleet = fleetInstances(spec, market)
+      settings.learners = spec.nodes.filter { $0.origin == .learner }.map {
+        Placement(site: $0.site, instance: InstanceTypeName(spec.resources.name), market: spec.group.market)
+      }
+      let policy = StaticPolicy(settings)
+      return spec.policy.fallsBack == true ? OnDemandFallback(policy) : policy
+    case .shipped(.reactive(var settings)):
+      settings.market = market
+      return sizing(.reactive(settings))
+    case .shipped(.budget(var settings)):
+      settings.sizing.market = market
+      return sizing(.budget(settings))
+    case .shipped(.peek(var settings)):
+      settings.sizing.market = market
+      return sizing(.peek(settings))
+    case .shipped(.predictive(var settings)):
+      settings.sizing.market = market
+      return sizing(.predictive(settings))
+    case .shipped(.spotDiversified(let settings)): return sizing(.spotDiversified(settings))
+    case .shipped(.tunable(let policy, let values)): return adapted(ShippedPolicy.tunable(policy, values).makePolicy())
+    case .shipped(let policy): return policy.makePolicy()
+    }
+  }
+
+  /// The fleet of the spec, for the policy that keeps it up.
+  private static func fleetInstances(_ spec: ExperimentSpec, _ market: Purchase) -> [StaticPolicy.Post] {
+    [(FleetRole.secretary, spec.fleet.secretaries), (.observer, spec.fleet.observers)].flatMap {
+      role, counts in
+      counts.compactMap { entry in
+        spec.siteID(of: entry.site).map { site in
+          StaticPolicy.Post(
+            role: role,
+            placement: Placement(
+              site: site, instance: spec.fleet.instance, market: market),
+            count: entry.count)
+        }
+      }
+    }
+  }
+}
