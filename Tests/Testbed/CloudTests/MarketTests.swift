@@ -28,14 +28,13 @@ import Testing
     var markets = try SpotMarkets(
       [.plain(0, "c5.large", Self.hour, notice: .aws, startUp: startUp)], random: RandomSource(seed: 1))
     try markets.fill(2)
-    #expect(try markets.dismiss(InstanceID(1)))
+    #expect(markets.end(InstanceID(1), by: .user) == true)
     _ = markets.advance(to: .at(6))
     #expect(markets.instances[1].phase == .cancelled(at: .zero))
-    #expect(try markets.dismiss(InstanceID(0)))
-    #expect(try !markets.dismiss(InstanceID(0)))
+    #expect(markets.end(InstanceID(0), by: .user) == true)
+    #expect(markets.end(InstanceID(0), by: .user) == false)
     #expect(markets.advance(to: .at(1e6)).isEmpty)
     #expect(markets.lives.map(\.endedBy) == [.user])
-    #expect(throws: MarketError.unknownInstance(InstanceID(2))) { try markets.dismiss(InstanceID(2)) }
   }
 
   @Test("A kill is announced by a rebalance signal and a notice with their leads")
@@ -170,7 +169,7 @@ import Testing
       var markets = try SpotMarkets([.plain(0, "c5.large", model)], random: RandomSource(seed: 8))
       try markets.fill(20)
       _ = markets.advance(to: .at(1))
-      if let dismissed { try markets.dismiss(dismissed) }
+      if let dismissed { markets.end(dismissed, by: .user) }
       return markets.advance(to: .at(1e6)).filter(\.isKill).map(\.at)
     }
     let (all, fewer) = (try kills(dismissing: nil), try kills(dismissing: InstanceID(3)))

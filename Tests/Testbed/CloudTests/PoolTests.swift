@@ -51,7 +51,7 @@ import Testing
     var busy = try SpotMarkets(others + [Self.pool("east-a", site: 1, model)], random: RandomSource(seed: 3))
     let found = try Self.keep(3, in: "c5.large@east-a", &busy, hours: 40) { markets, fleet in
       for other in others { _ = try markets.request(.spot, from: other.id) }
-      try markets.dismiss(fleet.removeFirst())
+      markets.end(fleet.removeFirst(), by: .user)
     }.filter(\.isKill)
     #expect(expected.count > 100)
     #expect(found.map(\.at) == expected.map(\.at) && found.map(\.kind) == expected.map(\.kind))

@@ -47,7 +47,7 @@ import Testing
     var markets = try Self.market([(0, 4), (100, 3)], .capacity)
     try markets.fill(4)
     _ = markets.advance(to: .at(50))
-    try markets.dismiss(InstanceID(2))
+    markets.end(InstanceID(2), by: .user)
     #expect(markets.advance(to: .at(200)).isEmpty)
   }
 

@@ -153,11 +153,11 @@ private struct ScaleOut: CustomStringConvertible {
     let spec = try SpecLoader.parse(spec(withJoiners: withJoiners, until: end)).spec
     let run = try ExperimentRun(spec, directory: directory)
     let outcome = try run.run(isInterrupted: {
-      let instances = run.fleet.fleetInstances.filter { !$0.isInitial }
-      guard withJoiners, instances.count == joiners.count, instances.allSatisfy({ $0.caughtUp != nil }) else {
+      let instances = run.deployment.fleet.added.map(\.lifeCycle)
+      guard withJoiners, instances.count == joiners.count, instances.allSatisfy({ $0.caughtUpAt != nil }) else {
         return false
       }
-      return run.now.seconds > max(instances.map { $0.caughtUp!.at.seconds }.max()!, Self.join + 8) + 7
+      return run.deployment.run.now.seconds > max(instances.map { $0.caughtUpAt!.seconds }.max()!, Self.join + 8) + 7
     })
     #expect(outcome.report.verdict == .pass, "\(self)")
     return outcome

@@ -65,8 +65,6 @@ package enum MarketError: Error, Hashable, Sendable, CustomStringConvertible {
   case invalidMarket(MarketID, String)
   /// No such pool was set up.
   case unknownMarket(MarketID)
-  /// No such instance was asked for.
-  case unknownInstance(InstanceID)
 
   /// The error in one line.
   package var description: String {
@@ -74,7 +72,6 @@ package enum MarketError: Error, Hashable, Sendable, CustomStringConvertible {
     case .repeatedMarket(let id): "market \(id) is set up twice; a market is an instance type in a zone of a site"
     case .invalidMarket(let id, let fault): "market \(id): \(fault)"
     case .unknownMarket(let id): "there is no market \(id)"
-    case .unknownInstance(let id): "there is no instance \(id)"
     }
   }
 }

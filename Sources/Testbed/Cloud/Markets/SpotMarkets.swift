@@ -85,22 +85,9 @@ package struct SpotMarkets: Sendable {
     return id
   }
 
-  /// Ends an instance on its user's behalf, or withdraws the request; false when it is over already.
-  ///
-  /// Throws ``MarketError/unknownInstance(_:)``.
-  @discardableResult
-  package mutating func dismiss(_ id: InstanceID) throws(MarketError) -> Bool {
-    guard id.slot < instances.count else { throw .unknownInstance(id) }
-    return end(id, by: .user)
-  }
-
-  /// Ends an instance as its provider does, without a word; false when it is over already. For faults that a run injects.
-  @discardableResult
-  package mutating func interrupt(_ id: InstanceID) -> Bool { id.slot < instances.count && end(id, by: .provider) }
-
   /// Ends the run: every instance that is left ends now.
   package mutating func finish() {
-    for instance in instances { _ = end(instance.id, by: .endOfRun) }
+    for instance in instances { end(instance.id, by: .endOfRun) }
   }
 
   /// Moves time forward and returns what happened until then, that instant included; an earlier time changes nothing.
@@ -115,23 +102,20 @@ package struct SpotMarkets: Sendable {
     return events
   }
 
-  /// What an instance from this market costs at a moment; now, unless another is given.
-  ///
-  /// Throws ``MarketError/unknownMarket(_:)``.
-  package func price(
-    _ purchase: Purchase, from market: MarketID, at instant: Instant? = nil
-  ) throws(MarketError) -> HourlyRate {
-    guard let index = index(of: market) else { throw .unknownMarket(market) }
-    return settings[index].prices(purchase).value(at: instant ?? now)
+  /// What an instance costs over time.
+  package func prices(of id: InstanceID) -> PriceSeries {
+    settings[spotStates[id.slot].market].prices(instances[id.slot].purchase)
   }
+
+  /// Why the provider has decided to revoke an instance; nil if it has not.
+  package func scheduledCause(of id: InstanceID) -> RevocationCause? { spotStates[id.slot].scheduled?.cause }
 
   /// The lives that are over, in the order of the requests: what there is to bill once the run is finished.
   package var lives: [InstanceLife] { instances.compactMap(InstanceLife.init) }
 
-  private func index(of market: MarketID) -> Int? { settings.firstIndex { $0.id == market } }
-
-  /// Ends an instance that is not over; false when it is.
-  mutating func end(_ id: InstanceID, by cause: EndCause) -> Bool {
+  /// Ends an instance now, or withdraws the request for it; false if it has ended already.
+  @discardableResult
+  package mutating func end(_ id: InstanceID, by cause: EndCause) -> Bool {
     switch instances[id.slot].phase {
     case .pending: instances[id.slot].phase = .cancelled(at: now)
     case .booting(let launched), .running(let launched):

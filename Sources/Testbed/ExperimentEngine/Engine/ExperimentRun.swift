@@ -9,35 +9,24 @@ import RaftVerification
 
 /// The experiment engine: one execution of a spec with one seed, in any world.
 ///
-/// It owns the schedule, faults, fleet, policy and bill, and drives a ``WorldBackend``.
+/// It advances a ``WorldBackend``, and routes events and scheduled actions to the components that own the state.
 package final class ExperimentRun {
   /// Makes the backend of a run. It opens the recording last, so that a world that cannot be made leaves no files.
   package typealias WorldFactory = (RunPlan, _ openRecording: () throws -> RunRecording) throws -> any WorldBackend
 
-  package let plan: RunPlan
-  let world: any WorldBackend
-  var timeline: Schedule
-  var faults = FaultLog()
-  /// Chooses among the nodes that a fault's target may stand for.
-  var random: RandomSource
-  var fleet: FleetManager
+  let deployment: Deployment
+  private let faults: FaultRunner
   /// Nil where nothing happens at the end of an epoch.
-  var epochs: EpochLoop?
-  var actions = ActionLog()
-  /// Members that lost their instances and are still in a configuration.
-  var lostMembers: [NodeID] = []
-  /// Members whose removal is in progress.
-  var removing: Set<NodeID> = []
-  var membershipTasks: [MembershipTask] = []
-  /// Groups whose next poll is scheduled or in flight.
-  var polledGroups: Set<GroupID> = []
-  /// The instances of a new group, until all of them have booted.
-  var bootingGroup: [Int] = []
-  /// The members that the spec names, once they exist.
-  var namedMembers: [String: NodeID] = [:]
-  var homes: LeaderHomes
-  /// Whether keys are being moved because a group is added or removed.
-  var isRegrouping = false
+  private let epochs: EpochLoop?
+  private let policy: PolicyDriver?
+
+  package var plan: RunPlan { context.plan }
+  package var traces: RunTraces { context.traces }
+  private var context: RunContext { deployment.run }
+  private var world: any WorldBackend { context.world }
+  private var fleet: Fleet { deployment.fleet }
+  private var now: Instant { context.now }
+  private var loadEnd: Instant { context.loadEnd }
 
   /// Prepares a simulated run whose traces go to `directory`.
   package convenience init(
@@ -51,14 +40,14 @@ package final class ExperimentRun {
     _ spec: ExperimentSpec, directory: String, policies: PolicyRegistry = PolicyRegistry(), makeWorld: WorldFactory
   ) throws {
     let plan = try RunPlan(spec)
-    self.plan = plan
-    epochs = try EpochLoop(spec, policies)
-    fleet = try FleetManager(spec)
-    timeline = Schedule(spec)
-    random = RandomSource(seed: spec.seed, stream: 0xFA17)
-    homes = LeaderHomes(plan)
-    world = try makeWorld(plan) { try RunRecording(plan, directory: directory) }
-    do { try provisionInitialMembers() } catch {
+    let (chosen, markets) = (try PolicyFactory.policy(spec, policies), try MarketFeed(spec))
+    let world = try makeWorld(plan) { try RunRecording(plan, directory: directory) }
+    deployment = Deployment(RunContext(plan, world: world), markets: markets)
+    faults = FaultRunner(deployment)
+    epochs = spec.hasEpochs ? EpochLoop(deployment.run, fleet: deployment.fleet) : nil
+    policy = if let chosen, let epochs { PolicyDriver(chosen, deployment, epochs: epochs) } else { nil }
+    fleet.onEvent = { [unowned self] in handle($0, of: $1) }
+    do { try fleet.provisionInitialMembers() } catch {
       traces.directory.abandon()
       throw error
     }
@@ -74,20 +63,21 @@ package final class ExperimentRun {
   package func run(
     isInterrupted: () -> Bool = { false }, progress: (RunProgress) -> Void = { _ in }
   ) throws -> RunOutcome {
-    try world.start(isInterrupted: isInterrupted, progress: progress, launchFleet: requestFirstFleet)
+    try world.start(isInterrupted: isInterrupted, progress: progress, launchFleet: deployment.requestFirstFleet)
     while now < loadEnd || world.progress.hasOperationsInFlight {
-      if isInterrupted(), canStop { return try finish(isComplete: false) }
+      if isInterrupted(), isAtPresent { return try finish(isComplete: false) }
       let deadlines = [nextEpochEnd, loadEnd].filter { $0 > now }
-      try world.advance(to: (deadlines + [timeline.next, nextMarketEvent]).min()!) { bound in
-        nextMarketCut(before: min(bound, timeline.next, nextEpochEnd))
+      try world.advance(to: (deadlines + [context.schedule.next, fleet.nextEvent]).min()!) { bound in
+        fleet.nextCut(
+          before: min(bound, context.schedule.next, nextEpochEnd),
+          includingRejections: policy?.wakesForRejections ?? false)
       }
       try collectEvents()
       // The traces up to a violation show how it came about.
-      if world.progress.isHalted, canStop { return try finish(isComplete: false) }
-      catchUp()
-      reviewMembers()
-      if world.progress.known >= nextEpochEnd { endEpoch(at: nextEpochEnd, isLast: nextEpochEnd >= loadEnd) }
-      try requirePolicyStarted()
+      if world.progress.isHalted, isAtPresent { return try finish(isComplete: false) }
+      try performDueActions()
+      try policy?.review(mayAct: isAtPresent)
+      if world.progress.known >= nextEpochEnd { try endEpoch(at: nextEpochEnd, isLast: nextEpochEnd >= loadEnd) }
       try collectEvents()
       world.sampleTraffic()
       progress(RunProgress(done: min(now, loadEnd) - .zero, total: loadEnd - .zero, events: world.progress.events))
@@ -100,28 +90,33 @@ package final class ExperimentRun {
     // Operations that end after the load belong to no epoch.
     while let start = epochs?.start, start < min(stopped, loadEnd) {
       try collectEvents()
-      endEpoch(at: min(nextEpochEnd, stopped), isLast: true)
+      try endEpoch(at: min(nextEpochEnd, stopped), isLast: true)
     }
     try collectEvents(through: .distantFuture)
-    try closeBooks()
-    let instances = instanceRows
+    try deployment.advanceMarkets()
+    let instances = fleet.finish()
+    let billed = try deployment.bill.close()
+    epochs?.finish(billed: billed)
+    traces.recorder.rows.actions += context.actions.rows
     traces.recorder.rows.instances += instances
-    faults.finish(at: now, in: traces)
+    context.faults.finish(at: now, in: traces)
     let (report, worldRemarks) = try world.check()
-    let remarks = plan.spec.ignoredSettings.map(\.remark) + actions.remarks + worldRemarks + priceRemarks
+    let remarks =
+      plan.spec.ignoredSettings.map(\.remark) + context.actions.remarks + worldRemarks + deployment.bill.remarks
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {
-      RunRemarks.on($0) + RunRemarks.on(instances) + faults.remarks + remarks
+      RunRemarks.on($0) + RunRemarks.on(instances) + context.faults.remarks + remarks
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,
-      names: traces.recorder.names, events: world.progress.events, isComplete: isComplete, faults: faults.counts,
+      names: traces.recorder.names, events: world.progress.events, isComplete: isComplete,
+      faults: context.faults.counts,
       remarks: manifest.remarks)
   }
 
-  /// A sampled run does not stop before time that it has given a weight to, or that the markets have gone through.
-  private var canStop: Bool { !world.progress.isSkipPending && fleet.markets.now <= now }
+  /// A sampled run can neither stop nor act before time that it has given a weight to, or that the markets have gone through.
+  private var isAtPresent: Bool { !world.progress.isSkipPending && fleet.markets.now <= now }
 
   private var nextEpochEnd: Instant { min(epochs?.end ?? loadEnd, loadEnd) }
 
@@ -129,54 +124,74 @@ package final class ExperimentRun {
     for event in try world.collect(through: limit ?? nextEpochEnd) { handle(event) }
   }
 
-  private func handle(_ event: WorldEvent) {
-    switch event {
-    case .started(let node): beginService(of: node)
-    case .ready(let node, let at, let bytes): recordCatchUp(of: node, at: at, bytesReceived: bytes)
-    case .elected(let node, let group, let at):
-      seen(.leads(node), at: at)
-      pinFirstLeader()
-      watchHome(of: group)
-      evacuateLeader(of: group)
-    case .configurationConfirmed(let configuration, let group, let removed, let at):
-      configurationConfirmed(configuration, of: group, removing: removed, at: at)
-    case .groupViewed(let group, let view): advanceMembership(of: group, view)
-    case .transferRejected(let effect, let reason): failed(effect, reason)
-    case .groupAdded(let group, let at):
-      isRegrouping = false
-      seen(.hasKeys(group), at: at)
-    case .groupRemoved(let group, let members, let at):
-      isRegrouping = false
-      seen(.isRemoved(group), at: at)
-      for node in members { giveBack(node) }
-    case .providerNotice(let node, let kill): warned(node, goneAt: kill)
-    case .machineLost(let node): loseMachine(of: node)
+  /// `isLast` when nothing more is to be decided.
+  private func endEpoch(at moment: Instant, isLast: Bool) throws {
+    guard let epochs, moment > epochs.start else { return }
+    try deployment.advanceMarkets()
+    try epochs.close(at: moment) { statistics in
+      guard !isLast else { return }
+      deployment.bill.settle()
+      try policy?.epochEnded(at: moment, statistics)
+      deployment.budget.enforce()
     }
   }
-}
 
-// Shorthand for what all parts of the engine look at.
-extension ExperimentRun {
-  package var traces: RunTraces { world.recording.traces }
+  // MARK: Routing
 
-  var now: Instant { world.now }
+  private func performDueActions() throws {
+    while let action = context.schedule.popAction(dueAt: now) {
+      try deployment.advanceMarkets()
+      perform(action)
+    }
+    try deployment.advanceMarkets()
+  }
 
-  /// When the load ends. Nothing is billed for longer, except a minimum charge.
-  var loadEnd: Instant { .zero + plan.spec.duration }
+  private func perform(_ action: Schedule.Action) {
+    switch action {
+    case .inject(let index): faults.inject(faultAt: index)
+    case .undo(let fault): faults.undo(fault)
+    case .pollGroup(let group): deployment.members.poll(group)
+    case .drain(let instance): fleet.drain(instance)
+    case .release(let instance): fleet.release(instance)
+    // After the end of the load nothing happens on the markets.
+    case .interrupt(let instance): if now <= loadEnd { fleet.revoke(instance, cause: "fault") }
+    case .bringHome(let group): deployment.leadership.bringHome(group)
+    case .pinFirstLeader: deployment.leadership.pinFirstLeader()
+    case .keepBudget: deployment.budget.enforceIfDue()
+    case .wakePolicy: break
+    }
+  }
 
-  /// The markets' clock, which stops at the end of the load.
-  var marketNow: Instant { min(now, loadEnd) }
+  private func handle(_ event: WorldEvent) {
+    switch event {
+    case .started(let node): fleet.processStarted(node)
+    case .ready(let node, let at, let bytes): fleet.caughtUp(node, at: at, bytesReceived: bytes)
+    case .elected(let node, let group, let at): deployment.leadership.elected(node, in: group, at: at)
+    case .configurationConfirmed(let configuration, let group, let removed, let at):
+      policy?.notify(.membershipChange)
+      deployment.members.confirmed(configuration, of: group, removing: removed, at: at)
+    case .groupViewed(let group, let view): deployment.members.viewed(group, view)
+    case .transferRejected(let effect, let reason): context.fail(effect, reason)
+    case .groupAdded(let group, let at): deployment.groups.finished(.hasKeys(group), at: at)
+    case .groupRemoved(let group, _, let at):
+      deployment.groups.finished(.isRemoved(group), at: at)
+      deployment.members.groupRemoved(group, at: at)
+    case .providerNotice(let node, let end):
+      if let instance = fleet.instance(of: node) { fleet.notice(instance.id, terminatesAt: end, cause: "provider") }
+    case .machineLost(let node):
+      guard let instance = fleet.instance(of: node) else { return }
+      fleet.revoke(instance.id, cause: instance.lifeCycle.noticedAt == nil ? "lost" : "provider")
+    }
+  }
 
-  var groups: [(id: GroupID, configuration: Configuration)] { world.groups }
-
-  /// The configuration of the first group.
-  var configuration: Configuration { groups[0].configuration }
-
-  func leader(of group: GroupID) -> NodeID? { world.state(of: group).leader }
-
-  func site(of node: NodeID) -> SiteID { world.state(of: node).site }
-
-  func status(of node: NodeID) -> ProcessStatus { world.state(of: node).status }
-
-  func name(_ nodes: [NodeID]) -> String { nodes.map { traces.recorder.names.node($0) }.joined(separator: " ") }
+  private func handle(_ event: Fleet.Event, of instance: FleetInstance) {
+    policy?.handle(event, of: instance)
+    switch event {
+    case .noticed: if instance.isMember, instance.node != nil { deployment.leadership.evacuate(instance.group) }
+    case .ended:
+      if let node = instance.node { context.faults.forget(node) }
+      if instance.isMember { deployment.members.instanceEnded(instance) }
+    case .rejected, .started, .ready, .rebalanceRecommended: break
+    }
+  }
 }

@@ -1,5 +1,7 @@
 import Raft
+import RaftCloud
 import RaftExperiment
+import RaftTraces
 
 /// The engine's pending actions: earliest first by the run's clock, in the order of the spec where times are equal.
 package struct Schedule {
@@ -8,15 +10,13 @@ package struct Schedule {
     /// Injects a fault of the spec.
     case inject(fault: Int)
     /// A fault that lasts is over.
-    case undo(ActiveFault)
+    case undo(FaultID)
     /// The membership procedures of a group take their next step.
     case pollGroup(GroupID)
-    /// A node of the fleet that was sent away goes.
-    case dismiss(instance: Int)
+    /// The grace period of a dismissed node or a removed member is over.
+    case release(InstanceID)
     /// A fault's notice is over.
-    case interrupt(instance: Int)
-    /// A member that has left its group gives its machine back.
-    case giveBack(NodeID)
+    case interrupt(InstanceID)
     /// A group that is led from elsewhere hands leadership back to its home.
     case bringHome(GroupID)
     /// The transfer to the spec's first leader is retried.
@@ -24,7 +24,7 @@ package struct Schedule {
     /// Compares instance costs with the budget, unless the check has been rescheduled.
     case keepBudget
     /// A secretary or observer with a notice stops taking work.
-    case drain(instance: Int)
+    case drain(InstanceID)
     /// Does nothing itself, but keeps a sampled run from skipping past a wake-up that was delayed.
     case wakePolicy
   }

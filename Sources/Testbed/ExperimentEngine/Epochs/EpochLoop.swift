@@ -1,53 +1,53 @@
 import Raft
 import RaftBase
+import RaftCloud
 import RaftExperiment
-import RaftNetworkModel
 import RaftPolicies
-import RaftSimulation
 import RaftTraces
 
-/// The beat of markets and policies: when epochs end, what was seen in them, and who decides.
-package struct EpochLoop {
-  /// How long an epoch is.
-  package let length: TimeSpan
-  package var policy: (any MembershipPolicy)?
-  package let name: String
-  package var number = 0
-  /// When the epoch began.
-  package var start = Instant.zero
-  /// What machines had done when it began, by number.
-  package var counters: [NodeID: MachineCounters] = [:]
-  /// The epochs that are over, without what they cost and what came of actions.
-  package var rows: [EpochRow] = []
-  let wakeUps: Set<PolicyEvent.Kind>
-  /// Whether observations and replies are written to the run directory.
-  let isRecorded: Bool
-  /// Whether leaders are probed for the health of their members, which costs real nodes a little.
-  let watchesHealth: Bool
-  let monitor = HealthMonitor()
-  var inbox = PolicyInbox()
-  /// Nil before the first decision.
-  var files: PolicyFiles?
-  /// What was measured in the last complete epoch.
-  var measured = EpochMeasurements()
+/// Divides a run into epochs, and writes `epochs.csv`.
+final class EpochLoop {
+  private let run: RunContext
+  private let fleet: Fleet
+  /// The epochs that are over, without what is known only at the end of the run.
+  private var rows: [EpochRow] = []
+  /// When the current epoch began.
+  private(set) var start = Instant.zero
 
-  /// The loop of a run; nil when there is nothing to do at the end of epochs.
-  ///
-  /// Throws when the registry has no policy of the spec's name.
-  package init?(_ spec: ExperimentSpec, _ policies: PolicyRegistry) throws {
-    guard spec.hasEpochs else { return nil }
-    length = spec.epochLength
-    name = spec.policy.choice.name
-    let policy = try PolicyFactory.policy(spec, policies)
-    self.policy = policy
-    wakeUps = policy?.wakeUps ?? []
-    isRecorded = spec.policy.isRecorded ?? (policy is ExternalPolicy)
-    watchesHealth = isRecorded || policy is ExternalPolicy || wakeUps.contains(.voterUnhealthy)
-    if wakeUps.contains(.start) { inbox.wakeUp = (.start, .zero) }
+  init(_ run: RunContext, fleet: Fleet) {
+    self.run = run
+    self.fleet = fleet
   }
 
-  /// When the epoch ends.
-  package var end: Instant { start + length }
+  var number: Int { rows.count }
+  var end: Instant { start + run.spec.epochLength }
+
+  /// Closes the current epoch. `decide` gets its statistics, and runs before the next epoch begins.
+  func close(at moment: Instant, decide: (EpochStatistics) throws -> Void) rethrows {
+    guard let statistics = run.world.recording.statistics else { return }
+    let row = EpochRow(
+      epoch: number, start: start, end: moment, sampledStart: start, sampledEnd: moment,
+      operations: statistics.operations, counts: fleet.records.counts(at: moment), revocations: 0, cost: 0,
+      actions: .init())
+    try decide(statistics)
+    run.world.recording.statistics?.removeAll()
+    rows.append(row)
+    start = moment
+  }
+
+  /// Writes the rows, with their revocations, costs and actions.
+  func finish(billed: [BilledTime]) {
+    var costs = EpochCosts(length: run.spec.epochLength, count: rows.count)
+    for time in billed { costs.add(time) }
+    var revocations = fleet.records.revocationTimes[...]
+    for (row, (cost, actions)) in zip(rows, zip(costs.costs, run.actions.summaries(of: rows.count))) {
+      var row = row
+      (row.cost, row.isBilled, row.actions) = (cost.nanoUSD, run.spec.costs != nil, actions)
+      row.revocations = revocations.prefix { $0.inMicroseconds <= row.end.inMicroseconds }.count
+      revocations.removeFirst(row.revocations)
+      run.traces.recorder.rows.epochs.append(row)
+    }
+  }
 }
 
 extension ExperimentSpec {

@@ -72,6 +72,9 @@ package struct EpochStatistics {
     readsServed[server, default: 0] += weight
   }
 
+  /// A new node has the ID of an earlier one.
+  mutating func forget(_ node: NodeID) { readsServed[node] = nil }
+
   /// The totals of the epoch for its row.
   package var operations: EpochRow.Operations {
     var sum = EpochRow.Operations()

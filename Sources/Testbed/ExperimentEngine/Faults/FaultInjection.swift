@@ -8,17 +8,20 @@ import RaftTraces
 
 /// One injection of a fault into a run.
 struct FaultInjection: FaultInjector {
-  let run: ExperimentRun
+  let deployment: Deployment
+  let targets: TargetResolver
   let fault: Fault
   /// The fault's index in the spec.
   let index: Int
+  private let origin = Origin(decidedBy: "spec", reason: "a fault")
+  private var run: RunContext { deployment.run }
 
   func apply(
     _ operation: NodeOperation, to target: Target, where matches: (ProcessStatus) -> Bool, undo: NodeOperation?
   ) {
-    for node in resolve(target, where: { matches($1) }) {
+    for node in resolve(target, where: { matches($1) && deployment.fleet.instance(of: $0) != nil }) {
       run.faults.markInjected()
-      let name = run.name([node])
+      let name = run.name(of: node)
       run.world.perform(operation, on: node)
       if case .restart = operation {
         run.faults.endAll(at: run.now, in: run.traces) { if case .node(node, .restart) = $0 { true } else { false } }
@@ -36,20 +39,20 @@ struct FaultInjection: FaultInjector {
   func revoke(_ target: Target, notice: TimeSpan) {
     for node in resolve(target, where: { $1.isUp }) {
       run.faults.markInjected()
-      guard let place = run.fleet.place(of: node) else { continue }
-      record("\(target)", run.name([node]), .injected, notice > .zero ? "with notice" : "without notice")
+      guard let id = deployment.fleet.instance(of: node)?.id else { continue }
+      record("\(target)", run.name(of: node), .injected, notice > .zero ? "with notice" : "without notice")
       if notice == .zero {
-        run.interrupt(place)
+        deployment.fleet.revoke(id, cause: "fault")
       } else {
-        run.notice(place, kill: run.now + notice)
-        run.timeline.add(.interrupt(instance: place), at: run.now + notice)
+        deployment.fleet.notice(id, terminatesAt: run.now + notice, cause: "fault")
+        run.schedule.add(.interrupt(id), at: run.now + notice)
       }
     }
   }
 
   func partition(_ plan: PartitionPlan) {
     let target = plan.label(plan.parts.map { $0.map(\.description) })
-    let parties = plan.parts.map { part in part.map { run.party($0) } }
+    let parties = plan.parts.map { part in part.map { targets.party($0) } }
     do throws(NetworkError) {
       let id = try run.world.begin(plan.cut(parties.map { $0.flatMap(\.places) }))
       run.faults.markInjected()
@@ -76,12 +79,12 @@ struct FaultInjection: FaultInjector {
 
   func transferLeadership(to target: Target) {
     guard let leader = run.leader(of: .first) else { return record("\(target)", nil, .skipped, "nobody leads") }
-    let configuration = run.configuration
-    let nodes = run.resolve(target, where: { $1 == .running && $0 != leader && configuration.isVoter($0) })
+    let configuration = run.configuration(of: .first)
+    let nodes = targets.resolve(target, where: { $1 == .running && $0 != leader && configuration.isVoter($0) })
     guard let node = nodes.first else { return record("\(target)", nil, .skipped, "no voter to hand over to") }
-    let effect = run.transferLeadership(of: .first, from: leader, to: node)
-    let begun = begin("\(target)", run.name([node]), .awaitChange(effect), "from \(run.name([leader]))")
-    run.timeline.add(.undo(begun), at: run.now + run.plan.transferTimeout)
+    let effect = deployment.leadership.transfer(.first, from: leader, to: node)
+    let begun = begin("\(target)", run.name(of: node), .awaitChange(effect), "from \(run.name(of: leader))")
+    run.schedule.add(.undo(begun.id), at: run.now + run.plan.transferTimeout)
   }
 
   func addMember(at site: String, as membership: Membership, on market: Purchase?) {
@@ -89,36 +92,34 @@ struct FaultInjection: FaultInjector {
     guard let planned = plan.nodes.first(where: { $0.origin == .added(byFault: index) }) else {
       preconditionFailure("\(fault.kind.name) adds a member that ExperimentSpec.nodes does not list")
     }
-    if let excess = run.excess(with: [run.newMember(plan.memberType, at: planned.site)]) {
+    if let excess = deployment.bill.excess(with: [deployment.bill.newMember(plan.memberType, at: planned.site)]) {
       return record(site, nil, .failed, "\(excess)")
     }
     let placement = Placement(site: planned.site, instance: plan.memberType, market: market ?? plan.spec.group.market)
     do {
-      let effect = try run.requestMember(
-        membership == .voter ? .voter : .learner, at: placement, in: .first, called: planned.name, by: "spec", "a fault"
-      )
+      let effect = try deployment.members.add(
+        membership == .voter ? .voter : .learner, at: placement, to: .first, called: planned.name, origin)
       begin(site, planned.name, .awaitChange(effect), "as \(membership.rawValue)")
     } catch { record(site, nil, .failed, "\(error)") }
   }
 
   func removeMember(_ target: Target) {
-    let members = run.configuration.members
+    let members = run.configuration(of: .first).members
     for node in resolve(target, where: { node, _ in members.contains(node) }) {
-      begin("\(target)", run.name([node]), .awaitChange(run.remove(node, from: .first)))
+      begin("\(target)", run.name(of: node), .awaitChange(deployment.members.remove(node, from: .first, origin)))
     }
   }
 
   func promoteLearner(_ target: Target) {
-    let learners = run.configuration.learners
+    let learners = run.configuration(of: .first).learners
     for node in resolve(target, where: { node, _ in learners.contains(node) }) {
-      begin("\(target)", run.name([node]), .awaitChange(.isVoter(node)))
-      run.changeMembership(of: .first, .promote(node), effect: .isVoter(node))
+      begin("\(target)", run.name(of: node), .awaitChange(deployment.members.promote(node, in: .first, origin)))
     }
   }
 
   /// The nodes of a target; records the fault as skipped if there are none.
   private func resolve(_ target: Target, where matches: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
-    let nodes = run.resolve(target, where: matches)
+    let nodes = targets.resolve(target, where: matches)
     if nodes.isEmpty { record("\(target)", nil, .skipped, "nothing to do it to") }
     return nodes
   }
@@ -130,7 +131,7 @@ struct FaultInjection: FaultInjector {
   {
     let row = row(target, resolved, .injected, detail)
     let begun = run.faults.begin(row, undo, in: run.traces)
-    if let span = fault.span { run.timeline.add(.undo(begun), at: run.now + span) }
+    if let span = fault.span { run.schedule.add(.undo(begun.id), at: run.now + span) }
     return begun
   }
 

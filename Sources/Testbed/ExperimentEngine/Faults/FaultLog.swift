@@ -13,6 +13,8 @@ package struct ActiveFault {
   enum Undo {
     case node(NodeID, NodeOperation)
     case network(NetworkOperation)
+    /// Its node is gone.
+    case nothing
     /// A request to the group: it is not undone, and ends when this effect is observed.
     case awaitChange(ActionLog.Effect)
   }
@@ -63,17 +65,21 @@ struct FaultLog {
     return begun
   }
 
-  /// Ends the record of a fault; false when something else has undone it before.
-  mutating func end(_ fault: ActiveFault, at now: Instant, in traces: RunTraces) -> Bool {
-    guard let place = active.firstIndex(where: { $0.id == fault.id }) else { return false }
-    active.remove(at: place)
+  mutating func end(_ fault: ActiveFault, at now: Instant, in traces: RunTraces) {
+    active.removeAll { $0.id == fault.id }
     traces.recorder.faultEnded(fault.id, at: now)
-    return true
+  }
+
+  /// A node is gone, so its faults must not be undone on the next node with its ID.
+  mutating func forget(_ node: NodeID) {
+    for index in active.indices {
+      if case .node(node, _) = active[index].undo { active[index].undo = .nothing }
+    }
   }
 
   /// Ends the records of faults that something else has undone.
   mutating func endAll(at now: Instant, in traces: RunTraces, where isUndone: (ActiveFault.Undo) -> Bool) {
-    for fault in active where isUndone(fault.undo) { _ = end(fault, at: now, in: traces) }
+    for fault in active where isUndone(fault.undo) { end(fault, at: now, in: traces) }
   }
 }
 
@@ -84,7 +90,7 @@ extension FaultLog {
     for fault in active {
       guard case .awaitChange(let asked) = fault.undo, asked.isMet(by: effect, at: now) else { continue }
       injected.insert(fault.injection)
-      _ = end(fault, at: now, in: traces)
+      end(fault, at: now, in: traces)
     }
   }
 
@@ -110,7 +116,7 @@ extension FaultLog {
       if case .awaitChange = fault.undo {
         fail(fault, "nothing had come of it at the end of the run", at: now, in: traces)
       } else {
-        _ = end(fault, at: now, in: traces)
+        end(fault, at: now, in: traces)
       }
     }
   }

@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftNetworkModel
 import RaftPolicies
 
 /// Makes the policy that a spec names.

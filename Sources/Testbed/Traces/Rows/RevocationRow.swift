@@ -14,6 +14,8 @@ package struct RevocationRow: TraceRow {
   package var age = TimeSpan.zero
   package var activity = ""
   package var rebalance: Instant?
+  package var instance: Int?
+  package var endedBy: InstanceEnd?
 
   package init(
     at: Instant, noticed: Instant?, market: String, node: String, role: NodeRole, site: String, cause: String,
@@ -37,13 +39,17 @@ package struct RevocationRow: TraceRow {
   package static var blank: Self { Self() }
 
   package static let schema = TraceSchema(
-    Self.self, file: .revocations, row: "a revoked spot instance", notes: "Rows are in order of termination.")
+    Self.self, file: .revocations, row: "a revoked instance",
+    notes: """
+      Rows are in order of termination. An instance that was released after a notice or a rebalance recommendation has a \
+      row too, and so has one that was still booting.
+      """)
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
     column("at_s", &at, .runClock, "when the instance was terminated")
-    column("noticed_s", &noticed, .runClock, "when its node got the notice; empty if there was none")
+    column("noticed_s", &noticed, .runClock, "when the notice arrived; empty if there was none")
     column("market", &market, "the pool: instance type and zone, or site where it has no zones")
-    column("node", &node, "the node")
+    column("node", &node, "the node; without one, the instance as `cost.csv` names it")
     column("role", &role, "the node's role")
     column("site", &site, "its site")
     column(
@@ -54,9 +60,11 @@ package struct RevocationRow: TraceRow {
     column("age_s", &age, .seconds, "the instance's age")
     column(
       "activity", &activity,
-      "what the node was doing, such as `catching up`, `serving reads`, `relaying`, `draining` or `leading`")
+      "what the node was doing, such as `booting`, `catching up`, `serving reads`, `draining`, `leading` or `removed`")
     column(
       "rebalance_s", &rebalance, .runClock, added: true,
       "when its rebalance recommendation arrived; empty if there was none")
+    column("instance", &instance, added: true, "the instance ID, as in `instances.csv`")
+    column("ended_by", &endedBy, added: true, "`provider`, or `user` if it was released before its termination")
   }
 }

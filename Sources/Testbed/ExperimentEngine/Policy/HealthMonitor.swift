@@ -1,4 +1,5 @@
 import Raft
+import RaftExperiment
 import RaftPolicies
 
 /// What periodic probes of leaders have shown. A class, since real nodes reply later.
@@ -8,15 +9,31 @@ final class HealthMonitor {
   /// A leader that takes longer to reply counts as absent.
   private static let replyTimeout = TimeSpan.seconds(1)
 
-  var nextProbe = Instant.zero
+  private var nextProbe = Instant.zero
   /// The last leader that the policy was told of.
-  var leaders: [GroupID: NodeID] = [:]
+  private var leaders: [GroupID: NodeID] = [:]
   private var probes: [GroupID: LeaderProbe] = [:]
   private(set) var stateBytes: [GroupID: Int] = [:]
   /// When each probe in flight was sent.
   private var inFlight: [GroupID: Instant] = [:]
   private var silentSince: [NodeID: Instant] = [:]
   private var unhealthy: Set<NodeID> = []
+
+  /// Probes all groups if that is due, and reports new leaders and voters that have fallen silent.
+  func probeIfDue(_ run: RunContext, report: (PolicyEvent.Kind, NodeID) -> Void) {
+    guard run.now >= nextProbe else { return }
+    nextProbe = run.now + Self.interval
+    let timeout = run.spec.group.raft.electionTimeout.upperBound
+    for (group, configuration) in run.world.groups {
+      if let leader = run.leader(of: group), leaders.updateValue(leader, forKey: group) != leader {
+        report(.leaderChange, leader)
+      }
+      probeLeader(of: group, in: run.world)
+      for node in newlyUnhealthy(among: configuration.members, of: group, timeout: timeout, at: run.now) {
+        if configuration.isVoter(node) { report(.voterUnhealthy, node) }
+      }
+    }
+  }
 
   func probeLeader(of group: GroupID, in world: any WorldBackend) {
     if let sent = inFlight[group] {
@@ -31,7 +48,9 @@ final class HealthMonitor {
   }
 
   /// Updates the health of a group's members; returns those that have now been silent for `timeout`.
-  func newlyUnhealthy(among members: [NodeID], of group: GroupID, timeout: TimeSpan, at now: Instant) -> [NodeID] {
+  private func newlyUnhealthy(among members: [NodeID], of group: GroupID, timeout: TimeSpan, at now: Instant)
+    -> [NodeID]
+  {
     members.filter { node in
       guard member(node, of: group)?.isActive != true else {
         silentSince[node] = nil
@@ -42,6 +61,12 @@ final class HealthMonitor {
       silentSince[node] = since
       return now - since >= timeout && unhealthy.insert(node).inserted
     }
+  }
+
+  /// A new node has the ID of an earlier one.
+  func forget(_ node: NodeID) {
+    silentSince[node] = nil
+    unhealthy.remove(node)
   }
 
   func health(of node: NodeID, in group: GroupID, at now: Instant) -> MemberHealth {

@@ -1,0 +1,191 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// What a run has spent and is committed to spend.
+///
+/// Members cannot be dismissed, so their cost counts to the end of the run. Secretaries and observers count to the end of the
+/// epoch at current prices, and with their minimum charge at the prices that it will have.
+final class Bill {
+  private let run: RunContext
+  private let fleet: Fleet
+  /// The cost of the instances whose last billed second has passed.
+  private var settled = Money.zero
+  /// The instances that the last settlement left open, and how many it looked at.
+  private var open: [InstanceID] = []
+  private var reviewed = 0
+
+  init(_ run: RunContext, fleet: Fleet) {
+    self.run = run
+    self.fleet = fleet
+  }
+
+  private var unsettled: [FleetInstance] { open.map { fleet[$0] } + fleet.instances[reviewed...] }
+
+  /// Adds up the charges that are final, so that they are not computed again.
+  func settle() {
+    guard run.spec.costs != nil else { return }
+    let instances = unsettled
+    (open, reviewed) = ([], fleet.instances.count)
+    for instance in instances {
+      guard let time = billedTime(of: instance) else { continue }
+      // What is billed beyond this moment still counts in the epochs to come.
+      if instance.lifeCycle.phase == .ended, time.launched + .seconds(time.seconds) <= run.marketNow {
+        settled += time.cost(from: .zero, to: .distantFuture)
+      } else {
+        open.append(instance.id)
+      }
+    }
+  }
+
+  /// What instances have cost so far, rounded up.
+  var spentOnInstances: Money {
+    guard run.spec.costs != nil else { return .zero }
+    return unsettled.compactMap { billedTime(of: $0) }.reduce(settled) { $0 + $1.cost(from: .zero, to: run.marketNow) }
+  }
+
+  func spentOnTransfer() throws -> Money {
+    guard run.spec.costs != nil else { return .zero }
+    let rows = try RunBill(plan: run.plan, items: []).rows(
+      bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)
+    return Money(nanoUSD: rows.reduce(0) { $0 + $1.cost })
+  }
+
+  // MARK: The budget
+
+  var hasBudget: Bool { run.spec.costs != nil && !run.spec.budget.isUnlimited }
+
+  /// What would be exceeded if all that is there stayed, together with what else is billed; nil when nothing would be.
+  func excess(with more: [BilledTime] = []) -> BudgetExcess? {
+    guard hasBudget else { return nil }
+    let fleetTimes = unsettled.filter { !$0.isMember }.compactMap { billedTime(of: $0) }
+    let memberTimes = unsettled.filter(\.isMember).compactMap { billedTime(of: $0) }
+    func sum(from start: Instant, to end: Instant) -> Money {
+      (memberTimes + fleetTimes + more).reduce(into: .zero) { $0 += $1.cost(from: start, to: end) }
+    }
+    if let cap = run.spec.budget.perEpoch {
+      let last = run.spec.epochCount - 1
+      // Current instances may be billed beyond the next epoch; all other epochs pay only for members.
+      let reach = (fleetTimes + more).map { min($0.launched + .seconds($0.seconds), run.loadEnd) }.max() ?? .zero
+      let known = currentEpoch...max(currentEpoch, min(epoch(at: reach), last))
+      for epoch in Array(known) + (known.contains(last) ? [] : [last]) {
+        let start = Instant.zero + run.spec.epochLength * Int64(epoch)
+        let next = epoch == last ? .distantFuture : start + run.spec.epochLength
+        let cost = sum(from: start, to: next)
+        if cost > cap { return BudgetExcess(scope: .epoch, start: start, end: next, cost: cost, cap: cap) }
+      }
+    }
+    if let cap = run.spec.budget.total {
+      let cost = settled + sum(from: .zero, to: .distantFuture)
+      if cost > cap { return BudgetExcess(scope: .run, start: .zero, end: .distantFuture, cost: cost, cap: cap) }
+    }
+    return nil
+  }
+
+  private func epoch(at moment: Instant) -> Int { Int(moment.nanoseconds / run.spec.epochLength.nanoseconds) }
+
+  /// The current epoch, or the one that begins now.
+  private var currentEpoch: Int { min(epoch(at: run.marketNow), run.spec.epochCount - 1) }
+
+  /// The end of that epoch.
+  var currentEpochEnd: Instant {
+    min(.zero + run.spec.epochLength * Int64(currentEpoch + 1), run.loadEnd)
+  }
+
+  // MARK: What is billed
+
+  /// What is billed for a machine of a new member, to the end of the run.
+  func newMember(_ type: InstanceTypeName, at site: SiteID) -> BilledTime {
+    newTime(
+      on: MarketID(site: site, type: type), .onDemand, launched: run.marketNow + run.spec.spot.startUp.pending,
+      until: run.loadEnd,
+      prices: .constant(run.spec.onDemandPrice(of: type, at: run.spec.sites[site.slot])))
+  }
+
+  /// What is billed for an instance of the fleet that is asked for now, to the end of the epoch.
+  func newInstance(_ role: NodeRole, at placement: Placement) -> BilledTime? {
+    let (purchase, peers) = (placement.market, fleet.peers(role, in: .first))
+    guard let pool = fleet.markets.pool(for: purchase, from: MarketID(placement), peers: peers) else { return nil }
+    let settings = fleet.markets.settings[pool]
+    return newTime(
+      on: settings.id, purchase, launched: run.marketNow + settings.startUp.pending, until: currentEpochEnd,
+      prices: settings.prices(purchase))
+  }
+
+  /// The price that an instance pays now, which on AWS is the one at the start of its instance-hour.
+  func billedPrice(of fleetInstance: FleetInstance) -> HourlyRate {
+    let now = fleet.markets.now
+    let launched = fleet.markets.instances[fleetInstance.id.slot].phase.launched ?? now
+    return run.spec.billingRule(at: fleetInstance.site)
+      .price(of: fleet.markets.prices(of: fleetInstance.id), launched: launched, at: run.now)
+  }
+
+  private func newTime(
+    on market: MarketID, _ purchase: Purchase, launched: Instant, until end: Instant, prices: PriceSeries
+  ) -> BilledTime {
+    let life = InstanceLife(
+      instance: InstanceID(0), market: market, purchase: purchase, launched: launched, ended: max(launched, end),
+      endedBy: .user)
+    return billedTime(of: life, prices)
+  }
+
+  /// What is billed for an instance if it stays (a member to the end of the run, others of the epoch), or goes at a moment; nil when it
+  /// is never launched.
+  func billedTime(of fleetInstance: FleetInstance, leaving: Instant? = nil) -> BilledTime? {
+    let instance = fleet.markets.instances[fleetInstance.id.slot]
+    let launched: Instant
+    switch instance.phase {
+    case .refused, .cancelled: return nil
+    case .ended: return InstanceLife(instance).map { billedTime(of: $0, fleet.markets.prices(of: fleetInstance.id)) }
+    case .pending:
+      if leaving != nil { return nil }
+      launched = instance.requested + run.spec.spot.startUp.pending
+    case .booting(let since), .running(let since): launched = since
+    }
+    let horizon = fleetInstance.isMember ? run.loadEnd : currentEpochEnd
+    let end = [leaving, fleetInstance.lifeCycle.leavesAt, fleetInstance.lifeCycle.terminatesAt].compactMap { $0 }
+      .reduce(horizon, min)
+    let life = InstanceLife(
+      instance: fleetInstance.id, market: instance.market, purchase: instance.purchase, launched: launched,
+      ended: max(launched, end), endedBy: .user)
+    return billedTime(of: life, fleet.markets.prices(of: fleetInstance.id))
+  }
+
+  private func billedTime(of life: InstanceLife, _ prices: PriceSeries) -> BilledTime {
+    var time = BilledTime(life, prices: prices, rule: run.spec.billingRule(at: life.market.site))
+    // The first minute, or hour, has to be paid at its own price, which the run knows; after that the present one counts.
+    time.known = max(run.marketNow, life.launched + .seconds(60))
+    return time
+  }
+
+  // MARK: The end of the run
+
+  /// Writes `cost.csv` and `prices.csv` once the markets have finished; returns the billed time of each instance.
+  func close() throws -> [BilledTime] {
+    guard run.spec.costs != nil else { return [] }
+    let items = fleet.markets.lives.map { life in
+      let (instance, rule) = (fleet[life.instance], run.spec.billingRule(at: life.market.site))
+      return RunBill.Item(
+        charge: InstanceCharge(life, prices: fleet.markets.prices(of: instance.id), rule: rule),
+        name: fleet.records.label(of: instance), role: instance.role)
+    }
+    let bill = RunBill(plan: run.plan, items: items)
+    run.traces.recorder.rows.cost += try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)
+    run.traces.recorder.rows.prices += bill.prices(fleet.markets.settings)
+    return items.map(\.charge.time)
+  }
+
+  /// The caveat for a bill that rests on estimated prices.
+  var remarks: [String] {
+    guard run.spec.costs != nil else { return [] }
+    let lives = fleet.markets.lives
+    let sites = run.spec.pools.filter { pool in
+      lives.contains { $0.market == pool.id && run.spec.priceSource(of: pool, $0.purchase) == .estimate }
+    }.map(\.site)
+    guard !sites.isEmpty else { return [] }
+    return ["instance prices in \(Set(sites).sorted().joined(separator: ", ")) are estimates: see prices.csv"]
+  }
+}

@@ -1,0 +1,41 @@
+import Raft
+import RaftExperiment
+import RaftTraces
+
+/// Injects the spec's faults, and undoes them.
+struct FaultRunner {
+  private let deployment: Deployment
+  private let targets: TargetResolver
+  private var run: RunContext { deployment.run }
+
+  init(_ deployment: Deployment) {
+    self.deployment = deployment
+    targets = TargetResolver(deployment)
+  }
+
+  func inject(faultAt index: Int) {
+    run.faults.due += 1
+    let fault = run.spec.faults[index].fault
+    fault.inject(with: FaultInjection(deployment: deployment, targets: targets, fault: fault, index: index))
+  }
+
+  func undo(_ id: FaultID) {
+    guard let fault = run.faults.active.first(where: { $0.id == id }) else { return }
+    if case .awaitChange(let effect) = fault.undo {
+      return run.faults.failed(effect, "nothing had come of it in time", at: run.now, in: run.traces)
+    }
+    run.faults.end(fault, at: run.now, in: run.traces)
+    switch fault.undo {
+    case .node(let node, let operation):
+      run.world.perform(operation, on: node)
+      guard case .restart = operation, let failure = run.world.state(of: node).failure else { return }
+      let name = run.name(of: node)
+      run.faults.record(
+        FaultRow(at: run.now, fault: "restart", target: name, resolved: name, outcome: .failed, detail: failure),
+        in: run.traces
+      )
+    case .network(let operation): run.world.perform(operation)
+    case .awaitChange, .nothing: break
+    }
+  }
+}

@@ -1,0 +1,245 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// The instances of all nodes, from the request to the end. It owns the markets, and starts and terminates nodes.
+final class Fleet {
+  /// What other components react to.
+  enum Event {
+    case rejected(RefusalReason)
+    case started(NodeID)
+    case ready
+    case rebalanceRecommended
+    case noticed
+    /// `cause` is nil unless the provider ended the instance.
+    case ended(cause: String?)
+  }
+
+  /// Receives each event with its instance; for one that has ended, as it was before.
+  var onEvent: (Event, FleetInstance) -> Void = { _, _ in }
+  private let run: RunContext
+  private var feed: MarketFeed
+  private(set) var records: FleetRecords
+  /// By ID.
+  private(set) var instances: [FleetInstance] = []
+  /// Those that have not ended, in order. A long run has thousands of others.
+  private var liveIDs: [InstanceID] = []
+  private var initialCount = 0
+  /// How many secretaries and observers have had each prefix of a name.
+  private var nameCounts: [String: Int] = [:]
+
+  init(_ run: RunContext, feed: MarketFeed) {
+    self.run = run
+    self.feed = feed
+    records = FleetRecords(run)
+  }
+
+  var markets: SpotMarkets { feed.markets }
+  var live: [FleetInstance] { liveIDs.map { self[$0] } }
+  /// All but the initial members.
+  var added: ArraySlice<FleetInstance> { instances.dropFirst(initialCount) }
+  subscript(id: InstanceID) -> FleetInstance { instances[id.slot] }
+
+  func instance(of node: NodeID) -> FleetInstance? {
+    liveIDs.last { instances[$0.slot].node == node }.map { self[$0] }
+  }
+
+  /// Whether a node has an instance, and no notice.
+  func isStaying(_ node: NodeID) -> Bool { instance(of: node).map { $0.lifeCycle.noticedAt == nil } ?? false }
+
+  /// The instances that a new one without a zone is spread away from: those of its role and group that are staying.
+  func peers(_ role: NodeRole, in group: GroupID) -> [InstanceID] {
+    live.filter {
+      $0.intendedRole == role && $0.group == group && !$0.lifeCycle.isWarned && $0.lifeCycle.leavesAt == nil
+    }.map(\.id)
+  }
+
+  // MARK: Markets
+
+  /// When the markets have their next event.
+  var nextEvent: Instant { feed.nextEvent.flatMap { $0 <= run.loadEnd ? $0 : nil } ?? .distantFuture }
+
+  func nextCut(before bound: Instant, includingRejections: Bool) -> Instant {
+    feed.nextCut(before: bound, includingRejections: includingRejections)
+  }
+
+  /// Handles the markets' events up to now. `booted` starts the node of an instance.
+  func advanceMarkets(booted: (FleetInstance) throws -> Void) rethrows {
+    let now = run.marketNow
+    while let event = feed.popEvent(dueAt: now) {
+      let id = event.instance
+      switch event.kind {
+      case .launched: run.complete(.isLaunched(id), at: run.now)
+      case .ready: if self[id].lifeCycle.phase == .requested { try booted(self[id]) }
+      case .rebalance:
+        if apply(.rebalanceRecommended, to: id, at: event.at) { onEvent(.rebalanceRecommended, self[id]) }
+      case .notice(let kill, let cause): notice(id, terminatesAt: kill, cause: cause.rawValue)
+      case .killed(let cause): end(id, cause: cause.rawValue, reason: "its instance was revoked")
+      case .refused(let reason):
+        onEvent(.rejected(reason), self[id])
+        end(id, cause: nil, reason: reason.rawValue)
+      }
+    }
+  }
+
+  /// Ends all instances with the run; returns the rows of `instances.csv`.
+  func finish() -> [InstanceRow] {
+    feed.markets.finish()
+    return added.map { records.row(of: $0, in: markets) }
+  }
+
+  // MARK: Starting
+
+  @discardableResult
+  func request(
+    _ role: NodeRole, at placement: Placement, in group: GroupID = .first, called name: String? = nil, _ origin: Origin
+  ) throws(MarketError) -> InstanceID {
+    let id = try feed.markets.request(placement.market, from: MarketID(placement), peers: peers(role, in: group))
+    liveIDs.append(id)
+    instances.append(
+      FleetInstance(
+        id: id, requestedRole: role, group: group, pool: markets.instances[id.slot].market, purchase: placement.market,
+        origin: origin, name: name))
+    return id
+  }
+
+  /// Puts the members that exist at the start on running instances.
+  func provisionInitialMembers() throws {
+    let initial = run.world.groups.flatMap { group in group.configuration.members.map { (node: $0, group: group) } }
+    for (node, (group, configuration)) in initial.sorted(by: { $0.node < $1.node }) {
+      let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
+      let placement = Placement(site: run.site(of: node), instance: run.plan.memberType, market: run.spec.group.market)
+      let id = try request(role, at: placement, in: group, Origin(decidedBy: "spec", reason: "the spec's group"))
+      if let refusal = feed.markets.provision(id) {
+        throw RunRefusal(
+          "group.market: found no spot capacity for \(run.name(of: node)) at the start (\(refusal.rawValue)), expected a "
+            + "pool that has capacity at 0s, or on-demand")
+      }
+      attach(node, to: id, by: .provisioned(node, as: role))
+    }
+    initialCount = instances.count
+    recordCounts(at: .zero)
+  }
+
+  /// Starts the node of an instance that has booted. A member starts as a learner.
+  @discardableResult
+  func startNode(on instance: FleetInstance) throws(RunRefusal) -> NodeID {
+    let name = instance.isMember ? instance.name : nextName(for: instance)
+    let node = try run.world.launch(
+      NodeRequest(role: instance.role, site: instance.site, type: instance.pool.type, group: instance.group, name: name)
+    )
+    attach(node, to: instance.id, by: .started(node))
+    if run.status(of: node) == .running { processStarted(node) }
+    return node
+  }
+
+  /// The world has started a voter of a new group.
+  func adoptVoter(_ node: NodeID, on id: InstanceID) {
+    attach(node, to: id, by: .started(node))
+    join(id, as: .voter)
+  }
+
+  /// A node's process accepts connections.
+  func processStarted(_ node: NodeID) {
+    guard let instance = instance(of: node), !instance.isMember, apply(.joined(as: instance.role), to: instance.id)
+    else { return }
+    records.recordChange(.hire, of: instance, instance.origin, among: live)
+    // The notice may have arrived while the instance booted.
+    planDrain(of: self[instance.id])
+  }
+
+  /// A member has a role.
+  func join(_ id: InstanceID, as role: NodeRole) { apply(.joined(as: role), to: id) }
+
+  func caughtUp(_ node: NodeID, at time: Instant, bytesReceived: Int) {
+    guard let id = instance(of: node)?.id, time <= run.loadEnd else { return }
+    apply(.caughtUp(bytesReceived: bytesReceived), to: id, at: time)
+  }
+
+  /// Notes the number of nodes in each role, after a change of members.
+  func recordCounts(at time: Instant) { records.recordCounts(at: time, among: live) }
+
+  private func attach(_ node: NodeID, to id: InstanceID, by event: InstanceLifeCycle.Event) {
+    instances[id.slot].name = run.name(of: node)
+    apply(event, to: id)
+    let pool = self[id].pool
+    if pool.zone != nil, let zone = run.spec.zones(at: run.name(of: pool.site)).firstIndex(of: pool.zone) {
+      run.world.perform(.setZone(zone), on: node)
+    }
+    onEvent(.started(node), self[id])
+  }
+
+  /// Such as `us-east-1.s0` or `us-east-1.o0`.
+  private func nextName(for instance: FleetInstance) -> String {
+    let prefix = run.name(of: instance.site) + (instance.role == .secretary ? ".s" : ".o")
+    defer { nameCounts[prefix, default: 0] += 1 }
+    return "\(prefix)\(nameCounts[prefix, default: 0])"
+  }
+
+  // MARK: Ending
+
+  /// The provider announces a revocation.
+  func notice(_ id: InstanceID, terminatesAt end: Instant, cause: String) {
+    guard apply(.noticed(terminatesAt: end), to: id) else { return }
+    records.recordNotice(of: id, cause: cause)
+    onEvent(.noticed, self[id])
+    planDrain(of: self[id])
+  }
+
+  /// Tells a secretary or observer with a notice to hand its work over.
+  func drain(_ id: InstanceID) {
+    guard let node = self[id].node, let end = self[id].lifeCycle.terminatesAt, apply(.drain, to: id) else { return }
+    run.world.perform(.notice(timeLeft: max(.zero, end - run.now)), on: node)
+  }
+
+  /// Drains a secretary or observer, and releases it after a grace period. A request without a node is withdrawn.
+  func dismiss(_ id: InstanceID, _ origin: Origin) {
+    guard let node = self[id].node else { return release(id, because: origin.reason) }
+    let end = run.now + run.plan.grace
+    guard apply(.dismissed(leavesAt: end), to: id) else { return }
+    instances[id.slot].origin = origin
+    run.world.perform(.notice(timeLeft: run.plan.grace), on: node)
+    run.schedule.add(.release(id), at: end)
+  }
+
+  /// Gives an instance back, or withdraws the request for it.
+  func release(_ id: InstanceID, because reason: String = "it was released") {
+    if feed.end(id, by: .user, at: run.marketNow) { end(id, cause: nil, reason: "withdrawn: \(reason)") }
+  }
+
+  /// Ends an instance as its provider does.
+  func revoke(_ id: InstanceID, cause: String) {
+    if feed.end(id, by: .provider, at: run.marketNow) { end(id, cause: cause, reason: "its instance was revoked") }
+  }
+
+  private func planDrain(of instance: FleetInstance) {
+    guard !instance.isMember, instance.lifeCycle.hasJoined, let end = instance.lifeCycle.terminatesAt else { return }
+    let lead = instance.role == .observer ? run.spec.fleet.observerDrain : run.spec.fleet.drain
+    if let lead, end - lead > run.now { return run.schedule.add(.drain(instance.id), at: end - lead) }
+    drain(instance.id)
+  }
+
+  /// Every instance ends here, after the markets have ended it, so that no trace can miss one.
+  private func end(_ id: InstanceID, cause: String?, reason: String) {
+    let instance = self[id]
+    guard apply(.ended, to: id) else { return }
+    liveIDs.removeAll { $0 == id }
+    records.recordEnd(of: instance, cause: cause, among: live, in: markets)
+    if let node = instance.node { run.world.perform(.terminate, on: node) }
+    run.fail(.isLaunched(id), reason)
+    run.fail(.hasJoined(id), reason)
+    run.complete(.isOver(id), at: run.now)
+    onEvent(.ended(cause: cause), instance)
+  }
+
+  @discardableResult
+  private func apply(_ event: InstanceLifeCycle.Event, to id: InstanceID, at time: Instant? = nil) -> Bool {
+    let readyAt = self[id].lifeCycle.readyAt
+    guard instances[id.slot].lifeCycle.apply(event, at: time ?? run.now) else { return false }
+    if self[id].lifeCycle.readyAt != readyAt { onEvent(.ready, self[id]) }
+    return true
+  }
+}

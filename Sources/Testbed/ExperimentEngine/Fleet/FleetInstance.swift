@@ -1,0 +1,31 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftPolicies
+import RaftTraces
+
+/// An instance that was requested for a node.
+struct FleetInstance {
+  let id: InstanceID
+  let requestedRole: NodeRole
+  let group: GroupID
+  let pool: MarketID
+  let purchase: Purchase
+  /// Of the request, or of the dismissal once there is one.
+  var origin: Origin
+  /// The name of its node. A fault that adds a member chooses it in advance.
+  var name: String?
+  var lifeCycle = InstanceLifeCycle()
+
+  var site: SiteID { pool.site }
+  var placement: Placement { Placement(pool, purchase) }
+  var node: NodeID? { lifeCycle.node }
+  var isMember: Bool { requestedRole == .voter || requestedRole == .learner }
+  /// The role that it has, or is about to get.
+  var intendedRole: NodeRole { lifeCycle.role ?? requestedRole }
+  /// A new voter is a learner until it has joined.
+  var role: NodeRole { lifeCycle.role ?? (isMember ? .learner : requestedRole) }
+
+  /// How policies refer to it. Until it has a node, that is a number beyond all node IDs.
+  var observedID: NodeID { node ?? NodeID(NodeID.largest.rawValue + 1 + id.rawValue) }
+}

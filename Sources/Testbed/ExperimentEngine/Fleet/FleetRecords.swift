@@ -1,0 +1,120 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftTraces
+
+/// Writes the life cycles of instances to `membership.csv`, `revocations.csv` and `instances.csv`.
+struct FleetRecords {
+  private let run: RunContext
+  /// The causes that notices gave, until their instances end.
+  private var announcedCauses: [InstanceID: String] = [:]
+  private var countHistory: [(since: Instant, counts: MembershipRow.Counts)] = []
+  /// The times of the rows of `revocations.csv`.
+  private(set) var revocationTimes: [Instant] = []
+
+  init(_ run: RunContext) { self.run = run }
+
+  /// The number of nodes in each role at a recent time. With real processes an epoch is closed when its reports have
+  /// arrived, and by then the numbers may have changed again.
+  func counts(at time: Instant) -> MembershipRow.Counts {
+    countHistory.last { $0.since <= time }?.counts ?? MembershipRow.Counts(voters: 0)
+  }
+
+  /// The name of an instance in the bill and the revocations: that of its node, if it had one.
+  func label(of instance: FleetInstance) -> String { instance.name ?? "\(run.name(of: instance.site)).\(instance.id)" }
+
+  mutating func recordCounts(at time: Instant, among live: [FleetInstance]) {
+    let configurations = run.world.groups.map(\.configuration)
+    let counts = MembershipRow.Counts(
+      voters: configurations.reduce(0) { $0 + $1.votingCount },
+      learners: configurations.reduce(0) { $0 + $1.learners.count },
+      secretaries: live.count { $0.lifeCycle.role == .secretary },
+      observers: live.count { $0.lifeCycle.role == .observer })
+    countHistory.append((time, counts))
+  }
+
+  /// A secretary or observer came or went. The world records the changes of members.
+  mutating func recordChange(
+    _ change: MembershipChange, of instance: FleetInstance, _ origin: Origin, among live: [FleetInstance]
+  ) {
+    guard let node = instance.node else { return }
+    let now = run.now
+    recordCounts(at: now, among: live)
+    run.traces.recorder.membershipChanged(
+      at: now, change, node: node, role: instance.role, market: instance.purchase.rawValue,
+      decidedBy: origin.decidedBy, reason: origin.reason, counts: counts(at: now))
+  }
+
+  mutating func recordNotice(of id: InstanceID, cause: String) { announcedCauses[id] = cause }
+
+  /// `cause` is nil unless the provider ended the instance.
+  mutating func recordEnd(
+    of instance: FleetInstance, cause: String?, among live: [FleetInstance], in markets: SpotMarkets
+  ) {
+    let announced =
+      announcedCauses.removeValue(forKey: instance.id) ?? markets.scheduledCause(of: instance.id)?.rawValue
+    if let cause = cause ?? (instance.lifeCycle.isWarned ? announced : nil) {
+      recordRevocation(of: instance, cause: cause, in: markets)
+    }
+    guard !instance.isMember, instance.lifeCycle.hasJoined else { return }
+    let origin = cause.map { Origin(decidedBy: "provider", reason: $0) } ?? instance.origin
+    recordChange(cause == nil ? .dismiss : .revoke, of: instance, origin, among: live)
+  }
+
+  private mutating func recordRevocation(of instance: FleetInstance, cause: String, in markets: SpotMarkets) {
+    let (bought, site, now) = (markets.instances[instance.id.slot], run.name(of: instance.site), run.marketNow)
+    var row = RevocationRow(
+      at: now, noticed: instance.lifeCycle.noticedAt.map { min($0, now) },
+      market: "\(instance.pool.type)@\(instance.pool.zone ?? site)",
+      node: label(of: instance), role: instance.intendedRole, site: site, cause: cause,
+      price: markets.prices(of: instance.id).value(at: now).nanoUSDPerHour,
+      age: max(.zero, now - (bought.phase.launched ?? bought.requested)), activity: activity(of: instance),
+      rebalance: instance.lifeCycle.rebalanceAt)
+    (row.instance, row.endedBy) = (instance.id.slot, end(of: instance, in: markets).by)
+    run.traces.recorder.rows.revocations.append(row)
+    revocationTimes.append(now)
+  }
+
+  private func activity(of instance: FleetInstance) -> String {
+    guard let node = instance.node else { return "booting" }
+    let isSecretary = instance.role == .secretary
+    return switch run.status(of: node) {
+    case .running where instance.lifeCycle.caughtUpAt == nil: "catching up"
+    case .running where instance.isMember && run.group(of: node) == nil: "removed"
+    case .running where instance.isMember: run.leader(of: instance.group) == node ? "leading" : "following"
+    case .running where instance.lifeCycle.phase == .draining: isSecretary ? "retiring" : "draining"
+    case .running: isSecretary ? "relaying" : "serving reads"
+    case .paused: "standing still"
+    case .starting, .down, .over: "nothing"
+    }
+  }
+
+  /// The row of `instances.csv`, once the markets have finished.
+  func row(of instance: FleetInstance, in markets: SpotMarkets) -> InstanceRow {
+    let (bought, life) = (markets.instances[instance.id.slot], instance.lifeCycle)
+    var row = InstanceRow.blank
+    (row.instance, row.role, row.market) = (instance.id.slot, instance.requestedRole, instance.purchase.rawValue)
+    (row.group, row.site) = (run.traces.recorder.names.group(instance.group.place), run.name(of: instance.site))
+    (row.requested, row.launched) = (bought.requested, bought.phase.launched)
+    (row.end, row.endedBy) = end(of: instance, in: markets)
+    guard let startedAt = life.startedAt else { return row }
+    // With real processes, the engine acts slightly after the markets' events.
+    let (started, end) = (min(startedAt, row.end), row.end)
+    (row.node, row.started) = (instance.name, started)
+    (row.ready, row.bytesReceived) = (life.caughtUpAt.map { min(max($0, started), end) }, life.bytesToCatchUp)
+    row.draining = life.drainingSince.flatMap { $0 <= end ? $0 : nil }
+    return row
+  }
+
+  private func end(of instance: FleetInstance, in markets: SpotMarkets) -> (at: Instant, by: InstanceEnd) {
+    switch markets.instances[instance.id.slot].phase {
+    case .ended(_, let at, .user): (at, .user)
+    case .ended(_, let at, .provider): (at, .provider)
+    case .ended(_, let at, .endOfRun): (at, .endOfRun)
+    case .refused(let at, _): (at, .rejection)
+    case .cancelled(let at): (at, instance.lifeCycle.phase == .ended ? .user : .endOfRun)
+    case .pending, .booting, .running: preconditionFailure("the markets have not ended \(instance.id)")
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftPolicies
+
+/// Transfers leadership: on request, away from an instance with a notice, and to the site that a group is to be led from.
+final class Leadership {
+  private let run: RunContext
+  private let fleet: Fleet
+  /// The site that each group of a Multi-Raft run is led from.
+  private var homes: [GroupID: SiteID] = [:]
+  /// Groups whose leadership is about to be transferred home.
+  private var returning: Set<GroupID> = []
+  /// The voter that is to be the first leader, until it has led.
+  private var firstLeader: NodePlan?
+
+  init(_ run: RunContext, fleet: Fleet) {
+    self.run = run
+    self.fleet = fleet
+    firstLeader = run.plan.firstLeader
+    guard run.spec.system == .multiRaft else { return }
+    for group in run.world.groups { assignHome(to: group.id) }
+  }
+
+  /// Spreads the leaders of groups over the sites.
+  @discardableResult
+  func assignHome(to group: GroupID) -> SiteID {
+    let home = run.plan.homes[group.place % run.plan.homes.count]
+    homes[group] = home
+    return home
+  }
+
+  /// A fault or a policy moves leadership, and the group's home with it. Returns the effect that completes the request.
+  func transfer(_ group: GroupID, from leader: NodeID, to node: NodeID) -> ActionLog.Effect {
+    let effect = ActionLog.Effect.leads(node, by: run.now + run.plan.transferTimeout)
+    run.world.send(.transferLeadership(to: node, effect: effect), to: leader)
+    if homes[group] != nil { homes[group] = run.site(of: node) }
+    return effect
+  }
+
+  func elected(_ node: NodeID, in group: GroupID, at time: Instant) {
+    run.complete(.leads(node), at: time)
+    pinFirstLeader()
+    if let delay = run.spec.group.leaderHomeAfter, isAway(group), returning.insert(group).inserted {
+      run.schedule.add(.bringHome(group), at: run.now + delay)
+    }
+    evacuate(group)
+  }
+
+  /// Moves leadership to `group.leader` if another site won the first election, as it may among real processes.
+  func pinFirstLeader() {
+    guard let wanted = firstLeader else { return }
+    if let leader = run.leader(of: .first) {
+      guard run.site(of: leader) != wanted.site, run.status(of: wanted.id).isUp else { return firstLeader = nil }
+      send(from: leader, to: wanted.id)
+    }
+    run.schedule.add(.pinFirstLeader, at: run.now + run.plan.transferTimeout)
+  }
+
+  /// Transfers leadership of a group to its home, and retries until it is there or the group is gone.
+  func bringHome(_ group: GroupID) {
+    guard let delay = run.spec.group.leaderHomeAfter, !run.configuration(of: group).voters.isEmpty, isAway(group) else {
+      returning.remove(group)
+      return
+    }
+    let target = candidates(in: group).first { run.site(of: $0) == homes[group] }
+    if let leader = run.leader(of: group), let target { send(from: leader, to: target) }
+    run.schedule.add(.bringHome(group), at: run.now + delay)
+  }
+
+  /// A leader whose instance is about to be revoked transfers leadership to a voter that stays, at its site if possible.
+  func evacuate(_ group: GroupID) {
+    guard let leader = run.leader(of: group), !fleet.isStaying(leader) else { return }
+    let voters = candidates(in: group)
+    guard let target = voters.first(where: { run.site(of: $0) == run.site(of: leader) }) ?? voters.first else { return }
+    send(from: leader, to: target)
+  }
+
+  private func candidates(in group: GroupID) -> [NodeID] {
+    run.configuration(of: group).voters.filter { fleet.isStaying($0) && run.status(of: $0) == .running }
+  }
+
+  private func send(from leader: NodeID, to node: NodeID) {
+    run.world.send(.transferLeadership(to: node, effect: .leads(node)), to: leader)
+  }
+
+  private func isAway(_ group: GroupID) -> Bool {
+    guard let home = homes[group] else { return false }
+    return run.leader(of: group).map(run.site) != home
+  }
+}

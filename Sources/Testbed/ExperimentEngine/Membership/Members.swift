@@ -1,0 +1,138 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// Adds, replaces and removes voters and learners, and keeps their instances in step with the configurations.
+final class Members {
+  private let run: RunContext
+  private let fleet: Fleet
+  private(set) var changes: MembershipChanges
+  /// The voter whose place each new member is to take, until it has.
+  private(set) var predecessors: [InstanceID: NodeID] = [:]
+
+  init(_ run: RunContext, fleet: Fleet) {
+    self.run = run
+    self.fleet = fleet
+    changes = MembershipChanges(run, fleet: fleet)
+  }
+
+  /// The members that have an instance or are in a configuration, by node ID.
+  var all: [NodeID] {
+    Set(fleet.live.filter(\.isMember).compactMap(\.node) + run.world.groups.flatMap(\.configuration.members)).sorted()
+  }
+
+  // MARK: Requests
+  // Each returns the effect that completes it.
+
+  func add(
+    _ role: NodeRole, at placement: Placement, to group: GroupID, called name: String? = nil,
+    replacing voter: NodeID? = nil, _ origin: Origin
+  ) throws(MarketError) -> ActionLog.Effect {
+    let id = try fleet.request(role, at: placement, in: group, called: name, origin)
+    predecessors[id] = voter
+    return .hasJoined(id)
+  }
+
+  func promote(_ node: NodeID, in group: GroupID, _ origin: Origin) -> ActionLog.Effect {
+    changes.start(.promote(node), in: group, effect: .isVoter(node), origin)
+  }
+
+  func demote(_ node: NodeID, in group: GroupID, _ origin: Origin) -> ActionLog.Effect {
+    changes.start(.demote(node), in: group, effect: .isLearner(node), origin)
+  }
+
+  /// The removal of a learner is called off if a promotion in flight makes it a voter: it may have replaced another one.
+  @discardableResult
+  func remove(_ node: NodeID, from group: GroupID, _ origin: Origin) -> ActionLog.Effect {
+    guard !changes.isRemoving(node) else { return .isNoMember(node) }
+    let isLearner = run.configuration(of: group).isLearner(node)
+    return changes.start(.remove(node), in: group, effect: .isNoMember(node), sparesVoter: isLearner, origin)
+  }
+
+  // MARK: Events
+
+  /// A new member joins as a learner, and a voter is promoted when it has caught up.
+  func instanceBooted(_ instance: FleetInstance) throws(RunRefusal) {
+    let node = try fleet.startNode(on: instance)
+    let addition: MembershipGoal = instance.requestedRole == .voter ? .addVoter(node) : .addLearner(node)
+    let goal = predecessors[instance.id].map { .replace($0, with: node) } ?? addition
+    changes.start(goal, in: instance.group, effect: .hasJoined(instance.id), instance.origin)
+  }
+
+  /// A voter that has lost its instance stays in the configuration until a policy or a fault removes it.
+  func instanceEnded(_ instance: FleetInstance) {
+    predecessors[instance.id] = nil
+    guard let node = instance.node else { return }
+    abandon("its instance is gone") { ($0.goal.joining ?? $0.goal.promoted) == node }
+    if run.configuration(of: instance.group).isLearner(node) { remove(node, from: instance.group, Self.cleanUp) }
+  }
+
+  /// A majority of its voters has applied a configuration.
+  func confirmed(_ configuration: Configuration, of group: GroupID, removing removed: [NodeID], at time: Instant) {
+    changes.remove { $0.group == group && $0.goal.isReached(in: configuration) }
+    abandon(MembershipTask.calledOff) { $0.isCalledOff(in: configuration) }
+    fleet.recordCounts(at: time)
+    for node in configuration.members {
+      let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
+      run.complete(role == .voter ? .isVoter(node) : .isLearner(node), at: time)
+      if let instance = fleet.instance(of: node) {
+        if instance.lifeCycle.hasJoined || instance.requestedRole == role { join(instance, as: role, at: time) }
+      } else if run.configuration(of: group).isLearner(node) {
+        // Its instance ended while the change was in flight.
+        remove(node, from: group, Self.cleanUp)
+      }
+    }
+    for (id, voter) in predecessors.sorted(by: { $0.key < $1.key })
+    where fleet[id].group == group && fleet[id].node == nil && !configuration.isVoter(voter) {
+      fleet.release(id, because: "the voter to replace has left")
+    }
+    for node in removed {
+      run.complete(.isNoMember(node), at: time)
+      // A procedure would add the node again.
+      abandon("it was removed") { $0.goal.joining == node }
+      // Its clients have time to go elsewhere.
+      if let id = fleet.instance(of: node)?.id { run.schedule.add(.release(id), at: run.now + run.plan.grace) }
+    }
+  }
+
+  func groupRemoved(_ group: GroupID, at time: Instant) {
+    let reason = "its group was removed"
+    abandon(reason) { $0.group == group }
+    for instance in fleet.live where instance.group == group { fleet.release(instance.id, because: reason) }
+    fleet.recordCounts(at: time)
+  }
+
+  func poll(_ group: GroupID) { changes.poll(group) }
+
+  func viewed(_ group: GroupID, _ view: GroupView?) {
+    for (task, reason) in changes.step(group, view) { giveUp(task, reason) }
+  }
+
+  private static let cleanUp = Origin(decidedBy: "provider", reason: "its instance is gone")
+
+  private func join(_ instance: FleetInstance, as role: NodeRole, at time: Instant) {
+    fleet.join(instance.id, as: role)
+    run.complete(.hasJoined(instance.id), at: time)
+    guard let voter = predecessors.removeValue(forKey: instance.id) else { return }
+    // A second successor is requested only when the first has a notice, so it is now the successor of the first.
+    for (id, other) in predecessors where other == voter && fleet[id].node == nil { predecessors[id] = instance.node }
+  }
+
+  private func abandon(_ reason: String, where matches: (MembershipTask) -> Bool) {
+    for task in changes.remove(where: matches) { giveUp(task, reason) }
+  }
+
+  /// A new member that did not get its role gives its instance back.
+  private func giveUp(_ task: MembershipTask, _ reason: String) {
+    run.fail(task.effect, reason)
+    guard let node = task.goal.joining, let id = fleet.instance(of: node)?.id else { return }
+    predecessors[id] = nil
+    let configuration = run.configuration(of: task.group)
+    guard configuration.members.contains(node) else { return fleet.release(id) }
+    fleet.join(id, as: configuration.isVoter(node) ? .voter : .learner)
+    if configuration.isLearner(node) { remove(node, from: task.group, task.origin) }
+  }
+}

@@ -1,0 +1,92 @@
+import Raft
+import RaftBase
+import RaftExperiment
+
+/// Runs the membership procedures that are in progress. A group is polled while it has any.
+struct MembershipChanges {
+  private let run: RunContext
+  private let fleet: Fleet
+  /// Oldest first.
+  private(set) var tasks: [MembershipTask] = []
+  /// Groups whose next poll is scheduled or in flight.
+  private var polledGroups: Set<GroupID> = []
+
+  init(_ run: RunContext, fleet: Fleet) {
+    self.run = run
+    self.fleet = fleet
+  }
+
+  func isRemoving(_ node: NodeID) -> Bool { tasks.contains { $0.goal == .remove(node) } }
+
+  /// Returns `effect`. The first step is scheduled, so that the request is on record before it can complete.
+  @discardableResult
+  mutating func start(
+    _ goal: MembershipGoal, in group: GroupID, effect: ActionLog.Effect, sparesVoter: Bool = false, _ origin: Origin
+  ) -> ActionLog.Effect {
+    let procedure = MembershipProcedure(
+      goal, settings: run.spec.group.raft, timeout: MembershipTask.timeout, at: run.now)
+    tasks.append(
+      MembershipTask(group: group, effect: effect, origin: origin, sparesVoter: sparesVoter, procedure: procedure))
+    if polledGroups.insert(group).inserted { run.schedule.add(.pollGroup(group), at: run.now) }
+    return effect
+  }
+
+  @discardableResult
+  mutating func remove(where matches: (MembershipTask) -> Bool) -> [MembershipTask] {
+    defer { tasks.removeAll(where: matches) }
+    return tasks.filter(matches)
+  }
+
+  mutating func poll(_ group: GroupID) {
+    if tasks.contains(where: { $0.group == group }) {
+      run.world.requestView(of: group)
+    } else {
+      polledGroups.remove(group)
+    }
+  }
+
+  /// Takes one step in each procedure of a group; removes and returns those that failed.
+  mutating func step(_ group: GroupID, _ view: GroupView?) -> [(task: MembershipTask, reason: String)] {
+    var failures: [(effect: ActionLog.Effect, failure: MembershipFailure)] = []
+    let indices = tasks.indices.filter { tasks[$0].group == group }
+    let view = view.map(markingThoseThatLeave)
+    for index in indices {
+      let task = tasks[index]
+      var view = view
+      if indices.contains(where: { $0 != index && tasks[$0].procedure.isChanging }) { view?.isChangePending = true }
+      // A new node must listen before the leader looks for it.
+      if let node = task.goal.joining, run.status(of: node) == .starting { view = nil }
+      // The confirmation of this configuration will end the task.
+      if let configuration = view?.configuration, task.isCalledOff(in: configuration) { view = nil }
+      switch (tasks[index].procedure.nextStep(view, at: run.now), view?.leader) {
+      case (.failed(let failure), _): failures.append((task.effect, failure))
+      case (.propose(let change), let leader?): run.world.send(.propose(change, in: group), to: leader)
+      case (.transferLeadership(let node), let leader?):
+        run.world.send(.transferLeadership(to: node, effect: .leads(node)), to: leader)
+      // The task ends with the world's report of the confirmation, which has its exact time.
+      case (.wait, _), (.done, _), (_, nil): break
+      }
+    }
+    run.schedule.add(.pollGroup(group), at: run.now + MembershipTask.pollInterval)
+    return failures.flatMap { effect, failure in remove { $0.effect == effect }.map { ($0, reason(for: failure)) } }
+  }
+
+  /// Only the engine knows which members have a notice, or are about to be removed.
+  private func markingThoseThatLeave(_ view: GroupView) -> GroupView {
+    var view = view
+    for node in view.configuration.voters {
+      let hasNotice = !fleet.isStaying(node)
+      let isRetiring = tasks.contains { $0.goal.retiring == node }
+      if hasNotice || isRetiring { view.reports[node]?.isFitToLead = false }
+    }
+    return view
+  }
+
+  private func reason(for failure: MembershipFailure) -> String {
+    switch failure {
+    case .invalid(.noVotersLeft): "it would leave no voter"
+    case .timedOut: "it was refused for \(DurationText.format(MembershipTask.timeout))"
+    default: failure.description { run.name(of: $0) }
+    }
+  }
+}

@@ -1,0 +1,114 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// Carries out what a policy has decided, within the budget, and logs it for `actions.csv`.
+struct ActionExecutor {
+  let deployment: Deployment
+  let epoch: Int
+  private var run: RunContext { deployment.run }
+
+  func record(_ fault: PolicyFault) { run.actions.add(row(nil, "\(fault)", .fault), awaiting: nil) }
+
+  func execute(_ decision: Decision) {
+    let proposal = decision.proposal
+    var row = row(proposal.action, proposal.reason, .skipped)
+    var effect: ActionLog.Effect?
+    if case .skipped(let reason) = decision.verdict {
+      row.refusal = reason.rawValue
+    } else if let excess = excess(after: proposal.action) {
+      row.refusal = "\(excess)"
+    } else {
+      do {
+        effect = try begin(proposal.action, Origin(decidedBy: row.policy, reason: proposal.reason))
+        row.outcome = effect == nil ? .done : .unknown
+      } catch { (row.outcome, row.refusal) = (.refused, "\(error)") }
+    }
+    run.actions.add(row, awaiting: effect, proposal: proposal)
+  }
+
+  private func excess(after action: Action) -> BudgetExcess? {
+    let bill = deployment.bill
+    return switch action {
+    case .hire(let role, _, let at): bill.excess(with: [bill.newInstance(NodeRole(role), at: at)].compactMap { $0 })
+    case .addVoter(_, let at), .addLearner(_, let at), .replaceVoter(_, let at):
+      bill.excess(with: [bill.newMember(at.instance, at: at.site)])
+    case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
+    case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup: nil
+    }
+  }
+
+  /// Returns the effect that completes the action, or nil if it is complete. Throws if the market or the group rejects it.
+  private func begin(_ action: Action, _ origin: Origin) throws -> ActionLog.Effect? {
+    let (fleet, members) = (deployment.fleet, deployment.members)
+    switch action {
+    case .hire(let role, _, let at): return .isLaunched(try fleet.request(NodeRole(role), at: at, origin))
+    case .dismiss(let node):
+      guard let instance = instance(observedAs: node) else { throw RunRefusal("it is gone") }
+      fleet.dismiss(instance.id, origin)
+      return instance.node == nil ? nil : .isOver(instance.id)
+    case .addVoter(let group, let at): return try members.add(.voter, at: at, to: group, origin)
+    case .addLearner(let group, let at): return try members.add(.learner, at: at, to: group, origin)
+    case .removeVoter(let node), .removeLearner(let node):
+      guard let instance = instance(observedAs: node), instance.node == nil else {
+        return members.remove(node, from: try group(of: node), origin)
+      }
+      fleet.release(instance.id, because: origin.reason)
+      return nil
+    case .promote(let node): return members.promote(node, in: try group(of: node), origin)
+    case .demote(let node): return members.demote(node, in: try group(of: node), origin)
+    case .replaceVoter(let node, let at):
+      guard let group = run.group(of: node), run.configuration(of: group).isVoter(node) else {
+        throw RunRefusal("it does not vote")
+      }
+      return try members.add(.voter, at: at, to: group, replacing: node, origin)
+    case .transferLeadership(let group, let node):
+      guard let leader = run.leader(of: group) else { throw RunRefusal("nobody leads") }
+      return deployment.leadership.transfer(group, from: leader, to: node)
+    case .addGroup(let type): return try deployment.groups.add(on: type, origin)
+    case .removeGroup(let group): return try deployment.groups.remove(group)
+    }
+  }
+
+  private func instance(observedAs node: NodeID) -> FleetInstance? {
+    deployment.fleet.live.last { $0.observedID == node }
+  }
+
+  private func group(of node: NodeID) throws -> GroupID {
+    guard let group = run.group(of: node) else { throw RunRefusal("it has not joined its group") }
+    return group
+  }
+
+  private func name(of node: NodeID) -> String {
+    instance(observedAs: node).map(deployment.fleet.records.label) ?? run.name(of: node)
+  }
+
+  private func row(_ action: Action?, _ reason: String, _ outcome: ActionRow.Outcome) -> ActionRow {
+    ActionRow(
+      epoch: epoch, at: run.now, policy: run.spec.policy.choice.name, action: action?.kind.rawValue,
+      target: action.map(target), reason: reason, outcome: outcome, refusal: nil)
+  }
+
+  private func target(of action: Action) -> String {
+    func place(_ placement: Placement) -> String {
+      "\(placement.market.rawValue) \(placement.instance)@\(placement.zone ?? run.spec.sites[placement.site.slot])"
+    }
+    switch action {
+    case .hire(let role, _, let at): return "\(role.rawValue) on \(place(at))"
+    case .addVoter(_, let at), .addLearner(_, let at): return place(at)
+    case .dismiss(let node), .removeVoter(let node), .removeLearner(let node), .transferLeadership(_, let node):
+      return name(of: node)
+    case .promote(let node), .demote(let node): return name(of: node)
+    case .replaceVoter(let node, let at): return "\(name(of: node)) by \(place(at))"
+    case .addGroup(let type): return type.rawValue
+    case .removeGroup(let group): return run.traces.recorder.names.group(Int(group.rawValue))
+    }
+  }
+}
+
+extension NodeRole {
+  fileprivate init(_ role: FleetRole) { self = role == .secretary ? .secretary : .observer }
+}

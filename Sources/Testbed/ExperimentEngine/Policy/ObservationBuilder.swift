@@ -1,0 +1,168 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftNetworkModel
+import RaftPolicies
+import RaftTraces
+import RaftWorkload
+
+/// Assembles what a policy is told.
+struct ObservationBuilder {
+  let deployment: Deployment
+  let epoch: Int
+  let meter: LoadMeter
+  let monitor: HealthMonitor
+  /// The pools in which policies can buy spot instances.
+  let spotPools: Set<MarketID>
+  let rejections: [Placement: Instant]
+  private var run: RunContext { deployment.run }
+  private var fleet: Fleet { deployment.fleet }
+  private var changes: MembershipChanges { deployment.members.changes }
+
+  /// The state at a moment, with the measurements of the last complete epoch.
+  func observation(at moment: Instant, lookahead: Lookahead) throws -> Observation {
+    let spec = run.spec
+    let idle = OperationObservation(
+      offeredPerSecond: 0, okPerSecond: 0, failedPerSecond: 0, goodputPerSecond: 0, median: nil, p95: nil)
+    let sites = spec.sites.enumerated().map { place, name in
+      let (reads, writes) = meter.sites.isEmpty ? (idle, idle) : meter.sites[place]
+      var site = SiteObservation(id: SiteID(UInt16(place)), name: name, reads: reads, writes: writes)
+      site.zones = spec.zones(at: name).compactMap { $0 }
+      return site
+    }
+    let epochsLeft = max(0, spec.epochCount - epoch - 1)
+    let (groups, spent) = (run.world.groups, deployment.bill.spentOnInstances)
+    let nodes = fleet.live.map(observe)
+    var observation = Observation(
+      epoch: epoch, at: moment, epochLength: spec.epochLength, system: spec.system, sites: sites, nodes: nodes,
+      groups: groups.map { observeGroup($0.id, $0.configuration, nodes) },
+      isGroupChangePending: deployment.groups.isChanging,
+      offers: offers(at: moment), forecasts: forecasts(lookahead.epochs(outOf: epochsLeft), from: sites),
+      budget: budget(epochsLeft, spent: spent), serviceLevel: serviceLevel, limits: limits)
+    observation.parameters = spec.policy.parameters
+    (observation.spentOnInstances, observation.spentOnTransfer) = (spent, try deployment.bill.spentOnTransfer())
+    (observation.provider.startUp, observation.provider.boot) = (spec.spot.startUp.pending, spec.spot.startUp.boot)
+    observation.provider.notice = spec.spot.noticeRule.notice?.lead ?? .zero
+    observation.membersServeReads = spec.clients.linearizableReads == .nearest
+    return observation
+  }
+
+  // MARK: Nodes
+
+  private func observeGroup(_ id: GroupID, _ configuration: Configuration, _ nodes: [NodeObservation])
+    -> GroupObservation
+  {
+    var joining = fleet.live.filter { $0.group == id && $0.requestedRole == .voter && !$0.lifeCycle.hasJoined }
+      .map(\.observedID)
+    var isDemoting = false
+    for task in changes.tasks where task.group == id {
+      if case .promote(let node) = task.goal { joining.append(node) }
+      if case .demote = task.goal { isDemoting = true }
+    }
+    let removed = configuration.members.filter(changes.isRemoving)
+    let state = run.world.state(of: id)
+    var group = GroupObservation(
+      id: id, voters: configuration.voters, leader: state.leader,
+      isChangePending: state.isChangePending || !joining.isEmpty || isDemoting || configuration.isJoint
+        || removed.contains(where: configuration.isVoter))
+    (group.joining, group.removing) = (joining, removed)
+    let healthy = nodes.count { group.voters.contains($0.id) && $0.state == .running && $0.health?.isHealthy != false }
+    group.failureTolerance = max(0, healthy - (group.voters.count / 2 + 1))
+    group.stateBytes = monitor.stateBytes[id] ?? 0
+    return group
+  }
+
+  private func observe(_ instance: FleetInstance) -> NodeObservation {
+    let (life, requested) = (instance.lifeCycle, fleet.markets.instances[instance.id.slot].requested)
+    let state: NodeObservation.State =
+      switch instance.node.map(run.status) ?? .starting {
+      case .starting: .starting
+      case .running, .paused: .running
+      case .down, .over: .down
+      }
+    var seen = NodeObservation(
+      id: instance.observedID, group: instance.group, role: .init(instance.role), state: state,
+      placement: instance.placement,
+      price: deployment.bill.billedPrice(of: instance).wholeMicroUSD, age: fleet.markets.now - requested)
+    (seen.revokedAt, seen.rebalanceAt) = (life.terminatesAt, life.rebalanceAt)
+    (seen.instanceID, seen.reason) = (instance.id.slot, instance.origin.reason)
+    seen.replaces = deployment.members.predecessors[instance.id]
+    seen.readyAfter = life.readyAt.map { $0 - requested }
+    seen.isCatchingUp = life.caughtUpAt == nil || !life.hasJoined
+    seen.isDismissed = life.leavesAt != nil
+    if instance.isMember, life.hasJoined {
+      let isListed = run.group(of: seen.id) != nil
+      seen.isDismissed = !isListed || changes.isRemoving(seen.id)
+      if isListed { seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now) }
+    }
+    meter.nodes[instance.id]?.report(in: &seen)
+    return seen
+  }
+
+  // MARK: Capacity and money
+
+  private func offers(at instant: Instant) -> [Offer] {
+    var offers: [Offer] = []
+    for (place, market) in fleet.markets.settings.enumerated() {
+      for purchase in spotPools.contains(market.id) ? Purchase.allCases : [.onDemand] {
+        var offer = Offer(
+          placement: Placement(market.id, purchase),
+          price: market.prices(purchase).value(at: instant).wholeMicroUSD,
+          interruptionsPerHour: purchase == .spot
+            ? fleet.markets.interruptionsPerHour(inMarket: place, at: instant) : 0,
+          takesVoters: purchase == .onDemand || run.spec.budget.isUnlimited)
+        offer.rejectedAt = rejections[offer.placement]
+        offer.egressBytesPerSecond = run.plan.machine(of: market.id.type).egress.map { Double($0.bitsPerSecond) / 8 }
+        offers.append(offer)
+      }
+    }
+    return offers
+  }
+
+  private func budget(_ epochsLeft: Int, spent: Money) -> Budget {
+    let budget = run.spec.budget
+    return Budget(
+      perEpoch: budget.perEpoch?.wholeMicroUSD, remaining: budget.total.map { ($0 - spent).wholeMicroUSD },
+      epochsLeft: epochsLeft)
+  }
+
+  private var serviceLevel: ServiceLevel {
+    let objectives = run.spec.objectives
+    let timeout = run.spec.clients.operationDeadline
+    return ServiceLevel(read: objectives.read ?? timeout, write: objectives.write ?? timeout)
+  }
+
+  private var limits: Limits {
+    let voters = run.plan.configuration.voters.count
+    return Limits(
+      instancesPerSite: run.spec.policy.instancesPerSite, instances: run.spec.policy.instances,
+      votersPerGroup: voters,
+      mostVotersPerGroup: max(voters, 9), newGroupSites: run.plan.initialNodes.map(\.site),
+      groups: run.spec.system == .multiRaft ? run.spec.policy.groups : 1,
+      fleetRoles: run.spec.system.hasFleet ? Set(FleetRole.allCases) : [])
+  }
+
+  private func forecasts(_ count: Int, from sites: [SiteObservation]) -> [EpochForecast] {
+    let load = OfferedLoad(spec: run.spec)
+    // For closed-loop clients, the last epoch's rate is the best estimate of the offered load.
+    let measured = sites.map {
+      SiteLoad(site: $0.id, readsPerSecond: $0.reads.offeredPerSecond, writesPerSecond: $0.writes.offeredPerSecond)
+    }
+    return (0..<count).map { ahead in
+      let start = run.spec.epochLength * Int64(epoch + 1 + ahead)
+      return EpochForecast(loads: load.loads(at: start) ?? measured, offers: offers(at: .zero + start))
+    }
+  }
+}
+
+extension NodeObservation.Role {
+  init(_ role: NodeRole) {
+    switch role {
+    case .secretary: self = .secretary
+    case .observer: self = .observer
+    case .voter: self = .voter
+    default: self = .learner
+    }
+  }
+}

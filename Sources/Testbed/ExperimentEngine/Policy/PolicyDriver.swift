@@ -1,0 +1,100 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// A policy's command could not be started, or ended before its first reply.
+package struct PolicyStartFailure: Error, CustomStringConvertible {
+  package let description: String
+}
+
+/// Asks a policy for decisions: at the end of each epoch, and after the events that it wakes for.
+final class PolicyDriver {
+  private var policy: any MembershipPolicy
+  private let deployment: Deployment
+  private let epochs: EpochLoop
+  private let files: PolicyFiles
+  /// Whether observations and replies are written to the run directory.
+  private let isRecorded: Bool
+  private let spotPools: Set<MarketID>
+  private let monitor = HealthMonitor()
+  private var inbox: PolicyInbox
+  private var meter = LoadMeter()
+  private var run: RunContext { deployment.run }
+
+  init(_ policy: any MembershipPolicy, _ deployment: Deployment, epochs: EpochLoop) {
+    self.policy = policy
+    self.deployment = deployment
+    self.epochs = epochs
+    files = PolicyFiles(directory: deployment.run.traces.directory.path)
+    isRecorded = deployment.run.spec.policy.isRecorded ?? ((policy as? ExternalPolicy) != nil)
+    spotPools = PoolCatalog.spotPools(deployment.run.spec)
+    inbox = PolicyInbox(wakeUps: policy.wakeUps)
+    (policy as? ExternalPolicy)?.errorSink = files.recordErrors
+  }
+
+  var wakesForRejections: Bool { inbox.wakeUps.contains(.rejection) }
+
+  func handle(_ event: Fleet.Event, of instance: FleetInstance) {
+    switch event {
+    case .rejected(let reason): notify(.rejection, of: instance, detail: reason.rawValue)
+    case .started(let node):
+      meter.nodeStarted(on: instance.id, with: run.world.counters(of: node))
+      monitor.forget(node)
+      run.world.recording.statistics?.forget(node)
+    case .ready: notify(.ready, of: instance)
+    case .rebalanceRecommended: notify(.rebalance, of: instance)
+    case .noticed: notify(.notice, of: instance)
+    case .ended(let cause): if let cause { notify(.termination, of: instance, detail: cause) }
+    }
+  }
+
+  func notify(_ kind: PolicyEvent.Kind, of instance: FleetInstance? = nil, node: NodeID? = nil, detail: String? = nil) {
+    var event = PolicyEvent(kind, at: run.now)
+    (event.node, event.instanceID, event.detail) = (instance?.observedID ?? node, instance?.id.slot, detail)
+    (event.role, event.placement) = (instance.map { NodeObservation.Role($0.intendedRole) }, instance?.placement)
+    if let due = inbox.add(event), due > event.at { run.schedule.add(.wakePolicy, at: due) }
+  }
+
+  /// Probes the members, and asks the policy if an event that it wakes for has occurred.
+  func review(mayAct: Bool) throws {
+    guard run.now < run.loadEnd else { return }
+    monitor.probeIfDue(run) { notify($0, of: deployment.fleet.instance(of: $1), node: $1) }
+    // The end of an epoch reports the events anyway.
+    guard mayAct, let wakeUp = inbox.wakeUp, wakeUp.at <= run.now, run.now < epochs.end else { return }
+    try ask(at: run.now, trigger: wakeUp.kind)
+  }
+
+  func epochEnded(at moment: Instant, _ statistics: EpochStatistics) throws {
+    meter.measure(statistics, over: moment - epochs.start, in: deployment)
+    try ask(at: moment, trigger: nil)
+  }
+
+  private func ask(at moment: Instant, trigger: PolicyEvent.Kind?) throws {
+    let builder = ObservationBuilder(
+      deployment: deployment, epoch: epochs.number, meter: meter, monitor: monitor, spotPools: spotPools,
+      rejections: inbox.rejections)
+    var observation = try builder.observation(at: moment, lookahead: policy.lookahead)
+    (observation.decision, observation.events) = inbox.drain(at: run.now)
+    (observation.trigger, observation.outcomes) = (trigger, run.actions.drainOutcomes().suffix(PolicyInbox.capacity))
+    files.beginDecision(observation.decision, atSeconds: moment.seconds)
+    if isRecorded { files.recordObservation(ObservationJSON.encode(observation)) }
+    let proposals = trigger == nil ? policy.decide(observation) : policy.react(to: observation)
+    if isRecorded { files.recordReply(ActionJSON.encode(proposals, in: observation)) }
+    run.actions.recordingProblem = files.problem
+    try requireStarted()
+    let executor = ActionExecutor(deployment: deployment, epoch: epochs.number)
+    for fault in policy.takeFaults() { executor.record(fault) }
+    for decision in ActionRules().decide(proposals, in: observation) { executor.execute(decision) }
+    try deployment.advanceMarkets()
+  }
+
+  /// Throws if the policy never ran: the results would pass for its own.
+  private func requireStarted() throws(PolicyStartFailure) {
+    guard let fault = (policy as? ExternalPolicy)?.startFailure else { return }
+    if case .notStarted = fault { throw PolicyStartFailure(description: "\(fault)") }
+    throw PolicyStartFailure(description: "before its first reply, \(fault)")
+  }
+}

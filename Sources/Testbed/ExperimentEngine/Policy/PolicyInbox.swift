@@ -1,0 +1,43 @@
+import Raft
+import RaftPolicies
+
+/// The events that a policy has not been told of yet.
+struct PolicyInbox {
+  /// The most events, and outcomes, in one observation. The newest are kept.
+  static let capacity = 256
+  /// A request can be rejected, or ready, in no time. Waking for that without a pause would never let time pass.
+  static let pause = TimeSpan.seconds(1)
+
+  let wakeUps: Set<PolicyEvent.Kind>
+  private var events = [PolicyEvent(.start, at: .zero)]
+  /// The first event that the policy wakes for, and when it does so.
+  private(set) var wakeUp: (kind: PolicyEvent.Kind, at: Instant)?
+  private var decisions = 0
+  private var lastDecision: Instant?
+  /// When each pool last rejected a request.
+  private(set) var rejections: [Placement: Instant] = [:]
+
+  init(wakeUps: Set<PolicyEvent.Kind>) {
+    self.wakeUps = wakeUps
+    if wakeUps.contains(.start) { wakeUp = (.start, .zero) }
+  }
+
+  /// Queues an event; returns the time of the wake-up if the event has brought that forward.
+  mutating func add(_ event: PolicyEvent) -> Instant? {
+    if event.kind == .rejection, let pool = event.placement { rejections[pool] = event.at }
+    if events.count == Self.capacity { events.removeFirst() }
+    events.append(event)
+    guard wakeUps.contains(event.kind) else { return nil }
+    var due = event.at
+    if event.kind == .rejection || event.kind == .ready, let lastDecision { due = max(due, lastDecision + Self.pause) }
+    if let wakeUp, wakeUp.at <= due { return nil }
+    wakeUp = (wakeUp?.kind ?? event.kind, due)
+    return due
+  }
+
+  /// Empties the inbox for a decision.
+  mutating func drain(at now: Instant) -> (decision: Int, events: [PolicyEvent]) {
+    defer { (events, wakeUp, decisions, lastDecision) = ([], nil, decisions + 1, now) }
+    return (decisions, events)
+  }
+}
