@@ -152,6 +152,13 @@ let modules: [Target] = [
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
   module(
+    "ExperimentFuzzing", in: .testbed,
+    uses: [
+      "Raft", "System", "NetworkModel", "Policies", "Cloud", "LinkPlans", "Verification", "Workload", "Traces",
+      "Fuzzing",
+      "Experiment", "Recomputation", "ExperimentEngine",
+    ], settings: unoptimised),
+  module(
     "Sweeps", in: .testbed,
     uses: ["Raft", "Base", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine"],
     settings: unoptimised),
@@ -201,7 +208,8 @@ let package = Package(
       dependencies: targets([
         "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel",
         "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing", "Experiment",
-        "TraceImport", "Recomputation", "ExperimentEngine", "Sweeps", "NodeHarness", "ProcessWorlds",
+        "TraceImport", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
+        "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
     ),

@@ -99,12 +99,15 @@ def _cost(totals: Totals) -> str:
 
 
 def _revocations(run: Run) -> str:
-    rows = run.trace("revocations", ["noticed_s", "role"])
+    rows = run.trace("revocations", ["noticed_s", "role", "ended_by"])
     if rows.is_empty():
         return "revoked    none"
     roles = ", ".join(f"{role} {count:,}" for role, count in rows.group_by("role", maintain_order=True).len().rows())
     count = f"{len(rows):,} spot instance{'s' * (len(rows) > 1)}"
-    return f"revoked    {count} ({roles}), {rows['noticed_s'].null_count():,} without notice"
+    terminated = rows.filter(rows["ended_by"].ne_missing("user"))
+    line = f"revoked    {count} ({roles}), {terminated['noticed_s'].null_count():,} without notice"
+    released = len(rows) - len(terminated)
+    return f"{line}, {released:,} released in time" if released else line
 
 
 def _readiness(run: Run) -> list[str]:

@@ -76,15 +76,22 @@ package struct DerivedFilesCheck {
       check(.membership) { try MembershipCheck.check(path: $0) },
       check(.traffic) { try TrafficCheck.check(path: $0, facts) },
       check(.faults) { try TimeOrderCheck.checkFaults(path: $0) },
-      check(.revocations) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s")) },
+      check(.revocations, from: [.instances, .cost, .membership]) {
+        try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s"))
+        // Formats without instances.csv left out the instances that were booting.
+        guard isListed(TraceFile.instances.name) else { return }
+        try RevocationCheck(instances: path(.instances), cost: path(.cost), membership: path(.membership), facts).check(
+          path: $0)
+      },
       check(.actions) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s")) },
       check(.cost, from: [.traffic, .membership, .prices], gap: whyPricesAreMissing(facts)) {
         let nodes = try MembershipHistory.names(path: path(.membership))
         try CostCheck.check(path: $0, traffic: path(.traffic), nodes: nodes, prices: try prices(), facts)
       },
-      check(.instances, from: [.membership, .revocations, .cost]) {
-        try InstanceCheck(membership: path(.membership), revocations: path(.revocations))
+      check(.instances, from: [.membership, .traffic, .cost]) {
+        try InstanceCheck(membership: path(.membership))
           .check(path: $0, cost: facts.billing == nil ? nil : path(.cost))
+        if !facts.isReal { try InstanceTrafficCheck.check(path: $0, traffic: path(.traffic), facts) }
       },
     ]
   }

@@ -14,8 +14,8 @@ struct CrashNote {
   }
 
   /// Records that a thread begins a seed.
-  func began(_ job: Int, _ seed: UInt64, profile: String, mutant: String?) {
-    CrashMemory.recordSeed(job, seed, " --profile \(profile)" + (mutant.map { " --mutant \($0)" } ?? ""))
+  func began(_ job: Int, _ seed: UInt64, options: String, mutant: String?) {
+    CrashMemory.recordSeed(job, seed, " \(options)" + (mutant.map { " --mutant \($0)" } ?? ""))
   }
 
   /// Ends the watch.

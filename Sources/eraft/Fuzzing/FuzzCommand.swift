@@ -3,6 +3,7 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftExperimentFuzzing
 import RaftFuzzing
 import RaftNetworkModel
 
@@ -25,7 +26,7 @@ struct FuzzCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "The inclusive range of seeds, such as 1..100000; by default 1..10000, or from 1 upwards with --for.",
+      "The inclusive range of seeds, such as 1..100000; by default 1..10000 (1..200 with --experiments), or from 1 upwards with --for.",
       valueName: "a..b"))
   var seeds: SeedRange?
 
@@ -55,12 +56,21 @@ struct FuzzCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "The number of seeds per start after which a mutant counts as escaped, with --mutants; 50000 by default.",
+      "The number of seeds per start after which a mutant counts as escaped, with --mutants; 50000 by default (2000 with --experiments).",
       valueName: "n"))
   var most: Int?
 
   @Option(help: ArgumentHelp("Write the result to a file as JSON.", valueName: "file"), completion: .file())
   var json: String?
+
+  @Flag(help: "Fuzz whole experiments instead of the protocol: draw specs, run them and check their results.")
+  var experiments = false
+
+  @Option(
+    help: ArgumentHelp(
+      "Where --experiments writes failing specs after shrinking them; runs/fuzz by default.", valueName: "dir"),
+    completion: .directory)
+  var out: String?
 
   func validate() throws {
     if let jobs, !(1...1_024).contains(jobs) { throw ValidationError("--jobs must be between 1 and 1024, not \(jobs)") }
@@ -71,14 +81,19 @@ struct FuzzCommand: ParsableCommand {
       throw ValidationError("--most must be between 1 and 1000000, not \(most)")
     }
     _ = try duration()
-    _ = try chosenProfile()
-    _ = try chosenVariant()
+    if experiments {
+      if profile != nil || starts != nil { throw ValidationError("--experiments takes neither --profile nor --starts") }
+      _ = try chosenExperimentMutant()
+    } else {
+      _ = try chosenProfile()
+    }
+    if out != nil, !experiments || mutants { throw ValidationError("--out requires --experiments without --mutants") }
     if mutants, mutant != nil || seeds != nil || time != nil || profile != nil {
       throw ValidationError(
         "--mutants chooses variants, seeds and profiles itself: leave out --mutant, --seeds, --for and --profile")
     }
     if !mutants, starts != nil || most != nil { throw ValidationError("--starts and --most require --mutants") }
-    if mutants, KnownBadVariant.core.isEmpty {
+    if mutants, !experiments, KnownBadVariant.core.isEmpty {
       throw ValidationError("this build has no mutants of the protocol: build it with the package trait Mutants")
     }
   }
@@ -86,7 +101,12 @@ struct FuzzCommand: ParsableCommand {
   func run() throws {
     let printer = FuzzPrinter(json: json)
     let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
-    if mutants {
+    if experiments {
+      let printer = ExperimentFuzzPrinter(jobs: jobs, directory: out ?? "runs/fuzz", json: json)
+      if mutants { return try printer.runMutants(most: most ?? 2_000).deliver() }
+      let range = seeds?.range ?? (time == nil ? 1...200 : 1...UInt64.max)
+      try printer.run(seeds: range, mutant: chosenExperimentMutant(), for: duration()).deliver()
+    } else if mutants {
       try printer.runMutants(starts: starts ?? 5, most: most ?? 50_000, jobs: jobs).deliver()
     } else {
       let duration = try duration()
@@ -129,6 +149,15 @@ struct FuzzCommand: ParsableCommand {
     guard let mutant else { return nil }
     guard let found = KnownBadVariant.named(mutant) else {
       throw Self.unknown("mutant", mutant, KnownBadVariant.all.map(\.name))
+    }
+    return found
+  }
+
+  private func chosenExperimentMutant() throws -> ExperimentMutant? {
+    guard let mutant else { return nil }
+    guard let found = ExperimentMutant(rawValue: mutant) else {
+      let names = ExperimentMutant.allCases.map(\.rawValue).joined(separator: ", ")
+      throw ValidationError("--mutant: found \(mutant), expected one of \(names) with --experiments")
     }
     return found
   }

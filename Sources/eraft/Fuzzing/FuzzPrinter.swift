@@ -25,9 +25,9 @@ struct FuzzPrinter {
     let total = limit == nil ? Double(campaign.seeds.count64) : nil
     let line = Mutex(CampaignLine(total: total, limit: limit?.seconds, isTerminal: isatty(STDERR_FILENO) == 1))
     let crashes = CrashNote(jobs: campaign.jobs)
-    let (profile, mutant) = (campaign.profile.name, campaign.variant?.name)
+    let (options, mutant) = ("--profile \(campaign.profile.name)", campaign.variant?.name)
     let report = campaign.run(
-      began: { crashes.began($0, $1, profile: profile, mutant: mutant) },
+      began: { crashes.began($0, $1, options: options, mutant: mutant) },
       shouldStop: { progress in
         let seconds = self.seconds
         StandardError.write(line.withLock { $0.update(progress, seconds: seconds) })
@@ -41,7 +41,7 @@ struct FuzzPrinter {
     // The file first: the story runs the failing seed many times over.
     var outcome = write(FuzzJSON.report(report, seconds: seconds, end), into: rendered)
     if let first = report.failures.first, end != .interrupted {
-      crashes.began(0, first.seed, profile: profile, mutant: mutant)
+      crashes.began(0, first.seed, options: options, mutant: mutant)
       outcome.output.append(FuzzRendering.story(of: first, campaign))
     }
     crashes.end()
@@ -62,7 +62,7 @@ struct FuzzPrinter {
     var done = 0
     let crashes = CrashNote(jobs: jobs)
     let result = trials.run(
-      began: { crashes.began($0, $1, profile: $2.profile.name, mutant: $2.name) },
+      began: { crashes.began($0, $1, options: "--profile \($2.profile.name)", mutant: $2.name) },
       progress: { trial in
         done += 1
         StandardError.write("\(done) of \(total): \(FuzzRendering.line(of: trial))\n")
@@ -73,7 +73,8 @@ struct FuzzPrinter {
     return write(FuzzJSON.trials(result, seconds: seconds), into: outcome)
   }
 
-  private func write(_ object: [String: Any], into outcome: CommandOutcome) -> CommandOutcome {
+  /// Writes the JSON file, if one is wanted.
+  func write(_ object: [String: Any], into outcome: CommandOutcome) -> CommandOutcome {
     guard let json, let problem = JSONFile.write(object, to: json) else { return outcome }
     var outcome = outcome
     outcome.errors.append(problem)

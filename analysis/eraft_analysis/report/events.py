@@ -171,12 +171,13 @@ def revocations(run: Run) -> list[Event]:
     """The instances that were taken back."""
     found = []
     for row in run.trace("revocations").sort("at_s").iter_rows(named=True):
-        noticed = row["noticed_s"]
+        noticed = row["rebalance_s"] if row["noticed_s"] is None else row["noticed_s"]
         warned = (
             "unannounced" if noticed is None else f"announced {milliseconds(1000 * (row['at_s'] - noticed))} before"
         )
+        verb = "released" if row["ended_by"] == "user" else "lost"
         text = (
-            f"{row['role'].capitalize()} {row['node']} lost its spot instance at {moment(row['at_s'])}, {warned}; "
+            f"{row['role'].capitalize()} {row['node']} {verb} its spot instance at {moment(row['at_s'])}, {warned}; "
             f"cause: {row['cause']}; price ${row['price_per_hour_usd']:.4f}/h; it was {row['activity']}"
         )
         found.append(Event(row["at_s"], None, "revoke", text, row["cause"]))

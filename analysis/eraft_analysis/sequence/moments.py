@@ -112,7 +112,8 @@ def _losses(run: Run) -> Iterator[tuple[float, str, str]]:
     """When a secretary was gone or knew that it would be, which one, and why."""
     members = run.trace("membership").filter(pl.col("role") == "secretary")
     secretaries = set(members["node"])
-    for row in run.trace("revocations").filter(pl.col("role") == "secretary").iter_rows(named=True):
+    revoked = run.trace("revocations").filter(pl.col("role") == "secretary", pl.col("activity").ne_missing("booting"))
+    for row in revoked.iter_rows(named=True):
         secretaries.add(row["node"])
         if row["noticed_s"] is None:
             yield row["at_s"], row["node"], "revoked"

@@ -22,7 +22,10 @@ struct FleetRecords {
   }
 
   /// The name of an instance in the bill and the revocations: that of its node, if it had one.
-  func label(of instance: FleetInstance) -> String { instance.name ?? "\(run.name(of: instance.site)).\(instance.id)" }
+  func label(of instance: FleetInstance) -> String {
+    if instance.lifeCycle.startedAt != nil, let name = instance.name { return name }
+    return "\(run.name(of: instance.site)).\(instance.id)"
+  }
 
   mutating func recordCounts(at time: Instant, among live: [FleetInstance]) {
     let configurations = run.world.groups.map(\.configuration)

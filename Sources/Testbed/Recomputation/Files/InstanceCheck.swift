@@ -1,26 +1,26 @@
 import RaftBase
 import RaftTraces
 
-/// `instances.csv`: each life cycle is in order, and agrees with the bill, the membership and the revocations.
+/// `instances.csv`: each life cycle is in order, and agrees with the bill and the membership.
 struct InstanceCheck {
   private static let lifeCycle = "the life cycle"
 
   private var initialMembers: Set<String> = []
   /// The first row of `membership.csv` of every other node.
   private var arrivals: [String: (at: Int64, site: String)] = [:]
-  private var revoked: Set<String> = []
+  /// The secretaries and observers that `membership.csv` has at its end.
+  private var hired: Set<String> = []
 
-  init(membership: String, revocations: String) throws {
-    var rows = try FieldReader(path: membership)
+  init(membership: String) throws {
+    let rows = try FieldReader(path: membership)
     while try rows.next() {
       let node = try rows.text("node")
       if try rows.text("change") == "initial" { initialMembers.insert(node) }
+      if try rows.text("change") == "hire" { hired.insert(node) } else { hired.remove(node) }
       if !initialMembers.contains(node), arrivals[node] == nil {
         arrivals[node] = (try rows.number("at_s"), try rows.text("site"))
       }
     }
-    rows = try FieldReader(path: revocations)
-    while try rows.next() { revoked.insert(try rows.text("node")) }
   }
 
   /// `cost` is nil for a run that was not billed.
@@ -31,7 +31,7 @@ struct InstanceCheck {
     for _ in initialMembers { _ = try bill?.next() }
     var order = TimeOrderCheck("requested_s")
     var instance = Int64(initialMembers.count)
-    var missing = Set(arrivals.keys).union(revoked).subtracting(initialMembers)
+    var missing = Set(arrivals.keys)
     while try rows.next() {
       try rows.expect("instance", instance, by: "the order of the requests")
       instance += 1
@@ -41,7 +41,7 @@ struct InstanceCheck {
       if missing.remove(try rows.text("node")) != nil { try checkNode(rows) }
     }
     if let node = missing.min() {
-      try rows.expectRow("an instance for \(node)", by: arrivals[node] == nil ? "revocations.csv" : "membership.csv")
+      try rows.expectRow("an instance for \(node)", by: "membership.csv")
     }
     if let bill, try bill.next(), try bill.text("kind") == "instance" {
       let item = try bill.text("item")
@@ -82,7 +82,7 @@ struct InstanceCheck {
 
   private func checkNode(_ rows: FieldReader) throws {
     let node = try rows.text("node")
-    if revoked.contains(node) { try rows.expect("ended_by", text: "provider", by: "revocations.csv") }
+    if hired.contains(node) { try rows.expect("ended_by", text: "end-of-run", by: "membership.csv") }
     guard let arrival = arrivals[node] else { return }
     try rows.expect("site", text: arrival.site, by: "membership.csv")
     try rows.require(

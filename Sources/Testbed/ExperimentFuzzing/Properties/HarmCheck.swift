@@ -1,0 +1,62 @@
+import Raft
+import RaftExperiment
+import RaftLinkPlans
+import RaftNetworkModel
+import RaftPolicies
+import RaftTraces
+import RaftWorkload
+
+/// More bandwidth, more notice, another observer or a scaling policy does not lower goodput beyond noise.
+struct HarmCheck {
+  /// Any change perturbs elections and arrivals. A loss counts if its mean over this many seeds exceeds the tolerance by
+  /// three standard errors.
+  private static let seeds: UInt64 = 6
+  private static let tolerance = 0.02
+
+  private let trial: Trial
+  private let base: FinishedRun
+
+  init(_ trial: Trial) throws {
+    self.trial = trial
+    base = try trial.run()
+  }
+
+  func check() throws -> Bool {
+    let spec = base.spec
+    var wider: SpecDraft = [:]
+    wider["resources.egress"] = spec.resources.egress.map { "\($0.bitsPerSecond * 2)bps" }
+    wider["links.bandwidth"] = spec.links.bandwidth.map { "\($0.bitsPerSecond * 2)bps" }
+    try compare("more bandwidth", better: wider)
+    if trial.draft["spot.revocation"] != nil, spec.spot.notice ?? .zero < .seconds(30) {
+      try compare("more notice", better: ["spot.notice": "30s"])
+    }
+    if spec.system.hasFleet, try Utilisation(base).hasSpareCapacity {
+      let key = "fleet.observers.\(spec.sites[Int(spec.seed % UInt64(spec.sites.count))])"
+      try compare("another observer", better: [key: "\((trial.draft[key].flatMap { Int($0) } ?? 0) + 1)"])
+    }
+    if spec.policy.choice != .none, spec.policy.choice.name != "follow-load" {
+      try compare("the policy", worse: ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"])
+    }
+    return true
+  }
+
+  private func compare(_ treatment: String, worse: SpecDraft = [:], better: SpecDraft = [:]) throws {
+    guard try loss(from: worse, to: better, seed: base.spec.seed) > Self.tolerance else { return }
+    // The first seed was chosen for its loss, so it is left out of the estimate.
+    let losses = try (1...Self.seeds).map { try loss(from: worse, to: better, seed: base.spec.seed &+ $0) }
+    let count = Double(losses.count)
+    let mean = losses.reduce(0, +) / count
+    let variance = losses.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (count - 1)
+    guard mean - 3 * (variance / count).squareRoot() > Self.tolerance else { return }
+    throw Violation(
+      "\(treatment) lowers goodput",
+      "by \((mean * 1_000).rounded() / 10) % over the next \(Self.seeds) seeds; compare with \(worse.applying(better).options)"
+    )
+  }
+
+  /// As a share of the operations that were offered.
+  private func loss(from worse: SpecDraft, to better: SpecDraft, seed: UInt64) throws -> Double {
+    let seed: SpecDraft = ["seed": "\(seed)"]
+    return try trial.run(worse.applying(seed)).goodShare - trial.run(better.applying(seed)).goodShare
+  }
+}

@@ -1,0 +1,101 @@
+import Raft
+import RaftCloud
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// Every launched node serves within a bound, and the number of voters returns to the spec's.
+struct ProgressCheck {
+  /// For elections, TCP's retransmission timers and the steps of a membership change.
+  private static let allowance = TimeSpan.seconds(15)
+
+  private let run: FinishedRun
+  private let membership: [MembershipRow]
+  private let instances: [InstanceRow]
+  private let revocations: [RevocationRow]
+  private let faults: [FaultRow]
+  private let transferSeconds: Double
+
+  init(_ run: FinishedRun) throws {
+    self.run = run
+    (membership, instances) = (try run.rows(MembershipRow.self), try run.rows(InstanceRow.self))
+    (revocations, faults) = (try run.rows(RevocationRow.self), try run.rows(FaultRow.self))
+    transferSeconds = try Utilisation(run).transferSeconds
+  }
+
+  func check() throws -> Bool {
+    let horizon = quorumLostAt ?? run.end
+    for instance in instances { try checkServes(instance, until: min(instance.draining ?? instance.end, horizon)) }
+    if run.spec.system != .multiRaft { try checkVoters(until: horizon) }
+    return !instances.isEmpty || !revocations.isEmpty
+  }
+
+  /// When a node that starts at `start` must serve. The clock restarts after each fault, and the nodes that catch up at the
+  /// same time share a quarter of the narrowest link.
+  private func deadline(from start: Instant) -> Instant {
+    var deadline = start + Self.allowance
+    let concurrent = instances.count { $0.started ?? .distantFuture <= deadline && $0.ready ?? $0.end >= start }
+    let bound = Self.allowance + TimeSpan(nanoseconds: Int64(4 * Double(max(1, concurrent)) * transferSeconds * 1e9))
+    deadline = start + bound
+    for fault in faults where fault.at <= deadline && fault.fault != "add" {
+      deadline = max(deadline, (fault.until ?? fault.at) + bound)
+    }
+    return deadline
+  }
+
+  private func checkServes(_ instance: InstanceRow, until end: Instant) throws {
+    guard let launched = instance.launched else { return }
+    let deadline = deadline(from: launched + run.spec.spot.startUp.boot)
+    let change: MembershipChange = instance.role == .voter ? .addVoter : instance.role == .learner ? .addLearner : .hire
+    let joined = membership.first { $0.node == instance.node && $0.change == change }?.at
+    guard end > deadline, max(instance.ready ?? end, joined ?? end) > deadline else { return }
+    throw Violation(
+      "a new \(instance.role.rawValue) does not serve",
+      "instance \(instance.instance), launched at \(launched.seconds) s, was due at \(deadline.seconds) s")
+  }
+
+  private func checkVoters(until horizon: Instant) throws {
+    let wanted = run.spec.group.voters.reduce(0) { $0 + $1.count }
+    let (added, removed) = (faults.count { $0.fault == "add" }, faults.count { $0.fault == "remove" })
+    if let row = membership.first(where: { $0.counts.voters < wanted - removed }) {
+      throw Violation("too few voters are configured", "\(row.counts.voters) of \(wanted) at \(row.at.seconds) s")
+    }
+    guard run.spec.policy.voters != nil || (SpecGenerator.baselines + ["static"]).contains(run.spec.policy.choice.name)
+    else { return }
+    let rejections = instances.filter { $0.endedBy == .rejection }.map(\.end)
+    let unaffordable = try run.rows(ActionRow.self).filter { $0.refusal?.contains("budget") == true }.map(\.at)
+    let setbacks = (revocations.filter { $0.role == .voter }.map(\.at) + rejections + unaffordable + faults.map(\.at))
+      .sorted()
+    let startUp = run.spec.policy.epoch + run.spec.spot.startUp.pending + run.spec.spot.startUp.boot
+    for (setback, next) in zip(setbacks, setbacks.dropFirst() + [horizon]) {
+      // Voters are replaced one at a time.
+      let missing = max(1, wanted - voters(at: setback).alive)
+      let deadline = deadline(from: setback + startUp * Int64(missing))
+      guard deadline < min(next, horizon) else { continue }
+      // A replacement in progress has one voter more.
+      let alive = voters(at: deadline).alive
+      guard alive < wanted || alive > wanted + added + 1 else { continue }
+      throw Violation("the number of voters does not return", "\(alive) of \(wanted) at \(deadline.seconds) s")
+    }
+  }
+
+  private func voters(at time: Instant) -> (configured: Int, alive: Int) {
+    var voters: Set<String> = []
+    for row in membership.prefix(while: { $0.at <= time }) {
+      if row.change == .addVoter || row.change == .initial && row.role != .learner {
+        voters.insert(row.node)
+      } else {
+        voters.remove(row.node)
+      }
+    }
+    return (voters.count, voters.subtracting(revocations.filter { $0.at <= time }.map(\.node)).count)
+  }
+
+  /// Nothing can be required of a group once half of its voters have lost their disks.
+  private var quorumLostAt: Instant? {
+    (revocations.map(\.at) + membership.map(\.at)).sorted().first { time in
+      let (configured, alive) = voters(at: time)
+      return alive * 2 <= configured
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftExperimentEngine
+import RaftLinkPlans
+import RaftNetworkModel
+import RaftTraces
+import RaftWorkload
+
+/// A planted bug that a property must catch. It is applied around the engine, which has no code for it.
+package enum ExperimentMutant: String, CaseIterable, Sendable {
+  /// The load generator has one session per site, and drops the arrivals that find it busy.
+  case hiddenSessionCap = "hidden-session-cap"
+  /// No instance can be added, so a revoked voter is not replaced.
+  case noReplacement = "no-replacement"
+  /// An observer stops serving as soon as it has a notice.
+  case drainAtNotice = "drain-at-notice"
+  /// `revocations.csv` misses the instances that were booting.
+  case unrecordedRevocation = "unrecorded-revocation"
+  /// A policy decides no more often than a window closes.
+  case epochFollowsWindows = "epoch-follows-windows"
+  /// `links.loss` has no effect.
+  case ignoredLoss = "ignored-loss"
+
+  package var property: ExperimentProperty {
+    switch self {
+    case .hiddenSessionCap: .noInventedFailures
+    case .noReplacement: .progress
+    case .drainAtNotice: .noHarm
+    case .unrecordedRevocation: .conservation
+    case .epochFollowsWindows: .passiveObservation
+    case .ignoredLoss: .noSilentSetting
+    }
+  }
+
+  func run(_ spec: ExperimentSpec, directory: String) throws -> RunOutcome {
+    var spec = spec
+    switch self {
+    case .hiddenSessionCap: (spec.clients.openLoopSessions, spec.clients.queueLimit) = (1, 1)
+    case .noReplacement: spec.policy.instances = 1
+    case .drainAtNotice: spec.fleet.drain = spec.duration
+    case .epochFollowsWindows: spec.policy.epoch = max(spec.policy.epoch, spec.record.windows)
+    case .ignoredLoss: spec.links.loss = 0
+    case .unrecordedRevocation: break
+    }
+    let outcome = try ExperimentRun(spec, directory: directory).run()
+    if self == .unrecordedRevocation {
+      let path = "\(directory)/\(TraceFile.revocations.name)"
+      let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
+      try lines.filter { !$0.contains(",booting,") }.map { $0 + "\n" }.joined().write(
+        toFile: path, atomically: false, encoding: .utf8)
+    }
+    return outcome
+  }
+}

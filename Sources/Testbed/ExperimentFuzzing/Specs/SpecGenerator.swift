@@ -1,0 +1,162 @@
+import Raft
+import RaftExperiment
+import RaftNetworkModel
+
+/// Draws a short, ordinary spec from a seed. Protocol and client settings keep their defaults, as they do for most users.
+package struct SpecGenerator {
+  static let regions = ["us-east-1", "us-east-2", "us-west-2", "eu-west-1", "eu-central-1", "ap-northeast-1"]
+  /// The policies that take the key `voters`.
+  static let sizingPolicies = ["reactive", "budget", "peek", "predictive", "spot-diversified"]
+  static let baselines = ["on-demand", "target-tracking", "spot-hedge", "autopilot", "risk-aware"]
+
+  private var random: RandomSource
+  private var draft: SpecDraft
+  private let system: String
+  private let sites: [String]
+  private let seconds: Int
+  /// Whether the reads need more than one node.
+  private let isHeavy: Bool
+  private var hasFleet: Bool { system == "geo-raft" || system == "bw-raft" }
+
+  package static func draft(seed: UInt64) -> SpecDraft {
+    var generator = SpecGenerator(seed: seed)
+    generator.drawGroup()
+    generator.drawMachinesAndLinks()
+    generator.drawMarkets()
+    generator.drawPolicy()
+    generator.drawWorkload()
+    generator.drawFaults()
+    return generator.draft
+  }
+
+  private init(seed: UInt64) {
+    random = RandomSource(seed: seed, stream: 0x5BEC)
+    system = random.pick(["raft", "raft", "multi-raft", "geo-raft", "geo-raft", "bw-raft"])
+    sites = random.pick(random.pick([1, 2, 3, 3]), of: Self.regions)
+    isHeavy = random.nextBool(probability: 0.2)
+    seconds = random.pick(isHeavy ? [40, 60] : [40, 60, 120])
+    draft = [
+      "name": "fuzz", "seed": "\(seed)", "duration": "\(seconds)s", "warmup": "5s", "system": system,
+      "sites": "[\(sites.joined(separator: ", "))]", "slo": "{read: 1s, write: 2s}",
+    ]
+  }
+
+  /// Sets a key to one of the values, with a probability.
+  private mutating func draw(_ key: String, _ values: [String], _ probability: Double = 1) {
+    if random.nextBool(probability: probability) { draft[key] = random.pick(values) }
+  }
+
+  private mutating func drawGroup() {
+    let (voters, homes) = (random.pick([1, 3, 3, 3, 5]), random.pick([1, sites.count, sites.count]))
+    for index in 0..<min(voters, homes) {
+      draft["group.voters.\(sites[index])"] = "\((voters - index + homes - 1) / homes)"
+    }
+    draw("zones", ["2", "3"], 0.3)
+    if system == "multi-raft" { return draw("group.count", ["1", "2", "3"]) }
+    draw("group.leader", [sites[0]], 0.3)
+    draw("group.market", ["spot"], 0.3)
+    for site in sites {
+      draw("group.learners.\(site)", ["1", "2"], 0.15)
+      guard hasFleet else { continue }
+      draw("fleet.observers.\(site)", ["1", "1", "2"], 0.5)
+      draw("fleet.secretaries.\(site)", ["1"], 0.25)
+    }
+  }
+
+  private mutating func drawMachinesAndLinks() {
+    let types = ["t3.micro", "t3.medium", "m5.large", "c5.large", "r5.large"]
+    draw("resources.preset", types)
+    // A narrow NIC saturates at a rate that is cheap to simulate.
+    if isHeavy { draw("resources.egress", ["4Mbps", "6Mbps"]) }
+    if hasFleet { draw("fleet.instance", types, 0.5) }
+    if hasFleet { draw("fleet.feed", ["leader"], 0.15) }
+    guard sites.count > 1 else { return }
+    draw("links.jitter", ["{model: gamma, shape: 2, scale: 500us}", "{model: normal, deviation: 2ms}"], 0.4)
+    draw("links.bandwidth", ["50Mbps", "1Gbps"], 0.3)
+    draw("links.loss", ["0.01%"], 0.1)
+  }
+
+  private mutating func drawMarkets() {
+    draw("spot.start_up", ["0s", "1s", "5s"])
+    draw("spot.boot", ["1s", "4s"], 0.5)
+    if hasFleet { draw("fleet.market", ["on-demand"], 0.2) }
+    draw("costs.billing", ["per-second", "per-second", "per-hour"], 0.4)
+    if system == "bw-raft" { draft["costs.billing"] = "per-second" }
+    if system == "bw-raft" { draw("budget.per_epoch", ["0.02", "0.1"]) }
+    draw(
+      "spot.price", ["{model: generated, reversion: 1min}", "{model: recorded, steps: [[0s, 0.02], [20s, 0.3]]}"], 0.2)
+    guard hasFleet || draft["group.market"] != nil, random.nextBool(probability: 0.6) else { return }
+    draw(
+      "spot.revocation",
+      [
+        "{model: exponential, mean: 40s}", "{model: exponential, mean: 3min}",
+        "{model: weibull, shape: 0.7, scale: 2min}",
+        "{model: lognormal, median: 1min, sigma: 1}",
+        "{model: trace, replays: availability, steps: [[0s, 1], [20s, 0], [28s, 1]]}",
+      ])
+    draw("spot.shocks", ["{pool: {interval: 2min, drought: 5s}}", "{region: {interval: 3min}}"], 0.15)
+    draw("spot.notice", ["none", "2s", "15s"])
+    if draft["spot.notice"] != "none" { draw("spot.rebalance", ["5s"], 0.2) }
+  }
+
+  private mutating func drawPolicy() {
+    let scaling =
+      system == "multi-raft" ? ["multi-raft", "multi-raft"] : Self.sizingPolicies + Self.baselines + ["static"]
+    draw("policy.name", scaling + ["static", "follow-load"], 0.8)
+    draw("policy.epoch", ["3s", "5s", "10s"])
+    if Self.sizingPolicies.contains(draft["policy.name"] ?? "") { draw("policy.voters", ["keep", "on-demand"], 0.4) }
+    if seconds > 60 { draw("sampling", ["{epoch: 1min, window: 2s}"], 0.3) }
+    if draft["sampling"] != nil { draft["policy.epoch"] = "20s" }
+  }
+
+  private mutating func drawWorkload() {
+    draw("clients.read_from", ["leader", "leader-only", "nearest", "nearest"], 0.7)
+    draw("workload[0].read", ["bounded", "local"], 0.3)
+    draw("workload[0].keys.count", isHeavy ? ["50", "200"] : ["100", "2000"])
+    draw(
+      "workload[0].mix",
+      isHeavy ? ["{read: 99, update: 1}", "ycsb-b"] : ["a", "b", "b", "c", "d", "f"].map { "ycsb-\($0)" })
+    draw("workload[0].value", isHeavy ? ["4KiB"] : ["128B", "1KiB", "[64B, 2KiB]"])
+    if sites.count > 1 { draw("workload[0].sites", sites.map { "[\($0)]" }, 0.2) }
+    if !isHeavy, random.nextBool(probability: 0.2) {
+      draw("workload[0].clients", ["1", "4"])
+      return draw("workload[0].think", ["100ms", "300ms"])
+    }
+    let rates = isHeavy ? ["60/s", "150/s", "300/s"] : ["5/s", "20/s", "60/s"]
+    draw("workload[0].rate", rates)
+    draw("workload[0].arrival", ["constant"], 0.2)
+    draw("workload[1]", rates.map { "{from: \(seconds / 2)s, rate: \($0)}" }, 0.3)
+  }
+
+  /// Every fault that lasts also ends, so that progress can be required afterwards.
+  private mutating func drawFaults() {
+    for index in 0..<random.pick([0, 0, 0, 1, 2, 3]) {
+      let (site, member) = (random.pick(sites), random.pick(["leader", "follower", "any"]))
+      let span = random.pick(["1s", "4s"])
+      var faults = [
+        "crash: \(member), restart_after: \(span)", "pause: \(member), for: \(span)", "transfer: follower",
+        "disk: \(member), problem: stall, for: \(span)", "clock: \(member), error: 5%, for: \(span)",
+      ]
+      if sites.count > 1 {
+        faults.append("partition: [[\(site)], [\(sites.filter { $0 != site }.joined(separator: ", "))]], for: \(span)")
+        faults.append("link: {delay_factor: 2, loss: 1%}, for: \(span)")
+      }
+      if system != "multi-raft" {
+        faults += ["add: \(site)", "add: \(site), as: learner", "remove: \(member)"]
+        faults += ["revoke: \(member)", "revoke: \(member), notice: 8s"]
+      }
+      if hasFleet { faults += ["revoke: observer", "revoke: observer, notice: \(span)", "revoke: secretary"] }
+      draft["faults[\(index)]"] = "{at: \(6 + random.next(below: UInt64(seconds / 3)))s, \(random.pick(faults))}"
+    }
+  }
+}
+
+extension RandomSource {
+  mutating func pick<Element>(_ elements: [Element]) -> Element { elements[Int(next(below: UInt64(elements.count)))] }
+
+  /// Up to `count` distinct elements.
+  mutating func pick<Element>(_ count: Int, of elements: [Element]) -> [Element] {
+    var rest = elements
+    return (0..<min(count, elements.count)).map { _ in rest.remove(at: Int(next(below: UInt64(rest.count)))) }
+  }
+}

@@ -1,0 +1,38 @@
+import RaftExperiment
+import Testing
+
+@testable import RaftExperimentFuzzing
+
+@Suite struct ExperimentFuzzingTests {
+  @Test func aDraftIsNestedYAML() {
+    let draft: SpecDraft = ["a.b": "1", "list[0].x": "2", "a.c.d": "[3]", "list[2]": "{y: 4}", "list[0].z": "5"]
+    #expect(draft.yaml == "a: {b: 1, c: {d: [3]}}\nlist: [{x: 2, z: 5}, {y: 4}]\n")
+    #expect(draft.applying(["a": "none", "list[0].x": "6"]).yaml == "a: none\nlist: [{x: 6, z: 5}, {y: 4}]\n")
+  }
+
+  @Test func specsAreValidAndVaried() throws {
+    let drafts = (1...200).map(SpecGenerator.draft)
+    for draft in drafts { _ = try SpecLoader.parse(draft.yaml) }
+    let counts = ["system", "policy.name", "clients.read_from", "resources.preset"].map { key in
+      Set(drafts.compactMap { $0[key] }).count
+    }
+    #expect(counts == [4, 13, 3, 5])
+    #expect(drafts[6] == SpecGenerator.draft(seed: 7))
+  }
+
+  @Test func aFailureShrinksToASmallSpecThatFailsOnlyWithTheBug() throws {
+    let report = ExperimentCampaign(seeds: 1...50, mutant: .hiddenSessionCap).run(shouldStop: { !$0.failures.isEmpty })
+    var failure = try #require(report.failures.first)
+    let before = failure.draft.settings.count
+    failure.shrink()
+    #expect(failure.draft.settings.count < before)
+    _ = try SpecLoader.parse(failure.yaml)
+    #expect(failure.property.result(of: Trial(failure.draft, mutant: .hiddenSessionCap)) == .failure(failure.violation))
+    #expect(failure.property.result(of: Trial(failure.draft, mutant: nil)) == .success(true))
+  }
+
+  @Test func theNumberOfThreadsChangesNothing() {
+    let (one, two) = (ExperimentCampaign(seeds: 1...4).run(), ExperimentCampaign(seeds: 1...4, jobs: 2).run())
+    #expect(one.seeds == 4 && one.failures.isEmpty && one.held == two.held && one.runs == two.runs)
+  }
+}
