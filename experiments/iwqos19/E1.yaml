@@ -9,7 +9,6 @@ resources: t3.micro
 fleet: {instance: t3.micro, market: on-demand}
 spot: {start_up: 0s}
 costs: none
-clients: {read_from: nearest}
 record: {latency: none, history: false}
 workload:
   - {mix: write-only, rate: 20/s, value: 128B, keys: {count: 100}}

@@ -17,7 +17,6 @@ record: {latency: none, history: false}
 workload:
   - {mix: ycsb-b, rate: 10/s, value: 8KiB, keys: {distribution: uniform, count: 1}}
   - {from: 6s, rate: 500/s}
-policy: {instances_per_site: 1024, instances: 2048}
 sweep:
   cluster:
     learners-5: {group.learners: {}}

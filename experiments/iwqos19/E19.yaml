@@ -4,7 +4,7 @@ name: E19
 duration: 1200ms
 warmup: 1s
 sites: [us-east-1]
-links: {matrix: aws-2020-06, bandwidth: 100Gbps}
+links: {matrix: aws-2020-06}
 system: geo-raft
 group: {voters: {us-east-1: 3}, heartbeat: 20ms, election_timeout: [100ms, 200ms], relay: {timeout: 45ms}}
 fleet: {market: on-demand, instance: t3.micro}

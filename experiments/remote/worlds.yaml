@@ -1,6 +1,7 @@
 # One group and load for `scripts/compare-worlds`, which runs it in all four worlds. The links match those that
 # `scripts/remote-demo` emulates, and clients run on separate machines, as in the other worlds.
 name: worlds
+world: remote
 duration: 20s
 warmup: 5s
 sites: [us-east-1, us-west-2, eu-central-1]
