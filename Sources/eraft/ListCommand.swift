@@ -84,7 +84,7 @@ struct ListCommand: ParsableCommand {
   private static var machines: String {
     var table = TextTable([
       .left("machine"), .right("us/turn"), .right("us/message"), .right("us/KiB"), .right("us/operation"),
-      .right("egress Mbps"), .right("sync ms"), .right("disk Mbps"),
+      .right("egress Mbps"), .right("sync ms"), .right("disk Mbps"), .right("memory GiB"),
     ])
     for preset in MachinePresets.all {
       let model = preset.model
@@ -97,6 +97,7 @@ struct ListCommand: ParsableCommand {
         Render.number(model.cpuPerKibibyte.milliseconds * 1e3, decimals: 1),
         Render.number(model.cpuPerOperation.milliseconds * 1e3, decimals: 1), megabits(model.egress),
         Render.number(model.diskSync.milliseconds, decimals: 1), megabits(model.diskThroughput),
+        preset.memoryBytes.map { "\($0 >> 30)" } ?? "unlimited",
       ])
     }
     var sources: [String] = []

@@ -12,11 +12,15 @@ import Testing
   private static let specs = FileManager.default.enumerator(atPath: "\(folder.path)/specs")!
     .compactMap { $0 as? String }.filter { $0.hasSuffix(".yaml") }.sorted()
 
-  @Test(arguments: specs) func specsLoadWithoutAWarning(name: String) throws {
+  private static let keysWithoutEffect = [
+    "iwqos19/E13.yaml": ["policy.instances_per_site", "policy.instances"], "iwqos19/E19.yaml": ["links.bandwidth"],
+  ]
+
+  @Test(arguments: specs) func specsLoad(name: String) throws {
     let path = "\(Self.folder.path)/specs/\(name)"
     do throws(SpecRefusal) {
       if let sweep = try SpecLoader.loadSweep(path: path) {
-        #expect(sweep.warnings == [] && !sweep.runs.isEmpty)
+        #expect(sweep.warnings.map(\.key) == Self.keysWithoutEffect[name] ?? [] && !sweep.runs.isEmpty)
       } else {
         #expect(try SpecLoader.load(path: path).warnings == [])
       }
@@ -29,7 +33,7 @@ import Testing
     let manifest = try JSONSerialization.jsonObject(with: Data(contentsOf: path)) as? [String: Any]
     let spec = try #require(manifest?["spec"] as? String)
     let loaded = try SpecLoader.parse(spec)
-    #expect(loaded.spec.name == "format-1" && loaded.warnings == [])
+    #expect(loaded.spec.name == "format-1" && loaded.warnings.map(\.key) == ["spot.notice", "clients.longest_scan"])
   }
 
   /// The keys of specs, a line each, with the words that may stand as their values.

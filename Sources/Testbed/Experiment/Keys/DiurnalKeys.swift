@@ -62,6 +62,7 @@ struct DiurnalLoad: Hashable, Sendable {
         continue
       }
       spec.workload[position] = WorkloadPhase(arrivals: arrivals, load: phase.load)
+      spec.workload[position].unusedThink = phase.unusedThink
     }
   }
 }

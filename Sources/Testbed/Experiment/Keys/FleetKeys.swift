@@ -15,10 +15,10 @@ enum FleetKeys {
         "observers", GroupKeys.siteCounts, \.observers,
         "The initial number of observers at each site. Observers serve reads for nearby clients."),
       Field(
-        "instance", instance, \.instance,
+        "instance", InstanceTypeKeys.reference, \.instance,
         """
-        The fleet's instance type. It sets the price and, unless `resources` is `measured`, `ideal` or a mapping, \
-        the machine model.
+        The fleet's instance type. It sets the price, the memory and the machine model. If `resources` is `measured`, \
+        `ideal` or a mapping, that replaces the machine model of a built-in type.
         """
       ),
       Field("market", .words(), \.purchase, "The market for the fleet's instances. Spot instances can be revoked."),
@@ -32,7 +32,4 @@ enum FleetKeys {
         "How long before its revocation a secretary or observer with a notice stops taking work."),
     ])
   }
-
-  /// An instance type of the catalog of prices; each of them has a machine.
-  static let instance = Codec<InstanceTypeName>.choice(InstanceCatalog.all.map { ($0.name.rawValue, $0.name) })
 }

@@ -36,7 +36,7 @@ enum PoolKeys {
       Field("site", Codec<String>.siteName.optional(), \.site, fallback: "all sites", "Selects the pools of a site."),
       Field("zone", zone.optional(), \.zone, fallback: "all zones", "Selects the pools of a zone."),
       Field(
-        "instance", FleetKeys.instance.optional(), \.instance, fallback: "all types",
+        "instance", InstanceTypeKeys.reference.optional(), \.instance, fallback: "all types",
         "Selects the pools of an instance type, and makes that type available in the selected zones."),
       Field(
         "price", documentedElsewhere(PriceKeys.codec).optional(), \.price, fallback: "`spot.price`",

@@ -29,8 +29,10 @@ enum RouteKeys {
       return routes == .cloud ? .text("cloud") : list.write(routes.classes)
     })
 
+  static let defaults = RouteClass(hold: .seconds(60))
+
   private static let list = Codec<RouteClass>.section(
-    { section }, initial: { RouteClass(hold: .seconds(60)) }
+    { section }, initial: { defaults }
   ).list("a list", of: "routes")
 
   private static var section: Section<RouteClass> {

@@ -50,7 +50,10 @@ enum SpecKeys {
         Field(
           "sampling", PolicyKeys.sampling.optional("none"), \.sampling,
           "For long runs: simulates every transient and a window of each steady state, and estimates the whole run."),
-        Field("resources", ResourceKeys.codec, \.resources, "The machine that every node runs on."),
+        Field(
+          "instance_types", InstanceTypeKeys.codec, \.instanceTypes,
+          "Additional instance types, for `resources`, `fleet.instance` and `spot.pools`."),
+        ResourceKeys.field,
         Field(
           "hosts", HostKeys.codec, \.hosts, fallback: "none",
           "With `world: remote`: the machines that run the nodes and the clients, and how to reach them. "

@@ -26,6 +26,8 @@ enum WorkloadKeys {
         guard section.read(item, key, into: &draft, reading) else { continue }
         guard var phase = draft.phase(item, key, reading) else { continue }
         phase.diurnal = draft.diurnal
+        if draft.clients == nil { phase.unusedThink = draft.think }
+        if draft.rate == nil { phase.unusedArrival = draft.arrival }
         phases.append(phase)
       }
       return phases.count == items.count ? phases : nil
@@ -145,6 +147,7 @@ struct PhaseDraft: Sendable {
     value = phase.load.value
     thinkJitter = phase.load.thinkJitter
     consistency = phase.load.consistency
+    (think, arrival) = (phase.unusedThink, phase.unusedArrival)
     guard phase.ownArrivals.isEmpty else {
       var (rates, traces): ([PerSite<Double>.Entry], [PerSite<[RatePoint]>.Entry]) = ([], [])
       for (site, own) in zip(phase.sites, phase.ownArrivals) {

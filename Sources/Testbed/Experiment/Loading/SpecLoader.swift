@@ -88,7 +88,6 @@ extension ExperimentSpec {
   /// Fills in what follows from other keys.
   fileprivate mutating func derive() {
     for position in workload.indices where workload[position].sites.isEmpty { workload[position].sites = sites }
-    let patches = links.overrides + faults.compactMap(\.fault.linkPatch)
-    clients.trustsRefusals = links.duplication == 0 && patches.allSatisfy { ($0.duplication ?? 0) == 0 }
+    clients.trustsRefusals = !LinkUsage(self).duplicatesMessages
   }
 }

@@ -90,6 +90,6 @@ extension ExperimentSpec {
 extension MachineModel {
   /// The machine as it stands under `resources` in a spec.
   package var specText: String {
-    YAMLText.document(.mapping(ResourceKeys.codec.write(self).map { [("resources", $0)] } ?? []))
+    YAMLText.document(.mapping(ResourceKeys.codec().write(.init(model: self)).map { [("resources", $0)] } ?? []))
   }
 }

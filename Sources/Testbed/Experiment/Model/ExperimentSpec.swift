@@ -42,6 +42,10 @@ package struct ExperimentSpec: Hashable, Sendable {
   package var group = GroupPlan()
   /// The machine that every node runs on.
   package var resources = MachinePresets.m5Large.model
+  /// The machine that a mapping in `resources` is based on.
+  package var resourcesPreset = InstanceTypeName(MachineModel.ideal.name)
+  /// The instance types that the spec defines.
+  package var instanceTypes: [InstanceTypeDefinition] = []
   /// The machines of `world: remote`.
   package var hosts = HostPlan()
   /// What the clients do, phase after phase in the order of their starts.

@@ -7,6 +7,8 @@ import RaftNetworkModel
 package struct MachinePreset: Hashable, Sendable {
   /// What it can do.
   package var model: MachineModel
+  /// Nil if it is unlimited or unknown.
+  package var memoryBytes: Int?
   /// Where the figures come from.
   package var source: String
 }
@@ -27,18 +29,18 @@ package enum MachinePresets {
   /// A machine that takes no time for anything.
   package static let ideal = MachinePreset(model: .ideal, source: "by definition: nothing takes time")
   /// 2 vCPU (burstable), 1 GiB; 0.064 Gbps (burst 5), EBS 87 Mbps; CPU credits are not modelled.
-  package static let t3Micro = instance(InstanceCatalog.t3Micro, disk: 87)
+  package static let t3Micro = instance(InstanceCatalog.t3Micro, memoryGiB: 1, disk: 87)
   /// 2 vCPU (burstable), 4 GiB; 0.256 Gbps (burst 5), EBS 347 Mbps; CPU credits are not modelled.
-  package static let t3Medium = instance(InstanceCatalog.t3Medium, disk: 347)
+  package static let t3Medium = instance(InstanceCatalog.t3Medium, memoryGiB: 4, disk: 347)
   /// 2 vCPU, 4 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
-  package static let c5Large = instance(InstanceCatalog.c5Large, disk: 650)
+  package static let c5Large = instance(InstanceCatalog.c5Large, memoryGiB: 4, disk: 650)
   /// 2 vCPU, 8 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
-  package static let m5Large = instance(InstanceCatalog.m5Large, disk: 650)
+  package static let m5Large = instance(InstanceCatalog.m5Large, memoryGiB: 8, disk: 650)
   /// 4 vCPU, 16 GiB; 1.25 Gbps (burst 10), EBS 1150 Mbps.
   package static let m5ExtraLarge = instance(
-    "m5.xlarge", egress: Bandwidth(bitsPerSecond: 1_250_000_000), disk: 1_150)
+    "m5.xlarge", egress: Bandwidth(bitsPerSecond: 1_250_000_000), memoryGiB: 16, disk: 1_150)
   /// 2 vCPU, 16 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
-  package static let r5Large = instance(InstanceCatalog.r5Large, disk: 650)
+  package static let r5Large = instance(InstanceCatalog.r5Large, memoryGiB: 16, disk: 650)
 
   /// What `eraft calibrate` found of the real server on another, faster virtual machine of two shared cores (medians of three runs of
   /// 3 s a load, 2026-11-25; the costs explain each node's time within 36 to 59 %). Its network card was not measured.
@@ -56,21 +58,26 @@ package enum MachinePresets {
   package static let all = [ideal, t3Micro, t3Medium, c5Large, m5Large, m5ExtraLarge, r5Large, measured]
 
   /// The machine of that name.
-  package static func named(_ name: String) -> MachineModel? { all.first { $0.model.name == name }?.model }
+  package static func named(_ name: String) -> MachineModel? { preset(named: name)?.model }
+
+  static func preset(named name: String) -> MachinePreset? { all.first { $0.model.name == name } }
+
+  /// The instance type, in pools and traces, of a mapping in `resources`.
+  static let customName = "custom"
 
   /// A type of the catalog of prices, with its disk's throughput in Mbps.
-  private static func instance(_ type: InstanceType, disk: UInt64) -> MachinePreset {
-    instance(type.name.rawValue, egress: type.network, disk: disk)
+  private static func instance(_ type: InstanceType, memoryGiB: Int, disk: UInt64) -> MachinePreset {
+    instance(type.name.rawValue, egress: type.network, memoryGiB: memoryGiB, disk: disk)
   }
 
   /// The CPU costs are the medians of three runs of `eraft calibrate --seconds 2` (0.2.0, 2026-12-26) on two vCPUs of an AMD EPYC
   /// under nested virtualisation.
-  private static func instance(_ name: String, egress: Bandwidth, disk: UInt64) -> MachinePreset {
+  private static func instance(_ name: String, egress: Bandwidth, memoryGiB: Int, disk: UInt64) -> MachinePreset {
     MachinePreset(
       model: MachineModel(
         name: name, cpuPerTurn: .nanoseconds(106_126), cpuPerMessage: .nanoseconds(308),
         cpuPerKibibyte: .nanoseconds(1_022), cpuPerOperation: .nanoseconds(1_448), egress: egress,
         diskSync: .milliseconds(1), diskThroughput: Bandwidth(bitsPerSecond: disk * 1_000_000)),
-      source: published)
+      memoryBytes: memoryGiB << 30, source: published)
   }
 }

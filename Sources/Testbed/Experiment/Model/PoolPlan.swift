@@ -22,6 +22,10 @@ package struct PoolOverride: Hashable, Sendable {
   package var capacity: Int?
 
   func selects(site: String, zone: String?) -> Bool { (self.site ?? site) == site && (self.zone ?? zone) == zone }
+
+  func selects(_ pool: PoolPlan) -> Bool {
+    selects(site: pool.site, zone: pool.id.zone) && instance ?? pool.id.type == pool.id.type
+  }
 }
 
 /// One instance type in one zone of one site, with all that the spec says about it.
@@ -38,9 +42,6 @@ package struct PoolPlan: Hashable, Sendable {
 }
 
 extension ExperimentSpec {
-  /// The members' instance type.
-  package var memberType: InstanceTypeName { InstanceTypeName(resources.name) }
-
   /// The zones of a site; `[nil]` for a site that has one zone without a name.
   package func zones(at site: String) -> [String?] {
     switch zones[site] ?? .count(1) {
@@ -63,7 +64,7 @@ extension ExperimentSpec {
           var pool = PoolPlan(
             id: MarketID(site: SiteID(UInt16(place)), zone: zone, type: type), site: site,
             isListed: listed.contains(type), price: spot.price, revocation: spot.revocation, capacity: spot.capacity)
-          for item in overrides where item.instance ?? type == type {
+          for item in overrides where item.selects(pool) {
             pool.price = item.price ?? pool.price
             pool.revocation.base = item.revocation?.base ?? pool.revocation.base
             pool.revocation.shocks = item.revocation?.shocks ?? pool.revocation.shocks
@@ -88,9 +89,4 @@ extension ExperimentSpec {
       }
     return RevocationModel(revocation, shocks: plan.shocks)
   }
-}
-
-extension MachineModel {
-  /// Whether it is a provider's instance type, and not a custom, calibrated or ideal machine.
-  package var isInstanceType: Bool { name.contains(".") }
 }

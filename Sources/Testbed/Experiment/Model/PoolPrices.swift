@@ -32,12 +32,19 @@ extension ExperimentSpec {
     return .builtIn(for: Provider(region: site))
   }
 
-  /// The on-demand price of a type at a site: `costs.on_demand` for the members' type, else the catalog's price, else
-  /// `costs.on_demand`, else an estimate; nil without any of these.
+  /// Whether the provider of the first site has transfer prices for a site.
+  func hasTransferPrices(at site: String) -> Bool {
+    TransferTariff.builtIn(for: Provider(region: sites[0])).regions.contains { $0.name == site }
+  }
+
+  /// The on-demand price of a type at a site: `costs.on_demand` for the members' type, else the price in `instance_types` or the
+  /// catalog, else `costs.on_demand`, else an estimate; nil without any of these.
   package func onDemandQuote(of type: InstanceTypeName, at site: String) -> PriceQuote? {
     let own = costs?.onDemand.map { PriceQuote(rate: $0, source: .spec) }
     if type == memberType, let own { return own }
-    let listed = InstanceCatalog.named(type)
+    let base = baseType(of: type)
+    if let rate = definition(of: base)?.onDemand[site] { return PriceQuote(rate: rate, source: .spec) }
+    let listed = InstanceCatalog.named(base)
     return listed?.price(in: site).map { PriceQuote(rate: $0.onDemand, source: .catalog) } ?? own
       ?? listed?.estimatedPrice(in: site).map { PriceQuote(rate: $0.onDemand, source: .estimate) }
   }
@@ -47,11 +54,16 @@ extension ExperimentSpec {
     onDemandQuote(of: type, at: site)?.rate ?? .free
   }
 
-  /// A pool's typical spot price: the catalog's, else an estimate from its on-demand price; nil without either.
+  /// A pool's typical spot price: its type's, else an estimate from its on-demand price; nil without either.
   package func typicalSpotQuote(of pool: PoolPlan) -> PriceQuote? {
+    let base = baseType(of: pool.id.type)
+    if let definition = definition(of: base) {
+      return definition.spot?[pool.site].map { PriceQuote(rate: $0, source: .spec) }
+        ?? definition.onDemand[pool.site].map { PriceQuote(rate: PriceEstimates.spot(onDemand: $0), source: .estimate) }
+    }
     let zones = zones(at: pool.site)
     let index = zones.firstIndex(of: pool.id.zone) ?? 0
-    let type = InstanceCatalog.named(pool.id.type)
+    let type = InstanceCatalog.named(base)
     if let listed = type?.price(in: pool.site) {
       return PriceQuote(rate: listed.spot(inZone: index, of: zones.count), source: .catalog)
     }
@@ -63,10 +75,7 @@ extension ExperimentSpec {
 
   /// Where the level of a pool's spot price comes from; nil when it has none.
   package func spotSource(of pool: PoolPlan) -> PriceSource? {
-    switch pool.price {
-    case .constant, .recorded, .generated(median: .some, _, _): .spec
-    case .catalog, .generated(median: nil, _, _): typicalSpotQuote(of: pool)?.source
-    }
+    pool.price.usesTypicalPrice ? typicalSpotQuote(of: pool)?.source : .spec
   }
 
   /// Where a pool's spot or on-demand price comes from; nil when it has none.

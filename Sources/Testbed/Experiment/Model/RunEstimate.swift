@@ -30,11 +30,7 @@ package struct RunEstimate: Sendable {
         count * phase.load.mix.weights.reduce(0) { $0 + (matches($1.kind) ? $1.weight : 0) } / total
       }
       let (writes, keys) = (number { !$0.isRead }, Double(phase.load.keyCount))
-      let value =
-        switch phase.load.value {
-        case .constant(let size): Double(size)
-        case .uniform(let sizes): Double(sizes.lowerBound + sizes.upperBound) / 2
-        }
+      let value = phase.load.value.meanBytes
       let commands = count + number { $0 == .readModifyWrite || $0 == .compareAndSwap }
       let scanned = number { $0 == .scan } * Double(spec.clients.longestScan) / 2
       operations += count
@@ -54,16 +50,10 @@ package struct RunEstimate: Sendable {
   private mutating func arrivals(
     _ arrival: Arrival, in span: TimeSpan, _ load: LoadPhase, _ spec: ExperimentSpec, _ site: String
   ) -> Double {
-    switch arrival {
-    case .poisson(let rate), .constant(let rate): return rate * span.seconds
-    case .trace(let points):
-      let ends = points.dropFirst().map(\.time) + [span]
-      return zip(points, ends).reduce(0) { $0 + $1.0.rate * max(0, (min($1.1, span) - $1.0.time).seconds) }
-    case .closed(let clients, let think):
-      hasClosedLoop = true
-      let cycle = (think + load.thinkJitter).seconds + Self.latency(from: site, spec)
-      return Double(clients) * span.seconds / cycle
-    }
+    guard case .closed(let clients, let think) = arrival else { return arrival.openLoopCount(in: span) }
+    hasClosedLoop = true
+    let cycle = (think + load.thinkJitter).seconds + Self.latency(from: site, spec)
+    return Double(clients) * span.seconds / cycle
   }
 
   /// The seconds of an operation without queueing: a round trip to a voter and one to its quorum, averaged over the voters.

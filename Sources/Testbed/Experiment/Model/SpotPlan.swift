@@ -82,6 +82,14 @@ package enum BaseRevocation: Hashable, Sendable {
 }
 
 extension PricePlan {
+  /// Whether the price level is that of the instance type.
+  var usesTypicalPrice: Bool {
+    switch self {
+    case .catalog, .generated(median: nil, _, _): true
+    case .constant, .recorded, .generated: false
+    }
+  }
+
   fileprivate var stepCount: Int {
     if case .recorded(let series, _) = self { series.stepCount() } else { 0 }
   }

@@ -11,6 +11,9 @@ package struct WorkloadPhase: Hashable, Sendable {
   package private(set) var ownArrivals: [Arrival] = []
   /// What modulates the rate, until the loader has made a trace of it.
   var diurnal: DiurnalLoad?
+  /// `think` in an open loop and `arrival` without a rate, kept for the warnings about them.
+  var unusedThink = TimeSpan.zero
+  var unusedArrival = PhaseDraft.OpenArrival.poisson
 
   /// Makes a phase whose sites share the load's rate evenly.
   package init(sites: [String], load: LoadPhase) {

@@ -53,10 +53,9 @@ extension SpecLoader {
       problems.add(inner.sortedProblems, run: "run \(number + 1): \(sweep.describe(choices))")
       if let spec { sweep.runs.append(SweepRun(number: number + 1, choices: choices, spec: spec)) }
     }
-    let all = problems.merged
-    let errors = all.filter { $0.severity == .error }
-    guard errors.isEmpty else { throw SpecRefusal(problems: errors) }
-    sweep.warnings = all
+    guard !problems.hasErrors else { throw SpecRefusal(problems: problems.merged) }
+    problems.remove(sweep.runs.warningsOfSharedKeys)
+    sweep.warnings = problems.merged
     return sweep
   }
 
@@ -94,9 +93,16 @@ private struct SweepProblems {
     }
   }
 
+  var hasErrors: Bool { order.contains { $0.severity == .error } }
+
+  mutating func remove(_ warnings: Set<SpecWarning>) {
+    order.removeAll { warnings.contains(SpecWarning(key: $0.key, message: $0.message)) }
+  }
+
   /// The problems in the order in which they were found; what does not concern all runs names the first one.
   var merged: [SpecProblem] {
-    order.prefix(SpecReading.problemLimit).map { problem in
+    // Warnings must not push an error beyond the limit.
+    (hasErrors ? order.filter { $0.severity == .error } : order).prefix(SpecReading.problemLimit).map { problem in
       guard let (count, firstRun) = counts[problem], count < runs else { return problem }
       var copy = problem
       copy.message += " (\(firstRun))"

@@ -3,12 +3,12 @@ import RaftBase
 import RaftCloud
 import RaftNetworkModel
 
-/// Checks zones, pools, their prices and their recorded traces against the rest of the spec.
+/// Checks zones, pools and their recorded traces against the rest of the spec.
 extension Validation {
   func checkPools() {
     checkZones()
     checkOverrides()
-    checkPrices()
+    checkInstanceTypes()
     checkRecords()
   }
 
@@ -36,41 +36,12 @@ extension Validation {
         "found \(zone), expected \(zones.isEmpty ? "a zone that `zones` lists" : "one of \(zones.joined(separator: ", "))")"
           + ProblemPhrases.suggestion(for: zone, among: zones))
     }
-    if !spec.resources.isInstanceType, Set(spec.pools.filter(\.isListed).map(\.id.type)).count > 1 {
+    let builtIn = Set(spec.pools.filter(\.isListed).map(\.id.type)).filter { spec.definition(of: $0) == nil }
+    if spec.resourcesApplyToBuiltInTypes, builtIn.count > 1 {
       reading.warn(
         "spot.pools",
         "found several instance types with resources: \(spec.resources.name), which apply to all of them: the types differ "
           + "in price and revocations only")
-    }
-  }
-
-  /// Every site needs a price for what may run there. Estimates are allowed, and reported.
-  private func checkPrices() {
-    guard let costs = spec.costs else { return }
-    let pools = spec.pools
-    for (position, site) in spec.sites.enumerated() {
-      let key = "sites[\(position)]"
-      var isEstimated = false
-      for pool in pools where pool.site == site {
-        guard let quote = spec.onDemandQuote(of: pool.id.type, at: site) else {
-          reading.refuse(
-            key, "found no price of a \(pool.id.type) in \(site), expected costs.on_demand, or costs: none")
-          return
-        }
-        let isOnSpot = pool.isListed || spec.group.market == .spot
-        if quote.source == .estimate || isOnSpot && spec.spotSource(of: pool) == .estimate { isEstimated = true }
-      }
-      if costs.transfer, (try? spec.transferTariff.rate(from: spec.sites[0], to: site)) == nil {
-        let route = position == 0 ? site : "\(spec.sites[0]) to \(site)"
-        reading.refuse(key, "found no price of data from \(route), expected costs.transfer: false, or costs: none")
-        return
-      }
-      guard isEstimated else { continue }
-      let estimate =
-        costs.onDemand == nil
-        ? "its prices are estimated as \(PriceEstimates.proxy(for: site)?.description ?? "")"
-        : "its spot prices are estimated as \(PriceEstimates.spotPercent) % of costs.on_demand"
-      reading.warn(key, "found no prices for \(site) in the catalog: \(estimate)")
     }
   }
 

@@ -1,9 +1,8 @@
 import RaftPolicies
 
-/// Refuses what real processes on one machine cannot do, and warns of what a world ignores, before anything starts.
+/// Refuses what real processes on one machine cannot do, before anything starts.
 extension Validation {
   func checkRealWorld() {
-    for setting in spec.ignoredSettings { reading.warn(setting.key, setting.message) }
     if spec.record.packets, spec.world != .netns {
       reading.refuse(
         "record.pcap",

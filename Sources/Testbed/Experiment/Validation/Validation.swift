@@ -31,6 +31,8 @@ struct Validation {
     checkElastic()
     checkRealWorld()
     checkHosts()
+    guard !reading.hasErrors else { return }
+    for warning in spec.memoryWarnings + spec.ignoredSettings { reading.warn(warning.key, warning.message) }
   }
 
   // MARK: The run

@@ -95,12 +95,10 @@ package struct RunPlan {
   }
 
   /// The instance type of members, unless a policy asks for another.
-  package var memberType: InstanceTypeName { InstanceTypeName(spec.resources.name) }
+  package var memberType: InstanceTypeName { spec.memberType }
 
-  /// What an instance of a type can do; custom, calibrated and ideal `resources` apply to every type.
-  package func machine(of type: InstanceTypeName) -> MachineModel {
-    spec.resources.isInstanceType ? MachinePresets.named(type.rawValue) ?? spec.resources : spec.resources
-  }
+  /// The performance of an instance of a type.
+  package func machine(of type: InstanceTypeName) -> MachineModel { spec.machine(of: type) }
 
   /// The servers in the order in which clients of a site ask them: nearest first, then by number.
   package func servers(nearest site: SiteID, among nodes: [NodeID], at sites: (NodeID) -> SiteID) -> [NodeID] {

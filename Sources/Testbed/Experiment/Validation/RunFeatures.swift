@@ -1,0 +1,133 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftNetworkModel
+import RaftPolicies
+import RaftWorkload
+
+/// What can occur in a run of a spec. Each property errs towards true, so that a warning based on its absence is never false.
+struct RunFeatures {
+  private let spec: ExperimentSpec
+
+  init(_ spec: ExperimentSpec) { self.spec = spec }
+
+  // MARK: The policy
+
+  /// Whether the observations go to a user's code or to a file, so that every value in them counts.
+  var exposesObservations: Bool {
+    switch spec.policy.choice {
+    case .none: false
+    case .external, .registered: true
+    case .shipped: spec.policy.isRecorded == true
+    }
+  }
+
+  /// Whether the policy may buy from any pool, as opposed to replacing what the spec lists.
+  var policyChoosesPools: Bool {
+    switch spec.policy.choice {
+    case .none, .shipped(.followLoad): false
+    // The pool of such a member may have no spot offer, and its successor then goes to the cheapest one.
+    case .shipped(.fixed): addsSpotMember
+    default: true
+    }
+  }
+
+  /// Whether the policy may depend on offers, limits or boot times.
+  var policyPlans: Bool { policyChoosesPools || exposesObservations }
+
+  /// Whether the policy may depend on the spot offers of all pools.
+  private var policyConsidersSpot: Bool {
+    guard policyPlans else { return false }
+    let startsOnSpot = spec.group.market == .spot || !spec.fleet.isEmpty && spec.fleet.purchase == .spot
+    if exposesObservations || startsOnSpot || addsSpotMember || spec.policy.voters == .spot { return true }
+    // Before it has a node, a policy estimates capacity from the NIC of the cheapest offer in either market.
+    let comparesNICs = Set(spec.pools.map { spec.machine(of: $0.id.type).egress }).count > 1
+    switch spec.policy.choice {
+    case .shipped(.multiRaft): return false
+    case .shipped(.tunable(.onDemand, _)): return comparesNICs
+    default: return comparesNICs || !policyFollowsMarket || !spec.system.hasFleet || spec.fleet.purchase == .spot
+    }
+  }
+
+  /// Whether the policy buys in the market that the spec names.
+  var policyFollowsMarket: Bool {
+    switch spec.policy.choice {
+    case .shipped(.reactive), .shipped(.budget), .shipped(.peek), .shipped(.predictive): true
+    default: false
+    }
+  }
+
+  var policyReadsNotice: Bool {
+    if case .shipped(.tunable(.riskAware, _)) = spec.policy.choice { true } else { exposesObservations }
+  }
+
+  /// Whether the policy may request an instance.
+  var policyLaunches: Bool {
+    guard case .shipped(.fixed) = spec.policy.choice else { return policyChoosesPools }
+    return !spec.fleet.isEmpty || losesInstances || changesMembers
+  }
+
+  // MARK: Nodes
+
+  var hasSecretaries: Bool { hasFleetNodes(spec.fleet.secretaries) }
+  var hasObservers: Bool { hasFleetNodes(spec.fleet.observers) }
+  var hasFleetNodes: Bool { hasSecretaries || hasObservers }
+
+  /// Whether an instance is requested other than those of the initial members.
+  var launchesInstances: Bool {
+    hasFleetNodes || policyLaunches || spec.faults.contains { $0.fault.addedMember != nil }
+  }
+
+  var replicates: Bool { spec.nodes.count > 1 || launchesInstances }
+  var promotesLearners: Bool { changesMembers || policyLaunches }
+
+  private var changesMembers: Bool { spec.faults.contains { $0.fault.kind.changesMembers } }
+
+  private func hasFleetNodes(_ initial: [SiteCount]) -> Bool {
+    spec.system.hasFleet && (policyChoosesPools || initial.contains { $0.count > 0 })
+  }
+
+  // MARK: Markets
+
+  /// The pools whose spot instances may be bought, or considered by a policy.
+  var spotPools: [PoolPlan] {
+    if policyConsidersSpot { return spec.pools }
+    let fleet = spec.fleet.purchase == .spot ? spec.fleet.secretaries + spec.fleet.observers : []
+    let members = spec.group.market == .spot || addsSpotMember ? Set(spec.nodes.map(\.site)) : []
+    return spec.pools.filter { pool in
+      pool.id.type == spec.memberType && members.contains(pool.id.site)
+        || pool.id.type == spec.fleet.instance && fleet.contains { $0.site == pool.site && $0.count > 0 }
+    }
+  }
+
+  var usesSpot: Bool { !spotPools.isEmpty }
+
+  var marketsRevoke: Bool { spotPools.contains { $0.revocation != RevocationPlan() } }
+
+  /// Whether a node's zone or market can make a difference.
+  var distinguishesPools: Bool {
+    usesPrices || policyLaunches || usesSpot && (spec.spot.capacity != nil || !spec.spot.pools.isEmpty)
+  }
+
+  /// Whether a market, a fault or a real provider may terminate an instance.
+  var losesInstances: Bool {
+    marketsRevoke || spec.world == .remote || spec.faults.contains { $0.fault.kind == .revoke }
+  }
+
+  /// Whether a price reaches the bill, the budget, a policy or `revocations.csv`.
+  var usesPrices: Bool { spec.costs != nil || !spec.budget.isUnlimited || policyPlans || losesInstances }
+
+  private var addsSpotMember: Bool { spec.faults.contains { $0.fault.addedMember?.market == .spot } }
+
+  // MARK: Load
+
+  func hasOperations(where matches: (OperationKind) -> Bool) -> Bool {
+    spec.workload.contains { $0.load.mix.weights.contains { matches($0.kind) } }
+  }
+
+  func sendsReads(_ consistencies: ReadConsistency...) -> Bool {
+    // Keys that move between groups are read, too.
+    spec.system == .multiRaft && policyChoosesPools && consistencies.contains(.linearizable)
+      || spec.workload.contains { $0.load.mix.sendsReads && consistencies.contains($0.load.consistency) }
+  }
+}
