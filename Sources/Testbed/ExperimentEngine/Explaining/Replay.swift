@@ -16,7 +16,7 @@ package final class Replay {
   private let trace: SimulationTrace
   private let subjects: [ReplaySubject]
   private var explanations: [Explanation?]
-  private var names: ReplayNames
+  private let revocations: [RevocationRow]
 
   /// Prepares a replay that writes its own traces to `directory`; `revocations` are those of the recorded run.
   package init(
@@ -34,7 +34,7 @@ package final class Replay {
     }
     (self.world, self.trace, self.subjects) = (world!, trace, subjects)
     explanations = subjects.map { _ in nil }
-    names = ReplayNames(run.traces.recorder.names, revocations: revocations, clock: run.traces.clock)
+    self.revocations = revocations
   }
 
   /// Runs until all subjects are explained, or with `toEnd` as long as the recorded run.
@@ -59,13 +59,18 @@ package final class Replay {
     return explanations.compactMap { $0 }
   }
 
+  private var names: ReplayNames {
+    ReplayNames(
+      revocations: revocations, clock: run.traces.clock, names: run.traces.recorder.names,
+      history: world.naming.history ?? [:])
+  }
+
   private var pending: [Int] { subjects.indices.filter { explanations[$0] == nil } }
 
   /// Called between two steps of the engine, which are at most a slice apart.
   private func poll(isOver: Bool) throws(RunRefusal) {
     let (now, clock) = (world.simulation.now, run.traces.clock)
     let isFull = trace.messages.count + trace.turns.count > Self.recordLimit
-    names.update(run.traces.recorder.names, at: now, crashed: trace.crashes.lazy.map(\.node))
     for index in pending {
       let end = subjects[index].end(by: clock)
       guard isOver || now > end + (isFull ? .microseconds(1) : subjects[index].margin) else { continue }

@@ -32,30 +32,16 @@ package enum ReplaySubject: Sendable {
   }
 }
 
-/// The names of nodes during a replay. They depend on the time, since the fleet reuses node IDs.
+/// The names of nodes during a replay. They depend on the time, since node IDs are reused.
 struct ReplayNames {
   let revocations: [RevocationRow]
   let clock: RunClock
-  private var tables: [(since: Instant, names: NameTable)]
-
-  init(_ names: NameTable, revocations: [RevocationRow], clock: RunClock) {
-    (self.revocations, self.clock, tables) = (revocations, clock, [(.zero, names)])
-  }
-
-  /// Remembers the names from now on, if a node that went down has a successor.
-  mutating func update(_ names: NameTable, at now: Instant, crashed: some Sequence<NodeID>) {
-    let last = tables.count - 1
-    if crashed.contains(where: { names.node($0) != tables[last].names.node($0) }) {
-      tables.append((now, names))
-    } else {
-      tables[last].names = names
-    }
-  }
+  let names: NameTable
+  let history: NodeNaming.History
 
   func name(of party: TracedMessage.Party, at time: Instant) -> String {
-    let names = (tables.last { $0.since < time } ?? tables[0]).names
     switch party {
-    case .node(let node): return names.node(node)
+    case .node(let node): return history[node]?.first { time <= $0.until }?.name ?? names.node(node)
     case .clients(let site): return "client@\(names.site(site))"
     }
   }

@@ -18,16 +18,22 @@ package struct ConfigurationConfirmations {
   /// Whether some node has applied a configuration that is not confirmed yet.
   package var hasPending: Bool { !pending.isEmpty }
 
+  /// The members of the confirmed configuration and of the pending ones.
+  var members: [NodeID] { ([confirmed] + pending).flatMap(\.configuration.members) }
+
   /// Records that a node applied a configuration, from its log or a snapshot; returns those that this confirms, oldest first.
   package mutating func record(_ configuration: Configuration, at index: LogIndex, appliedBy node: NodeID) -> [Entry] {
+    // A new member replays many old configurations, which confirm nothing.
+    guard index > confirmed.index else { return [] }
     lastApplied[node] = max(index, lastApplied[node] ?? .zero)
-    if index > confirmed.index { addPending(Entry(configuration: configuration, index: index)) }
+    addPending(Entry(configuration: configuration, index: index))
     let newest = pending.lastIndex { entry in
       entry.configuration.isQuorum { lastApplied[$0] ?? .zero >= entry.index }
     }
     guard let newest else { return [] }
     defer { pending.removeFirst(newest + 1) }
     confirmed = pending[newest]
+    lastApplied = lastApplied.filter { $0.value > confirmed.index }
     return Array(pending[...newest])
   }
 

@@ -50,6 +50,9 @@ package struct MembershipWatch {
   /// Whether a configuration waits for its confirmation.
   var isChangePending: Bool { confirmations.hasPending }
 
+  /// The members that later rows can name.
+  var members: [NodeID] { confirmations.members }
+
   /// Records that a node applied a configuration; returns those that this confirms, each with the members that it removed.
   package mutating func applied(
     _ configuration: Configuration, at index: LogIndex, by node: NodeID, time: Instant, into traces: RunTraces

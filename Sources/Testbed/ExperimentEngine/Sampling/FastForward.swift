@@ -69,6 +69,13 @@ struct FastForward {
     usageAtBatchStart = usage(simulation)
   }
 
+  /// A new member's counters start at zero, whoever had its node ID before.
+  mutating func resetUsage(of node: NodeID) {
+    skippedUsage.nodes[node] = nil
+    usageAtBatchStart.nodes[node] = nil
+    window?.usageAtStart?.nodes[node] = nil
+  }
+
   private func hold(after disturbance: Disturbance) -> TimeSpan {
     let raft = plan.spec.group.raft
     let planned = max(.seconds(1), raft.heartbeatInterval * 4, plan.longestDelay * 8)

@@ -24,8 +24,7 @@ struct Usage {
     for pair in 0..<sites * sites {
       bytes.append(simulation.bytesSent(from: SiteID(UInt16(pair / sites)), to: SiteID(UInt16(pair % sites))))
     }
-    for node in (0..<simulation.machineCount).map({ NodeID(UInt32($0)) }) + simulation.fleet
-    where simulation.status(node).isUp {
+    for node in simulation.memberIDs + simulation.fleet where simulation.status(node).isUp {
       nodes[node] = simulation.counters(node)
     }
   }

@@ -56,26 +56,6 @@ extension SimulatedWorld {
 
   // MARK: Nodes
 
-  func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID {
-    disturb(.planned)
-    let machine = plan.machine(of: request.type)
-    let node: NodeID? =
-      switch request.role {
-      case .secretary:
-        try? simulation.hire(
-          .secretary(capacity: UInt16(clamping: plan.spec.fleet.capacity)), at: request.site, machine: machine)
-      case .observer: try? simulation.hire(.observer(plan.observerSettings), at: request.site, machine: machine)
-      default: try? simulation.addMachine(SimulationSetup.Node(site: request.site, machine: machine), to: request.group)
-      }
-    guard let node else { throw RunRefusal("no machine could be added") }
-    if let name = request.name {
-      traces.recorder.names.add(node, name: name, site: request.site)
-    } else {
-      traces.recorder.names.addNext(node, in: simulation)
-    }
-    return node
-  }
-
   func perform(_ operation: NodeOperation, on node: NodeID) {
     switch operation {
     case .notice, .setZone: disturb(.planned)
@@ -120,7 +100,11 @@ extension SimulatedWorld {
       do throws(TransferRefusal) { try simulation.transferLeadership(from: leader, to: node) } catch {
         events.append(.transferRejected(effect, reason: "\(error)"))
       }
-    case .propose(let change, _): _ = try? simulation.propose(change, to: leader)
+    case .propose(let change, _):
+      do throws(ConfigurationRefusal) { _ = try simulation.propose(change, to: leader) } catch {
+        // Expected of a leader that has stepped down or has a change pending. As with real nodes, the membership procedure
+        // sees no change in its next view, and retries until its timeout.
+      }
     }
   }
 
@@ -137,26 +121,6 @@ extension SimulatedWorld {
     let sites = nodes.map { simulation.site(of: $0) }
     simulation.setServers(of: group) { site in
       plan.servers(nearest: site, among: nodes, at: { node in sites[nodes.firstIndex(of: node) ?? 0] })
-    }
-  }
-
-  func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
-    throws(RunRefusal) -> GroupID
-  {
-    guard let group = try? simulation.scaleOut(plan.groupNodes(on: type), ledFrom: home) else {
-      throw RunRefusal(SkipReason.changePending.rawValue)
-    }
-    traces.recorder.groupBegan(group.place, at: simulation.now)
-    for node in simulation.members(of: group) { traces.recorder.names.addNext(node, in: simulation) }
-    memberships.append(MembershipWatch(simulation.configuration(of: group), group: group.place, decidedBy: decidedBy))
-    memberships[group.place].reportAdded(at: simulation.now, reason: reason, into: traces)
-    return group
-  }
-
-  func removeGroup(_ group: GroupID) throws(RunRefusal) {
-    guard let leader = simulation.leader(of: group) else { throw RunRefusal("nobody leads") }
-    guard (try? simulation.scaleIn(group, from: simulation.site(of: leader))) == true else {
-      throw RunRefusal(SkipReason.changePending.rawValue)
     }
   }
 

@@ -122,16 +122,6 @@ extension GroupID {
   package var place: Int { Int(rawValue) }
 }
 
-extension NameTable {
-  /// Gives a member's machine the next name of its site.
-  package mutating func addNext(_ node: NodeID, in simulation: borrowing Simulation) {
-    let site = simulation.site(of: node)
-    var number = 0
-    for slot in 0..<node.slot where simulation.site(of: NodeID(UInt32(slot))) == site { number += 1 }
-    add(node, site: site, number: number)
-  }
-}
-
 extension ElectionTrigger {
   package init(_ cause: LeaderLoss) {
     self =

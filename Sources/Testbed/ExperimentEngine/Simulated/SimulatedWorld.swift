@@ -32,7 +32,12 @@ final class SimulatedWorld: WorldBackend {
   var memberships: [MembershipWatch]
   /// Nil unless the run is sampled.
   var fastForward: FastForward?
-  private var traffic: TrafficSampler
+  var traffic: TrafficSampler
+  var naming: NodeNaming
+  /// What the final check of each released member found.
+  var violationsOfReleased: [String] = []
+  /// Why the world cannot go on. It ends the run even if the engine took it for the refusal of one request.
+  var failure: RunRefusal?
 
   /// With a `trace`, the simulation is traced from its first message on.
   init(_ plan: RunPlan, trace: SimulationTrace? = nil, openRecording: () throws -> RunRecording) throws {
@@ -49,9 +54,6 @@ final class SimulatedWorld: WorldBackend {
     if let leader = plan.firstLeader { simulation.campaign(leader.id) }
     for clients in try plan.clients() { try simulation.addClients(clients) }
     let recording = try openRecording()
-    for slot in plan.initialNodes.count..<simulation.machineCount {
-      recording.traces.recorder.names.addNext(NodeID(UInt32(slot)), in: simulation)
-    }
     self.plan = plan
     self.recording = recording
     let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
@@ -61,7 +63,9 @@ final class SimulatedWorld: WorldBackend {
     memberships = simulation.groupIDs.map { MembershipWatch(simulation.configuration(of: $0), group: $0.place) }
     traffic = TrafficSampler(WindowPlan(length: spec.record.windows, clock: recording.traces.clock))
     fastForward = spec.sampling.map { FastForward(plan, $0) }
+    naming = NodeNaming(initialSites: plan.initialNodes.map(\.site), keepsHistory: trace != nil)
     self.simulation = simulation
+    for node in self.simulation.memberIDs.dropFirst(plan.initialNodes.count) { try register(node) }
     for membership in memberships { membership.reportInitial(to: traces) }
   }
 
@@ -85,6 +89,7 @@ final class SimulatedWorld: WorldBackend {
   }
 
   func advance(to limit: Instant, nextCut: (Instant) -> Instant) throws {
+    if let failure { throw failure }
     // First, since a window that it plans moves the other deadlines.
     let look = fastForward?.prepareStep(simulation, traces, nextCut: nextCut) ?? .distantFuture
     let next = max(simulation.now, min(look, traces.clock.simulated(limit), traffic.next, simulation.now + Self.slice))
@@ -107,22 +112,27 @@ final class SimulatedWorld: WorldBackend {
   }
 
   func check() throws -> (report: CheckReport, remarks: [String]) {
+    if let failure { throw failure }
     try handOverCommands()
     var report = CheckReport()
     guard plan.spec.record.checks != .none else { return (report, []) }
     var details: [String] = []
     if let violation = simulation.violation { details.append(violation.description) }
-    for slot in 0..<simulation.machineCount {
-      var invariants = Invariants()
-      let node = NodeID(UInt32(slot))
-      if let found = invariants.check(simulation.node(node)) { details.append("\(node): \(found)") }
-      if let failure = simulation.failure(node), failure.breaksPromise { details.append("\(node): \(failure)") }
-    }
+    details += violationsOfReleased
+    for node in simulation.memberIDs { details += Self.violations(of: node, simulation, traces.recorder.names) }
     report.add(.invariants, details.isEmpty ? .pass : .fail, details: details)
     report.add(simulation.groupIDs.flatMap { ReplicaDigest.disagreements(among: replicas(of: $0)) })
     report.add(audit.result())
     if plan.spec.record.history { report.add(LinearizabilityChecker().check(history.settled())) }
     return (report, [])
+  }
+
+  /// The final check of a member.
+  static func violations(of node: NodeID, _ simulation: borrowing Simulation, _ names: NameTable) -> [String] {
+    var invariants = Invariants()
+    var found = invariants.check(simulation.node(node)).map { ["\($0)"] } ?? []
+    if let failure = simulation.failure(node), failure.breaksPromise { found.append("\(failure)") }
+    return found.map { "\(node) (\(names.node(node))): \($0)" }
   }
 
   /// What the running replicas of a group hold, observers included.

@@ -4,10 +4,23 @@ import RaftTraces
 
 /// Turns what machines have done into a row for each node and window.
 package struct TrafficSampler {
+  /// What a node did in a window, and its state at the end.
+  private struct Sample {
+    var node: NodeID
+    var role: NodeRole
+    var change: MachineCounters
+    var log: LogGauges
+    /// Nil for secretaries and observers.
+    var group: GroupID?
+    var departed: (name: String, site: String)?
+  }
+
   private let windows: WindowPlan
   private var start = Instant.zero
   /// What each machine had done when the window began.
   private var before: [NodeID: MachineCounters] = [:]
+  /// The nodes that gave up their slots in this window.
+  private var departed: [Sample] = []
   /// When the window ends.
   package var next: Instant { windows.end(after: start) }
 
@@ -16,56 +29,52 @@ package struct TrafficSampler {
   package mutating func sample(_ simulation: borrowing Simulation, into traces: RunTraces) {
     let now = simulation.now
     guard now > start else { return }
-    sampleMembers(simulation, into: traces)
-    for id in simulation.fleet {
-      let change = advance(id, simulation)
-      if change == MachineCounters(), simulation.fleetStatus(id) == .gone { continue }
-      let applied = simulation.observedIndex(of: id)
-      write(
-        id, applied == nil ? .secretary : .observer, change,
-        LogGauges(last: applied ?? .zero, commit: applied ?? .zero, applied: applied ?? .zero), at: now, into: traces)
+    var samples = exchange(&departed, with: [])
+    for node in simulation.memberIDs + simulation.fleet {
+      if let sample = takeSample(of: node, simulation) { samples.append(sample) }
+    }
+    var committed = CommittedByGroup()
+    for sample in samples {
+      if let group = sample.group { committed.recordCommit(sample.log.commit, in: group) }
+    }
+    for sample in samples.sorted(by: { $0.node < $1.node }) {
+      let change = sample.change
+      traces.recorder.traffic(
+        from: start, to: now, node: sample.node, role: sample.role, counters: TrafficCounters(change),
+        cpuBusy: change.cpuBusy, nicBusy: change.egressBusy, diskBusy: change.diskBusy, log: sample.log,
+        behind: sample.group.map { committed.entriesMissing(after: sample.log.applied, in: $0) },
+        departed: sample.departed)
     }
     start = now
   }
 
-  private mutating func sampleMembers(_ simulation: borrowing Simulation, into traces: RunTraces) {
-    var seen: [(id: NodeID, change: MachineCounters)] = []
-    var committed = CommittedByGroup()
-    for slot in 0..<simulation.machineCount {
-      let id = NodeID(UInt32(slot))
-      let change = advance(id, simulation)
-      // A machine that was down for the whole window has nothing to report.
-      if change == MachineCounters(), !simulation.status(id).isUp { continue }
-      seen.append((id, change))
-      committed.recordCommit(simulation.commitIndex(of: id), in: simulation.group(of: id))
+  /// Takes the last sample of a node that gives up its slot; its row is written with the others of the window.
+  mutating func recordDeparture(of node: NodeID, _ simulation: borrowing Simulation, names: NameTable) {
+    if var sample = takeSample(of: node, simulation) {
+      sample.departed = (names.node(node), names.site(of: node))
+      departed.append(sample)
     }
-    for (id, change) in seen {
-      let role: NodeRole =
-        simulation.configuration(of: id).isLearner(id)
-        ? .learner : simulation.status(id).isUp ? NodeRole(simulation.role(of: id)) : .voter
-      let log = LogGauges(
-        last: simulation.lastPosition(of: id).index, commit: simulation.commitIndex(of: id),
-        applied: simulation.appliedIndex(of: id))
-      write(
-        id, role, change, log, behind: committed.entriesMissing(after: log.applied, in: simulation.group(of: id)),
-        at: simulation.now, into: traces)
-    }
+    // Only in the fleet do a slot's counters keep counting.
+    if !simulation.isFleet(node) { before[node] = nil }
   }
 
-  /// What a machine did in the window.
-  private mutating func advance(_ id: NodeID, _ simulation: borrowing Simulation) -> MachineCounters {
-    let counters = simulation.counters(id)
-    defer { before[id] = counters }
-    return counters - (before[id] ?? MachineCounters())
-  }
-
-  private func write(
-    _ id: NodeID, _ role: NodeRole, _ change: MachineCounters, _ log: LogGauges, behind: Int? = nil, at now: Instant,
-    into traces: RunTraces
-  ) {
-    traces.recorder.traffic(
-      from: start, to: now, node: id, role: role, counters: TrafficCounters(change), cpuBusy: change.cpuBusy,
-      nicBusy: change.egressBusy, diskBusy: change.diskBusy, log: log, behind: behind)
+  /// Nil for a machine that was down for the whole window.
+  private mutating func takeSample(of node: NodeID, _ simulation: borrowing Simulation) -> Sample? {
+    let (counters, isUp) = (simulation.counters(node), simulation.status(node).isUp)
+    let change = counters - (before.updateValue(counters, forKey: node) ?? MachineCounters())
+    guard isUp || change != MachineCounters() else { return nil }
+    if simulation.isFleet(node) {
+      let applied = simulation.observedIndex(of: node)
+      let log = LogGauges(last: applied ?? .zero, commit: applied ?? .zero, applied: applied ?? .zero)
+      return Sample(node: node, role: applied == nil ? .secretary : .observer, change: change, log: log)
+    }
+    let role: NodeRole =
+      simulation.configuration(of: node).isLearner(node)
+      ? .learner : isUp ? NodeRole(simulation.role(of: node)) : .voter
+    let log = LogGauges(
+      last: simulation.lastPosition(of: node).index, commit: simulation.commitIndex(of: node),
+      applied: simulation.appliedIndex(of: node))
+    return Sample(node: node, role: role, change: change, log: log, group: simulation.group(of: node))
   }
 }
 

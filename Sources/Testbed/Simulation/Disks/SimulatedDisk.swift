@@ -68,6 +68,8 @@ package struct SimulatedDisk {
   var state: DurableState { contents.state }
   var snapshot: [UInt8]? { contents.snapshot }
   var snapshotContent: SnapshotBytes? { contents.modelledSnapshot ?? contents.snapshot.map { SnapshotBytes($0) } }
+  /// The writes and snapshots that are not durable yet.
+  var pending: [Request] { Array(underWay + waiting) + (background.map { [.snapshot($0)] } ?? []) }
   var hasWork: Bool { !waiting.isEmpty || isStaging }
   /// Whether the durable write that begins or ends next is not like any other.
   var isArmed: Bool { failsNextWrite || crashPoint != nil || files != nil }

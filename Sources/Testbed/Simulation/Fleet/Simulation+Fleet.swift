@@ -20,15 +20,12 @@ extension Simulation {
   ///
   /// - Returns: Its number; nil when there are too many.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
-  package mutating func hire(_ role: FleetMachineRole, at site: SiteID, machine: MachineModel) throws(NetworkError)
-    -> NodeID?
-  {
+  package mutating func hire(
+    _ role: FleetMachineRole, at site: SiteID, machine: MachineModel, avoiding inUse: Set<NodeID> = []
+  ) throws(NetworkError) -> NodeID? {
     reserveFleet()
-    let free = fleet.first { id in
-      let vacant = machines + id.slot
-      return vacant.pointee.status == .down && vacant.pointee.site == site && vacant.pointee.model == machine
-    }
-    if let free {
+    if let free = vacancy(at: site, machine: machine, avoiding: inUse) {
+      zoneTraffic.remove(machines[free.slot].endpoint)
       machines[free.slot].process.deallocate()
       machines[free.slot].process = process(role, free, site, machine, UInt64(machines[free.slot].incarnation) + 1)
       machines[free.slot].fleetRole = role
@@ -45,6 +42,15 @@ extension Simulation {
     fleetCount += 1
     start(id.slot)
     return id
+  }
+
+  /// The departed machine whose slot the next hire takes, if any.
+  package func vacancy(at site: SiteID, machine: MachineModel, avoiding inUse: Set<NodeID>) -> NodeID? {
+    fleet.first { id in
+      let vacant = machines + id.slot
+      return vacant.pointee.status == .down && vacant.pointee.site == site && vacant.pointee.model == machine
+        && !inUse.contains(id)
+    }
   }
 
   /// Lets a machine of the fleet know that it is to go: a secretary tells its leader, and an observer
@@ -229,9 +235,7 @@ extension Simulation {
 
   /// Tells members where each of them stands, so that secretaries and snapshots come from nearby.
   mutating func placeMembers() {
-    var localities = ContiguousArray<Locality?>()
-    for slot in 0..<machineCount { localities.append(Locality(machines[slot].site.rawValue)) }
-    for slot in 0..<machineCount { machines[slot].process.server.setLocalities(localities) }
+    for node in memberIDs { machines[node.slot].process.server.setLocalities(localities) }
   }
 
   // MARK: Looking

@@ -5,7 +5,7 @@ import RaftVerification
 
 /// One Raft group of a simulation: who belongs to it, who leads it, and what is checked of it as a whole.
 struct Group: Sendable {
-  /// Its members' machines, those that left or failed included, in order of their numbers.
+  /// Its members' machines, departed ones included until they are released, in order of their numbers.
   var members: ContiguousArray<NodeID> = []
   var tracker = LeadershipTracker()
   var checker = InvariantChecker()

@@ -7,15 +7,10 @@ import RaftWorkload
 /// Several Raft groups in one simulation. Each is complete, with machines of its own: a node belongs to one group, and
 /// numbers are given to nodes as they are added, whichever group they join. The first group is there from the start.
 extension Simulation {
-  /// The groups that there are, in order of their numbers.
-  package var groupIDs: [GroupID] {
-    groups.indices.filter { !groups[$0].isRemoved }.map { GroupID(UInt16($0)) }
-  }
-
   /// The group of a member, or the group that a node of the fleet serves.
   package func group(of node: NodeID) -> GroupID { machines[node.slot].group }
 
-  /// The machines of a group's members, those that left or failed included, in order of their numbers.
+  /// The machines of a group's members, departed ones included until they are released, in order of their numbers.
   package func members(of group: GroupID) -> [NodeID] { Array(groups[group.slot].members) }
 
   /// The configuration in force at a group's leader, or else at the running member that has applied most.
@@ -33,12 +28,14 @@ extension Simulation {
   ///   - site: Where the group is to be led from at first: its first voter there, else its first voter, campaigns at
   ///     once.
   /// - Returns: The group's number.
-  /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
+  /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints, or a ``SimulationLimit``.
   package mutating func addGroup(_ nodes: [SimulationSetup.Node], ledFrom site: SiteID) throws -> GroupID {
-    precondition(!nodes.isEmpty && groups.count <= Int(UInt16.max), "a group needs a voter and a number")
+    precondition(!nodes.isEmpty, "a group needs a voter")
+    guard groups.count <= Int(UInt16.max) else { throw SimulationLimit.groups }
     let group = GroupID(UInt16(groups.count))
     groups.append(Group())
-    let voters = nodes.indices.map { NodeID(UInt32(machineCount + $0)) }
+    groupIDs.append(group)
+    let voters = slots.nextIDs(nodes.count, in: group, slotCount: machineCount)
     for node in nodes { _ = try addMachine(node, configuration: Configuration(voters: voters), to: group) }
     for slot in clients.indices { introduce(group, toClients: slot) }
     campaign(voters.first { machines[$0.slot].site == site } ?? voters[0])
@@ -74,7 +71,11 @@ extension Simulation {
       move?.mover.new.groups.contains(group) != true
     else { return false }
     if let leader = leader(of: group) { report(groups[group.slot].tracker.lost(leader, cause: .removal, at: now)) }
-    for node in groups[group.slot].members { crash(node) }
+    for node in groups[group.slot].members {
+      crash(node)
+      slots.depart(node)
+    }
+    groupIDs.removeAll { $0 == group }
     groups[group.slot].isRemoved = true
     return true
   }

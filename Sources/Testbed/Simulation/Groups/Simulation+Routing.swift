@@ -45,7 +45,7 @@ extension Simulation {
   /// Tells the clients of a site, which know the first group, of all others, of where members are, and of the routing in
   /// force.
   mutating func introduceGroups(toClients slot: Int) {
-    for member in 0..<machineCount { clients[slot].setSite(of: machines[member].id, to: machines[member].site) }
+    for member in memberIDs { clients[slot].setSite(of: member, to: site(of: member)) }
     for group in groupIDs.dropFirst() { introduce(group, toClients: slot) }
     clients[slot].setRouter(router)
   }

@@ -23,7 +23,7 @@ struct Machine {
   /// The group of a member, or the group that a machine of the fleet serves.
   let group: GroupID
   let site: SiteID
-  let endpoint: EndpointID
+  var endpoint: EndpointID
   let times: ServiceTimes
   let model: MachineModel
   /// Whose storage the machine's disk is to be, and with which configuration it was set up.
@@ -37,6 +37,8 @@ struct Machine {
   var isLeaving = false
   /// What `counters.bytesIn` was at the launch, while the process is not yet ready; nil from then on.
   var bytesInAtLaunch: Int? = 0
+  /// When a member was launched, and its group's commit index then: nothing older can name it.
+  var launch = (at: Instant.zero, commit: LogIndex.zero)
   var disk: SimulatedDisk
   var status = MachineStatus.running
   /// Why the machine failed.

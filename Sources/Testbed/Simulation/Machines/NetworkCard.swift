@@ -59,6 +59,16 @@ struct NetworkCard {
     return part
   }
 
+  /// The messages that the network does not have yet.
+  var waitingEvents: [SimulatedEvent] {
+    var events = sending?.payload.map { [$0.event] } ?? []
+    var rest = queue
+    while let part = rest.popNext(after: free) {
+      if let message = part.payload { events.append(message.event) }
+    }
+    return events
+  }
+
   /// Whether anything waits for the card, or is leaving it.
   func isBusy(at now: Instant) -> Bool { isSending || free > now }
 

@@ -15,6 +15,11 @@ struct ZoneTraffic: Sendable {
     zones[endpoint.slot] = UInt8(zone + 1)
   }
 
+  /// Takes an endpoint out of its zone, before another machine gets it.
+  mutating func remove(_ endpoint: EndpointID) {
+    if endpoint.slot < zones.count { zones[endpoint.slot] = 0 }
+  }
+
   /// Counts a message between two endpoints of one site.
   @inline(__always)
   mutating func count(_ size: Int, from: EndpointID, to: EndpointID, at site: SiteID) {

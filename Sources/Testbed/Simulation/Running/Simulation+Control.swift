@@ -112,6 +112,7 @@ extension Simulation {
   /// Cuts the network.
   package mutating func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
     let id = try network.begin(partition)
+    endpoints.pin(namedBy: partition, id)
     reviewNetwork()
     return id
   }
@@ -145,6 +146,7 @@ extension Simulation {
   package mutating func endLinkFault(_ id: LinkFaultID) { network.endLinkFault(id, at: now) }
 
   private mutating func reviewNetwork() {
+    endpoints.unpin(except: network.partitionsInForce)
     isPartitioned = !network.partitionsInForce.isEmpty
     for group in groupIDs { reviewLeader(of: group, after: .partition) }
   }

@@ -65,11 +65,11 @@ extension Simulation {
     let id = machines[slot].id
     let group = machines[slot].group.slot
     let (machines, count, now) = (machines, machineCount, now)
+    let members = groups[group].members
     func leases() -> [RaftNode.Lease] {
-      (0..<count).compactMap { other in
-        guard machines[other].group.slot == group, machines[other].isUp, !machines[other].process.isFleet else {
-          return nil
-        }
+      members.compactMap { member in
+        let other = member.slot
+        guard machines[other].isUp else { return nil }
         let local = machines[other].clock.local(now)
         return machines[other].process.server.withNode { $0.pointee.lease(at: local) }
       }
@@ -202,7 +202,7 @@ extension Simulation {
 extension Simulation {
   /// How often the nodes took the rarer paths of the protocol, all incarnations together.
   package var nodeCounters: NodeCounters {
-    (0..<machineCount).reduce(retiredCounters) { $0 + machines[$1].process.server.node.counters }
+    memberIDs.reduce(retiredCounters) { $0 + machines[$1.slot].process.server.node.counters }
   }
 
   /// Reads the logs of all nodes from end to end; the first violation found there.

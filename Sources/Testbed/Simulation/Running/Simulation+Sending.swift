@@ -169,7 +169,7 @@ extension Simulation {
   /// How many bytes have left the machines of a site for another, or for their own: what their provider bills.
   package func bytesSent(from: SiteID, to: SiteID) -> Int {
     var bytes = transferred[from.slot * network.siteCount + to.slot]
-    for node in (0..<machineCount).map({ NodeID(UInt32($0)) }) + fleet where machines[node.slot].site == from {
+    for node in memberIDs + fleet where machines[node.slot].site == from {
       bytes -= machines[node.slot].card.bytes(to: to, leavingAfter: now)
     }
     return bytes

@@ -36,12 +36,13 @@ extension Simulation {
     }
   }
 
-  /// An observer is gone: the next one with its node ID starts empty.
+  /// A replica is gone: the next one with its node ID starts empty.
   mutating func forgetSkippedWrites(missedBy node: NodeID) {
-    groups[GroupID.first.slot].skipped.missed[node] = nil
-    groups[GroupID.first.slot].skipped.mark.applied[node] = nil
-    groups[GroupID.first.slot].skipped.window?.stuck.remove(node)
-    groups[GroupID.first.slot].snapshots?.missedLogBytes[node] = nil
+    let group = group(of: node)
+    groups[group.slot].skipped.missed[node] = nil
+    groups[group.slot].skipped.mark.applied[node] = nil
+    groups[group.slot].skipped.window?.stuck.remove(node)
+    groups[group.slot].snapshots?.missedLogBytes[node] = nil
   }
 
   private mutating func skipWrites(of group: GroupID, windows: Double) {

@@ -9,6 +9,7 @@ extension Simulation {
     }
     crash(node)
     machines[node.slot].status = .failed
+    slots.depart(node)
     refreshFleet()
   }
 }

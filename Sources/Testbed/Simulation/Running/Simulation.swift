@@ -6,71 +6,6 @@ import RaftStorage
 import RaftVerification
 import RaftWorkload
 
-/// How a simulation is set up: who is where at the start.
-package struct SimulationSetup: Sendable {
-  /// A node of the first group.
-  package struct Node: Sendable {
-    /// Where it is.
-    package var site: SiteID
-    /// Its machine.
-    package var machine: MachineModel
-    /// Makes a node.
-    package init(site: SiteID, machine: MachineModel) {
-      self.site = site
-      self.machine = machine
-    }
-  }
-
-  /// The links between sites.
-  package var links: LinkTable
-  /// The congestion control of the TCP connections on ordered links. With nil there are none, and each message crosses its link
-  /// independently (``RaftNetworkModel/Network/transmit(from:to:bytes:at:)``): for the fuzzer, which needs schedules, not timings.
-  package var congestion: CongestionControl?
-  /// The nodes of the first group; a node's number is its place in the list. Further groups are added later.
-  package var nodes: [Node]
-  /// The first configuration of the first group.
-  package var configuration: Configuration
-  /// The settings of every node's consensus.
-  package var raft: Settings
-  /// The settings of every server.
-  package var server: ServerSettings
-  /// The keys that exist before the first command, by the number of the group that has them. With `modelsSnapshots` the first
-  /// members start from a snapshot of them, which every other node has to fetch; without, all nodes have them for free.
-  package var prepared: [PreparedKeys] = []
-  /// What all random draws derive from.
-  package var seed: UInt64
-  /// Whether each step's node is checked against its own invariants and those of the group.
-  package var checksEveryStep: Bool
-  /// How the members' real logs use their disks, which are of files then; nil for disks that keep records.
-  package var storage: StorageSettings?
-  /// How these logs treat their files wrongly: for showing that checkers find it, and nothing else.
-  package var storageDefect: StorageDefect?
-  /// Whether snapshots have the size of a real node's and are not encoded, see ``RaftReplica/SnapshotModel``: for runs that
-  /// measure. The fuzzer encodes them, since it tests the encoding and damages it. Not together with `storage`.
-  package var modelsSnapshots = false
-  /// How many pending events there is room for at first.
-  package var expectedEvents = 4_096
-
-  #if Mutants
-    /// The mutant that every server runs; only the fuzzer sets it.
-    package var mutant: Mutant?
-  #endif
-
-  /// Makes a setup.
-  package init(
-    links: LinkTable, nodes: [Node], configuration: Configuration, raft: Settings, server: ServerSettings,
-    seed: UInt64, checksEveryStep: Bool = false
-  ) {
-    self.links = links
-    self.nodes = nodes
-    self.configuration = configuration
-    self.raft = raft
-    self.server = server
-    self.seed = seed
-    self.checksEveryStep = checksEveryStep
-  }
-}
-
 /// What is to happen at an instant.
 enum SimulatedEvent: Sendable {
   case deliver(Envelope, bytes: UInt32, incarnation: UInt32)
@@ -155,8 +90,14 @@ package struct Simulation: ~Copyable {
   /// How many bytes machines have sent, or are about to, by the ordered pair of their sites.
   var transferred: ContiguousArray<Int>
   var zoneTraffic = ZoneTraffic()
-  /// How many machines there are, those that are down included.
+  /// How many slots of members there are, those of departed members included.
   package internal(set) var machineCount = 0
+  var slots = MemberSlots()
+  var endpoints = EndpointPool()
+  /// The site of the member in each slot.
+  var localities: ContiguousArray<Locality?> = []
+  /// The blank server that all released machines share; it never runs.
+  var placeholder: ServerProcess?
   /// How many machines of the fleet there ever were at a time; they stand behind ``firstFleetNode``.
   var fleetCount = 0
   /// Whether fleet nodes have started since the last broadcast. The next turn makes one for all, since each takes quadratic time.
@@ -178,6 +119,8 @@ package struct Simulation: ~Copyable {
   var random: RandomSource
   /// The groups that there ever were, by number.
   var groups: ContiguousArray<Group> = [Group()]
+  /// The groups that were not removed, in order of their numbers.
+  package internal(set) var groupIDs: [GroupID] = [.first]
   /// Which group has which keys, as clients are told.
   package internal(set) var router = KeyRouter()
   /// The keys that are being moved between groups.
@@ -221,7 +164,8 @@ package struct Simulation: ~Copyable {
 
   deinit {
     let fleet = machines + Simulation.firstFleetNode.slot
-    for slot in 0..<machineCount { machines[slot].process.deallocate() }
+    for node in slots.occupied { machines[node.slot].process.deallocate() }
+    placeholder?.deallocate()
     for place in 0..<fleetCount { fleet[place].process.deallocate() }
     machines.deinitialize(count: machineCount)
     if fleetCount > 0 { fleet.deinitialize(count: fleetCount) }
@@ -234,6 +178,11 @@ package struct Simulation: ~Copyable {
     if machineCapacity < needed { moveMachines(toCapacity: needed) }
   }
 
+  /// Makes room for one more slot of a member.
+  mutating func reserveMember() {
+    if machineCount == machineCapacity { moveMachines(toCapacity: machineCapacity * 2) }
+  }
+
   private mutating func moveMachines(toCapacity capacity: Int) {
     machineCapacity = capacity
     let larger = UnsafeMutablePointer<Machine>.allocate(capacity: machineCapacity)
@@ -243,43 +192,6 @@ package struct Simulation: ~Copyable {
   }
 
   // MARK: Setting up
-
-  /// Adds a machine with an empty disk to a group; it serves once the group's leader adds it to the configuration.
-  package mutating func addMachine(
-    _ node: SimulationSetup.Node, configuration: Configuration? = nil, to group: GroupID = .first
-  ) throws -> NodeID {
-    precondition(machineCount < Simulation.firstFleetNode.slot, "there are too many machines")
-    if machineCount == machineCapacity { moveMachines(toCapacity: machineCapacity * 2) }
-    let slot = machineCount
-    let id = NodeID(UInt32(slot))
-    let endpoint = try network.addEndpoint(at: node.site)
-    let bootstrap = configuration ?? Configuration(voters: [])
-    if setup.modelsSnapshots, groups[group.slot].snapshots == nil { groups[group.slot].snapshots = SnapshotModel() }
-    let initial = configuration.flatMap { initialSnapshot(of: group, $0) }
-    var state = DurableState(bootstrap: bootstrap)
-    if let initial { state.snapshot = initial.description }
-    let server = try makeServer(
-      id, of: group, on: node.machine, state, snapshot: initial?.content, incarnation: 1, now: now)
-    // Storages are numbered as they are set up, so that no two have one number.
-    let identity = StorageIdentity(cluster: ClusterID(high: 0, low: 0), node: id, incarnation: UInt64(slot) + 1)
-    let files = try setup.storage.map {
-      try FileDisk(identity, bootstrap: bootstrap, settings: $0, defect: setup.storageDefect)
-    }
-    (machines + slot).initialize(
-      to: Machine(
-        identity: identity, group: group, site: node.site, endpoint: endpoint, model: node.machine,
-        process: .member(server), bootstrap: bootstrap, files: files))
-    if let initial { machines[slot].disk.contents.store(.snapshot(initial)) }
-    machineCount += 1
-    groups[group.slot].members.append(id)
-    for place in clients.indices { clients[place].setSite(of: id, to: node.site) }
-    checkers.append(Invariants())
-    checkedConfigurations.append(server.node.configuration)
-    armTimer(slot)
-    placeMembers()
-    refreshFleet()
-    return id
-  }
 
   func makeServer(
     _ id: NodeID, of group: GroupID, on machine: MachineModel, _ state: DurableState, snapshot: SnapshotBytes?,

@@ -72,9 +72,7 @@ struct EventQueue<Payload>: ~Copyable {
   }
 
   deinit {
-    var isFree = [Bool](repeating: false, count: usedSlots)
-    for place in 0..<freeCount { isFree[Int(freeSlots[place])] = true }
-    for slot in 0..<usedSlots where !isFree[slot] { slab.advanced(by: slot).deinitialize(count: 1) }
+    for slot in occupiedSlots { slab.advanced(by: slot).deinitialize(count: 1) }
     today.deallocate()
     days.deallocate()
     busyDays.deallocate()
@@ -226,6 +224,13 @@ struct EventQueue<Payload>: ~Copyable {
   /// Where the payload of an event lies that is pending or was taken out of the order; good until the next one is scheduled.
   @inline(__always)
   func payload(_ slot: Int) -> UnsafePointer<Payload> { UnsafePointer(slab + slot) }
+
+  /// The slots of all payloads, pending or held. Takes time in proportion to the slab.
+  var occupiedSlots: [Int] {
+    var isFree = [Bool](repeating: false, count: usedSlots)
+    for place in 0..<freeCount { isFree[Int(freeSlots[place])] = true }
+    return isFree.indices.filter { !isFree[$0] }
+  }
 
   /// The slot that the next payload gets.
   var nextSlot: Int { freeCount > 0 ? Int(freeSlots[freeCount - 1]) : usedSlots }

@@ -13,6 +13,13 @@ struct CauseFinder: Sendable {
   private struct Loss: Sendable {
     var group: Int
     var interval: ElectionTracker.Leaderless
+    /// Made when the loss is recorded: by the time of the outage's row, the leader's node ID may have been reused.
+    var label: String
+
+    init(_ interval: ElectionTracker.Leaderless, group: Int, names: NameTable) {
+      (self.group, self.interval) = (group, interval)
+      label = interval.old.map { "\(interval.trigger.rawValue) \(names.node($0))" } ?? "initial election"
+    }
   }
 
   private let threshold: TimeSpan
@@ -36,8 +43,8 @@ struct CauseFinder: Sendable {
     if let index = faults.firstIndex(where: { $0.id == id }) { faults[index].end = at }
   }
 
-  mutating func add(_ interval: ElectionTracker.Leaderless, group: Int) {
-    losses.append(Loss(group: group, interval: interval))
+  mutating func add(_ interval: ElectionTracker.Leaderless, group: Int, names: NameTable) {
+    losses.append(Loss(interval, group: group, names: names))
   }
 
   /// Forgets what ended before any outage that may still be reported.
@@ -61,10 +68,9 @@ struct CauseFinder: Sendable {
       labels.append(fault.label)
     }
     if labels.isEmpty {
-      let intervals = losses.filter { $0.group == group }.map(\.interval) + (current.map { [$0] } ?? [])
-      for loss in intervals where touches(loss.start, loss.end) {
-        let label = loss.old.map { "\(loss.trigger.rawValue) \(names.node($0))" } ?? "initial election"
-        if !labels.contains(label) { labels.append(label) }
+      let lasting = current.map { [Loss($0, group: group, names: names)] } ?? []
+      for loss in losses + lasting where loss.group == group && touches(loss.interval.start, loss.interval.end) {
+        if !labels.contains(loss.label) { labels.append(loss.label) }
       }
     }
     return labels.isEmpty ? "unexplained" : labels.joined(separator: "; ")

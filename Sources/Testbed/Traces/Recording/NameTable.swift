@@ -41,6 +41,9 @@ package struct NameTable: Sendable {
     add(node, name: "\(self.site(site)).\(number)", site: site)
   }
 
+  /// Whether a node was added.
+  package func contains(_ node: NodeID) -> Bool { self[node] != nil }
+
   /// A site's name; `s7` for one that has none.
   package func site(_ site: SiteID) -> String {
     site.slot < sites.count ? sites[site.slot] : "s\(site.rawValue)"

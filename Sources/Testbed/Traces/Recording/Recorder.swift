@@ -204,7 +204,7 @@ extension Recorder {
   package mutating func leaderResumed(group: Int = 0, node: NodeID, at: Instant) {
     guard let interval = elections[group].resumed(node, at: at) else { return }
     summary.addLeaderless(from: interval.start, to: at)
-    causes.add(interval, group: group)
+    causes.add(interval, group: group, names: names)
     pruneCauses()
   }
 
@@ -220,7 +220,7 @@ extension Recorder {
     summary.countElection(weight: weight)
     summary.addLeaderless(from: election.lost, to: at)
     causes.add(
-      .init(start: election.lost, end: at, trigger: election.trigger, old: election.old), group: group)
+      .init(start: election.lost, end: at, trigger: election.trigger, old: election.old), group: group, names: names)
     pruneCauses()
     rows.elections.append(
       ElectionRow(
@@ -256,16 +256,20 @@ extension Recorder {
   }
 
   /// Records what a node sent, received and worked in a window; busy times are nil when they are not known.
+  ///
+  /// `departed` names a node whose ID may belong to another one by now.
   package mutating func traffic(
     from start: Instant, to end: Instant, node: NodeID, role: NodeRole, counters: TrafficCounters,
-    cpuBusy: TimeSpan? = nil, nicBusy: TimeSpan? = nil, diskBusy: TimeSpan? = nil, log: LogGauges, behind: Int? = nil
+    cpuBusy: TimeSpan? = nil, nicBusy: TimeSpan? = nil, diskBusy: TimeSpan? = nil, log: LogGauges, behind: Int? = nil,
+    departed: (name: String, site: String)? = nil
   ) {
-    catchingUp.look(at: end, node, log)
+    if departed == nil { catchingUp.look(at: end, node, log) }
+    let (name, site) = departed ?? (names.node(node), names.site(of: node))
     let length = (end - start).nanoseconds
     func share(_ busy: TimeSpan?) -> Ratio? { busy.flatMap { Ratio($0.nanoseconds, of: length) } }
     rows.traffic.append(
       TrafficRow(
-        start: start, end: end, node: names.node(node), site: names.site(of: node), role: role, counters: counters,
+        start: start, end: end, node: name, site: site, role: role, counters: counters,
         cpuBusy: share(cpuBusy), nicBusy: share(nicBusy), diskBusy: share(diskBusy), log: log,
         behind: behind))
     rows.traffic[rows.traffic.count - 1].weight = clock.weight(at: start)

@@ -51,4 +51,8 @@ struct AcknowledgedMatches {
       .relayHonesty, nodes: [secretary, follower], index: accepted.match, term: accepted.term,
       "\(secretary) says that \(follower) acknowledged \(accepted.match) in term \(accepted.term), which it did not")
   }
+
+  mutating func forget(_ node: NodeID) {
+    if node.slot < said.count { said[node.slot] = [] }
+  }
 }

@@ -44,4 +44,8 @@ struct CarriedRejections {
       "\(secretary) says that \(follower) rejected what follows \(rejected.previous) in round \(rejected.round) of term "
         + "\(rejected.term) and hinted at \(rejected.hint), which it did not")
   }
+
+  mutating func forget(_ node: NodeID) {
+    if node.slot < said.count { said[node.slot] = Said() }
+  }
 }

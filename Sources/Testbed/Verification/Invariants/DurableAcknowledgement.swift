@@ -37,4 +37,8 @@ struct DurableAcknowledgement {
     while promises.count <= node.slot { promises.append(Promise()) }
     if index >= promises[node.slot].index { promises[node.slot] = Promise(index: index, term: term) }
   }
+
+  mutating func forget(_ node: NodeID) {
+    if node.slot < promises.count { promises[node.slot] = Promise() }
+  }
 }

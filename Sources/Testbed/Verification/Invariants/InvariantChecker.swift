@@ -89,6 +89,20 @@ package struct InvariantChecker: Sendable {
   /// Reads a node's whole log: what a step changes far from the log's end shows only here. For the end of a run.
   package mutating func audit(_ node: RaftNode) -> InvariantViolation? { checkLog(node) }
 
+  /// Drops the promises of a departed member, so that a new one can have its node ID. What the group has committed, and which
+  /// terms had a leader, still binds all.
+  package mutating func forget(_ node: NodeID) {
+    if node.slot < shadows.count { shadows[node.slot] = nil }
+    if node.slot < promisedTerms.count { promisedTerms[node.slot] = .zero }
+    electionSafety.forget(node)
+    leaderCompleteness.forget(node)
+    oneVotePerTerm.forget(node)
+    durableAcknowledgement.forget(node)
+    leaseSafety.forget(node)
+    sentMatches.forget(node)
+    sentRejections.forget(node)
+  }
+
   mutating func checkLog(_ node: some ObservedNode) -> InvariantViolation? {
     if let violation = logMatching.check(node, from: node.firstIndex) { return violation }
     return StateMachineSafety().check(node, since: .blank(incarnation: 0), against: committed)

@@ -31,4 +31,8 @@ struct LeaderCompleteness {
     checked[node.id.slot] = Checked(term: node.term, index: last.index)
     return nil
   }
+
+  mutating func forget(_ node: NodeID) {
+    if node.slot < checked.count { checked[node.slot] = Checked(term: .zero, index: .zero) }
+  }
 }

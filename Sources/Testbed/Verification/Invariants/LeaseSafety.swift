@@ -34,4 +34,6 @@ struct LeaseSafety {
       .leaseSafety, nodes: [leader, lease.holder], term: term,
       "\(leader) was elected in term \(term) while \(lease.holder) holds a lease of term \(lease.term)")
   }
+
+  mutating func forget(_ node: NodeID) { transfers = transfers.filter { $0.candidate != node } }
 }

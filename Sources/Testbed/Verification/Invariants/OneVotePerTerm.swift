@@ -42,4 +42,8 @@ struct OneVotePerTerm {
     InvariantViolation(
       .oneVotePerTerm, nodes: [node, first], term: term, "\(node) voted for \(first) in term \(term) and \(deed)")
   }
+
+  mutating func forget(_ node: NodeID) {
+    if node.slot < votes.count { votes[node.slot] = [] }
+  }
 }

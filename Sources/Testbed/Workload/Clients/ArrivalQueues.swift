@@ -17,13 +17,13 @@ struct ArrivalQueues: Sendable {
   private var queues: ContiguousArray<Queue> = []
   /// The arrivals in all queues.
   private(set) var count = 0
+  /// The indices of the queues that are not empty, ascending.
+  private(set) var occupied: ContiguousArray<Int> = []
 
   @inline(__always)
   static func index(_ group: GroupID, isForLeader: Bool) -> Int { 2 * Int(group.rawValue) + (isForLeader ? 0 : 1) }
 
   static func group(of index: Int) -> GroupID { GroupID(UInt16(index / 2)) }
-
-  var indices: Range<Int> { queues.indices }
 
   @inline(__always)
   func isEmpty(_ index: Int) -> Bool {
@@ -38,7 +38,7 @@ struct ArrivalQueues: Sendable {
   /// The oldest arrival's queue and intended start.
   var oldest: (index: Int, intended: Instant)? {
     var oldest: (index: Int, intended: Instant)?
-    for index in indices where !isEmpty(index) {
+    for index in occupied {
       let intended = peek(index, newest: false).intended
       if intended < oldest?.intended ?? .distantFuture { oldest = (index, intended) }
     }
@@ -47,6 +47,7 @@ struct ArrivalQueues: Sendable {
 
   mutating func append(_ waiting: Waiting, to index: Int) {
     while queues.count <= index { queues.append(Queue()) }
+    if isEmpty(index) { occupied.insert(index, at: occupied.firstIndex { $0 > index } ?? occupied.count) }
     queues[index].items.append(waiting)
     count += 1
   }
@@ -61,6 +62,7 @@ struct ArrivalQueues: Sendable {
       queues[index].items.removeFirst(queues[index].head)
       queues[index].head = 0
     }
+    if isEmpty(index) { occupied.removeAll { $0 == index } }
     return waiting
   }
 }

@@ -6,6 +6,8 @@ struct GroupRoutes: Sendable {
   private(set) var router = KeyRouter()
   /// By group; empty for groups whose servers are not known. Those of the first group always are.
   private var tables: ContiguousArray<ServerTable>
+  /// The groups whose servers are known.
+  private(set) var known: [GroupID] = [.first]
 
   /// Makes routes to the first group alone.
   init(first servers: [NodeID]) { tables = [ServerTable(servers)] }
@@ -37,7 +39,7 @@ struct GroupRoutes: Sendable {
   var isSingle: Bool { tables.count == 1 }
 
   mutating func skip(_ span: TimeSpan) {
-    for place in tables.indices { tables[place].skip(span) }
+    for group in known { tables[Int(group.rawValue)].skip(span) }
   }
 
   mutating func learn(_ router: KeyRouter) {
@@ -47,7 +49,13 @@ struct GroupRoutes: Sendable {
   mutating func setServers(_ nodes: [NodeID], of group: GroupID) {
     let place = Int(group.rawValue)
     while tables.count <= place { tables.append(ServerTable([])) }
+    if tables[place].isEmpty { known.append(group) }
     tables[place].replace(with: nodes)
+  }
+
+  mutating func forget(_ group: GroupID) {
+    tables[Int(group.rawValue)] = ServerTable([])
+    known.removeAll { $0 == group }
   }
 
   /// Whether a server may be one of a group's: with one group any may, also one that was not known so far.

@@ -24,7 +24,7 @@ struct RequestLanes: Sendable {
 
   private struct Lane: Sendable {
     var limit: ConcurrencyLimit
-    let isAtReplica: Bool
+    var isAtReplica: Bool
     /// Whether it takes a group's reads when no replica does.
     let isFallback: Bool
     /// In a group's lane of writes, the last leader that completed a request.
@@ -45,6 +45,8 @@ struct RequestLanes: Sendable {
   private var lanes: ContiguousArray<Lane> = []
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
+  /// The indices of the lanes of departed members and groups, for reuse.
+  private var vacant: [Int] = []
 
   /// The first and the last of the current series of replies to operations that had already ended.
   private var lateReplies: (first: Instant, last: Instant)?
@@ -76,13 +78,15 @@ struct RequestLanes: Sendable {
   @inline(never)
   private mutating func addLane(_ key: Int, waitsForLeader: Bool) {
     while indices.count <= key { indices.append(-1) }
-    indices[key] = Int32(lanes.count)
     // Reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
     // Holding them back for the first wait would not relieve the leader.
     let limit = ConcurrencyLimit(
       target: waitsForLeader ? target * 2 : target, floor: Self.floor, waitsForOthers: waitsForLeader)
     let `class` = Class(rawValue: key % Self.keysPerID)
-    lanes.append(Lane(limit: limit, isAtReplica: `class` == nil, isFallback: `class` != nil && `class` != .write))
+    let lane = Lane(limit: limit, isAtReplica: `class` == nil, isFallback: `class` != nil && `class` != .write)
+    let index = vacant.popLast() ?? lanes.count
+    if index < lanes.count { lanes[index] = lane } else { lanes.append(lane) }
+    indices[key] = Int32(index)
   }
 
   /// When another operation may start in a lane; `distantFuture` while it is full.
@@ -188,5 +192,38 @@ struct RequestLanes: Sendable {
     // The longer the queue, the longer the gaps between results.
     let latency = min(lanes[index].lastLatency, timeout)
     return lanes[index].lastResult + max(lanes[index].limit.isActive ? timeout : timeout / 2, latency * 2)
+  }
+
+  // MARK: Departures
+
+  /// The last leaders of all groups.
+  var leaders: [NodeID] { lanes.compactMap(\.leader) }
+
+  /// Whether an operation still counts in a lane of a replica, wherever it is being retried.
+  func isInUse(_ node: NodeID) -> Bool { keys(of: node).contains { lanes[Int(indices[$0])].inFlight > 0 } }
+
+  func isInUse(_ group: GroupID) -> Bool { keys(of: group).contains { lanes[Int(indices[$0])].inFlight > 0 } }
+
+  mutating func forget(_ node: NodeID) {
+    for key in keys(of: node) { removeLane(key) }
+    for index in lanes.indices where lanes[index].server == node { lanes[index].server = nil }
+  }
+
+  mutating func forget(_ group: GroupID) {
+    for key in keys(of: group) { removeLane(key) }
+  }
+
+  private func keys(of node: NodeID) -> [Int] { usedKeys(3..<Self.keysPerID, of: node.slot) }
+
+  private func keys(of group: GroupID) -> [Int] { usedKeys(0..<3, of: Int(group.rawValue)) }
+
+  private func usedKeys(_ classes: Range<Int>, of id: Int) -> [Int] {
+    classes.map { Self.keysPerID * id + $0 }.filter { $0 < indices.count && indices[$0] >= 0 }
+  }
+
+  private mutating func removeLane(_ key: Int) {
+    let index = Int(exchange(&indices[key], with: -1))
+    (lanes[index].leader, lanes[index].isAtReplica) = (nil, false)
+    vacant.append(index)
   }
 }

@@ -89,7 +89,7 @@ extension SiteClients {
       let newestFirst = isBacklog(oldest, at: now)
       var wake = expiry
       var next: (index: Int, intended: Instant, overflow: NodeID?)?
-      for index in queues.indices where hasSession && !queues.isEmpty(index) {
+      for index in queues.occupied where hasSession {
         let (waiting, group) = (queues.peek(index, newest: newestFirst), ArrivalQueues.group(of: index))
         let hasBacklog = isBacklog(queues.peek(index, newest: false).intended, at: now)
         let start = nextStart(

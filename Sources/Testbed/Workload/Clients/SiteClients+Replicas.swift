@@ -30,13 +30,13 @@ extension SiteClients {
   /// Tells the clients where a node is. Members whose site is unknown do not share reads.
   package mutating func setSite(of node: NodeID, to site: SiteID) {
     guard settings.linearizableReads == .nearest, sites.updateValue(site, forKey: node) != site else { return }
-    for place in replicas.indices where routes[GroupID(UInt16(place))].contains(node) {
-      updateReplicas(of: GroupID(UInt16(place)))
-    }
+    for group in routes.known where routes[group].contains(node) { updateReplicas(of: group) }
   }
 
   /// The replicas that get no reads at present because they timed out.
-  package func avoidedReplicas(at now: Instant) -> [NodeID] { replicas.flatMap { $0.timedOut(at: now) } }
+  package func avoidedReplicas(at now: Instant) -> [NodeID] {
+    routes.known.flatMap { replicas[Int($0.rawValue)].timedOut(at: now) }
+  }
 
   private mutating func updateReplicas(of group: GroupID) {
     let place = Int(group.rawValue)

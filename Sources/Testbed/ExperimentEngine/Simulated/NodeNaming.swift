@@ -1,0 +1,31 @@
+import Raft
+import RaftBase
+import RaftTraces
+
+/// Names the nodes of a simulated run. Node IDs are reused; names never are.
+struct NodeNaming {
+  /// By node ID: its earlier names, oldest first, each with the simulated time at which the next node took the ID.
+  typealias History = [NodeID: [(name: String, until: Instant)]]
+
+  /// Nil except in a replay.
+  private(set) var history: History?
+  private var launchedMembers: [SiteID: Int] = [:]
+
+  init(initialSites: [SiteID], keepsHistory: Bool) {
+    for site in initialSites { launchedMembers[site, default: 0] += 1 }
+    history = keepsHistory ? [:] : nil
+  }
+
+  /// Names a new node; without a `name`, it gets the next member name of its site.
+  mutating func add(
+    _ node: NodeID, name: String?, site: SiteID, isMember: Bool, at now: Instant, to names: inout NameTable
+  ) {
+    if names.contains(node) { history?[node, default: []].append((names.node(node), now)) }
+    if let name {
+      names.add(node, name: name, site: site)
+    } else {
+      names.add(node, site: site, number: launchedMembers[site, default: 0])
+    }
+    if isMember || name == nil { launchedMembers[site, default: 0] += 1 }
+  }
+}

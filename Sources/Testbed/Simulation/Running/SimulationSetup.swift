@@ -1,0 +1,70 @@
+import Raft
+import RaftBase
+import RaftKeyValue
+import RaftNetworkModel
+import RaftStorage
+
+/// How a simulation is set up: who is where at the start.
+package struct SimulationSetup: Sendable {
+  /// A node of the first group.
+  package struct Node: Sendable {
+    /// Where it is.
+    package var site: SiteID
+    /// Its machine.
+    package var machine: MachineModel
+    /// Makes a node.
+    package init(site: SiteID, machine: MachineModel) {
+      self.site = site
+      self.machine = machine
+    }
+  }
+
+  /// The links between sites.
+  package var links: LinkTable
+  /// The congestion control of the TCP connections on ordered links. With nil there are none, and each message crosses its link
+  /// independently (``RaftNetworkModel/Network/transmit(from:to:bytes:at:)``): for the fuzzer, which needs schedules, not timings.
+  package var congestion: CongestionControl?
+  /// The nodes of the first group; a node's number is its place in the list. Further groups are added later.
+  package var nodes: [Node]
+  /// The first configuration of the first group.
+  package var configuration: Configuration
+  /// The settings of every node's consensus.
+  package var raft: Settings
+  /// The settings of every server.
+  package var server: ServerSettings
+  /// The keys that exist before the first command, by the number of the group that has them. With `modelsSnapshots` the first
+  /// members start from a snapshot of them, which every other node has to fetch; without, all nodes have them for free.
+  package var prepared: [PreparedKeys] = []
+  /// What all random draws derive from.
+  package var seed: UInt64
+  /// Whether each step's node is checked against its own invariants and those of the group.
+  package var checksEveryStep: Bool
+  /// How the members' real logs use their disks, which are of files then; nil for disks that keep records.
+  package var storage: StorageSettings?
+  /// How these logs treat their files wrongly: for showing that checkers find it, and nothing else.
+  package var storageDefect: StorageDefect?
+  /// Whether snapshots have the size of a real node's and are not encoded, see ``RaftReplica/SnapshotModel``: for runs that
+  /// measure. The fuzzer encodes them, since it tests the encoding and damages it. Not together with `storage`.
+  package var modelsSnapshots = false
+  /// How many pending events there is room for at first.
+  package var expectedEvents = 4_096
+
+  #if Mutants
+    /// The mutant that every server runs; only the fuzzer sets it.
+    package var mutant: Mutant?
+  #endif
+
+  /// Makes a setup.
+  package init(
+    links: LinkTable, nodes: [Node], configuration: Configuration, raft: Settings, server: ServerSettings,
+    seed: UInt64, checksEveryStep: Bool = false
+  ) {
+    self.links = links
+    self.nodes = nodes
+    self.configuration = configuration
+    self.raft = raft
+    self.server = server
+    self.seed = seed
+    self.checksEveryStep = checksEveryStep
+  }
+}

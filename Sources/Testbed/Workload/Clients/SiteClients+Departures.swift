@@ -1,0 +1,44 @@
+import Raft
+import RaftKeyValue
+
+/// What a host that reuses node IDs needs, so that clients never take a new node for a departed one.
+extension SiteClients {
+  /// The nodes that operations in flight wait for, or will be recorded with.
+  package var serversInUse: Set<NodeID> {
+    var nodes: Set<NodeID> = []
+    for slot in slots.indices where slots[slot].state.isBusy {
+      nodes.insert(slots[slot].target)
+      nodes.insert(slots[slot].timed.server)
+      if let server = slots[slot].server { nodes.insert(server) }
+    }
+    return nodes
+  }
+
+  /// The members that clients may ask, or believe to lead.
+  package var knownServers: [NodeID] {
+    routes.known.flatMap { routes[$0].nodes } + routes.known.compactMap { routes[$0].leader } + lanes.leaders
+  }
+
+  /// Whether a read in flight counts against a replica's concurrency limit.
+  package func hasReads(admittedAt node: NodeID) -> Bool { lanes.isInUse(node) }
+
+  /// Drops the site and the concurrency limits of a departed member that is neither known nor in use.
+  package mutating func forget(_ node: NodeID) {
+    sites[node] = nil
+    lanes.forget(node)
+  }
+
+  /// Drops the servers of removed groups, except those that an operation still waits for.
+  package mutating func forgetGroups(except existing: [GroupID]) {
+    for group in routes.known where !existing.contains(group) && !isInUse(group) {
+      routes.forget(group)
+      lanes.forget(group)
+      replicas[Int(group.rawValue)] = ServerTable([])
+    }
+  }
+
+  private func isInUse(_ group: GroupID) -> Bool {
+    lanes.isInUse(group) || queues.occupied.contains { ArrivalQueues.group(of: $0) == group }
+      || slots.contains { $0.state.isBusy && $0.group == group }
+  }
+}
