@@ -21,6 +21,14 @@ import Testing
     #expect(observations.contains(#""kind":"voter-unhealthy""#) && observations.contains(#""kind":"ready""#))
   }
 
+  @Test func aPolicySeesLoadBeforeAnyWindowHasEnded() async throws {
+    let run = try RealProgram("duration: 7s\nrecord: {windows: 7s}\npolicy: {name: static, epoch: 3s, record: true}")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    let observations = try String(contentsOfFile: run.directory + "/observations.jsonl", encoding: .utf8)
+    let epoch = try #require(observations.split(separator: "\n").last { $0.contains(#""trigger":"epoch""#) })
+    #expect(epoch.contains(try Regex(#""egress_bytes_per_second":[1-9][0-9.]*,"reads_per_second""#)), "\(epoch)")
+  }
+
   @Test func aPolicyThatCannotStartIsExitCode2() async throws {
     let run = try RealProgram(
       "duration: 5s\npolicy: {name: external, epoch: 1s, timeout: 60s, command: [sh, missing.sh]}", world: "simulated")

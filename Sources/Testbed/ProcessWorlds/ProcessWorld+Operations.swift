@@ -31,17 +31,23 @@ extension ProcessWorld {
     return NodeState(site: node.site, endpoint: endpoint(of: id), status: node.status, failure: node.failure)
   }
 
-  func counters(of node: NodeID) -> MachineCounters { merger.counters(of: node) }
+  func counters(of node: NodeID) -> MachineCounters { epochSamples?.counters(of: node, at: now) ?? MachineCounters() }
 
-  func bytes(from: SiteID, to: SiteID) -> UInt64 { merger.bytes(from: from, to: to) }
+  func bytes(from: SiteID, to: SiteID) -> UInt64 {
+    epochSamples?.traffic.bytes(from: from, to: to) ?? merger.bytes(from: from, to: to)
+  }
 
-  func crossZoneBytes(at site: SiteID) -> UInt64 { merger.crossZoneBytes(at: site) }
+  func crossZoneBytes(at site: SiteID) -> UInt64 {
+    epochSamples.map { $0.traffic.crossZoneBytes[site] ?? 0 } ?? merger.crossZoneBytes(at: site)
+  }
 
   // MARK: Nodes
 
   func perform(_ operation: NodeOperation, on id: NodeID) {
     switch operation {
-    case .setZone(let zone): merger.place(id, inZone: zone)
+    case .setZone(let zone):
+      merger.place(id, inZone: zone)
+      epochSamples?.place(id, inZone: zone)
     case .crash: kill(id, leaving: .down)
     case .restart: restart(id)
     case .pause:

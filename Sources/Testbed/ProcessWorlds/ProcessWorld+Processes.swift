@@ -152,6 +152,7 @@ extension ProcessWorld {
     guard let report = NodeReport(line: line, clockAhead: clockAhead) else { return }
     let id = nodes[slot].id
     switch report {
+    case .sample(let sample): epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
     case .ready: handleReady(slot)
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
@@ -185,7 +186,9 @@ extension ProcessWorld {
         record.intended + early, record.started + early, record.ended + early
       )
       merger.ingest(record)
-    case .traffic(let links): merger.ingest(links, ofClientsAt: loads[place].site)
+    case .traffic(let links):
+      merger.ingest(links, ofClientsAt: loads[place].site)
+      epochSamples?.ingest(links, ofClientsAt: loads[place].site)
     case .told(let moment):
       // The offset follows the drift only here, and never so far that a later operation would end before an earlier `told`.
       let told = Instant.zero + (moment - (origin ?? moment))

@@ -9,8 +9,19 @@ import RaftWire
 
 /// What a run of real processes writes down beside what they report.
 extension ProcessWorld {
-  /// Asks all nodes that work what they did so far.
-  func sample() {
+  /// Ends a window of `traffic.csv`.
+  func sample() { merger.beginSample(of: requestSamples(), at: now, into: traces) }
+
+  /// Samples the nodes for the policy if an epoch has ended.
+  func sampleEpoch() {
+    epochSamples?.closeIfComplete(at: now)
+    guard epochSamples?.isDue(at: now) == true else { return }
+    let subjects = requestSamples()
+    epochSamples?.begin(subjects, clients: Set(loads.filter { !$0.isDone }.map(\.site)), at: now)
+  }
+
+  /// Asks the running nodes and the clients for their counters; returns those nodes.
+  private func requestSamples() -> [TrafficSamples.Subject] {
     let working = nodes.filter { $0.status == .running }
     let subjects = working.map { node in
       let role: NodeRole =
@@ -22,8 +33,8 @@ extension ProcessWorld {
       return TrafficSamples.Subject(
         node: node.id, group: node.group, site: node.site, role: role, card: plan.machine(of: node.type).egress)
     }
-    merger.beginSample(of: subjects, at: now, into: traces)
     for node in working { node.child?.send("sample") }
     for load in loads where !load.isDone { load.child.send("sample") }
+    return subjects
   }
 }

@@ -55,6 +55,8 @@ final class ProcessWorld: WorldBackend {
   let moverReplies = MoverReplies()
 
   var merger: ReportMerger
+  /// Nil without a policy, and after the run: the bill counts the bytes of `traffic.csv`.
+  var epochSamples: EpochSamples?
   /// The moment from which the run counts, by the machine's clock; nil before it began.
   var origin: Instant?
   /// What real providers said of machines that they take back, a sentence each.
@@ -102,6 +104,7 @@ final class ProcessWorld: WorldBackend {
     self.executable = executable
     memberGroups = [ProcessGroup(plan.configuration)]
     merger = ReportMerger(plan, network: network)
+    if spec.policy.choice != .none { epochSamples = EpochSamples(epoch: spec.epochLength) }
     for _ in nodes { merger.registerNode(in: .first) }
     merger.follow(plan.configuration, network: network)
     if spec.system == .multiRaft { divideKeys(among: spec.group.count) }
@@ -132,7 +135,9 @@ final class ProcessWorld: WorldBackend {
 
   /// Up to when everything is known: on a busy machine a load may fall behind, and operations must be taken in their order.
   private var known: Instant {
-    stopped != nil ? .distantFuture : loads.reduce(now - Self.lag) { $1.isDone ? $0 : min($0, $1.told) }
+    guard stopped == nil else { return .distantFuture }
+    let sampled = min(now - Self.lag, epochSamples?.known ?? .distantFuture)
+    return loads.reduce(sampled) { $1.isDone ? $0 : min($0, $1.told) }
   }
 
   func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws {
@@ -145,6 +150,7 @@ final class ProcessWorld: WorldBackend {
   func advance(to limit: Instant, nextCut: (Instant) -> Instant) {
     let longest = TimeSpan.milliseconds(move == nil ? 20 : 1)
     pump(for: max(.zero, min(limit, merger.nextSample, now + longest) - now))
+    sampleEpoch()
     dispatchAdminReplies()
     moveKeys()
   }
@@ -162,6 +168,7 @@ final class ProcessWorld: WorldBackend {
   }
 
   func stop(isComplete: Bool) -> Instant {
+    epochSamples = nil
     for load in loads where !load.isDone { load.child.send("abandon") }
     while !loads.allSatisfy(\.isDone) { pump(for: .milliseconds(20)) }
     let ended = now

@@ -262,9 +262,6 @@ struct ReportMerger {
   /// The last look is over.
   mutating func endSamples(into traces: RunTraces) { samples.write(into: traces) }
 
-  /// What a node has done in all its lives, up to the last look.
-  func counters(of node: NodeID) -> MachineCounters { samples.total[node] ?? MachineCounters() }
-
   /// How many bytes went from one site to another, by what nodes counted.
   func bytes(from: SiteID, to: SiteID) -> UInt64 { samples.bytes(from: from, to: to) }
 

@@ -26,6 +26,13 @@ struct TrafficSamples {
     var life: UInt64
   }
 
+  /// What a node did between two samples.
+  struct Reading {
+    var subject: Subject
+    var sample: NodeSample
+    var counters: MachineCounters
+  }
+
   private var start = Instant.zero
   private var end = Instant.zero
   private var subjects: [Subject] = []
@@ -40,8 +47,8 @@ struct TrafficSamples {
   /// What nodes and the clients of each site said to each other, as these counted it from their side.
   private var clients: [SiteID: [NodeID: NodeSample.Link]] = [:]
   private var clientsBefore: [SiteID: [NodeID: NodeSample.Link]] = [:]
-  /// What each node has done in all its lives, up to the last look.
-  private(set) var total: [NodeID: MachineCounters] = [:]
+  /// The sites whose clients have replied to the current request.
+  private(set) var repliedSites: Set<SiteID> = []
   private var isOpen = false
 
   /// What the last look found of replicas' states.
@@ -53,41 +60,48 @@ struct TrafficSamples {
   mutating func begin(_ subjects: [Subject], at now: Instant) {
     self.subjects = subjects
     for subject in subjects { sites[subject.node] = subject.site }
-    found = [:]
+    (found, repliedSites) = ([:], [])
     // Where nobody answered in time, the window goes on.
     (start, end) = (isOpen ? start : end, now)
     isOpen = true
   }
 
+  /// Only the first reply counts: windows and epochs are sampled separately, and see each other's replies.
   mutating func ingest(_ sample: NodeSample, of node: NodeID, life: UInt64) {
-    found[node] = Look(sample: sample, life: life)
+    if found[node] == nil { found[node] = Look(sample: sample, life: life) }
   }
 
   /// Takes what the clients of a site sent to nodes and got from them since they began.
   mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
+    guard repliedSites.insert(site).inserted else { return }
     for link in links { clients[site, default: [:]][link.node] = link }
   }
 
-  /// Writes the rows of the window whose end the last look was.
-  mutating func write(into traces: RunTraces) {
-    guard isOpen, end > start, subjects.contains(where: { found[$0.node] != nil }) else { return }
+  /// Ends the interval, unless no node has replied.
+  mutating func close() -> [Reading] {
+    guard isOpen, end > start, subjects.contains(where: { found[$0.node] != nil }) else { return [] }
     isOpen = false
     replicas = []
-    var committed = CommittedByGroup()
-    for subject in subjects where subject.role.isMember {
-      if let look = found[subject.node] { committed.recordCommit(look.sample.commit, in: subject.group) }
-    }
-    for subject in subjects.sorted(by: { $0.node < $1.node }) {
-      guard let look = found[subject.node] else { continue }
-      let sample = look.sample
-      if let digest = sample.digest {
-        replicas.append(ReplicaDigest(node: subject.node, applied: sample.applied, digest: digest))
+    return subjects.sorted { $0.node < $1.node }.compactMap { subject in
+      guard let look = found[subject.node] else { return nil }
+      if let digest = look.sample.digest {
+        replicas.append(ReplicaDigest(node: subject.node, applied: look.sample.applied, digest: digest))
       }
-      let last = before[subject.node]
-      let change = sample.since(last?.life == look.life ? last?.sample : nil)
-      before[subject.node] = look
-      let counters = counters(change, of: subject)
-      total[subject.node, default: MachineCounters()] += counters
+      let last = before.updateValue(look, forKey: subject.node)
+      let change = look.sample.since(last?.life == look.life ? last?.sample : nil)
+      return Reading(subject: subject, sample: look.sample, counters: counters(change, of: subject))
+    }
+  }
+
+  /// Ends the window and writes its rows.
+  mutating func write(into traces: RunTraces) {
+    let readings = close()
+    var committed = CommittedByGroup()
+    for reading in readings where reading.subject.role.isMember {
+      committed.recordCommit(reading.sample.commit, in: reading.subject.group)
+    }
+    for reading in readings {
+      let (subject, sample, counters) = (reading.subject, reading.sample, reading.counters)
       traces.recorder.traffic(
         from: start, to: end, node: subject.node,
         role: sample.role.map { subject.role == .learner ? .learner : .init($0) } ?? subject.role,
@@ -119,6 +133,7 @@ struct TrafficSamples {
       clientsBefore[site, default: [:]][subject.node] = link
     }
     counters.egressBusy = min(subject.card?.time(forBytes: counters.bytesOut) ?? .zero, end - start)
+    counters.estimateSlack(turns: sample.turns, operations: sample.operations)
     return counters
   }
 
@@ -149,6 +164,7 @@ extension NodeSample {
     guard let before else { return self }
     var change = self
     change.processor = processor - before.processor
+    (change.turns, change.operations) = (turns - before.turns, operations - before.operations)
     for place in change.links.indices {
       change.links[place] = change.links[place].since(before.links.first { $0.node == change.links[place].node })
     }

@@ -26,6 +26,6 @@ extension NodeHost {
           framesIn: Int(link.counters.framesIn), bytesIn: Int(link.counters.bytesIn))
       },
       processor: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
-      applied: status.appliedIndex, digest: digest)
+      applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations))
   }
 }

@@ -52,6 +52,10 @@ package struct NodeSample: Sendable, Hashable {
   package var applied: LogIndex
   /// A digest of its state; nil for nodes that have none.
   package var digest: UInt64?
+  /// Turns of its event loop.
+  package var turns = 0
+  /// Client operations that it executed.
+  package var operations = 0
 
   /// The traffic to and from one peer.
   package struct Link: Sendable, Hashable {
@@ -185,18 +189,20 @@ extension NodeSample {
     line.number(commit.rawValue)
     line.number(applied.rawValue)
     line.text(digest.map { "\($0)" } ?? "-")
+    line.number(turns)
+    line.number(operations)
     for link in links { link.write(to: &line) }
   }
 
   fileprivate init?(_ words: inout ReportWords) {
     guard let at = words.instant(), let processor = words.number(), let role = words.next(), let last = words.number(),
       let commit = words.number(), let applied = words.number(), let digest = words.next(),
-      let links = Link.all(&words)
+      let turns = words.number(), let operations = words.number(), let links = Link.all(&words)
     else { return nil }
     self.init(
       at: at, links: links, processor: TimeSpan(nanoseconds: Int64(clamping: processor)),
       role: Role(reportWord: role), last: LogIndex(last), commit: LogIndex(commit), applied: LogIndex(applied),
-      digest: UInt64(digest))
+      digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations))
   }
 }
 

@@ -20,6 +20,8 @@ package struct MachineCounters: Hashable, Sendable {
   package var overflowed = 0
   /// Time the CPU was busy.
   package var cpuBusy = TimeSpan.zero
+  /// The part of ``cpuBusy`` that full batches would have saved: the fixed cost of each turn times its unused share.
+  package var cpuSlack = TimeSpan.zero
   /// Time the network card was sending.
   package var egressBusy = TimeSpan.zero
   /// Time the disk was making writes durable.
@@ -39,6 +41,7 @@ package struct MachineCounters: Hashable, Sendable {
     earlier.localBytesOut += change.localBytesOut
     earlier.overflowed += change.overflowed
     earlier.cpuBusy = earlier.cpuBusy + change.cpuBusy
+    earlier.cpuSlack = earlier.cpuSlack + change.cpuSlack
     earlier.egressBusy = earlier.egressBusy + change.egressBusy
     earlier.diskBusy = earlier.diskBusy + change.diskBusy
   }
@@ -55,6 +58,7 @@ package struct MachineCounters: Hashable, Sendable {
     change.localBytesOut -= earlier.localBytesOut
     change.overflowed -= earlier.overflowed
     change.cpuBusy = later.cpuBusy - earlier.cpuBusy
+    change.cpuSlack = later.cpuSlack - earlier.cpuSlack
     change.egressBusy = later.egressBusy - earlier.egressBusy
     change.diskBusy = later.diskBusy - earlier.diskBusy
     return change

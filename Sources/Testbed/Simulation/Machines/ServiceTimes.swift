@@ -11,6 +11,10 @@ struct ServiceTimes: Sendable {
   let perOperation: Int64
   /// How many operations take 25 ms, which is about what a real node's longest turn executes.
   let operationsPerTurn: Int
+  /// The most inputs of one turn.
+  let fullBatch: Int
+  /// One input's share of ``perTurn`` in a full batch.
+  private let perBatchSlot: Int64
   /// Whether the CPU takes no time for turns and messages.
   let hasInstantCPU: Bool
   private let egress: Bandwidth?
@@ -23,6 +27,8 @@ struct ServiceTimes: Sendable {
     perKibibyte = max(0, model.cpuPerKibibyte.nanoseconds)
     perOperation = max(0, model.cpuPerOperation.nanoseconds)
     operationsPerTurn = max(1, Int(25_000_000 / max(1, perOperation)))
+    fullBatch = min(Simulation.batchLimit, operationsPerTurn)
+    perBatchSlot = perTurn / Int64(fullBatch)
     hasInstantCPU = perTurn == 0 && perMessage == 0 && perKibibyte == 0
     egress = model.egress
     sync = max(.zero, model.diskSync)
@@ -32,6 +38,10 @@ struct ServiceTimes: Sendable {
   /// CPU time to take in or send one message of `bytes`.
   @inline(__always)
   func cpu(bytes: Int) -> Int64 { hasInstantCPU ? 0 : perMessage + (perKibibyte * Int64(bytes)) >> 10 }
+
+  /// The part of ``perTurn`` that further inputs could have shared.
+  @inline(__always)
+  func slack(inputs: Int) -> TimeSpan { TimeSpan(nanoseconds: perBatchSlot * Int64(fullBatch - inputs)) }
 
   /// How long a message of `bytes` occupies the network card.
   @inline(__always)

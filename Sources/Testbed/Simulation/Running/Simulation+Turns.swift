@@ -15,7 +15,7 @@ extension Simulation {
   mutating func serve(_ slot: Int) {
     let machine = machines + slot
     while machine.pointee.status == .running, !machine.pointee.isTurnScheduled {
-      let size = min(machine.pointee.inbox.count, Simulation.batchLimit, machine.pointee.times.operationsPerTurn)
+      let size = min(machine.pointee.inbox.count, machine.pointee.times.fullBatch)
       var service: Int64 = 0
       if !machine.pointee.times.hasInstantCPU {
         service = machine.pointee.times.perTurn
@@ -26,6 +26,7 @@ extension Simulation {
       machine.pointee.turnSize = size
       machine.pointee.cpuFree = end
       machine.pointee.counters.cpuBusy = machine.pointee.counters.cpuBusy + span
+      machine.pointee.counters.cpuSlack = machine.pointee.counters.cpuSlack + machine.pointee.times.slack(inputs: size)
       if end > now {
         machine.pointee.isTurnScheduled = true
         machine.pointee.turnEnd = end

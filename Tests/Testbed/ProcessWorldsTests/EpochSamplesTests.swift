@@ -1,0 +1,44 @@
+import Raft
+import RaftBase
+import RaftSimulation
+import RaftTraces
+import Testing
+
+@testable import RaftNodeHarness
+@testable import RaftProcessWorlds
+
+struct EpochSamplesTests {
+  private let (node, site, end) = (NodeID(0), SiteID(0), Instant.zero + .seconds(2))
+
+  /// The node has replied that it was busy for a second; its clients have not replied.
+  private func samples(turns: Int = 0) -> EpochSamples {
+    var samples = EpochSamples(epoch: .seconds(2))
+    samples.begin([.init(node: node, group: .first, site: site, role: .voter, card: nil)], clients: [site], at: end)
+    let sample = NodeSample(
+      at: end, links: [], processor: .seconds(1), role: .leader, last: .zero, commit: .zero, applied: .zero,
+      digest: nil, turns: turns, operations: 6_400)
+    samples.ingest(sample, of: node, life: 1)
+    samples.closeIfComplete(at: end)
+    return samples
+  }
+
+  @Test(
+    "An epoch ends when nodes and clients have replied, and only small batches have slack", arguments: [100, 6_400])
+  func replies(turns: Int) {
+    var samples = samples(turns: turns)
+    #expect(samples.known < end)
+    samples.ingest([.init(node: node, framesOut: 6_400, bytesOut: 1, framesIn: 6_400, bytesIn: 9)], ofClientsAt: site)
+    samples.closeIfComplete(at: end)
+    let counters = samples.counters(of: node, at: end + .seconds(1))
+    #expect(samples.known > end && counters.until == end && counters.bytesOut == 9 && counters.cpuBusy == .seconds(1))
+    #expect(turns == 100 ? counters.cpuSlack == .zero : counters.cpuSlack > .milliseconds(900))
+  }
+
+  @Test func aSilentProcessDelaysTheEpochOnlyUntilTheTimeout() {
+    var samples = samples()
+    samples.closeIfComplete(at: end + EpochSamples.timeout)
+    #expect(samples.known > end && samples.counters(of: node, at: end).cpuBusy == .seconds(1))
+  }
+
+  @Test func aNewNodeCountsFromItsLaunch() { #expect(samples().counters(of: NodeID(1), at: end).until == end) }
+}
