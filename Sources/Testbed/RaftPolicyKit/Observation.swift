@@ -44,6 +44,8 @@ public struct Observation: Decodable, Sendable {
   public var limits: Limits
   /// Whether a site's voters and learners share its reads with its observers.
   public var membersServeReads: Bool
+  /// Whether clients send reads to observers. Nil in observations from before 0.4.0.
+  public var observersServeReads: Bool?
 
   /// The nodes of a role at a site, including starting ones, that are not about to be revoked or dismissed.
   public func staying(_ role: Role, at site: String) -> [Node] {
@@ -162,6 +164,9 @@ public struct Node: Decodable, Sendable {
   public var cpuBusyRatio: Double
   /// The share in which its NIC was sending.
   public var egressBusyRatio: Double
+  /// The share of its capacity in use. Size by this: a batching server is busy long before it saturates. Nil in
+  /// observations from before 0.4.0.
+  public var capacityUsedRatio: Double?
   /// What it sent.
   public var egressBytesPerSecond: Double
   /// The reads that it served.
@@ -183,7 +188,7 @@ public struct Node: Decodable, Sendable {
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
-  /// The higher of its two busy ratios.
+  /// The higher of its two busy ratios. For sizing, see ``capacityUsedRatio``.
   public var utilisation: Double { max(cpuBusyRatio, egressBusyRatio) }
 }
 
@@ -221,7 +226,7 @@ public struct Offer: Decodable, Sendable {
   public var microusdPerHour: Int
   /// Estimated revocations per instance-hour.
   public var interruptionsPerHour: Double
-  /// If false, the offer is for secretaries and observers only.
+  /// If false, the offer is for learners, secretaries and observers only.
   public var takesVoters: Bool
   /// When it last rejected a request.
   public var rejectedAtSeconds: Double?

@@ -69,6 +69,8 @@ struct ReactivePolicyTests {
   @Test("A site whose servers of reads are busy gets an observer, and loses it after three idle epochs")
   func observers() {
     var sample = Sample()
+    sample.reads = [0, 0, 800]
+    sample.change(NodeID(2)) { $0.readsPerSecond = 800 }
     sample.busy(0.8) { $0.site == Sample.sites[2] }
     sample.busy(0.5) { $0.site != Sample.sites[2] }
     var policy = ReactivePolicy()

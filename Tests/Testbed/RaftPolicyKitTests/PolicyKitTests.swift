@@ -14,6 +14,7 @@ struct PolicyKitTests {
       #expect(observation.params["max_nodes"] == .list([.bool(true), .string("x")]))
       #expect(observation.events.map(\.kind) == [.leaderChange] && observation.staying(.voter, at: "a").count == 1)
       #expect(observation.outcomes.map(\.action) == [.promote(1, reason: "r")])
+      #expect(observation.nodes[0].capacityUsedRatio == 0 && observation.observersServeReads == true)
       return [
         .hire(.observer, from: offer, reason: ""), .dismiss(1, reason: ""), .addVoter(from: offer, reason: ""),
         .removeVoter(1, reason: ""), .transferLeadership(to: 1, reason: ""),

@@ -24,10 +24,10 @@ enum PolicyKeys {
       Field("groups", .integer(1...64), \.groups, "The maximum number of groups, for `system: multi-raft`."),
       Field(
         "high", Codec<Double>.probability.optional(), \.high, fallback: "`0.7`; for `reactive`, `multi-raft`",
-        "The utilisation (busy ratio) above which the policy scales out."),
+        "The utilisation (share of capacity) above which the policy scales out."),
       Field(
         "low", Codec<Double>.probability.optional(), \.low, fallback: "`0.3`; for `reactive`, `multi-raft`",
-        "The utilisation (busy ratio) below which the policy scales in."),
+        "The utilisation (share of capacity) below which the policy scales in."),
       Field(
         "patience", Codec<Int>.integer(1...1_000).optional(), \.patience, fallback: "`3`",
         "The number of consecutive epochs to wait before scaling in or transferring leadership."),
@@ -36,11 +36,11 @@ enum PolicyKeys {
         fallback: "`8`; for `reactive`", "The number of followers per secretary."),
       Field(
         "target", Codec<Double>.probability.optional(), \.target, fallback: "`0.7`; for planning policies",
-        "The utilisation (busy ratio) that servers and the leader should not exceed."),
+        "The utilisation (share of capacity) that servers and the leader should not exceed."),
       Field(
         "reads_per_server", Codec<Double>.positiveRate.optional(), \.readsPerServer,
         fallback: "`10000/s`; for planning policies",
-        "The assumed read throughput of a fully busy server, until it has been measured."),
+        "The assumed read throughput of a saturated server, until it has been measured."),
       Field(
         "horizon", horizon.optional(), \.horizon, fallback: "`1`; for `peek`",
         "How many epochs of prices and load are known in advance."),
@@ -64,11 +64,16 @@ enum PolicyKeys {
         "params", PolicyCodecs.parameters, \.parameters,
         "Named parameters: any for `external`, and [their own](policies.md#baselines) for the baselines."),
       Field(
-        "fallback", Codec<Bool>.flag.optional(), \.fallsBack, fallback: "`true`; for `static`, `false`",
+        "fallback", Codec<Bool>.flag.optional(), \.fallsBack, fallback: "`true`; for `static` and `external`, `false`",
         "Whether on-demand instances stand in while a spot pool is empty."),
       Field(
-        "voters", Codec<VoterMarket>.words().optional(), \.voters, fallback: "none; for `reactive`, planning policies",
+        "voters", Codec<VoterMarket>.words().optional(), \.voters,
+        fallback: "none; for `reactive`, planning policies, `external`",
         "Also replace lost voters, and keep them in this market."),
+      Field(
+        "learners", Codec<Purchase>.words().optional(), \.learners,
+        fallback: "`group.market`; for `reactive`, `budget`, `peek`, `predictive`",
+        "The market in which the policy buys learners, with `system: raft`."),
       Field(
         "record", Codec<Bool>.flag.optional(), \.isRecorded, fallback: "`true` for `external`",
         "Whether observations and replies are written to the run directory."),
@@ -119,6 +124,7 @@ enum PolicyKeys {
     var parameters: [JSONValue.Member] = []
     var fallsBack: Bool?
     var voters: VoterMarket?
+    var learners: Purchase?
     var isRecorded: Bool?
 
     init() {}
@@ -130,7 +136,7 @@ enum PolicyKeys {
       instances = plan.instances
       groups = plan.groups
       (wakeUps, parameters, isRecorded) = (plan.wakeUps, plan.parameters, plan.isRecorded)
-      (fallsBack, voters) = (plan.fallsBack, plan.voters)
+      (fallsBack, voters, learners) = (plan.fallsBack, plan.voters, plan.learners)
       switch plan.choice {
       case .none, .shipped(.fixed), .shipped(.tunable), .registered: break
       case .shipped(.reactive(let it)):
@@ -158,14 +164,15 @@ enum PolicyKeys {
     /// The keys that a policy accepts in addition to the common ones.
     private var taken: [String] {
       switch name {
-      case "reactive": ["high", "low", "patience", "followers_per_secretary", "fallback", "voters"]
+      case "reactive": ["high", "low", "patience", "followers_per_secretary", "fallback", "voters", "learners"]
       case "static": ["fallback"]
       case "multi-raft": ["high", "low", "patience"]
-      case "budget", "spot-diversified": ["target", "reads_per_server", "patience", "fallback", "voters"]
-      case "peek": ["target", "reads_per_server", "patience", "horizon", "fallback", "voters"]
-      case "predictive": ["target", "reads_per_server", "patience", "season", "fallback", "voters"]
+      case "spot-diversified": ["target", "reads_per_server", "patience", "fallback", "voters"]
+      case "budget": ["target", "reads_per_server", "patience", "fallback", "voters", "learners"]
+      case "peek": ["target", "reads_per_server", "patience", "horizon", "fallback", "voters", "learners"]
+      case "predictive": ["target", "reads_per_server", "patience", "season", "fallback", "voters", "learners"]
       case "follow-load": ["margin", "patience"]
-      case "external": ["command", "timeout", "horizon", "wake", "params"]
+      case "external": ["command", "timeout", "horizon", "wake", "params", "fallback", "voters"]
       default: TunablePolicy(rawValue: name) == nil ? [] : ["params"]
       }
     }
@@ -188,7 +195,7 @@ enum PolicyKeys {
       }
       var plan = PolicyPlan()
       (plan.wakeUps, plan.parameters, plan.isRecorded) = (wakeUps, parameters, isRecorded)
-      (plan.fallsBack, plan.voters) = (fallsBack, voters)
+      (plan.fallsBack, plan.voters, plan.learners) = (fallsBack, voters, learners)
       plan.epoch = epoch
       plan.instancesPerSite = instancesPerSite
       plan.instances = instances

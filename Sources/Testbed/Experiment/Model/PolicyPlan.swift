@@ -20,10 +20,12 @@ package struct PolicyPlan: Hashable, Sendable {
   package var wakeUps: Set<PolicyEvent.Kind> = []
   /// Whether observations and replies are written to the run directory; nil for commands only.
   package var isRecorded: Bool?
-  /// Whether on-demand instances stand in for an empty pool; nil for all but `static`.
+  /// Whether on-demand instances stand in for an empty pool; nil for all but `static` and `external`.
   package var fallsBack: Bool?
   /// Where a policy that only sizes a fleet keeps the voters; nil leaves them alone.
   package var voters: VoterMarket?
+  /// Where a policy buys learners with plain Raft; nil for `group.market`.
+  package var learners: Purchase?
 }
 
 /// A policy by its name, with its settings.

@@ -73,6 +73,13 @@ extension Validation {
       )
     case .shipped: break
     }
+    if policy.learners != nil, spec.system.hasFleet {
+      reading.refuse(
+        "policy.learners", "found it with system: \(spec.system.rawValue), expected system: raft, or fleet.market")
+    }
+    if case .external = policy.choice, policy.voters != nil, spec.system == .multiRaft {
+      reading.refuse("policy.voters", "found it with system: multi-raft, expected raft, geo-raft or bw-raft")
+    }
     guard knowsDuration, policy.choice != .none else { return }
     if policy.epoch > spec.duration {
       reading.warn(

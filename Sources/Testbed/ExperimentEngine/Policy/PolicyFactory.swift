@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftNetworkModel
 import RaftPolicies
 
 /// Makes the policy that a spec names.
@@ -8,15 +9,18 @@ enum PolicyFactory {
   static func policy(
     _ spec: ExperimentSpec, _ policies: PolicyRegistry
   ) throws -> (any MembershipPolicy)? {
-    let market = spec.system.hasFleet ? spec.fleet.purchase : spec.group.market
+    let market = spec.system.hasFleet ? spec.fleet.purchase : spec.policy.learners ?? spec.group.market
     func adapted(_ policy: any MembershipPolicy) -> any MembershipPolicy {
       spec.system.hasFleet ? policy : LearnerAdapter(policy)
     }
-    func sizing(_ shipped: ShippedPolicy) -> any MembershipPolicy {
-      var policy = shipped.makePolicy()
-      if spec.policy.fallsBack ?? true { policy = OnDemandFallback(policy) }
+    func managed(_ inner: any MembershipPolicy, fallsBackByDefault: Bool) -> any MembershipPolicy {
+      var policy = inner
+      if spec.policy.fallsBack ?? fallsBackByDefault { policy = OnDemandFallback(policy) }
       if let voters = spec.policy.voters { policy = ManagedVoters(policy, keeper: VoterKeeper(market: voters)) }
-      return adapted(policy)
+      return policy
+    }
+    func sizing(_ shipped: ShippedPolicy) -> any MembershipPolicy {
+      adapted(managed(shipped.makePolicy(), fallsBackByDefault: true))
     }
     switch spec.policy.choice {
     case .none: return nil
@@ -24,14 +28,13 @@ enum PolicyFactory {
     case .external(let command, let timeout, let lookahead):
       var settings = ExternalPolicy.Settings(command: command, timeout: timeout, lookahead: lookahead)
       settings.wakeUps = spec.policy.wakeUps
-      return ExternalPolicy(settings)
+      return managed(ExternalPolicy(settings), fallsBackByDefault: false)
     case .shipped(.fixed(var settings)):
       settings.fleet = fleetInstances(spec, market)
       settings.learners = spec.nodes.filter { $0.origin == .learner }.map {
         Placement(site: $0.site, instance: InstanceTypeName(spec.resources.name), market: spec.group.market)
       }
-      let policy = StaticPolicy(settings)
-      return spec.policy.fallsBack == true ? OnDemandFallback(policy) : policy
+      return managed(StaticPolicy(settings), fallsBackByDefault: false)
     case .shipped(.reactive(var settings)):
       settings.market = market
       return sizing(.reactive(settings))

@@ -55,6 +55,10 @@ struct SpotHedgePolicy: MembershipPolicy {
     let present = observation.dismissalOrder(.observer, at: site)
     wanted[site] = wanted[site] ?? present.count
     let target = min(max(values.count(.minimum), wanted[site] ?? 0), observation.limits.instancesPerSite)
+    // Spares for observers that get no reads would only load their source.
+    if !observation.observersServeReads, present.count >= target {
+      return present.dropLast(target).map { ProposedAction(.dismiss($0.id), because: "it gets no reads") }
+    }
     let base = min(target, values.count(.baseOnDemand))
     let spotTarget = target > 0 ? target - base + values.count(.extra) : 0
     func isBargain(_ node: NodeObservation) -> Bool { observation.isBargain(node.price, at: site) }

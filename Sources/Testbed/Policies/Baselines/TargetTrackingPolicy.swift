@@ -31,8 +31,9 @@ struct TargetTrackingPolicy: MembershipPolicy {
     for site in observation.sites where !observation.isTransferringState(at: site.id) {
       let demand = ReadDemand(site, in: observation)
       let current = wanted[site.id] ?? observation.dismissalOrder(.observer, at: site.id).count
-      let ratio = demand.busyNodes / (Double(max(1, current + demand.members)) * target)
-      let recommended = abs(ratio - 1) <= tolerance ? current : demand.observers(at: target)
+      let ratio = demand.utilisation(observers: current) / target
+      let isTolerated = abs(ratio - 1) <= tolerance && demand.members + Double(current) > 0
+      let recommended = isTolerated ? current : demand.observers(at: target)
       let range = windows[site.id, default: .init()].add(recommended, at: observation.at, length: stabilization)
       wanted[site.id] = max(recommended, min(current, range.highest))
     }

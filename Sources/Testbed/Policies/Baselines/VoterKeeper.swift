@@ -9,7 +9,7 @@ package enum VoterMarket: String, Hashable, Sendable, CaseIterable {
   case onDemand = "on-demand"
 }
 
-/// Keeps the voters of the first group alive, at their sites and in one market.
+/// Keeps the voters of the first group alive and at the spec's number, at their sites and in one market.
 ///
 /// A voter is replaced from its notice or loss on, on demand if spot capacity is short. While nothing is wrong, one voter at
 /// a time moves to the wanted market, and leadership returns to the site that it started at.
@@ -55,8 +55,14 @@ package struct VoterKeeper {
     let failing = group.voters.filter { !group.removing.contains($0) && isFailing($0, in: group, observation) }
     if !failing.isEmpty { return replace(failing, in: group, observation) }
     guard !group.isChangePending else { return [] }
+    if let addition = observation.missingVoter(of: group, from: { urgentPool(at: $0, observation) }) {
+      return [addition]
+    }
+    // Without `lastContact`, health is known only in recorded runs, and recording must not change a decision.
     if let leader = observation.leader(of: group), leader.site != home,
-      let heir = present.first(where: { $0.site == home && $0.isServing && $0.health?.isHealthy != false })
+      let heir = present.first(where: {
+        $0.site == home && $0.isServing && (lastContact == nil || $0.health?.isHealthy != false)
+      })
     {
       return [ProposedAction(.transferLeadership(group: group.id, to: heir.id), because: "back to the leader's site")]
     }
@@ -97,14 +103,9 @@ package struct VoterKeeper {
         promotions -= 1
       } else if let standby = waiting.popLast() {
         actions.append(ProposedAction(.promote(standby.id), because: reason))
-      } else if let site = lastSeen[voter]?.site {
-        let market = pools.isShort(site, in: observation) ? .onDemand : wantedMarket
-        guard
-          let offer = pool(market, at: site, for: voter, observation)
-            ?? pool(.onDemand, at: site, for: voter, observation)
-        else {
-          continue
-        }
+      } else if let site = lastSeen[voter]?.site ?? observation.vacantSite(in: group),
+        let offer = urgentPool(at: site, for: voter, observation)
+      {
         chosen.append(offer.placement)
         actions.append(ProposedAction(.replaceVoter(voter, at: offer.placement), because: reason))
       }
@@ -143,6 +144,12 @@ package struct VoterKeeper {
     return [ProposedAction(.addLearner(group: group.id, at: offer.placement), because: Self.standbyTag)]
   }
 
+  /// The pool for a voter that cannot wait for spot capacity.
+  private func urgentPool(at site: SiteID, for voter: NodeID? = nil, _ observation: Observation) -> Offer? {
+    let market = pools.isShort(site, in: observation) ? .onDemand : wantedMarket
+    return pool(market, at: site, for: voter, observation) ?? pool(.onDemand, at: site, for: voter, observation)
+  }
+
   /// The cheapest pool among those in the zones with the fewest members that stay. A spot pool never gets a majority.
   private func pool(_ market: Purchase, at site: SiteID, for voter: NodeID? = nil, _ observation: Observation) -> Offer?
   {
@@ -162,8 +169,8 @@ package struct VoterKeeper {
 }
 
 /// Adds a ``VoterKeeper`` to a policy that sizes a fleet.
-package struct ManagedVoters: MembershipPolicy {
-  private var policy: any MembershipPolicy
+package struct ManagedVoters: PolicyWrapper {
+  package var policy: any MembershipPolicy
   private var keeper: VoterKeeper
 
   package init(_ policy: any MembershipPolicy, keeper: VoterKeeper) {
@@ -171,7 +178,6 @@ package struct ManagedVoters: MembershipPolicy {
     self.keeper = keeper
   }
 
-  package var lookahead: Lookahead { policy.lookahead }
   package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps.union(keeper.wakeUps) }
 
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {

@@ -60,8 +60,13 @@ package final class ExternalPolicy: MembershipPolicy {
   package let settings: Settings
   /// Takes the command's standard error.
   package var errorSink: (ArraySlice<UInt8>) -> Void = { _ in }
+  /// Called before each decision of the command with what it is sent, which wrappers may have changed.
+  package var observationSink: (Observation) -> Void = { _ in }
+  /// Called after each decision with the command's own actions.
+  package var replySink: ([ProposedAction], Observation) -> Void = { _, _ in }
   /// Why the command could not be started, or ended before its first reply.
   package private(set) var startFailure: PolicyFault?
+  private var wakeUpFilter = WakeUpFilter()
   private var hasReplied = false
   private var state = State.toStart
   private var hasRestarted = false
@@ -80,10 +85,20 @@ package final class ExternalPolicy: MembershipPolicy {
 
   package var wakeUps: Set<PolicyEvent.Kind> { settings.wakeUps }
 
+  package var external: ExternalPolicy? { self }
+
   package func react(to observation: Observation) -> [ProposedAction] { decide(observation) }
 
   /// The command's actions; empty if it does not respond.
   package func decide(_ observation: Observation) -> [ProposedAction] {
+    guard let view = wakeUpFilter.filter(observation, wakeUps: wakeUps) else { return [] }
+    observationSink(view)
+    let actions = ask(view)
+    replySink(actions, view)
+    return actions
+  }
+
+  private func ask(_ observation: Observation) -> [ProposedAction] {
     do {
       guard let conversation = try conversation() else { return [] }
       let milliseconds = max(1, Int(settings.timeout.nanoseconds / 1_000_000))

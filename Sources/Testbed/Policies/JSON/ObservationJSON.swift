@@ -42,6 +42,7 @@ package enum ObservationJSON {
         json.number("notice_seconds", observation.provider.notice.seconds)
       }
       json.bool("members_serve_reads", observation.membersServeReads)
+      json.bool("observers_serve_reads", observation.observersServeReads)
     }
     return writer.bytes
   }
@@ -141,6 +142,7 @@ package enum ObservationJSON {
       value(&json, "healthy", node.health.map { .bool($0.isHealthy) } ?? .null)
       json.integer("lag_entries", node.health?.lag)
       json.number("last_contact_seconds", node.health?.lastContact.seconds)
+      json.number("capacity_used_ratio", node.utilisation)
     }
   }
 

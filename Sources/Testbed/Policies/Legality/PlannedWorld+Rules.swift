@@ -16,7 +16,7 @@ extension PlannedWorld {
     case .removeVoter(let id): return refusalToRemoveVoter(id)
     case .addLearner(let group, let placement):
       if observation.system == .multiRaft { return .notInThisSystem }
-      return groupIndex(group) == nil ? .noSuchGroup : refusalToBook([placement], forVoters: true)
+      return groupIndex(group) == nil ? .noSuchGroup : refusalToBook([placement], forVoters: false)
     case .removeLearner(let id):
       return learners.contains(id) ? nil : observation.node(id) == nil ? .noSuchNode : .notALearner
     case .promote(let id): return refusalToPromote(id)

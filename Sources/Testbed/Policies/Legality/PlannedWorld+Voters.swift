@@ -9,6 +9,9 @@ extension PlannedWorld {
     if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
     if group.voters.count >= observation.limits.mostVotersPerGroup, !isReplacement { return .aboveMostVoters }
     if let reason = refusalToBook([placement], forVoters: true) { return reason }
+    // The spec's own layout may have a quorum in one pool, and a missing voter is worse than that.
+    let isShort = group.voters.count < observation.limits.votersPerGroup
+    if isShort, observation.group(id).flatMap(observation.vacantSite) == placement.site { return nil }
     func concentrates(at place: Placement) -> Bool {
       Self.isConcentrated(group.voters + [Voter(id: nil, placement: place, isAlive: true, isLeaving: false)])
     }
@@ -40,6 +43,7 @@ extension PlannedWorld {
     guard let node = observation.node(id), let index = groupIndex(node.group) else { return .noSuchNode }
     guard learners.contains(id) else { return .notALearner }
     guard node.isServing, node.isStaying else { return .notReady }
+    if observation.offer(for: node.placement)?.takesVoters == false { return .notForVoters }
     let group = groups[index]
     let isReplacement = group.successors < group.voters.count(where: isFailing)
     if group.isChangePending, !isReplacement { return .changePending }

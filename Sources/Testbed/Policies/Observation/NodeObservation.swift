@@ -47,6 +47,8 @@ package struct NodeObservation: Hashable, Sendable {
   package var price: HourlyRate
   /// The share of the epoch in which its CPU was busy, in 0 ... 1.
   package var cpuBusyRatio: Double
+  /// The part of ``cpuBusyRatio`` that full batches would have saved.
+  package var cpuSlackRatio = 0.0
   /// The share of the epoch in which its network card was sending, in 0 ... 1.
   package var egressBusyRatio: Double
   /// Bytes sent per second.
@@ -104,6 +106,10 @@ package struct NodeObservation: Hashable, Sendable {
   package var isStaying: Bool { !isLeaving && !isDismissed }
   /// The busier of its CPU and its network card, in 0 ... 1.
   package var busyRatio: Double { max(cpuBusyRatio, egressBusyRatio) }
+  /// The share of its CPU's capacity in use. A server batches more as load grows, so it is busy long before it saturates.
+  package var cpuUtilisation: Double { max(0, cpuBusyRatio - cpuSlackRatio) }
+  /// The share of its capacity in use, of CPU or NIC, in 0 ... 1.
+  package var utilisation: Double { max(cpuUtilisation, egressBusyRatio) }
   /// Its role in the fleet; nil for a member of the group.
   package var fleetRole: FleetRole? {
     switch role {

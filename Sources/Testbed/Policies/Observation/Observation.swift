@@ -48,6 +48,8 @@ package struct Observation: Hashable, Sendable {
   package var provider = ProviderTimes()
   /// Whether a site's voters and learners share its reads with its observers.
   package var membersServeReads = true
+  /// Whether clients send reads to their site's observers.
+  package var observersServeReads = true
 
   /// Creates an observation; nodes, groups, sites and offers are put in order.
   package init(

@@ -41,7 +41,7 @@ package struct Offer: Hashable, Sendable {
   package var price: HourlyRate
   /// The estimated rate at which an instance of this pool is revoked, per hour; zero for on-demand capacity.
   package var interruptionsPerHour: Double
-  /// Whether voters can be placed there, too, and not only nodes of the fleet.
+  /// Whether voters can be placed there, too, and not only learners and nodes of the fleet.
   package var takesVoters: Bool
   /// When the pool last rejected a request of this run.
   package var rejectedAt: Instant?

@@ -21,11 +21,14 @@ struct PlannedUnit: Hashable {
 
 /// Chooses the fleet of one epoch greedily by gain over price (paper 3.4).
 ///
-/// Predicted goodput is the reads of each site that its voters and observers can answer, `min(R_s, μ (V_s + O_s))`,
+/// Predicted goodput is the reads of each site that its replicas can serve according to ``ReadDemand``,
 /// plus the writes that the leader can ship in `F_rest + S` copies of the log. A secretary pays where there are at
 /// least two followers; a second one at a site adds nothing.
 struct FleetPlanner {
-  var model: CapacityModel
+  let writeCapacity: WriteCapacity
+  let demands: [SiteID: ReadDemand]
+  /// The highest utilisation wanted.
+  let target: Double
   var layout: GroupLayout
   var limits: Limits
   var epochLength: TimeSpan
@@ -40,7 +43,12 @@ struct FleetPlanner {
     _ observation: Observation, group: GroupObservation, target: Double, readsPerServer: Double, market: Purchase?,
     leastGain: Double
   ) {
-    model = CapacityModel(observation, group: group, target: target, readsPerServer: readsPerServer)
+    writeCapacity = WriteCapacity(observation, group: group, target: target)
+    demands = Dictionary(
+      uniqueKeysWithValues: observation.sites.map {
+        ($0.id, ReadDemand($0, in: observation, assumedCapacity: readsPerServer))
+      })
+    self.target = target
     layout = GroupLayout(group, in: observation)
     limits = observation.limits
     epochLength = observation.epochLength
@@ -59,7 +67,7 @@ struct FleetPlanner {
   func plan(_ forecast: EpochForecast, cap: Money?, reusing: [NodeObservation]) -> [PlannedUnit] {
     let writes = forecast.writesPerSecond
     var copies = layout.copies { _ in 0 }
-    var sites = forecast.loads.map { SiteState($0, self, forecast.offers, reusing) }
+    var sites = forecast.loads.compactMap { SiteState($0, self, forecast.offers, reusing) }
     var room = limits.instances - others.values.reduce(0, +)
     let roles = FleetRole.allCases.filter { limits.fleetRoles.contains($0) }
     var units: [PlannedUnit] = []
@@ -68,7 +76,7 @@ struct FleetPlanner {
       var best: (unit: PlannedUnit, site: Int)?
       for place in sites.indices where sites[place].room > 0 {
         for role in roles {
-          let gain = sites[place].gain(of: role, model, writes: writes, copies: copies)
+          let gain = sites[place].gain(of: role, writeCapacity, writes: writes, copies: copies)
           guard gain >= leastGain, let supply = sites[place].supply(of: role) else { continue }
           if let cap, spent + supply.cost > cap { continue }
           let unit = PlannedUnit(

@@ -3,9 +3,9 @@ import RaftBase
 
 /// How the policies that plan a fleet by predicted goodput size it.
 package struct FleetSizing: Hashable, Sendable {
-  /// The busy ratio that servers and leader should not exceed, in 0 ... 1; by default 0.7.
+  /// The utilisation that servers and leader should not exceed, in 0 ... 1; by default 0.7.
   package var target: Double
-  /// Reads per second of one wholly busy server while none has been busy enough to tell; by default 10,000.
+  /// Reads per second of one saturated server while none has been busy enough to tell; by default 10,000.
   package var readsPerServer: Double
   /// The market to hire in; nil means the cheapest; by default spot.
   package var market: Purchase?

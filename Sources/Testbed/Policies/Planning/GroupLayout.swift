@@ -3,8 +3,6 @@ import RaftBase
 
 /// Where a group's members and its fleet are: what the size of a fleet depends on.
 struct GroupLayout {
-  /// How many voters of the group stay at each site; they can answer reads.
-  var voters: [SiteID: Int] = [:]
   /// How many followers and learners of the group stay at each site; the leader ships the log to them.
   var followers: [SiteID: Int] = [:]
   /// The secretaries and observers that stay, also those that are starting, by number.
@@ -13,7 +11,6 @@ struct GroupLayout {
   init(_ group: GroupObservation, in observation: Observation) {
     fleet = observation.nodes.filter { $0.group == group.id && $0.fleetRole != nil && !$0.isLeaving }
     for node in observation.nodes where node.group == group.id && !node.isLeaving && node.fleetRole == nil {
-      if node.role == .voter { voters[node.site, default: 0] += 1 }
       if node.id != group.leader { followers[node.site, default: 0] += 1 }
     }
   }

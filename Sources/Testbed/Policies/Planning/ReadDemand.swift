@@ -1,44 +1,122 @@
 import Raft
 import RaftBase
 
-/// How many fully busy nodes the reads of a site need, by the last epoch.
+/// The demand model of all built-in policies: how many observers the reads of a site need.
+///
+/// Load is counted in saturated observers, as `reads × costOfRead + overhead`, and only nodes that clients send the
+/// site's reads to count as capacity. Policies differ in the rate that they size for, in hysteresis, and in what they buy.
 struct ReadDemand {
-  /// The most by which the offered load is taken to exceed the served load.
-  private static let largestShortfall = 16.0
+  /// The capacity of the voters and learners that share the site's reads.
+  let members: Double
+  /// The observers that stay, including those that are starting.
+  let present: Int
+  /// The load that is not due to the site's reads: of all replicas, and of the one that has most.
+  let overhead: (total: Double, peak: Double)
 
-  /// The members that share the site's reads.
-  let members: Int
-  /// The sum of the replicas' busy ratios, had they served all reads that were offered.
-  let busyNodes: Double
-  private let hasReads: Bool
+  private let site: SiteObservation
+  private let observation: Observation
+  private let cost: ReadCost
+  private let local: [NodeObservation]
 
-  init(_ site: SiteObservation, in observation: Observation) {
-    let replicas = observation.replicas(at: site.id)
+  /// `assumedCapacity`, in reads per second, applies while no replica is busy enough to be measured.
+  init(_ site: SiteObservation, in observation: Observation, assumedCapacity: Double? = nil) {
+    let cost = ReadCost(at: site, in: observation, assumedCapacity: assumedCapacity)
+    (self.site, self.observation, self.cost) = (site, observation, cost)
+    local = observation.nodes.filter { $0.site == site.id && $0.state != .down && !$0.isDismissed }
+    present = local.count { $0.role == .observer && $0.isStaying }
+    let replicas = local.filter { observation.sharesReads($0, at: site.id) }
     // A voter that is being replaced and its successor count once.
-    members = replicas.count { $0.role == .voter && !$0.isDismissed }
-    hasReads = site.reads.offeredPerSecond > 0
-    let settled = replicas.filter(observation.servedWholeEpoch)
-    let measured = settled.isEmpty ? replicas.filter(\.isServing) : settled
-    let served = measured.reduce(0) { $0 + $1.readsPerSecond }
-    // Busy ratios saturate, and miss the reads of nodes that came or went. Without this an overload is chased for epochs.
-    let shortfall = served > 0 ? min(max(1, site.reads.offeredPerSecond / served), Self.largestShortfall) : 1
-    busyNodes = measured.reduce(0) { $0 + $1.busyRatio } * shortfall
+    members = replicas.filter { $0.role == .voter || $0.role == .learner && $0.isServing && $0.isStaying }
+      .reduce(0) { $0 + cost.capacity(of: $1) }
+    let measured = observation.isTransferringState(at: site.id) ? [] : replicas.filter(observation.servedWholeEpoch)
+    let perRead = cost.perRead ?? 0
+    let otherWork = measured.map { max(0, cost.load(of: $0) - perRead * $0.readsPerSecond) }
+    // Reads of other sites, and those that are part of a read-modify-write.
+    let otherReads = max(0, measured.reduce(0) { $0 + $1.readsPerSecond } - site.reads.offeredPerSecond)
+    overhead = (otherWork.reduce(perRead * otherReads, +), otherWork.max() ?? 0)
   }
 
-  /// The observers that keep the mean utilisation at or below `target`.
-  func observers(at target: Double) -> Int {
-    guard hasReads else { return 0 }
-    return max(0, max(1, Int((busyNodes / target).rounded(.up))) - members)
+  /// The load of one read per second; nil if unknown.
+  var costOfRead: Double? { cost.perRead }
+
+  /// Whether so many reads failed that the measurements are unreliable.
+  var isFailing: Bool { site.reads.okPerSecond < 0.9 * site.reads.offeredPerSecond }
+
+  /// The mean utilisation of the replicas at the offered load, with this many observers.
+  func utilisation(observers: Int) -> Double {
+    let capacity = members + Double(observers)
+    return (load(site.reads.offeredPerSecond) + overhead.total) / (capacity > 0 ? capacity : 1)
+  }
+
+  /// The reads per second that the site can serve with this many observers, at a mean utilisation of `target`.
+  func throughput(observers: Int, at target: Double) -> Double {
+    guard let costOfRead, costOfRead > 0 else { return .infinity }
+    return max(0, target * (members + Double(observers)) - overhead.total) / costOfRead
+  }
+
+  /// The observers that keep the mean utilisation at or below `target`; by default at the offered load.
+  func observers(for reads: Double? = nil, at target: Double) -> Int {
+    let reads = reads ?? site.reads.offeredPerSecond
+    return observers(providing: (load(reads) + overhead.total) / max(target, 1e-6), for: reads, at: target)
+  }
+
+  /// The observers that bring the site to `capacity`, unless that change would be useless or harmful.
+  func observers(providing capacity: Double, for reads: Double, at target: Double) -> Int {
+    let existing = local.filter { $0.role == .observer }
+    guard observation.observersServeReads else { return existing.count { $0.readsPerSecond > 0 } }
+    guard reads > 0 || existing.contains(where: { $0.readsPerSecond > 0 }) else { return 0 }
+    // The tolerance keeps a rounding error from buying a node.
+    let missing = min(capacity - members - 1e-9, Double(observation.limits.instancesPerSite))
+    var count = max(0, Int(missing.rounded(.up)))
+    if members == 0, count <= 1 {
+      count = needsOwnReplica(for: reads, at: target, hasOne: !existing.isEmpty) ? 1 : 0
+    } else if !benefitsFromObserver(for: reads, at: target) {
+      count = min(count, existing.count)
+    }
+    // Failures and state transfers distort the measurements.
+    if isFailing { return max(count, present) }
+    return observation.isTransferringState(at: site.id) ? max(present, min(count, existing.count)) : count
+  }
+
+  private var leader: NodeObservation? { observation.groups.first.flatMap(observation.leader) }
+
+  private func load(_ reads: Double) -> Double { reads * (costOfRead ?? 0) }
+
+  /// Whether a site whose members share no reads needs an observer. Without one, its reads go to the leader or, if they
+  /// need not be linearizable, to the nearest member.
+  private func needsOwnReplica(for reads: Double, at target: Double, hasOne: Bool) -> Bool {
+    guard let leader else { return hasOne }
+    if hasOne {
+      // Away from the leader it may save WAN round trips. That justifies a successor only where no member could.
+      if leader.site != site.id, present > 0 || local.allSatisfy({ $0.fleetRole != nil }) { return true }
+      // Half the target leaves room for hysteresis.
+      return leader.utilisation + load(reads) / cost.capacity(of: leader) > target / 2
+    }
+    if local.isEmpty, site.reads.goodputPerSecond < site.reads.okPerSecond / 2 { return true }
+    let readers = observation.nodes.filter { $0.fleetRole == nil && $0.readsPerSecond > 0 }
+    let nearby = readers.filter { $0.site == site.id }
+    let server = (nearby.isEmpty ? readers : nearby).max { $0.utilisation < $1.utilisation } ?? leader
+    let growth = load(reads - min(site.reads.okPerSecond, server.readsPerSecond)) / cost.capacity(of: server)
+    return server.utilisation + growth > target && benefitsFromObserver(for: reads, at: target)
+  }
+
+  /// False if the replicas are busy with something else, or if an overloaded leader would have to send a new replica
+  /// more entries than that takes reads.
+  private func benefitsFromObserver(for reads: Double, at target: Double) -> Bool {
+    guard load(reads) >= ReadCost.noiseFloor * target else { return false }
+    guard let leader, leader.utilisation > target else { return true }
+    let hasOtherSource = observation.system != .raft && local.contains { $0.role != .observer && $0.id != leader.id }
+    return hasOtherSource || reads / (members + Double(present + 1)) > observation.writesPerSecond
   }
 }
 
 extension Observation {
-  /// The nodes that share the reads of a site, or will.
-  func replicas(at site: SiteID) -> [NodeObservation] {
-    nodes.filter { $0.site == site && $0.role != .secretary && (membersServeReads || $0.role == .observer) }
+  /// Whether a node shares the reads of a site, or will.
+  func sharesReads(_ node: NodeObservation, at site: SiteID) -> Bool {
+    node.site == site && node.role != .secretary && (node.role == .observer ? observersServeReads : membersServeReads)
   }
 
-  /// Whether a node at a site is fetching the state, which makes busy ratios useless for sizing.
+  /// Whether a node at a site is fetching the state, which makes utilisation useless for sizing.
   func isTransferringState(at site: SiteID) -> Bool {
     nodes.contains { $0.site == site && $0.state == .running && $0.isCatchingUp && $0.age < Self.longestWarmUp }
   }
@@ -50,17 +128,5 @@ extension Observation {
   func servedWholeEpoch(_ node: NodeObservation) -> Bool {
     node.isServing && !node.isDismissed && node.revokedAt == nil
       && node.readyAfter.map { node.age - $0 >= epochLength } ?? true
-  }
-}
-
-/// The recommendations of a sliding time window.
-struct RecommendationWindow {
-  private var entries: [(at: Instant, count: Int)] = []
-
-  /// Adds a recommendation, and returns the lowest and highest of the last `length`.
-  mutating func add(_ count: Int, at now: Instant, length: TimeSpan) -> (lowest: Int, highest: Int) {
-    entries.removeAll { now - $0.at >= length }
-    entries.append((now, count))
-    return entries.reduce((count, count)) { (min($0.0, $1.count), max($0.1, $1.count)) }
   }
 }

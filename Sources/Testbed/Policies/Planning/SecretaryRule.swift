@@ -28,16 +28,16 @@ struct SecretaryRule {
     let receivers = here.filter { $0.role != .secretary && $0.id != leader.id }
     let followers = receivers.count { $0.role != .observer }
     let sources = here.filter { $0.role == .voter } + (followers >= 2 ? [leader] : [])
-    let busiest = sources.map(\.busyRatio).max() ?? leader.busyRatio
+    let busiest = sources.map(\.utilisation).max() ?? leader.utilisation
     // The least busy replica is busy with reads, which a secretary does not take over.
-    let readWork = receivers.filter(observation.servedWholeEpoch).map(\.busyRatio).min() ?? 0
+    let readWork = receivers.filter(observation.servedWholeEpoch).map(\.utilisation).min() ?? 0
     if receivers.count < 2 {
       wanted.remove(site)
     } else if receivers.count >= fanOut {
       wanted.insert(site)
     } else if let secretary = here.first(where: { $0.role == .secretary }) {
       // Its work would go back to the members.
-      let isIdle = secretary.busyRatio < Self.leastRelief / 2 || busiest + secretary.busyRatio < target
+      let isIdle = secretary.utilisation < Self.leastRelief / 2 || busiest + secretary.utilisation < target
       if observation.servedWholeEpoch(secretary), isIdle { wanted.remove(site) }
     } else if busiest > target, busiest - readWork > Self.leastRelief {
       wanted.insert(site)

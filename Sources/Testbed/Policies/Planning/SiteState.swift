@@ -12,21 +12,25 @@ struct SiteState {
   let site: SiteID
   /// How many more instances there may be here.
   private(set) var room: Int
-  private let reads: Double
   private let followers: Int
-  /// Voters and observers so far.
-  private var servers: Int
+  /// The reads per second that each further observer adds, the next one last.
+  private var observerGains: [Double]
   private var hasSecretary = false
   /// Nodes at work that may be kept, the cheapest last, of two that cost alike the older one.
   private var keptSecretaries: [Supply]
   private var keptObservers: [Supply]
   private let hired: Supply?
 
-  init(_ load: SiteLoad, _ planner: FleetPlanner, _ offers: [Offer], _ reusing: [NodeObservation]) {
+  init?(_ load: SiteLoad, _ planner: FleetPlanner, _ offers: [Offer], _ reusing: [NodeObservation]) {
+    guard let demand = planner.demands[load.site] else { return nil }
     site = load.site
-    reads = load.readsPerSecond
     room = planner.limits.instancesPerSite - planner.others[load.site, default: 0]
-    servers = planner.layout.voters[load.site, default: 0]
+    func served(_ observers: Int) -> Double {
+      min(load.readsPerSecond, demand.throughput(observers: observers, at: planner.target))
+    }
+    observerGains = (0..<demand.observers(for: load.readsPerSecond, at: planner.target)).reversed().map {
+      max(planner.leastGain, served($0 + 1) - served($0))
+    }
     followers = planner.layout.followers[load.site, default: 0]
     var cheapest: Offer?
     for offer in offers where offer.placement.site == load.site {
@@ -47,10 +51,9 @@ struct SiteState {
   var sparedCopies: Int { hasSecretary ? 0 : max(0, followers - 1) }
 
   /// What one more of a role adds to the predicted goodput, in operations per second.
-  func gain(of role: FleetRole, _ model: CapacityModel, writes: Double, copies: Int) -> Double {
+  func gain(of role: FleetRole, _ model: WriteCapacity, writes: Double, copies: Int) -> Double {
     switch role {
-    case .observer:
-      min(reads, model.readsPerServer * Double(servers + 1)) - min(reads, model.readsPerServer * Double(servers))
+    case .observer: observerGains.last ?? 0
     case .secretary:
       sparedCopies == 0
         ? 0 : min(writes, model.writes(inCopies: copies - sparedCopies)) - min(writes, model.writes(inCopies: copies))
@@ -71,7 +74,7 @@ struct SiteState {
     switch role {
     case .observer:
       _ = keptObservers.popLast()
-      servers += 1
+      observerGains.removeLast()
     case .secretary:
       _ = keptSecretaries.popLast()
       hasSecretary = true

@@ -4,12 +4,11 @@ import Raft
 ///
 /// The policy sees learners as observers, and its hires and dismissals add and remove learners. Both systems are then
 /// sized by the same logic, which makes them comparable.
-package struct LearnerAdapter: MembershipPolicy {
-  private var policy: any MembershipPolicy
+package struct LearnerAdapter: PolicyWrapper {
+  package var policy: any MembershipPolicy
 
   package init(_ policy: any MembershipPolicy) { self.policy = policy }
 
-  package var lookahead: Lookahead { policy.lookahead }
   package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps }
 
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
@@ -23,6 +22,7 @@ package struct LearnerAdapter: MembershipPolicy {
   private static func view(of observation: Observation) -> Observation {
     var view = observation
     view.limits.fleetRoles = [.observer]
+    view.observersServeReads = observation.membersServeReads
     let inTransit = Set(observation.groups.flatMap { $0.joining + $0.removing })
     for (index, node) in view.nodes.enumerated() where node.role == .learner {
       if !inTransit.contains(node.id), node.reason != VoterKeeper.standbyTag { view.nodes[index].role = .observer }

@@ -23,6 +23,9 @@ package protocol MembershipPolicy {
 
   /// What went wrong inside the policy since the last call; a policy written in Swift has nothing to tell.
   mutating func takeFaults() -> [PolicyFault]
+
+  /// The external policy that this is or wraps.
+  var external: ExternalPolicy? { get }
 }
 
 extension MembershipPolicy {
@@ -35,4 +38,18 @@ extension MembershipPolicy {
 
   /// Nothing.
   package mutating func takeFaults() -> [PolicyFault] { [] }
+
+  package var external: ExternalPolicy? { nil }
+}
+
+/// A policy that adds behaviour to another one.
+package protocol PolicyWrapper: MembershipPolicy {
+  var policy: any MembershipPolicy { get set }
+}
+
+extension PolicyWrapper {
+  package var lookahead: Lookahead { policy.lookahead }
+  package var external: ExternalPolicy? { policy.external }
+
+  package mutating func takeFaults() -> [PolicyFault] { policy.takeFaults() }
 }

@@ -3,20 +3,19 @@ import RaftBase
 
 /// Lets a policy that knows nothing of rejections use on-demand instances while a spot pool is empty.
 ///
-/// A rejected secretary or observer is requested again on demand. The policy sees such a stand-in as a spot node, and an
-/// empty pool at the on-demand price. A stand-in is dismissed once a spot node serves in its place. Nodes are recognised by
+/// A rejected secretary, observer or learner is requested again on demand. The policy sees such a stand-in as a spot node,
+/// and an empty pool at the on-demand price. A stand-in is dismissed once a spot node serves in its place. Nodes are recognised by
 /// their reasons.
-package struct OnDemandFallback: MembershipPolicy {
+package struct OnDemandFallback: PolicyWrapper {
   /// How long a pool counts as empty after a rejection, unless an epoch is longer.
   private static let retry = TimeSpan.seconds(300)
   private static let standInTag = "fallback: "
   private static let successorTag = "replaces the on-demand instance "
 
-  private var policy: any MembershipPolicy
+  package var policy: any MembershipPolicy
 
   package init(_ policy: any MembershipPolicy) { self.policy = policy }
 
-  package var lookahead: Lookahead { policy.lookahead }
   package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps.union([.rejection, .ready]) }
 
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
@@ -25,13 +24,29 @@ package struct OnDemandFallback: MembershipPolicy {
   }
 
   package mutating func react(to observation: Observation) -> [ProposedAction] {
-    var proposals: [ProposedAction] = []
+    let own = policy.react(to: view(of: observation))
+    var repeated = own.compactMap { Self.request($0.action) }
+    var retries: [ProposedAction] = []
     for outcome in observation.outcomes where outcome.status == .refused && !isSuccessor(outcome.proposal.reason) {
-      guard case .hire(_, _, let at) = outcome.proposal.action, isEmpty(at, observation) else { continue }
-      proposals.append(outcome.proposal)
+      guard let (role, at) = Self.request(outcome.proposal.action), isEmpty(at, observation) else { continue }
+      // A policy that reacts to the rejection itself must not get two nodes.
+      if let index = repeated.firstIndex(where: { $0.role == role && $0.at.site == at.site }) {
+        repeated.remove(at: index)
+      } else {
+        retries.append(outcome.proposal)
+      }
     }
-    proposals = redirect(proposals + policy.react(to: view(of: observation)), observation)
+    let proposals = redirect(retries + own, observation)
     return proposals + returnsToSpot(observation, except: proposals)
+  }
+
+  /// The non-voting node that an action requests; the role is nil for a learner.
+  private static func request(_ action: Action) -> (role: FleetRole?, at: Placement)? {
+    switch action {
+    case .hire(let role, _, let at): (role, at)
+    case .addLearner(_, let at): (nil, at)
+    default: nil
+    }
   }
 
   private func isSuccessor(_ reason: String) -> Bool { reason.hasPrefix(Self.successorTag) }
@@ -80,6 +95,7 @@ package struct OnDemandFallback: MembershipPolicy {
       case .hire(let role, let group, let at): return fallback(at) { .hire(role, group: group, at: $0) }
       case .addVoter(let group, let at): return fallback(at) { .addVoter(group: group, at: $0) }
       case .addLearner(let group, let at): return fallback(at) { .addLearner(group: group, at: $0) }
+      case .replaceVoter(let voter, let at): return fallback(at) { .replaceVoter(voter, at: $0) }
       default: return proposal
       }
     }
@@ -87,18 +103,20 @@ package struct OnDemandFallback: MembershipPolicy {
 
   private func returnsToSpot(_ observation: Observation, except proposals: [ProposedAction]) -> [ProposedAction] {
     standIns(observation).compactMap { standIn in
-      guard let role = standIn.fleetRole, !proposals.contains(where: { $0.action == .dismiss(standIn.id) }) else {
-        return nil
-      }
+      let release: Action = standIn.fleetRole == nil ? .removeLearner(standIn.id) : .dismiss(standIn.id)
+      let isVoter = standIn.role == .voter || observation.groups.contains { $0.joining.contains(standIn.id) }
+      guard !isVoter, !proposals.contains(where: { $0.action == release }) else { return nil }
       let reason = successorReason(for: standIn)
       if let successor = observation.nodes.first(where: { $0.reason == reason && $0.isStaying }) {
-        return successor.isServing ? ProposedAction(.dismiss(standIn.id), because: "spot capacity is back") : nil
+        return successor.isServing ? ProposedAction(release, because: "spot capacity is back") : nil
       }
       guard observation.trigger == nil else { return nil }
       let offer = observation.spotOffers(at: standIn.site).first {
         $0.placement.instance == standIn.placement.instance && !isEmpty($0.placement, observation)
       }
-      return observation.hire(1, role, from: offer, because: reason).first
+      guard let pool = offer?.placement else { return nil }
+      let hire = standIn.fleetRole.map { Action.hire($0, group: standIn.group, at: pool) }
+      return ProposedAction(hire ?? .addLearner(group: standIn.group, at: pool), because: reason)
     }
   }
 }

@@ -2,7 +2,7 @@
 package enum ShippedPolicy: Hashable, Sendable {
   /// A fixed fleet, kept up.
   case fixed(StaticPolicy.Settings)
-  /// Thresholds on busy ratios.
+  /// Thresholds on utilisation.
   case reactive(ReactivePolicy.Settings)
   /// Most goodput for the money of an epoch.
   case budget(BudgetPolicy.Settings)

@@ -12,9 +12,9 @@ package struct MultiRaftPolicy: MembershipPolicy {
   package struct Settings: Hashable, Sendable {
     /// The instance type of new groups; nil (the default) means the type that is cheapest summed over all sites.
     package var instance: InstanceTypeName?
-    /// The busy ratio above which a group is added, in 0 ... 1; by default 0.7.
+    /// The utilisation above which a group is added, in 0 ... 1; by default 0.7.
     package var high: Double
-    /// The busy ratio below which a group is removed, in 0 ... 1; by default 0.3.
+    /// The utilisation below which a group is removed, in 0 ... 1; by default 0.3.
     package var low: Double
     /// Epochs in a row below `low` before that; by default 3.
     package var patience: Int
@@ -39,12 +39,12 @@ package struct MultiRaftPolicy: MembershipPolicy {
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     let voters = observation.nodes.filter { $0.role == .voter && $0.state == .running }
     guard !observation.isGroupChangePending,
-      let busiest = voters.max(by: { ($0.busyRatio, $1.id) < ($1.busyRatio, $0.id) })
+      let busiest = voters.max(by: { ($0.utilisation, $1.id) < ($1.utilisation, $0.id) })
     else {
       idle.reset()
       return []
     }
-    let busy = busiest.busyRatio
+    let busy = busiest.utilisation
     let isIdle = idle.extend(if: busy < settings.low, until: settings.patience)
     if busy > settings.high {
       guard let instance = settings.instance ?? cheapestEverywhere(observation) else { return [] }

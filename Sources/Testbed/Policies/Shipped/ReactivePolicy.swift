@@ -1,12 +1,12 @@
 import Raft
 import RaftBase
 
-/// `reactive`: thresholds on how busy the leader and each site's servers of reads were in the last epoch (paper 3.4).
+/// `reactive`: thresholds on the utilisation of the leader and of each site's replicas in the last epoch (paper 3.4).
 ///
 /// * Leader above `high`: one secretary at the site with most followers that no secretary relays to, if at least two.
 /// * Leader below `low` for `patience` epochs: one secretary less, where that costs the fewest copies, unless the
 ///   leader would then be above `high` again.
-/// * A site's servers of reads above `high` on average: one observer there. Below `low` for `patience` epochs: one
+/// * A site's replicas (see ``ReadDemand``) above `high` on average: one observer there. Below `low` for `patience` epochs: one
 ///   less, the newest, unless the rest would then be above `high`.
 ///
 /// A node that is starting counts as if it served already, so one overload does not book twice; a node under notice
@@ -14,9 +14,9 @@ import RaftBase
 package struct ReactivePolicy: MembershipPolicy {
   /// What may be set.
   package struct Settings: Hashable, Sendable {
-    /// The busy ratio above which help is hired, in 0 ... 1; by default 0.7.
+    /// The utilisation above which help is hired, in 0 ... 1; by default 0.7.
     package var high: Double
-    /// The busy ratio below which help is dismissed, in 0 ... 1; by default 0.3.
+    /// The utilisation below which help is dismissed, in 0 ... 1; by default 0.3.
     package var low: Double
     /// Epochs in a row below `low` before help is dismissed; by default 3.
     package var patience: Int
@@ -57,7 +57,7 @@ package struct ReactivePolicy: MembershipPolicy {
     }
     if observation.limits.fleetRoles.contains(.observer) {
       for site in observation.sites {
-        if let action = serveReads(at: site.id, observation) { actions.append(action) }
+        if let action = serveReads(at: site, observation) { actions.append(action) }
       }
     }
     return actions
@@ -66,7 +66,7 @@ package struct ReactivePolicy: MembershipPolicy {
   private mutating func relieve(
     _ leader: NodeObservation, of group: GroupObservation, _ layout: GroupLayout, _ observation: Observation
   ) -> ProposedAction? {
-    let busy = leader.busyRatio
+    let busy = leader.utilisation
     let isIdle = idleLeader[group.id, default: Streak()].extend(if: busy < settings.low, until: settings.patience)
     if busy > settings.high {
       let unassigned = observation.sites.map { site in
@@ -94,29 +94,22 @@ package struct ReactivePolicy: MembershipPolicy {
       .dismiss(least.node.id), because: "leader busy \(percent(busy)), below \(percent(settings.low)) for long enough")
   }
 
-  private mutating func serveReads(at site: SiteID, _ observation: Observation) -> ProposedAction? {
-    let servers = observation.nodes.filter {
-      $0.site == site && ($0.role == .voter || $0.role == .observer) && !$0.isLeaving && $0.state != .down
+  private mutating func serveReads(at site: SiteObservation, _ observation: Observation) -> ProposedAction? {
+    let demand = ReadDemand(site, in: observation)
+    let (needed, used) = (demand.observers(at: settings.high), demand.utilisation(observers: demand.present))
+    let isIdle = idleReads[site.id, default: Streak()].extend(
+      if: used < settings.low || !observation.observersServeReads, until: settings.patience)
+    let reason = "servers of reads at \(site.name) busy \(percent(used))"
+    if needed > demand.present {
+      let offer = observation.cheapestOffer(at: site.id, in: settings.market)
+      return observation.hire(
+        1, .observer, from: offer, because: used > settings.high ? reason : "reads at \(site.name) need a local replica"
+      ).first
     }
-    let running = servers.filter { $0.state == .running }
-    guard !running.isEmpty else { return nil }
-    // The load is spread over those that are starting, too, as it will be once they run.
-    let busy = running.reduce(0) { $0 + $1.busyRatio } / Double(servers.count)
-    let isIdle = idleReads[site, default: Streak()].extend(if: busy < settings.low, until: settings.patience)
-    if busy > settings.high {
-      guard let offer = observation.cheapestOffer(at: site, in: settings.market),
-        let group = servers.map(\.group).min()
-      else { return nil }
-      return ProposedAction(
-        .hire(.observer, group: group, at: offer.placement),
-        because: "servers of reads at \(observation.name(of: site)) busy \(percent(busy))")
-    }
-    guard isIdle, let newest = servers.last(where: { $0.role == .observer }), servers.count > 1,
-      busy * Double(servers.count) / Double(servers.count - 1) < settings.high
+    guard isIdle, needed < demand.present,
+      let newest = observation.nodes.last(where: { $0.site == site.id && $0.role == .observer && $0.isStaying })
     else { return nil }
-    idleReads[site, default: Streak()].reset()
-    return ProposedAction(
-      .dismiss(newest.id),
-      because: "servers of reads at \(observation.name(of: site)) busy \(percent(busy)) for long enough")
+    idleReads[site.id, default: Streak()].reset()
+    return ProposedAction(.dismiss(newest.id), because: "\(reason) for long enough")
   }
 }

@@ -17,9 +17,9 @@ struct RiskAwarePolicy: MembershipPolicy {
 
   private struct Site {
     var load = LoadForecast()
-    /// The busy ratio that one read per second causes.
+    /// The utilisation that one read per second causes.
     var costOfRead: Double?
-    /// The busy ratio of the busiest replica without its reads.
+    /// The utilisation of the busiest replica without its reads.
     var overhead = 0.0
     var window = RecommendationWindow()
     var wanted: Int?
@@ -43,8 +43,9 @@ struct RiskAwarePolicy: MembershipPolicy {
       var state = sites[site.id] ?? Site()
       state.load.observe(site.reads.offeredPerSecond)
       if !observation.isTransferringState(at: site.id) {
-        Self.estimateCapacity(&state, site, observation)
-        resize(&state, at: site.id, observation)
+        let demand = ReadDemand(site, in: observation)
+        Self.smoothCosts(&state, demand)
+        resize(&state, at: site.id, demand, observation)
       }
       sites[site.id] = state
     }
@@ -70,42 +71,33 @@ struct RiskAwarePolicy: MembershipPolicy {
     return actions
   }
 
-  private static func estimateCapacity(_ state: inout Site, _ site: SiteObservation, _ observation: Observation) {
-    let replicas = observation.replicas(at: site.id).filter {
-      observation.servedWholeEpoch($0) && $0.readsPerSecond > 0
-    }
-    guard let reader = replicas.min(by: { $0.busyRatio / $0.readsPerSecond < $1.busyRatio / $1.readsPerSecond }) else {
-      return
-    }
-    let cheapest = reader.busyRatio / reader.readsPerSecond
-    // Retries and failures inflate busy ratios, so an epoch with many counts only if nothing else is known.
-    guard state.costOfRead == nil || site.reads.okPerSecond > 0.9 * site.reads.offeredPerSecond else { return }
-    // Only the resource that limits reads counts: more observers do not relieve a leader whose other one is busy with writes.
-    let resource = reader.cpuBusyRatio > reader.egressBusyRatio ? \NodeObservation.cpuBusyRatio : \.egressBusyRatio
-    let overhead = replicas.map { $0[keyPath: resource] - cheapest * $0.readsPerSecond }.max() ?? 0
-    state.overhead += (state.costOfRead == nil ? 1 : weight) * (overhead - state.overhead)
-    state.costOfRead = state.costOfRead.map { $0 + weight * (cheapest - $0) } ?? cheapest
+  private static func smoothCosts(_ state: inout Site, _ demand: ReadDemand) {
+    // Retries inflate the cost, so an epoch with many failures counts only if nothing else is known.
+    guard let cost = demand.costOfRead, state.costOfRead == nil || !demand.isFailing else { return }
+    state.overhead += (state.costOfRead == nil ? 1 : weight) * (demand.overhead.peak - state.overhead)
+    state.costOfRead = state.costOfRead.map { $0 + weight * (cost - $0) } ?? cost
   }
 
-  private func resize(_ state: inout Site, at site: SiteID, _ observation: Observation) {
+  private func resize(_ state: inout Site, at site: SiteID, _ demand: ReadDemand, _ observation: Observation) {
     let times = LeadTime(observation)
     let patience = Self.transferPatience * times.transfer
     let epochs = 1.5 + (times.total + patience) / observation.epochLength.seconds
     let load = state.load.peak(within: epochs, margin: values.number(.margin))
     let work = load * (state.costOfRead ?? 0)
-    let members = observation.replicas(at: site).count { $0.role == .voter && !$0.isDismissed }
     let target = values.number(.target)
-    let needed = min(work / max(target - state.overhead, target / 3), Double(observation.limits.instancesPerSite))
-    var replicas = max(load > 0 ? 1 : 0, Int(needed.rounded(.up)), members)
+    let capacity = work / max(target - state.overhead, target / 3)
+    var observers = demand.observers(providing: capacity, for: load, at: target)
 
-    let hazard = observation.replicas(at: site).filter { $0.isStaying && $0.placement.market == .spot }
-      .reduce(0) { $0 + (observation.offer(for: $1.placement)?.interruptionsPerHour ?? 0) }
-    let overloads = work > Double(replicas - 1) * (1 - state.overhead)
-    if overloads, hazard * times.uncovered / 3_600 > values.number(.risk) { replicas += 1 }
+    let hazard = observation.nodes.filter {
+      observation.sharesReads($0, at: site) && $0.isStaying && $0.placement.market == .spot
+    }
+    .reduce(0) { $0 + (observation.offer(for: $1.placement)?.interruptionsPerHour ?? 0) }
+    let overloads = work > 0 && work > (demand.members + Double(observers - 1)) * (1 - state.overhead)
+    if overloads, hazard * times.uncovered / 3_600 > values.number(.risk) { observers += 1 }
 
     let current = state.wanted ?? 0
-    let recent = state.window.add(replicas - members, at: observation.at, length: TimeSpan(seconds: patience))
-    var wanted = max(replicas - members, min(current, recent.highest))
+    let recent = state.window.add(observers, at: observation.at, length: TimeSpan(seconds: patience))
+    var wanted = max(observers, min(current, recent.highest))
     if times.transfer > observation.provider.boot.seconds / 2 + 1 { wanted = min(wanted, current + 1) }
     state.wanted = wanted
   }

@@ -3,8 +3,8 @@ import RaftBase
 
 /// `spot-diversified`: as many secretaries and observers as the load asks for, spread over each site's zones and types.
 ///
-/// Sizes are the paper's (3.4): one secretary where a site has at least two followers, and `ceil(R_s / μ) − V_s`
-/// observers for `R_s` reads per second, `V_s` voters and a capacity of `μ`. What is more than that goes when it has been
+/// There is one secretary where a site has at least two followers (paper 3.4), and as many
+/// observers as ``ReadDemand`` asks for. What is more than that goes when it has been
 /// too much for `patience` epochs even for a load higher by `slack`, so that a load at the edge books nothing twice. A
 /// new instance goes to the pool with the lowest
 ///
@@ -23,9 +23,9 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
     package var usesOnDemand: Bool
     /// Whether secretaries are kept; by default they are.
     package var keepsSecretaries: Bool
-    /// The busy ratio that servers should not exceed, in 0 ... 1; by default 0.7.
+    /// The utilisation that servers should not exceed, in 0 ... 1; by default 0.7.
     package var target: Double
-    /// Reads per second of one wholly busy server while none has been busy enough to tell; by default 10,000.
+    /// Reads per second of one saturated server while none has been busy enough to tell; by default 10,000.
     package var readsPerServer: Double
     /// By how much the load may grow before a dismissed node would be missed, as a ratio; by default 0.1.
     package var slack: Double
@@ -68,16 +68,15 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     guard let group = observation.groups.first else { return [] }
     let layout = GroupLayout(group, in: observation)
-    let model = CapacityModel(
-      observation, group: group, target: settings.target, readsPerServer: settings.readsPerServer)
     var dismissals: [ProposedAction] = []
     var hires: [ProposedAction] = []
     var crowd: [Placement: Int] = [:]
     for node in layout.fleet { crowd[node.placement, default: 0] += 1 }
     for site in observation.sites {
+      let demand = ReadDemand(site, in: observation, assumedCapacity: settings.readsPerServer)
       for role in FleetRole.allCases where observation.limits.fleetRoles.contains(role) {
-        let wished = count(role, at: site, growth: 0, layout, model, observation.limits)
-        let ample = count(role, at: site, growth: settings.slack, layout, model, observation.limits)
+        let wished = count(role, at: site, growth: 0, layout, demand)
+        let ample = count(role, at: site, growth: settings.slack, layout, demand)
         let present = layout.fleet(role, at: site.id)
         let post = Post(site: site.id, role: role)
         let isTime = tooMany[post, default: Streak()].extend(if: present.count > ample, until: settings.patience)
@@ -104,16 +103,12 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
 
   /// How many are needed for a load that has grown by a ratio.
   private func count(
-    _ role: FleetRole, at site: SiteObservation, growth: Double, _ layout: GroupLayout, _ model: CapacityModel,
-    _ limits: Limits
+    _ role: FleetRole, at site: SiteObservation, growth: Double, _ layout: GroupLayout, _ demand: ReadDemand
   ) -> Int {
     switch role {
     case .secretary: return settings.keepsSecretaries && layout.followers[site.id, default: 0] >= 2 ? 1 : 0
     case .observer:
-      let reads = site.reads.offeredPerSecond * (1 + growth)
-      let servers = (reads / max(model.readsPerServer, 1e-6)).rounded(.up)
-      guard servers.isFinite else { return limits.instancesPerSite }
-      return max(0, Int(min(servers, Double(limits.instancesPerSite))) - layout.voters[site.id, default: 0])
+      return demand.observers(for: site.reads.offeredPerSecond * (1 + growth), at: settings.target)
     }
   }
 

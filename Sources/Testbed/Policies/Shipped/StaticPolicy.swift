@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 /// `static`: keeps the spec's nodes up. Secretaries and observers are replaced at the end of an epoch.
 ///
@@ -127,15 +128,24 @@ package struct StaticPolicy: MembershipPolicy {
       }
     }
     for voter in doomed {
-      guard let place = lastSeen[voter],
-        let offer = observation.offer(for: place) ?? observation.cheapestOffer(at: place.site, in: place.market)
-          ?? observation.cheapestOffer(at: place.site)
+      guard let site = lastSeen[voter]?.site ?? observation.vacantSite(in: group),
+        let offer = offer(at: site, like: voter, observation)
       else { continue }
       let event = observation.node(voter) == nil ? "has lost" : "is about to lose"
       actions.append(
         ProposedAction(.addVoter(group: group.id, at: offer.placement), because: "voter \(voter) \(event) its instance")
       )
     }
-    return actions
+    guard actions.isEmpty, let peer = voters.first else { return actions }
+    return observation.missingVoter(of: group) { offer(at: $0, like: peer, observation) }.map { [$0] } ?? []
+  }
+
+  /// The offer with a voter's instance type and market, or else the site's cheapest.
+  private func offer(at site: SiteID, like voter: NodeID, _ observation: Observation) -> Offer? {
+    // A voter can be lost before any observation shows it.
+    guard var place = lastSeen[voter] ?? lastSeen.min(by: { $0.key < $1.key })?.value else { return nil }
+    place.site = site
+    return observation.offer(for: place) ?? observation.cheapestOffer(at: site, in: place.market)
+      ?? observation.cheapestOffer(at: site)
   }
 }

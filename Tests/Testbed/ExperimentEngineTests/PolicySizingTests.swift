@@ -1,0 +1,148 @@
+import Foundation
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftTraces
+import Testing
+
+/// What policies see and buy, in whole runs.
+@Suite struct PolicySizingTests {
+  private struct Seen: Decodable {
+    struct Node: Decodable {
+      var role: String
+      var market: String
+      var cpuBusyRatio: Double
+      var capacityUsedRatio: Double
+      var readsPerSecond: Double
+    }
+    struct Event: Decodable { var kind: String }
+
+    var decision: Int
+    var trigger: String
+    var nodes: [Node]
+    var events: [Event]
+  }
+
+  /// Three voters, each of which can serve about 30 of the 100 reads per second.
+  private func run(_ overrides: [String], in scratch: borrowing Scratch) throws -> (outcome: RunOutcome, seen: [Seen]) {
+    let text = """
+      name: sizing
+      duration: 60s
+      system: geo-raft
+      sites: [us-east-1]
+      group: {voters: {us-east-1: 3}}
+      resources: {preset: m5.large, egress: 1Mbps}
+      spot: {start_up: 1s, boot: 1s}
+      costs: {on_demand: 0.1}
+      policy: {name: reactive, epoch: 5s, record: true}
+      workload: [{mix: read-only, rate: 100/s, arrival: constant, keys: {count: 2}, value: 4KiB}]
+      record: {latency: none, history: false}
+      """
+    let spec = try SpecLoader.parse(text, overrides: overrides).spec
+    let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID())").run()
+    let decoder = JSONDecoder()
+    decoder.keyDecodingStrategy = .convertFromSnakeCase
+    let lines = try String(contentsOfFile: outcome.directory + "/observations.jsonl", encoding: .utf8)
+    return (outcome, try lines.split(separator: "\n").map { try decoder.decode(Seen.self, from: Data($0.utf8)) })
+  }
+
+  @Test(
+    "Observers are sized for all reads when voters get none", arguments: ["reactive", "budget", "spot-diversified"])
+  func idleVoters(policy: String) throws {
+    let scratch = try Scratch()
+    let seen = try run(["policy.name=\(policy)", "fleet={observers: {us-east-1: 1}, instance: m5.large}"], in: scratch)
+      .seen
+    let observers = try #require(seen.last).nodes.filter { $0.role == "observer" }
+    #expect(observers.reduce(0) { $0 + $1.readsPerSecond } > 95 && observers.allSatisfy { $0.capacityUsedRatio < 0.9 })
+  }
+
+  @Test(
+    "With leader-only, observers are hired only for reads that they may serve", arguments: ["linearizable", "local"])
+  func leaderOnly(read: String) throws {
+    let scratch = try Scratch()
+    let seen = try run(["duration=20s", "clients.read_from=leader-only", "workload[0].read=\(read)"], in: scratch).seen
+    #expect(seen.flatMap(\.nodes).contains { $0.role == "observer" } == (read == "local"))
+  }
+
+  @Test("The capacity in use predicts the saturation throughput", arguments: ["none", "{epoch: 30s, window: 1s}"])
+  func capacity(sampling: String) throws {
+    let scratch = try Scratch()
+    func node(_ load: String, _ more: [String]) throws -> Seen.Node {
+      let common = [
+        "group.voters={us-east-1: 1}", "policy.name=static",
+        "resources={preset: m5.large, cpu_per_turn: 5ms, cpu_per_operation: 200us}",
+        "workload=[{mix: read-only, read: local, \(load), keys: {count: 2}, value: 16B}]",
+      ]
+      return try #require(try run(common + more, in: scratch).seen.last?.nodes.first)
+    }
+    let saturated = try node("clients: 256", ["duration=7s", "policy.epoch=3s"])
+    let light = try node(
+      "rate: 300/s, arrival: constant", ["duration=61s", "policy.epoch=30s", "sampling=\(sampling)"])
+    #expect(saturated.capacityUsedRatio > 0.95 && light.cpuBusyRatio > 0.9)
+    #expect(abs(light.readsPerSecond / light.capacityUsedRatio / saturated.readsPerSecond - 1) < 0.05)
+  }
+
+  private static let learners = ["system=raft", "clients.read_from=nearest", "policy.learners=spot"]
+
+  @Test("Learners are bought on spot next to on-demand voters", arguments: [[], ["budget.total=10"]])
+  func spotLearners(budget: [String]) throws {
+    let scratch = try Scratch()
+    let nodes = try #require(try run(Self.learners + budget, in: scratch).seen.last).nodes
+    #expect(Set(nodes.map { "\($0.role) \($0.market)" }) == ["voter on-demand", "learner spot"])
+    #expect(nodes.allSatisfy { $0.readsPerSecond > 0 })
+  }
+
+  @Test("A budget sheds spot learners that it can no longer pay")
+  func shedsLearners() throws {
+    let scratch = try Scratch()
+    // The voters cost 0.01 USD, and a learner 0.006 USD per minute.
+    let (outcome, seen) = try run(
+      Self.learners + [
+        "duration=120s", "spot.price={model: constant, usd_per_hour: 0.36}", "budget.total=0.018",
+        "costs.transfer=false",
+      ], in: scratch)
+    #expect(seen.contains { $0.nodes.count == 4 } && seen.last?.nodes.count == 3)
+    #expect(try rows(CostRow.self, outcome).reduce(0) { $0 + $1.cost } <= 18_000_000)
+  }
+
+  private func external(_ script: String, _ keys: String, in scratch: borrowing Scratch) throws -> [String] {
+    let path = scratch.path + "/policy.sh"
+    try script.write(toFile: path, atomically: false, encoding: .utf8)
+    return [
+      "workload[0].rate=1/s", "policy={name: external, epoch: 20s, timeout: 60s, command: [sh, \(path)], \(keys)}",
+    ]
+  }
+
+  @Test("Voters are replaced for a command, which is not woken for that and misses no event")
+  func externalVoters() throws {
+    let scratch = try Scratch()
+    let policy = try external("while read -r line; do echo '[]'; done", "voters: keep", in: scratch)
+    let (outcome, seen) = try run(policy + ["faults=[{at: 5s, revoke: follower}]"], in: scratch)
+    #expect(try rows(ActionRow.self, outcome).map { "\($0.action ?? "") \($0.outcome)" } == ["replace-voter done"])
+    #expect(seen.map(\.trigger) == ["epoch", "epoch"] && seen.map(\.decision) == [0, 1])
+    #expect(seen.first?.events.contains { $0.kind == "start" } == true)
+    #expect(throws: PolicyStartFailure.self) {
+      try run(external("exit 1", "voters: keep, fallback: true", in: scratch), in: scratch)
+    }
+  }
+
+  @Test(
+    "A command's rejected request gets one stand-in until spot capacity returns",
+    arguments: [#""hire","role":"observer""#, #""add-learner""#], ["start", "start, rejection"])
+  func externalFallback(action: String, wake: String) throws {
+    let scratch = try Scratch()
+    let script = """
+      while read -r line; do case "$line" in
+        *'"trigger":"epoch"'*) echo '[]';;
+        *) echo '[{"action":\(action),"site":"us-east-1","instance":"c5.large","market":"spot","reason":"r"}]';;
+      esac; done
+      """
+    let drought = "spot.revocation={model: trace, replays: availability, steps: [[0s, 0], [100s, 1]]}"
+    let policy = try external(script, "fallback: true, wake: [\(wake)]", in: scratch)
+    let (outcome, seen) = try run(policy + [drought, "duration=400s"], in: scratch)
+    let bought = try rows(CostRow.self, outcome).filter { $0.role == .observer || $0.role == .learner }
+    #expect(bought.compactMap(\.market).sorted() == ["on-demand", "spot"] && seen.last?.nodes.count == 4)
+    #expect(bought.first { $0.market == "on-demand" }?.end?.seconds ?? 400 < 350)
+  }
+}

@@ -1,0 +1,99 @@
+import Raft
+import RaftBase
+import RaftPolicies
+import Testing
+
+/// What all sizing policies have in common, since they share one demand model.
+struct ReadDemandTests {
+  static let sizing = ShippedPolicy.all.filter { !["static", "follow-load", "multi-raft"].contains($0.name) }
+
+  /// The change in observers or learners at each of four epochs with the same measurements.
+  private func changes(
+    _ shipped: ShippedPolicy, _ sample: Sample, members: Bool = true, observers: Bool = true
+  ) -> [Int] {
+    var policy = sample.system == .raft ? LearnerAdapter(shipped.makePolicy()) : shipped.makePolicy()
+    var sample = sample
+    return (0..<4).map { epoch in
+      sample.epoch = epoch
+      var observation = sample.observation
+      (observation.membersServeReads, observation.observersServeReads) = (members, observers)
+      return policy.decide(observation).steps.reduce(0) { sum, action in
+        switch action {
+        case .hire(.observer, _, _), .addLearner: sum + 1
+        case .dismiss, .removeLearner: sum - 1
+        default: sum
+        }
+      }
+    }
+  }
+
+  private func serve(_ reads: Double, at ratio: Double, by node: NodeID, in sample: inout Sample) {
+    sample.change(node) { ($0.readsPerSecond, $0.egressBusyRatio) = (reads, ratio) }
+  }
+
+  @Test("Voters that get no reads are not capacity", arguments: sizing)
+  func idleVoters(policy: ShippedPolicy) {
+    var sample = Sample(voters: [0, 0, 0])
+    sample.reads = [1_000, 0, 0]
+    serve(1_000, at: 1, by: sample.add(.observer, at: 0), in: &sample)
+    #expect(changes(policy, sample, members: false).allSatisfy { $0 > 0 })
+  }
+
+  @Test("A leader that is overloaded by remote reads gets only replicas that clients would use", arguments: sizing)
+  func remoteReads(policy: ShippedPolicy) {
+    var sample = Sample()
+    sample.reads = [0, 450, 450]
+    serve(900, at: 0.9, by: NodeID(0), in: &sample)
+    #expect(changes(policy, sample, members: false)[0] >= 2)
+    #expect(changes(policy, sample, members: false, observers: false) == [0, 0, 0, 0])
+    sample.system = .raft
+    #expect(changes(policy, sample, members: false) == [0, 0, 0, 0])
+  }
+
+  @Test("A server that is busy with small batches needs no help", arguments: sizing, [true, false])
+  func batching(policy: ShippedPolicy, members: Bool) {
+    var sample = Sample()
+    sample.reads = [20_000, 0, 0]
+    sample.change(NodeID(0)) { ($0.readsPerSecond, $0.cpuBusyRatio) = (20_000, 0.96) }
+    #expect(changes(policy, sample, members: members)[0] > 0)
+    sample.change(NodeID(0)) { $0.cpuSlackRatio = 0.92 }
+    #expect(changes(policy, sample, members: members) == [0, 0, 0, 0])
+  }
+
+  @Test("A leader that is saturated by writes gets no replica to feed", arguments: sizing, [true, false])
+  func writes(policy: ShippedPolicy, members: Bool) {
+    var sample = Sample()
+    (sample.reads, sample.writes) = ([200, 0, 0], [400, 0, 0])
+    serve(200, at: 1, by: NodeID(0), in: &sample)
+    #expect(changes(policy, sample, members: members) == [0, 0, 0, 0])
+  }
+
+  @Test("A follower that is busy feeding others does not make reads look expensive elsewhere", arguments: sizing)
+  func feeding(policy: ShippedPolicy) {
+    var sample = Sample()
+    sample.reads = [0, 1, 4]
+    serve(1, at: 0.25, by: NodeID(1), in: &sample)
+    serve(4, at: 0.03, by: NodeID(2), in: &sample)
+    #expect(changes(policy, sample) == [0, 0, 0, 0])
+  }
+
+  @Test("The only replica of a site stays, unless the leader is there", arguments: sizing, [0, 1])
+  func lastObserver(policy: ShippedPolicy, site: Int) {
+    var sample = Sample()
+    sample.reads[site] = 100
+    serve(100, at: 0.1, by: sample.add(.observer, at: site), in: &sample)
+    #expect(changes(policy, sample, members: false).contains(-1) == (site == 0))
+  }
+
+  @Test("An observer stays if the voter's smaller NIC could not take its reads", arguments: sizing)
+  func smallVoter(policy: ShippedPolicy) {
+    var sample = Sample()
+    sample.reads = [0, 1_000, 0]
+    for (index, offer) in sample.offers.enumerated() {
+      sample.offers[index].egressBytesPerSecond = offer.placement.market == .spot ? 1e7 : 1e6
+    }
+    serve(500, at: 0.5, by: NodeID(1), in: &sample)
+    serve(500, at: 0.05, by: sample.add(.observer, at: 1), in: &sample)
+    #expect(changes(policy, sample).allSatisfy { $0 >= 0 })
+  }
+}
