@@ -76,6 +76,7 @@ class Node(Record):
     microusd_per_hour: int
     cpu_busy_ratio: float
     egress_busy_ratio: float
+    capacity_used_ratio: float
     egress_bytes_per_second: float
     reads_per_second: float
     age_seconds: float
@@ -90,7 +91,7 @@ class Node(Record):
 
     @property
     def utilisation(self) -> float:
-        """The higher of its CPU and NIC busy ratios."""
+        """The higher of its CPU and NIC busy ratios. For sizing, use `capacity_used_ratio`, which allows for batching."""
         return max(self.cpu_busy_ratio, self.egress_busy_ratio)
 
     @property
@@ -237,7 +238,8 @@ class Observation(Record):
     nodes: list[Node]
     groups: list[Group]
     group_change_pending: bool
-    members_serve_reads: bool
+    members_serve_reads: bool = True
+    observers_serve_reads: bool = True
     offers: list[Offer]
     events: list[Event]
     outcomes: list[Outcome]
@@ -249,11 +251,12 @@ class Observation(Record):
     limits: Limits
 
     def replicas(self, site: Site) -> list[Node]:
-        """The nodes that serve a site's reads or soon will: not secretaries, and not those that are down or leaving."""
+        """The nodes that share a site's reads or soon will, apart from those that are down or leaving."""
         return [
             node
             for node in self.nodes
             if node.site == site.name and node.role != "secretary" and node.state != "down" and not node.leaving
+            if (self.observers_serve_reads if node.role == "observer" else self.members_serve_reads)
         ]
 
     def cheapest(self, site: Site, market: Market | None = None, retry_seconds: float = 300) -> Offer | None:

@@ -47,6 +47,24 @@ def test_an_unknown_parameter_is_an_error():
         Listener().respond(line("epoch", limt=2))
 
 
+@pytest.mark.parametrize(
+    ("members", "observers", "roles"),
+    [(True, True, ["voter", "observer"]), (False, True, ["observer"]), (False, False, [])],
+)
+def test_replicas_are_the_nodes_that_get_reads(members, observers, roles):
+    node = {
+        "site": "a",
+        "state": "running",
+        "dismissed": False,
+        "revoked_at_seconds": None,
+        "rebalance_at_seconds": None,
+    }
+    nodes = [{**node, "role": role} for role in ("voter", "secretary", "observer")]
+    routing = {"members_serve_reads": members, "observers_serve_reads": observers}
+    seen = Observation({"sites": [{"name": "a"}], "nodes": nodes, **routing})
+    assert [node.role for node in seen.replicas(seen.sites[0])] == roles
+
+
 def test_it_needs_only_the_standard_library():
     subprocess.run([sys.executable, "-S", "-c", "import eraft_policy"], cwd=ROOT / "analysis", check=True)
 

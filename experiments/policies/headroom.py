@@ -14,8 +14,9 @@ class Headroom(Policy):
 
     def decide(self, seen: Observation) -> Iterator[Action]:
         """Hire what is missing, and dismiss the newest of the rest."""
-        capacity = max((n.reads_per_second / n.utilisation for n in seen.nodes if n.utilisation), default=0)
-        for site in seen.sites if capacity else []:
+        loaded = [n for n in seen.nodes if n.capacity_used_ratio]
+        capacity = max((n.reads_per_second / n.capacity_used_ratio for n in loaded), default=0)
+        for site in seen.sites if capacity and seen.observers_serve_reads else []:
             nodes, offer = seen.replicas(site), seen.cheapest(site)
             wanted = math.ceil(site.reads.offered_per_second / (self.target * capacity))
             if offer:

@@ -15,8 +15,8 @@ PATIENCE = 3
 
 
 def busy(node):
-    """The higher of a node's CPU and NIC utilisation."""
-    return max(node["cpu_busy_ratio"], node["egress_busy_ratio"])
+    """The share of a node's capacity in use."""
+    return node["capacity_used_ratio"]
 
 
 def cheapest_spot(seen, site):
@@ -47,7 +47,7 @@ class Reactive:
         actions = []
         if "secretary" in roles:
             actions += self.relieve_leader(seen, staying)
-        if "observer" in roles:
+        if "observer" in roles and seen["observers_serve_reads"]:
             for site in seen["sites"]:
                 actions += self.serve_reads(seen, site["name"], staying)
         return actions
@@ -76,6 +76,9 @@ class Reactive:
     def serve_reads(self, seen, site, staying):
         servers = [n for n in staying if n["site"] == site and n["role"] in ("voter", "observer")
                    and n["state"] != "down"]
+        if not seen["members_serve_reads"]:
+            # Observers take all of the site's reads. Without any, a single member does.
+            servers = [n for n in servers if n["role"] == "observer"] or sorted(servers, key=busy)[-1:]
         running = [n for n in servers if n["state"] == "running"]
         if not running:
             return []
