@@ -91,7 +91,7 @@ class Node(Record):
 
     @property
     def utilisation(self) -> float:
-        """The higher of its CPU and NIC busy ratios. For sizing, use `capacity_used_ratio`, which allows for batching."""
+        """The higher of its CPU and NIC busy ratios. For sizing, use `capacity_used_ratio`."""
         return max(self.cpu_busy_ratio, self.egress_busy_ratio)
 
     @property

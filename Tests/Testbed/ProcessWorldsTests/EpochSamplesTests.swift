@@ -8,7 +8,9 @@ import Testing
 @testable import RaftProcessWorlds
 
 struct EpochSamplesTests {
-  private let (node, site, end) = (NodeID(0), SiteID(0), Instant.zero + .seconds(2))
+  private let node = NodeID(0)
+  private let site = SiteID(0)
+  private let end = Instant.zero + .seconds(2)
 
   /// The node has replied that it was busy for a second; its clients have not replied.
   private func samples(turns: Int = 0) -> EpochSamples {
