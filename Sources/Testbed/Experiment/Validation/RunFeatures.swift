@@ -45,7 +45,9 @@ struct RunFeatures {
     switch spec.policy.choice {
     case .shipped(.multiRaft): return false
     case .shipped(.tunable(.onDemand, _)): return comparesNICs
-    default: return comparesNICs || !policyFollowsMarket || !spec.system.hasFleet || spec.fleet.purchase == .spot
+    default:
+      return comparesNICs || !policyFollowsMarket
+        || (spec.system.hasFleet ? spec.fleet.purchase : spec.policy.learners) == .spot
     }
   }
 

@@ -7,8 +7,8 @@ import RaftTraces
 
 /// What a run has spent and is committed to spend.
 ///
-/// Members cannot be dismissed, so their cost counts to the end of the run. Secretaries and observers count to the end of the
-/// epoch at current prices, and with their minimum charge at the prices that it will have.
+/// Secretaries, observers and spot learners can be dismissed, so they count to the end of the epoch at current prices, and with
+/// their minimum charge at the prices that it will have. Other members count to the end of the run.
 final class Bill {
   private let run: RunContext
   private let fleet: Fleet
@@ -61,8 +61,8 @@ final class Bill {
   /// What would be exceeded if all that is there stayed, together with what else is billed; nil when nothing would be.
   func excess(with more: [BilledTime] = []) -> BudgetExcess? {
     guard hasBudget else { return nil }
-    let fleetTimes = unsettled.filter { !$0.isMember }.compactMap { billedTime(of: $0) }
-    let memberTimes = unsettled.filter(\.isMember).compactMap { billedTime(of: $0) }
+    let fleetTimes = unsettled.filter(\.isExpendable).compactMap { billedTime(of: $0) }
+    let memberTimes = unsettled.filter { !$0.isExpendable }.compactMap { billedTime(of: $0) }
     func sum(from start: Instant, to end: Instant) -> Money {
       (memberTimes + fleetTimes + more).reduce(into: .zero) { $0 += $1.cost(from: start, to: end) }
     }
@@ -145,7 +145,7 @@ final class Bill {
       launched = instance.requested + run.spec.spot.startUp.pending
     case .booting(let since), .running(let since): launched = since
     }
-    let horizon = fleetInstance.isMember ? run.loadEnd : currentEpochEnd
+    let horizon = fleetInstance.isExpendable ? currentEpochEnd : run.loadEnd
     let end = [leaving, fleetInstance.lifeCycle.leavesAt, fleetInstance.lifeCycle.terminatesAt].compactMap { $0 }
       .reduce(horizon, min)
     let life = InstanceLife(

@@ -3,7 +3,7 @@ import RaftBase
 import RaftCloud
 import RaftExperiment
 
-/// Keeps the budget when prices rise: the most expensive secretary or observer is dismissed, as late as possible.
+/// Keeps the budget when prices rise: the most expensive expendable instance is dismissed, as late as possible.
 final class BudgetKeeper {
   private let run: RunContext
   private let fleet: Fleet
@@ -23,7 +23,7 @@ final class BudgetKeeper {
 
   /// Dismisses what cannot be paid for, and schedules the next check.
   func enforce() {
-    guard bill.hasBudget, run.spec.system.hasFleet, run.marketNow < run.loadEnd else { return }
+    guard bill.hasBudget, run.marketNow < run.loadEnd else { return }
     var next = nextPriceChange
     while let excess = bill.excess() {
       if let (instance, saving) = mostExpensive(excess) {
@@ -50,7 +50,7 @@ final class BudgetKeeper {
   private func mostExpensive(_ excess: BudgetExcess) -> (instance: FleetInstance, saving: Money)? {
     var best: (instance: FleetInstance, saving: Money)?
     for instance in fleet.live
-    where !instance.isMember && instance.lifeCycle.leavesAt == nil && instance.lifeCycle.terminatesAt == nil {
+    where instance.isExpendable && instance.lifeCycle.leavesAt == nil && instance.lifeCycle.terminatesAt == nil {
       guard let staying = bill.billedTime(of: instance) else { continue }
       let leaving = bill.billedTime(of: instance, leaving: run.marketNow + run.plan.grace)
       let saving =

@@ -102,7 +102,7 @@ package final class ExperimentRun {
     context.faults.finish(at: now, in: traces)
     let (report, worldRemarks) = try world.check()
     let remarks =
-      plan.spec.ignoredSettings.map(\.remark) + context.actions.remarks + worldRemarks + deployment.bill.remarks
+      plan.spec.remarks + context.actions.remarks + worldRemarks + deployment.bill.remarks
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {
@@ -188,9 +188,9 @@ package final class ExperimentRun {
     policy?.handle(event, of: instance)
     switch event {
     case .noticed: if instance.isMember, instance.node != nil { deployment.leadership.evacuate(instance.group) }
-    case .ended:
+    case .ended(let cause):
       if let node = instance.node { context.faults.forget(node) }
-      if instance.isMember { deployment.members.instanceEnded(instance) }
+      if instance.isMember { deployment.members.instanceEnded(instance, isRevoked: cause != nil) }
     case .rejected, .started, .ready, .rebalanceRecommended: break
     }
   }

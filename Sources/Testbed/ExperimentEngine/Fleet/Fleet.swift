@@ -195,12 +195,14 @@ final class Fleet {
     run.world.perform(.notice(timeLeft: max(.zero, end - run.now)), on: node)
   }
 
-  /// Drains a secretary or observer, and releases it after a grace period. A request without a node is withdrawn.
+  /// Drains a secretary or observer, and releases it after a grace period. A request without a node is withdrawn, and a
+  /// learner is released immediately, since its removal may take any time.
   func dismiss(_ id: InstanceID, _ origin: Origin) {
-    guard let node = self[id].node else { return release(id, because: origin.reason) }
-    let end = run.now + run.plan.grace
-    guard apply(.dismissed(leavesAt: end), to: id) else { return }
+    guard self[id].lifeCycle.leavesAt == nil else { return }
     instances[id.slot].origin = origin
+    guard let node = self[id].node, !self[id].isMember else { return release(id, because: origin.reason) }
+    let end = run.now + run.plan.grace
+    apply(.dismissed(leavesAt: end), to: id)
     run.world.perform(.notice(timeLeft: run.plan.grace), on: node)
     run.schedule.add(.release(id), at: end)
   }

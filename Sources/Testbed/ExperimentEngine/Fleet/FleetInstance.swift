@@ -21,6 +21,8 @@ struct FleetInstance {
   var placement: Placement { Placement(pool, purchase) }
   var node: NodeID? { lifeCycle.node }
   var isMember: Bool { requestedRole == .voter || requestedRole == .learner }
+  /// Whether the budget may end it.
+  var isExpendable: Bool { !isMember || intendedRole == .learner && purchase == .spot }
   /// The role that it has, or is about to get.
   var intendedRole: NodeRole { lifeCycle.role ?? requestedRole }
   /// A new voter is a learner until it has joined.

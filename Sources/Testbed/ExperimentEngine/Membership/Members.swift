@@ -63,11 +63,13 @@ final class Members {
   }
 
   /// A voter that has lost its instance stays in the configuration until a policy or a fault removes it.
-  func instanceEnded(_ instance: FleetInstance) {
+  func instanceEnded(_ instance: FleetInstance, isRevoked: Bool) {
     predecessors[instance.id] = nil
     guard let node = instance.node else { return }
     abandon("its instance is gone") { ($0.goal.joining ?? $0.goal.promoted) == node }
-    if run.configuration(of: instance.group).isLearner(node) { remove(node, from: instance.group, Self.cleanUp) }
+    if run.configuration(of: instance.group).isLearner(node) {
+      remove(node, from: instance.group, isRevoked ? Self.cleanUp : instance.origin)
+    }
   }
 
   /// A majority of its voters has applied a configuration.

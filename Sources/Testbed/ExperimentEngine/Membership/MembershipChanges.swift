@@ -27,6 +27,9 @@ struct MembershipChanges {
       goal, settings: run.spec.group.raft, timeout: MembershipTask.timeout, at: run.now)
     tasks.append(
       MembershipTask(group: group, effect: effect, origin: origin, sparesVoter: sparesVoter, procedure: procedure))
+    for case let node? in [goal.joining, goal.promoted, goal.retiring] {
+      run.traces.recorder.attributeChanges(of: node, to: origin.decidedBy)
+    }
     if polledGroups.insert(group).inserted { run.schedule.add(.pollGroup(group), at: run.now) }
     return effect
   }

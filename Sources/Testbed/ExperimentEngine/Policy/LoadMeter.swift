@@ -25,8 +25,7 @@ struct LoadMeter {
       let counters = deployment.run.world.counters(of: node)
       baselines[instance.id] = counters
       nodes[instance.id] = NodeLoad(
-        from: before, to: counters, readsPerSecond: Double(statistics.readsServed[node] ?? 0) / length.seconds,
-        on: deployment.run.plan.machine(of: instance.pool.type))
+        from: before, to: counters, readsPerSecond: Double(statistics.readsServed[node] ?? 0) / length.seconds)
     }
   }
 }

@@ -45,6 +45,7 @@ struct ObservationBuilder {
     (observation.provider.startUp, observation.provider.boot) = (spec.spot.startUp.pending, spec.spot.startUp.boot)
     observation.provider.notice = spec.spot.noticeRule.notice?.lead ?? .zero
     observation.membersServeReads = spec.clients.linearizableReads == .nearest
+    observation.observersServeReads = spec.observersServeReads(at: moment)
     return observation
   }
 

@@ -16,8 +16,6 @@ final class PolicyDriver {
   private let deployment: Deployment
   private let epochs: EpochLoop
   private let files: PolicyFiles
-  /// Whether observations and replies are written to the run directory.
-  private let isRecorded: Bool
   private let spotPools: Set<MarketID>
   private let monitor = HealthMonitor()
   private var inbox: PolicyInbox
@@ -28,11 +26,15 @@ final class PolicyDriver {
     self.policy = policy
     self.deployment = deployment
     self.epochs = epochs
-    files = PolicyFiles(directory: deployment.run.traces.directory.path)
-    isRecorded = deployment.run.spec.policy.isRecorded ?? ((policy as? ExternalPolicy) != nil)
+    files = PolicyFiles(
+      directory: deployment.run.traces.directory.path,
+      recordsDecisions: deployment.run.spec.policy.isRecorded ?? (policy.external != nil))
     spotPools = PoolCatalog.spotPools(deployment.run.spec)
     inbox = PolicyInbox(wakeUps: policy.wakeUps)
-    (policy as? ExternalPolicy)?.errorSink = files.recordErrors
+    // A replay needs what the command saw and replied, which wrappers change.
+    policy.external?.observationSink = files.recordObservation
+    policy.external?.replySink = files.recordReply
+    policy.external?.errorSink = files.recordErrors
   }
 
   var wakesForRejections: Bool { inbox.wakeUps.contains(.rejection) }
@@ -79,10 +81,9 @@ final class PolicyDriver {
     var observation = try builder.observation(at: moment, lookahead: policy.lookahead)
     (observation.decision, observation.events) = inbox.drain(at: run.now)
     (observation.trigger, observation.outcomes) = (trigger, run.actions.drainOutcomes().suffix(PolicyInbox.capacity))
-    files.beginDecision(observation.decision, atSeconds: moment.seconds)
-    if isRecorded { files.recordObservation(ObservationJSON.encode(observation)) }
+    if policy.external == nil { files.recordObservation(observation) }
     let proposals = trigger == nil ? policy.decide(observation) : policy.react(to: observation)
-    if isRecorded { files.recordReply(ActionJSON.encode(proposals, in: observation)) }
+    if policy.external == nil { files.recordReply(proposals, to: observation) }
     run.actions.recordingProblem = files.problem
     try requireStarted()
     let executor = ActionExecutor(deployment: deployment, epoch: epochs.number)
@@ -93,7 +94,7 @@ final class PolicyDriver {
 
   /// Throws if the policy never ran: the results would pass for its own.
   private func requireStarted() throws(PolicyStartFailure) {
-    guard let fault = (policy as? ExternalPolicy)?.startFailure else { return }
+    guard let fault = policy.external?.startFailure else { return }
     if case .notStarted = fault { throw PolicyStartFailure(description: "\(fault)") }
     throw PolicyStartFailure(description: "before its first reply, \(fault)")
   }

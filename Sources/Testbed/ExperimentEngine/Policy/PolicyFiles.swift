@@ -1,5 +1,7 @@
 import Glibc
+import Raft
 import RaftBase
+import RaftPolicies
 
 /// The files of a run directory that show what a policy saw, replied and printed. Each is created at its first line.
 package final class PolicyFiles {
@@ -14,13 +16,17 @@ package final class PolicyFiles {
   /// Why a file is incomplete.
   private(set) var problem: String?
   private let directory: String
+  private let recordsDecisions: Bool
   private var descriptors: [File: Int32] = [:]
   private var sizes: [File: Int] = [:]
   private var stopped: Set<File> = []
   /// The heading for the next bytes of standard error.
   private var heading: String?
 
-  init(directory: String) { self.directory = directory }
+  init(directory: String, recordsDecisions: Bool) {
+    self.directory = directory
+    self.recordsDecisions = recordsDecisions
+  }
 
   deinit { for descriptor in descriptors.values { close(descriptor) } }
 
@@ -29,12 +35,14 @@ package final class PolicyFiles {
     for file in File.allCases { unlink("\(directory)/\(file.rawValue)") }
   }
 
-  func beginDecision(_ number: Int, atSeconds seconds: Double) { heading = "--- decision \(number) at \(seconds) s\n" }
+  func recordObservation(_ observation: Observation) {
+    heading = "--- decision \(observation.decision) at \(observation.at.seconds) s\n"
+    if recordsDecisions { append(ObservationJSON.encode(observation) + [UInt8(ascii: "\n")], to: .observations) }
+  }
 
-  func recordObservation(_ line: [UInt8]) { append(line + [UInt8(ascii: "\n")], to: .observations) }
-
-  func recordReply(_ line: [UInt8]) {
-    if !stopped.contains(.observations) { append(line + [UInt8(ascii: "\n")], to: .replies) }
+  func recordReply(_ actions: [ProposedAction], to observation: Observation) {
+    guard recordsDecisions, !stopped.contains(.observations) else { return }
+    append(ActionJSON.encode(actions, in: observation) + [UInt8(ascii: "\n")], to: .replies)
   }
 
   func recordErrors(_ bytes: ArraySlice<UInt8>) { append(Array((heading.take() ?? "").utf8) + bytes, to: .errors) }

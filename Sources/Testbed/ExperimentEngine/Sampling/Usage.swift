@@ -63,7 +63,7 @@ extension MachineCounters {
     ] {
       product[keyPath: count] *= times
     }
-    for span in [\MachineCounters.cpuBusy, \.egressBusy, \.diskBusy] {
+    for span in [\MachineCounters.cpuBusy, \.cpuSlack, \.egressBusy, \.diskBusy] {
       product[keyPath: span] = change[keyPath: span] * Int64(times)
     }
     return product

@@ -92,9 +92,18 @@ final class SimulatedWorld: WorldBackend {
     if let failure { throw failure }
     // First, since a window that it plans moves the other deadlines.
     let look = fastForward?.prepareStep(simulation, traces, nextCut: nextCut) ?? .distantFuture
-    let next = max(simulation.now, min(look, traces.clock.simulated(limit), traffic.next, simulation.now + Self.slice))
-    while !simulation.run(until: next, orCommands: Self.commandsAtOnce) { try recordCommands() }
+    let next = max(simulation.now, min(look, traces.clock.simulated(limit), simulation.now + Self.slice))
+    // The end of a window does not end the step: the engine would react to events earlier with shorter windows.
+    while traffic.next < next, simulation.violation == nil {
+      try simulate(until: traffic.next)
+      sampleTraffic()
+    }
+    try simulate(until: next)
     fastForward?.finishStep(&simulation)
+  }
+
+  private func simulate(until end: Instant) throws {
+    while !simulation.run(until: end, orCommands: Self.commandsAtOnce) { try recordCommands() }
   }
 
   /// A transient begins.

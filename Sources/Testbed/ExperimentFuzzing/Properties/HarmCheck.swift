@@ -24,30 +24,36 @@ struct HarmCheck {
   func check() throws -> Bool {
     let spec = base.spec
     var wider: SpecDraft = [:]
-    wider["resources.egress"] = spec.resources.egress.map { "\($0.bitsPerSecond * 2)bps" }
+    if trial.draft["resources.egress"] != nil {
+      wider["resources.egress"] = spec.resources.egress.map { "\($0.bitsPerSecond * 2)bps" }
+    }
     wider["links.bandwidth"] = spec.links.bandwidth.map { "\($0.bitsPerSecond * 2)bps" }
-    try compare("more bandwidth", better: wider)
+    var compared = [try compare("more bandwidth", better: wider)]
     if trial.draft["spot.revocation"] != nil, spec.spot.notice ?? .zero < .seconds(30) {
-      try compare("more notice", better: ["spot.notice": "30s"])
+      compared.append(try compare("more notice", better: ["spot.notice": "30s"]))
     }
     if spec.system.hasFleet, try Utilisation(base).hasSpareCapacity {
       let key = "fleet.observers.\(spec.sites[Int(spec.seed % UInt64(spec.sites.count))])"
-      try compare("another observer", better: [key: "\((trial.draft[key].flatMap { Int($0) } ?? 0) + 1)"])
+      compared.append(
+        try compare("another observer", better: [key: "\((trial.draft[key].flatMap { Int($0) } ?? 0) + 1)"]))
     }
     if spec.policy.choice != .none, spec.policy.choice.name != "follow-load" {
-      try compare("the policy", worse: ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"])
+      compared.append(
+        try compare("the policy", worse: ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"]))
     }
-    return true
+    return compared.contains(true)
   }
 
-  private func compare(_ treatment: String, worse: SpecDraft = [:], better: SpecDraft = [:]) throws {
-    guard try loss(from: worse, to: better, seed: base.spec.seed) > Self.tolerance else { return }
+  /// Returns whether there was anything to compare.
+  private func compare(_ treatment: String, worse: SpecDraft = [:], better: SpecDraft = [:]) throws -> Bool {
+    guard worse != better else { return false }
+    guard try loss(from: worse, to: better, seed: base.spec.seed) > Self.tolerance else { return true }
     // The first seed was chosen for its loss, so it is left out of the estimate.
     let losses = try (1...Self.seeds).map { try loss(from: worse, to: better, seed: base.spec.seed &+ $0) }
     let count = Double(losses.count)
     let mean = losses.reduce(0, +) / count
     let variance = losses.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (count - 1)
-    guard mean - 3 * (variance / count).squareRoot() > Self.tolerance else { return }
+    guard mean - 3 * (variance / count).squareRoot() > Self.tolerance else { return true }
     throw Violation(
       "\(treatment) lowers goodput",
       "by \((mean * 1_000).rounded() / 10) % over the next \(Self.seeds) seeds; compare with \(worse.applying(better).options)"

@@ -21,7 +21,6 @@ struct SettingCheck {
     Probe(key: "workload[0].think", value: "170ms"), Probe(key: "workload[0].think_jitter", value: "50ms"),
     Probe(key: "workload[0].arrival", value: "constant"), Probe(key: "workload[0].scale", value: "0.5"),
     Probe(key: "clients.longest_scan", value: "3"), Probe(key: "group.busy_poll", value: "1ms"),
-    Probe(key: "resources.disk_sync", value: "7ms"),
     Probe(key: "group.relay.acknowledgements", value: "carried", isContingent: true),
     Probe(key: "fleet.market", value: "on-demand", isContingent: true),
     Probe(key: "spot.revocation", value: "{model: exponential, mean: 3s}", isContingent: true),
@@ -68,9 +67,9 @@ struct SettingCheck {
 
   private func check(_ change: SpecDraft, mustAct: Bool) throws -> Bool {
     let key = change.settings[0].key
-    // A setting that is rejected is not silent.
-    guard trial.draft[key] != change[key], let loaded = trial.load(change) else { return false }
-    let isIgnored = loaded.spec.ignoredSettings.contains { key.hasPrefix($0.key) || $0.key.hasPrefix(key + ".") }
+    // A warning compares a value with the default. A setting that is rejected is not silent.
+    guard trial.draft[key] == nil, let loaded = trial.load(change) else { return false }
+    let isIgnored = loaded.spec.ignoredSettings.contains { $0.covers(key) }
     guard isIgnored || mustAct else { return false }
     let differences = base.differences(from: try trial.run(change))
     if isIgnored, let first = differences.first {

@@ -65,7 +65,7 @@ package struct SpecGenerator {
 
   private mutating func drawMachinesAndLinks() {
     let types = ["t3.micro", "t3.medium", "m5.large", "c5.large", "r5.large"]
-    draw("resources.preset", types)
+    draw(isHeavy ? "resources.preset" : "resources", types)
     // A narrow NIC saturates at a rate that is cheap to simulate.
     if isHeavy { draw("resources.egress", ["4Mbps", "6Mbps"]) }
     if hasFleet { draw("fleet.instance", types, 0.5) }

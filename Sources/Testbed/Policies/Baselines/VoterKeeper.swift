@@ -58,10 +58,9 @@ package struct VoterKeeper {
     if let addition = observation.missingVoter(of: group, from: { urgentPool(at: $0, observation) }) {
       return [addition]
     }
-    // Without `lastContact`, health is known only in recorded runs, and recording must not change a decision.
     if let leader = observation.leader(of: group), leader.site != home,
       let heir = present.first(where: {
-        $0.site == home && $0.isServing && (lastContact == nil || $0.health?.isHealthy != false)
+        $0.site == home && $0.isServing && $0.health?.isHealthy != false
       })
     {
       return [ProposedAction(.transferLeadership(group: group.id, to: heir.id), because: "back to the leader's site")]

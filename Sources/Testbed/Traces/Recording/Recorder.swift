@@ -32,6 +32,7 @@ package struct Recorder: Sendable {
   private var summary: SummaryBuilder
   /// How large the fleet is, and which group it serves.
   private var fleet = (group: 0, secretaries: 0, observers: 0)
+  private var requesters: [NodeID: String] = [:]
   private var catchingUp: CatchUpWatch
   private var now = Instant.zero
 
@@ -232,6 +233,9 @@ extension Recorder {
     rows.elections[rows.elections.count - 1].weight = weight
   }
 
+  /// Names who asked for the coming changes of a member. The world that reports them does not know.
+  package mutating func attributeChanges(of node: NodeID, to decidedBy: String) { requesters[node] = decidedBy }
+
   /// Records a change of voters or fleet.
   package mutating func membershipChanged(
     group: Int = 0, at: Instant, _ change: MembershipChange, node: NodeID, role: NodeRole, market: String? = nil,
@@ -252,7 +256,9 @@ extension Recorder {
     rows.membership.append(
       MembershipRow(
         at: at, group: names.group(group), change: change, node: names.node(node), role: role,
-        site: names.site(of: node), market: market, decidedBy: decidedBy, reason: reason, counts: counts))
+        site: names.site(of: node), market: market,
+        decidedBy: change.isOfFleet ? decidedBy : requesters[node] ?? decidedBy, reason: reason, counts: counts))
+    if change == .remove { requesters[node] = nil }
   }
 
   /// Records what a node sent, received and worked in a window; busy times are nil when they are not known.
