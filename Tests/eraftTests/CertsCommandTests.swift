@@ -4,6 +4,7 @@ import Raft
 import RaftExperiment
 import Testing
 
+@testable import RaftKeyValueNode
 @testable import eraft
 
 /// `eraft certs`.
@@ -41,6 +42,30 @@ struct CertsCommandTests {
     #expect(try CertsCommand.parse(["1", "--out", folder]).outcome().code == .unusable)
     let unknown = try CertsCommand.parse(["3", "--out", "\(folder)-3", "--config", path]).outcome()
     #expect(unknown.errors.first?.contains("found no node 3") == true)
+  }
+
+  @Test func aSecondAuthorityIssuesCertificatesForNewNodes() throws {
+    let scratch = try Scratch()
+    let (first, second) = (scratch.path + "/first", scratch.path + "/second")
+    try #require(CertsCommand.parse(["1", "--out", first]).outcome().errors.isEmpty)
+    try #require(CertsCommand.parse(["1", "--out", second, "--keep-authority-key"]).outcome().errors.isEmpty)
+    let bundle = try [second, first].map { try String(contentsOfFile: $0 + "/authority.pem", encoding: .utf8) }
+    var files = TLSFiles()
+    (files.certificate, files.key) = (first + "/node-1.pem", first + "/node-1.key")
+    files.authority = try scratch.file("first/authority.pem", bundle.joined())
+    var node = NodeConfiguration()
+    node.node = NodeID(2)
+    #expect(throws: CommandProblem.self) { try NodeCredentials(for: node, nextTo: files, authorityKey: nil) }
+    #expect(throws: CertificateRefusal.self) { try NodeCredentials(for: node, nextTo: files, authorityKey: files.key) }
+
+    let credentials = try NodeCredentials(for: node, nextTo: files, authorityKey: second + "/authority.key")
+    for file in credentials.issued { try NewFile.write(file.text, to: file.path, mode: file.mode) }
+    for name in ["node-1", "node-2"] {
+      _ = try OpenSSLCommand.run([
+        "verify", "-CAfile", files.authority, "-verify_hostname", "\(name).eraft", "\(first)/\(name).pem",
+      ])
+    }
+    #expect(try NodeCredentials(for: node, nextTo: files, authorityKey: nil).issued.isEmpty)
   }
 
   private func content(of path: String) throws -> Data {

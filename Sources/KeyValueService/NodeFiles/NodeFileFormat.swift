@@ -40,6 +40,9 @@ extension NodeFileFormat {
     YAMLText.document(NodeKeys.section(adding: extraFields).write(configuration))
   }
 
+  /// The documentation of every key.
+  package static var keys: [SpecKey] { NodeKeys.section(adding: extraFields).keys(defaults: NodeConfiguration()) }
+
   private static func parse(_ file: SpecFile) throws(SpecRefusal) -> NodeConfiguration {
     let reading = file.reading()
     var configuration = NodeConfiguration()

@@ -10,7 +10,9 @@ package enum NodeKeys {
         "cluster", cluster, \.cluster, isRequired: true,
         "The cluster ID, the same for all nodes: 32 hexadecimal digits. Nodes of other clusters are rejected."),
       Field("node", node, \.node, isRequired: true, "The node ID: unique in the cluster and never reused."),
-      Field("role", role, \.role, isRequired: true, "The node's role."),
+      Field(
+        "role", role, \.role, isRequired: true,
+        "The node's role at its first start. Promotion does not change the file."),
       Field(
         "sites", Codec<String>.siteName.list("a list of sites", of: "sites"), \.sites,
         "The names of all sites; a site's index in the list is its ID."),
@@ -20,7 +22,7 @@ package enum NodeKeys {
       Field("status", address.optional("none"), \.status, "The loopback address for metrics and the status page."),
       Field(
         "status_hosts", Codec<String>.word.list("a list of names", of: "status_hosts").optional(), \.statusHosts,
-        "Host names accepted for that page in addition to localhost and the node's own addresses. Others are "
+        "Host names accepted for the status page in addition to localhost and the node's own addresses. Others are "
           + "rejected, so that no web page can read it."),
       Field(
         "data", Codec<String>.word.optional("none"), \.data,
@@ -44,7 +46,8 @@ package enum NodeKeys {
       ),
       Field(
         "nodes", known.list("a list of nodes", of: "nodes"), \.nodes, isRequired: true,
-        "The group's initial members, and any other nodes that are known at startup."),
+        "The nodes to contact at startup. A member that is listed here founds the group with the listed voters and learners; "
+          + "one that is not waits to be added."),
       Field("writes", .words(), \.writes, "How a node that is not the leader handles a client's write."),
       Field("feed", feed, \.feed, "The source of an observer's feed."),
       Field(

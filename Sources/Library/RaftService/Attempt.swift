@@ -68,6 +68,7 @@ struct Attempt {
     case .stopped:
       mayHaveHappened = true
       throw error(.stopped)
+    case .removed: throw error(.refused("this node was removed from the group"))
     }
   }
 

@@ -76,6 +76,7 @@ final class LocalClient: ClientConnection, @unchecked Sendable {
   ) {
     let local = arrival.local
     guard !host.hasEnded else { return local.end(.stopped) }
+    guard !host.isRemoved else { return local.end(.removed) }
     if requests.slot == nil { requests.slot = host.clients.addresses.add(.service(self)) }
     guard let slot = requests.slot else { return local.end(.answered(.busy)) }
     let ticket = requests.begin(local, until: local.due)

@@ -78,6 +78,8 @@ enum LocalAnswer: Sendable {
   case cancelled
   /// The node has stopped: whether it takes effect is unknown.
   case stopped
+  /// The node was removed from the group, and did nothing.
+  case removed
 }
 
 /// Requests on their way to the node's event loop, which drains them in batches so that the application's threads need

@@ -19,6 +19,8 @@ public struct ReplicaStatus: Hashable, Sendable {
   public var commitIndex: LogIndex
   /// The voters and learners, as far as the node knows.
   public var configuration: Configuration
+  /// Whether the node knows that it was removed. It then rejects commands and queries until it is added again.
+  public var isRemoved = false
 }
 
 /// Membership and leadership. Any node accepts these calls.
@@ -36,7 +38,8 @@ extension Replica {
     let role = if case .member(let role) = status.part { role } else { Role.follower }
     return ReplicaStatus(
       role: role, term: status.term, leader: status.leader, appliedIndex: status.appliedIndex,
-      commitIndex: status.commitIndex, configuration: status.configuration ?? Configuration(voters: []))
+      commitIndex: status.commitIndex, configuration: status.configuration ?? Configuration(voters: []),
+      isRemoved: status.isRemoved)
   }
 
   /// Adds a node to all groups. It must already be running, with ``ReplicaConfiguration/listen`` set to `address`. It
@@ -49,6 +52,9 @@ extension Replica {
 
   /// Replaces a voter, alive or dead, in all groups with a node that runs as for ``add(_:at:within:)``. The new node catches up as a
   /// learner, and then takes over the vote in one change. The old node may be shut down when this returns.
+  ///
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if that would leave fewer voters than the call found, as when the new node has
+  /// replaced another voter.
   public func replace(
     _ voter: NodeID, with newcomer: NodeID, at address: String, within limit: Duration = .seconds(60)
   ) async throws(ReplicaError) {
@@ -57,16 +63,15 @@ extension Replica {
 
   /// Removes a node from all groups. A leader transfers leadership first. The node may be shut down when this returns.
   ///
-  /// Throws ``ReplicaError/Reason/refused(_:)`` if no majority of the remaining voters is reachable.
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if no majority of the remaining voters is reachable, or if a concurrent
+  /// change has reduced the voters that would remain.
   public func remove(_ member: NodeID, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
     try await remove(member, force: false, within: limit)
   }
 
   /// Removes a node like ``remove(_:within:)``, and with `force` even if that leaves no reachable majority.
   public func remove(_ member: NodeID, force: Bool, within limit: Duration = .seconds(30)) async throws(ReplicaError) {
-    try await inAllGroups(Attempt(limit)) { (group, attempt) async throws(ReplicaError) in
-      try await self.reach(.remove(member), isForced: force, in: group, &attempt)
-    }
+    try await reachInAllGroups(.remove(member), isForced: force, Attempt(limit))
   }
 
   private func join(_ newcomer: NodeID, at address: String, _ goal: MembershipGoal, within limit: Duration)
@@ -79,26 +84,31 @@ extension Replica {
       host: place.host, port: place.port)
     let node = try await calls.running(&attempt)
     _ = await node.carryOut(.introduce([peer]), at: configuration.node)
-    try await inAllGroups(attempt) { (group, attempt) async throws(ReplicaError) in
-      try await self.reach(goal, in: group, &attempt)
-    }
+    try await reachInAllGroups(goal, attempt)
   }
 
-  /// Runs `body` for all groups, a few at a time, and stops at the first error.
-  private func inAllGroups(
-    _ attempt: Attempt, _ work: @escaping @Sendable (GroupID, inout Attempt) async throws(ReplicaError) -> Void
-  ) async throws(ReplicaError) {
+  /// Reaches a goal in all groups, a few at a time, and stops at the first error.
+  private func reachInAllGroups(_ goal: MembershipGoal, isForced: Bool = false, _ attempt: Attempt)
+    async throws(ReplicaError)
+  {
+    var attempt = attempt
+    var numbers = 0..<configuration.groups
+    // The first group decides between conflicting calls. Otherwise each could win in some of the groups.
+    if goal.retiring != nil {
+      try await reach(goal, isForced: isForced, in: .first, &attempt)
+      numbers.removeFirst()
+    }
     let atOnce = 64
     let error = await withTaskGroup(of: ReplicaError?.self) { tasks -> ReplicaError? in
-      for number in 0..<configuration.groups {
-        if number >= atOnce, let error = (await tasks.next()).flatMap({ $0 }) {
+      for number in numbers {
+        if number - numbers.lowerBound >= atOnce, let error = (await tasks.next()).flatMap({ $0 }) {
           tasks.cancelAll()
           return error
         }
-        tasks.addTask {
+        tasks.addTask { [attempt] in
           var attempt = attempt
           do throws(ReplicaError) {
-            try await work(GroupID(UInt16(number)), &attempt)
+            try await self.reach(goal, isForced: isForced, in: GroupID(UInt16(number)), &attempt)
             return nil
           } catch {
             return error
@@ -159,12 +169,12 @@ extension Replica {
   }
 
   /// Runs the ``MembershipProcedure`` in one group, until the attempt's deadline.
-  private func reach(_ goal: MembershipGoal, isForced: Bool = false, in group: GroupID, _ attempt: inout Attempt)
+  private func reach(_ goal: MembershipGoal, isForced: Bool, in group: GroupID, _ attempt: inout Attempt)
     async throws(ReplicaError)
   {
     var procedure = MembershipProcedure(
       goal, settings: try configuration.nodeConfiguration().group.settings, timeout: nil, isForced: isForced,
-      at: MonotonicClock.now)
+      floor: .intended, at: MonotonicClock.now)
     var leader: NodeID?
     var lastAsked: NodeID?
     while true {
@@ -180,7 +190,7 @@ extension Replica {
       var order: AdminOrder?
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
-      case .propose(let change): order = .change(change)
+      case .propose(let change): order = .change(change, expecting: view?.configuration)
       case .transferLeadership(let successor): order = .transferLeadership(to: successor)
       case .done: return
       case .failed(let failure): throw ReplicaError(.refused("\(failure)"))

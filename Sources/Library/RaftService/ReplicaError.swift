@@ -29,7 +29,7 @@ public struct ReplicaError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The state machine could not decode the command or query, or the caller could not decode the result: their
     /// versions differ.
     case notUnderstood
-    /// The group rejected a membership change; the text says why.
+    /// The group rejected a membership change, or has removed this node; the text says why.
     case refused(String)
   }
 

@@ -18,7 +18,8 @@ struct AdminCommand: AsyncParsableCommand {
       timed out; 2 invalid command line or file, or no node responds.
       """,
     subcommands: [
-      NewGroupCommand.self, StatusCommand.self, AddCommand.self, PromoteCommand.self, RemoveCommand.self,
+      NewGroupCommand.self, NewNodeCommand.self, StatusCommand.self, AddCommand.self, PromoteCommand.self,
+      RemoveCommand.self,
       ReplaceCommand.self, TransferCommand.self,
       SnapshotCommand.self, HireCommand.self, DismissCommand.self, NoticeCommand.self, StopCommand.self,
       BackupCommand.self, RestoreCommand.self, RecoverCommand.self,

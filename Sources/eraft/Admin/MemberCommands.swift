@@ -13,7 +13,7 @@ struct AddCommand: GroupCommand {
     commandName: "add",
     abstract: "Add a member: as a learner first, and as a voter once it has caught up.",
     discussion: """
-      The node must be running, and its configuration must not list it under `nodes`: it joins with an empty log. \
+      The node must be running, with a file from `eraft admin new-node`: one that does not list it under `nodes`. \
       Catch-up has no overall time limit. The node is removed if it makes no progress for 30 s, or on Ctrl-C.
       """)
 
@@ -48,7 +48,7 @@ struct RemoveCommand: GroupCommand {
     commandName: "remove", abstract: "Remove a member; its machine may be switched off afterwards.",
     discussion: """
       A leader transfers leadership first. The command succeeds when a majority of the remaining voters knows of the \
-      removal, and is rejected if no such majority is reachable.
+      removal, and is rejected if no such majority is reachable. The removed node stops serving clients.
       """)
 
   @OptionGroup var options: AdminOptions
@@ -56,9 +56,14 @@ struct RemoveCommand: GroupCommand {
   var node: UInt32
   @Flag(help: "Remove it even if no majority of the remaining voters is reachable.")
   var force = false
+  @Option(
+    help: ArgumentHelp(
+      "Keep a voter if fewer than this many would remain. By default, the other voters that the command finds at its start.",
+      valueName: "count"))
+  var minVoters: UInt16?
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
-    CommandOutcome(try await group.remove(NodeID(node), isForced: force))
+    CommandOutcome(try await group.remove(NodeID(node), isForced: force, minimumVoters: minVoters.map(Int.init)))
   }
 }
 

@@ -25,16 +25,18 @@ struct SnapshotCommand: GroupCommand {
 struct HireCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "hire", abstract: "Announce the address of a running secretary or observer to the group.",
-    discussion: "A fleet node that knows one member discovers the others by itself; this command skips the discovery.")
+    discussion: """
+      Fails unless the node and a member respond. A fleet node that knows one member discovers the others by itself; this \
+      command checks that it runs, and skips the discovery.
+      """)
 
   @OptionGroup var options: AdminOptions
   @OptionGroup var newcomer: NewcomerOptions
-  @Flag(help: "The node is an observer, not a secretary.")
+  @Flag(help: "The node is an observer, not a secretary. Optional: the node reports its role and site.")
   var observer = false
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
-    let node = try newcomer.known(role: observer ? .observer : .secretary, in: group)
-    await group.introduce(node)
+    let node = try await group.hire(newcomer.known(role: observer ? .observer : .secretary, in: group))
     return CommandOutcome(output: ["the nodes know node \(node.node.rawValue) at \(node.address)"])
   }
 }

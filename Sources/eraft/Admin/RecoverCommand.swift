@@ -69,7 +69,9 @@ struct RecoverCommand: AsyncParsableCommand {
       } catch {
         throw CommandProblem(text: "\(file): cannot query the other nodes: \(error)", code: .unusable)
       }
-      for (node, status) in await group.roll() { if let status { found[node] = status } }
+      for entry in await group.roster().entries where entry.isMember || entry.isInFile {
+        if let status = entry.status { found[entry.node] = status }
+      }
     }
     return found.values.sorted { $0.node.node < $1.node.node }
   }

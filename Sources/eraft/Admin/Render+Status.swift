@@ -1,25 +1,31 @@
 import Raft
+import RaftExperiment
 import RaftKeyValue
+import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 
 extension Render {
   /// How nodes stand, as a table; the last two columns are the leader's view of the members.
-  static func table(_ statuses: [(node: NodeID, status: NodeStatus?)]) -> String {
+  static func table(_ roster: GroupRoster) -> String {
     var table = TextTable([
       .right("node"), .left("role"), .left("part"), .left("site"), .right("term"), .right("leader"), .right("last"),
       .right("commit"), .right("applied"), .right("snapshot"), .right("behind"), .left("sent"),
     ])
-    let leader = statuses.compactMap(\.status).first { $0.part == .leader }
-    for (node, status) in statuses {
-      guard let status else {
+    let leader = roster.leader
+    for entry in roster.current {
+      let node = entry.node
+      let isOutside = entry.place.role.isMember && !entry.isMember && roster.configuration != nil
+      guard let status = entry.status else {
         table.add(
-          ["\(node.rawValue)", "", "does not respond"] + repeatElement("", count: 7) + lag(of: node, by: leader))
+          ["\(node.rawValue)", "", isOutside ? "not a member" : "does not respond"] + repeatElement("", count: 7)
+            + lag(of: node, by: leader))
         continue
       }
       table.add(
         [
-          "\(node.rawValue)", "\(status.node.role)", part(of: status), status.node.site, "\(status.term.rawValue)",
+          "\(node.rawValue)", "\(entry.place.role)", part(of: status, isOutside: isOutside), status.node.site,
+          "\(status.term.rawValue)",
           status.leader.map { "\($0.rawValue)" } ?? "none", "\(status.lastIndex.rawValue)",
           "\(status.commitIndex.rawValue)", "\(status.appliedIndex.rawValue)", "\(status.snapshotIndex.rawValue)",
         ] + lag(of: node, by: leader))
@@ -45,8 +51,10 @@ extension Render {
 
   private static func megabytes(_ bytes: UInt64) -> String { "\(bytes / 1_000_000).\(bytes / 100_000 % 10)" }
 
-  private static func part(of status: NodeStatus) -> String {
+  private static func part(of status: NodeStatus, isOutside: Bool) -> String {
     if let fault = status.fault { return "stopped: \(fault)" }
+    if status.isRemoved { return "removed" }
+    if isOutside { return "not a member" }
     return status.isRetiring ? "\(status.part.word), leaving" : status.part.word
   }
 

@@ -26,8 +26,8 @@ import Testing
     // Another command knows nothing but the file.
     let later = try group.administered(by: first)
     #expect(try await later.leader().node.node == second)
-    #expect(await later.roll().map(\.node) == [first, second])
-    #expect(await later.roll().allSatisfy { $0.status != nil })
+    #expect(await later.roster().current.map(\.node) == [first, second])
+    #expect(await later.roster().current.allSatisfy { $0.status != nil })
     #expect(try await later.known(second).address == newcomer.address)
     // The leader hands over before it leaves.
     #expect(try await later.remove(second).configuration.voters == [first])

@@ -22,11 +22,15 @@ import Testing
   private func endsInEarlierVersions(of frame: Frame) -> [Int] {
     var earlier = frame
     switch frame {
+    case .adminRequest(let request):
+      guard case .change(_, let expected?) = request.order else { return [] }
+      return [FrameEncoder.size(of: frame) - expected.encodedSize]
     case .adminReply(let reply):
       guard case .status(let status) = reply.answer else { return [] }
-      let withoutAddresses = FrameEncoder.size(of: frame) - status.addresses.encodedSize
+      let withoutRemoval = FrameEncoder.size(of: frame) - (status.isRemoved ? 1 : 0)
+      let withoutAddresses = withoutRemoval - status.addresses.encodedSize
       let withoutTrouble = withoutAddresses - 4 - (status.diskTrouble?.utf8.count ?? 0)
-      return [withoutAddresses, withoutTrouble, withoutTrouble - 17 * status.members.count]
+      return [withoutRemoval, withoutAddresses, withoutTrouble, withoutTrouble - 17 * status.members.count]
     case .hello(var hello):
       guard case .node = hello.sender else { return [] }
       hello.run = nil

@@ -71,6 +71,13 @@ import Testing
         envelope.message = withOptionalFields(envelope.message, flags: 1 + frames.below(3))
         frame = .message(envelope)
       }
+      if case .adminRequest(let request) = frame, case .change(let change, nil) = request.order {
+        frame = .adminRequest(AdminRequest(id: request.id, order: .change(change, expecting: frames.configuration())))
+      }
+      if case .adminReply(let reply) = frame, case .status(var status) = reply.answer {
+        status.isRemoved = true
+        frame = .adminReply(AdminReply(id: reply.id, answer: .status(status)))
+      }
       // What follows `busy` is a known field, the retry hint.
       if case .clientReply(let reply) = frame, reply.outcome == .busy { continue }
       let later: [UInt8] = [9, 8, 7, 6, 5].dropLast(frames.below(5)) + [1]

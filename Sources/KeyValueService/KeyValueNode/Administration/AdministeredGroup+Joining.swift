@@ -10,16 +10,33 @@ extension AdministeredGroup {
   package func add(_ newcomer: KnownNode, asVoter isVoter: Bool) async throws -> ChangeResult {
     let node = newcomer.node
     guard try await !check(newcomer).isLearner(node) else { throw GroupProblem.learnsAlready(node) }
-    return try await join(newcomer, isVoter ? .addVoter(node) : .addLearner(node))
+    return try await join(newcomer, isVoter ? .addVoter(node) : .addLearner(node), floor: .allVoters)
   }
 
   /// Replaces a voter, alive or dead, with a running node, which may be a learner already.
   package func replace(_ old: NodeID, with newcomer: KnownNode) async throws -> ChangeResult {
     let goal = MembershipGoal.replace(old, with: newcomer.node)
-    guard try await configuration(withMember: old).isVoter(old) else { throw GroupProblem.membership(.notVoter(old)) }
+    let found = try await configuration(withMember: old)
+    guard found.isVoter(old) else { throw GroupProblem.membership(.notVoter(old)) }
+    let floor = VoterFloor.count(goal.intendedVoterCount(from: found))
     // A learner that was there before stays if this fails.
-    if try await check(newcomer).isLearner(newcomer.node) { return try await reach(goal) }
-    return try await join(newcomer, goal)
+    if try await check(newcomer).isLearner(newcomer.node) { return try await reach(goal, floor: floor) }
+    return try await join(newcomer, goal, floor: floor)
+  }
+
+  /// Announces a running secretary or observer to the group, and returns it with the role and site that it reports.
+  package func hire(_ newcomer: KnownNode) async throws -> KnownNode {
+    let status: NodeStatus
+    do { status = try await self.status(of: newcomer) } catch let error as AdministrationError {
+      let failure = JoinFailure(error)
+      throw failure.isForGood ? GroupProblem.cannotJoin(newcomer.node, failure) : .silent(newcomer.node, error)
+    }
+    guard !status.node.role.isMember else { throw GroupProblem.notFleet(newcomer.node, status.node.role) }
+    guard !status.isRetiring else { throw GroupProblem.leaving(newcomer.node) }
+    var hired = newcomer
+    (hired.role, hired.site) = (status.node.role, status.node.site)
+    guard await introduce(hired) else { throw GroupProblem.noMemberAnswers }
+    return hired
   }
 
   /// The leader's configuration; throws if the node is already a voter, or can never join.
@@ -33,15 +50,18 @@ extension AdministeredGroup {
     return configuration
   }
 
-  private func join(_ newcomer: KnownNode, _ goal: MembershipGoal) async throws -> ChangeResult {
+  private func join(_ newcomer: KnownNode, _ goal: MembershipGoal, floor: VoterFloor) async throws -> ChangeResult {
     await introduce(newcomer)
-    var procedure = procedure(goal)
+    var procedure = procedure(goal, floor: floor)
     do { return try await run(&procedure) } catch {
       var failure: JoinFailure? = Task.isCancelled ? .interrupted : nil
       switch error as? GroupProblem {
       // These had no effect.
       case .refused, .membership(.invalid): throw error
       case .membership(.timedOut), .membership(.unconfirmed): failure = .notInForce
+      // A concurrent command came first. It may need the new node, which therefore stays.
+      case .membership(let conflict) where conflict.isConflict:
+        throw GroupProblem.conflict(conflict, newcomer: newcomer.node)
       default: break
       }
       guard let rollback = procedure.rollback else {
@@ -60,8 +80,11 @@ extension AdministeredGroup {
         trouble = await self.trouble(of: newcomer, by: leader)
       }
       do {
-        _ = try await self.reach(rollback)
+        // Once the node votes, a concurrent command may have removed another voter in its favour.
+        _ = try await self.reach(rollback, floor: .allVoters)
         return .takenOut(newcomer.node, trouble ?? .unheard)
+      } catch GroupProblem.membership(.tooFewVoters) {
+        return .promotedMeanwhile(newcomer.node)
       } catch {
         return .leftBehind(newcomer.node, trouble ?? .notInForce, file: self.file)
       }
@@ -72,16 +95,21 @@ extension AdministeredGroup {
   private func trouble(of newcomer: KnownNode, by leader: NodeStatus) async -> JoinFailure? {
     let status: NodeStatus
     do { status = try await self.status(of: newcomer) } catch {
-      guard let silence = error as? AdministrationError else { return nil }
-      return switch silence.refusal {
-      case .otherNode(let other): .otherNode(other, at: newcomer.address)
-      case .otherCluster: .otherCluster(at: newcomer.address)
-      default: .silent(silence)
-      }
+      return (error as? AdministrationError).map(JoinFailure.init)
     }
     if let known = storage(of: newcomer.node), known != status.node.incarnation { return .otherStorage }
     if let fault = status.fault { return .stopped(fault) }
     guard let member = leader.members.first(where: { $0.node == newcomer.node }) else { return nil }
     return member.isActive ? .behind(leader.lastIndex - member.match) : .unheard
+  }
+}
+
+extension MembershipFailure {
+  /// Whether the configuration has changed since the command checked it.
+  fileprivate var isConflict: Bool {
+    switch self {
+    case .tooFewVoters, .notVoter: true
+    default: false
+    }
   }
 }

@@ -43,15 +43,18 @@ extension AdministeredGroup {
   }
 
   /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.
-  package func remove(_ node: NodeID, isForced: Bool = false) async throws -> ChangeResult {
-    _ = try await configuration(withMember: node)
-    return try await reach(.remove(node), isForced: isForced)
+  ///
+  /// A voter stays if fewer than `minimumVoters` would remain; by default, fewer than the other voters of this moment.
+  package func remove(_ node: NodeID, isForced: Bool = false, minimumVoters: Int? = nil) async throws -> ChangeResult {
+    let goal = MembershipGoal.remove(node)
+    let intended = goal.intendedVoterCount(from: try await configuration(withMember: node))
+    return try await reach(goal, isForced: isForced, floor: .count(minimumVoters ?? intended))
   }
 
   /// Makes a learner a voter when it has caught up.
   package func promote(_ node: NodeID) async throws -> ChangeResult {
     guard try await configuration(withMember: node).isLearner(node) else { throw GroupProblem.votesAlready(node) }
-    return try await reach(.promote(node))
+    return try await reach(.promote(node), floor: .allVoters)
   }
 
   /// The leader's configuration; throws unless the node is in it. To the procedure, a mistyped node ID is removed already.

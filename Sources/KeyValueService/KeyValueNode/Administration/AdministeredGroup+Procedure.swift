@@ -13,15 +13,14 @@ extension AdministeredGroup {
     package var isConfirmed: Bool
   }
 
-  func procedure(_ goal: MembershipGoal, isForced: Bool = false) -> MembershipProcedure {
+  func procedure(_ goal: MembershipGoal, isForced: Bool = false, floor: VoterFloor) -> MembershipProcedure {
     MembershipProcedure(
       goal, settings: configuration.group.settings, timeout: TimeSpan(seconds: timeout / .seconds(1)),
-      isForced: isForced,
-      at: MonotonicClock.now)
+      isForced: isForced, floor: floor, at: MonotonicClock.now)
   }
 
-  func reach(_ goal: MembershipGoal, isForced: Bool = false) async throws -> ChangeResult {
-    var procedure = procedure(goal, isForced: isForced)
+  func reach(_ goal: MembershipGoal, isForced: Bool = false, floor: VoterFloor) async throws -> ChangeResult {
+    var procedure = procedure(goal, isForced: isForced, floor: floor)
     return try await run(&procedure, isForced: isForced)
   }
 
@@ -33,7 +32,7 @@ extension AdministeredGroup {
       let leader = try? await leader()
       var view: GroupView?
       if let status = leader?.status {
-        view = GroupView(leader: status, others: await statuses(of: status.activePeers))
+        view = GroupView(leader: status, others: await standings(of: status.activePeers).map(\.status))
       }
       try Task.checkCancellation()
       // A leader steps down when a forced change has cost it the quorum.
@@ -45,7 +44,7 @@ extension AdministeredGroup {
       var order: AdminOrder?
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
-      case .propose(let change): order = .change(change)
+      case .propose(let change): order = .change(change, expecting: view?.configuration)
       case .transferLeadership(let node): order = .transferLeadership(to: node)
       case .done(let isConfirmed): return ChangeResult(configuration: view!.configuration, isConfirmed: isConfirmed)
       case .failed(let failure): throw GroupProblem.membership(failure)

@@ -115,19 +115,13 @@ package final class AdministeredGroup: Sendable {
     }
   }
 
-  /// The statuses of all nodes in the file and all members, ordered by node ID; nil for those that do not respond.
-  /// Members with no known address are omitted.
-  package func roll() async -> [(node: NodeID, status: NodeStatus?)] {
+  /// Every node that the file or a responding node knows, the fleet included.
+  package func roster() async -> GroupRoster {
     let found = await survey { _ in false }.standing
-    var statuses: [NodeID: NodeStatus] = [:]
-    for node in found { statuses[node.node.node] = node.status }
-    let newest = found.compactMap { $0.status.configuration == nil ? nil : $0.status }
-      .max { ($0.term, $0.appliedIndex) < ($1.term, $1.appliedIndex) }
-    let members = (newest?.configuration?.members ?? []).filter { node in
-      directory.withLock { !$0.places(of: node).isEmpty }
-    }
-    let nodes = Set(configuration.cast.map(\.node) + members)
-    return nodes.sorted().map { (node: $0, status: statuses[$0]) }
+    // With a shorter timeout: nodes remember the fleet's addresses long after its machines are gone.
+    let unasked = directory.withLock { Set($0.places.filter { !$0.role.isMember }.map(\.node)) }
+    let fleet = await standings(of: unasked.subtracting(found.map(\.node.node)).sorted())
+    return GroupRoster(places: directory.withLock { $0.places }, inFile: nodes.map(\.node), responses: found + fleet)
   }
 
   /// The leader and its status.
@@ -179,20 +173,20 @@ package final class AdministeredGroup: Sendable {
     throw GroupProblem.unknownNode(node, known: others)
   }
 
-  /// The statuses of those of the nodes that reply within two seconds.
-  func statuses(of nodes: [NodeID]) async -> [NodeStatus] {
-    enum Outcome { case status(NodeStatus?), timeout }
+  /// Those of the nodes that reply within two seconds.
+  func standings(of nodes: [NodeID]) async -> [Standing] {
+    enum Outcome { case status(KnownNode, NodeStatus?), timeout }
     let places = directory.withLock { directory in nodes.flatMap { directory.places(of: $0) } }
     return await withTaskGroup(of: Outcome.self) { tasks in
-      for place in places { tasks.addTask { .status(try? await self.status(of: place)) } }
+      for place in places { tasks.addTask { .status(place, try? await self.status(of: place)) } }
       tasks.addTask {
         try? await Task.sleep(for: .seconds(2))
         return .timeout
       }
-      var (found, outstanding) = ([NodeStatus](), places.count)
-      while outstanding > 0, found.count < nodes.count, case .status(let status) = await tasks.next() {
+      var (found, outstanding) = ([Standing](), places.count)
+      while outstanding > 0, found.count < nodes.count, case .status(let place, let status) = await tasks.next() {
         outstanding -= 1
-        if let status { found.append(status) }
+        if let status { found.append(Standing(node: place, status: status)) }
       }
       tasks.cancelAll()
       return found
@@ -202,13 +196,17 @@ package final class AdministeredGroup: Sendable {
   /// The storage that other nodes know a member by; nil when none of them says.
   func storage(of node: NodeID) -> UInt64? { directory.withLock { $0.storage(of: node) } }
 
-  /// Announces a node's address to every node that responds; they gossip it to the others.
-  package func introduce(_ newcomer: KnownNode) async {
+  /// Announces a node's address to every node that responds; they gossip it to the others. Returns whether a member has it.
+  @discardableResult
+  package func introduce(_ newcomer: KnownNode) async -> Bool {
+    var isKnown = false
     let address = PeerAddress(
       node: configuration.introduction(of: newcomer), host: newcomer.address.host, port: newcomer.address.port)
     for standing in await survey(until: { _ in false }).standing where standing.node.node != newcomer.node {
-      _ = try? await ask(.introduce([address]), of: standing.node)
+      let answer = try? await ask(.introduce([address]), of: standing.node)
+      if answer == .done, standing.status.node.role.isMember, !standing.status.isRemoved { isKnown = true }
     }
+    return isKnown
   }
 
   // MARK: Waiting

@@ -43,11 +43,21 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   case takenOut(NodeID, JoinFailure)
   /// The node did not become a voter, and could not be removed again; the file is for the command that does it.
   case leftBehind(NodeID, JoinFailure, file: String)
+  /// A concurrent command made a replacement impossible; the new node was left as it is.
+  case conflict(MembershipFailure, newcomer: NodeID)
+  /// The command did not finish, and the node that it would remove again is a voter.
+  case promotedMeanwhile(NodeID)
+  /// The node to hire has this role, which is a member's.
+  case notFleet(NodeID, StartRole)
+  /// The node to hire was dismissed, or has a termination notice.
+  case leaving(NodeID)
+  /// No voter or learner responds.
+  case noMemberAnswers
 
   /// Whether the command line or the file is invalid, or no node responds, as opposed to a rejection.
   package var isOfNoUse: Bool {
     switch self {
-    case .nobodyAnswers, .unknownNode, .silent: true
+    case .nobodyAnswers, .noMemberAnswers, .unknownNode, .silent: true
     default: false
     }
   }
@@ -90,6 +100,14 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
       if case .wouldLoseQuorum = failure { "\(failure); `--force` overrides this check" } else { "\(failure)" }
     case .interrupted:
       "interrupted after the change was proposed: keep both machines running until `eraft admin status` shows the result"
+    case .conflict(let failure, let node):
+      "\(failure). If `eraft admin status` shows node \(node.rawValue) as a learner, promote or remove it"
+    case .promotedMeanwhile(let node):
+      "the command did not finish, but node \(node.rawValue) has become a voter and stays one: see `eraft admin status`"
+    case .notFleet(let node, let role):
+      "node \(node.rawValue) is a \(role), expected a secretary or an observer: members join with `eraft admin add`"
+    case .leaving(let node): "node \(node.rawValue) was dismissed or has a termination notice: restart it first"
+    case .noMemberAnswers: "no member responds: start the members, or pass the file of a running one"
     case .cannotJoin(let node, let trouble): "node \(node.rawValue) cannot join: \(trouble)"
     case .takenOut(let node, let trouble):
       "node \(node.rawValue) did not join, and was removed again: \(trouble)"

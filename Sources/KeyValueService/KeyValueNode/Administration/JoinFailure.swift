@@ -24,6 +24,15 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
   /// The administrator gave up.
   case interrupted
 
+  /// Why a request to the node failed.
+  init(_ error: AdministrationError) {
+    switch error.refusal {
+    case .otherNode(let other): self = .otherNode(other, at: error.address)
+    case .otherCluster: self = .otherCluster(at: error.address)
+    default: self = .silent(error)
+    }
+  }
+
   /// Whether the node can never become a member as it is.
   var isForGood: Bool {
     switch self {

@@ -1,26 +1,42 @@
 import Foundation
 import RaftRuntime
 
-/// Makes certificates that one authority signs, with the system's `openssl`; the authority's key is kept in
-/// memory alone.
+/// Makes certificates that one authority signs, with the system's `openssl`, which gets the authority's key through a pipe.
 package struct CertificateAuthority {
   /// The hosts under which a machine reaches itself.
   package static let loopback = ["localhost", "127.0.0.1", "::1"]
+  /// How far certificates are backdated, for machines whose clocks are behind.
+  private static let clockSkew: TimeInterval = 3_600
 
   /// The authority's certificate, PEM.
   package let authority: String
-  private let key: String
+  /// Its private key, PEM.
+  package let key: String
   private let validity: (from: Date, to: Date)
 
   /// Makes an authority whose certificates are valid for some days.
   ///
   /// Throws ``CertificateRefusal``.
   package init(days: Int) throws(CertificateRefusal) {
-    // Allows for clock skew between machines.
-    validity = (Date().addingTimeInterval(-3_600), Date().addingTimeInterval(Double(days) * 86_400))
+    validity = (Date().addingTimeInterval(-Self.clockSkew), Date().addingTimeInterval(Double(days) * 86_400))
     let directory = try SigningDirectory(subject: "eraft authority", extensions: SigningDirectory.authority, hosts: [])
     key = try directory.makeKey()
     authority = try directory.sign(from: validity.from, to: validity.to, key: key, authority: nil)
+  }
+
+  /// An existing authority, the first one in `certificate`. What it signs expires when it does.
+  package init(certificate: String, key: String) throws(CertificateRefusal) {
+    let line = try OpenSSLCommand.run(["x509", "-noout", "-enddate"], input: certificate)
+      .split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    let formatter = DateFormatter()
+    formatter.locale = Locale(identifier: "en_US_POSIX")
+    formatter.timeZone = TimeZone(identifier: "UTC")
+    formatter.dateFormat = "'notAfter='MMM d HH:mm:ss yyyy 'GMT'"
+    guard let end = formatter.date(from: line), end > Date() else {
+      throw .failed("found an authority with \(line), expected one that has not expired")
+    }
+    (authority, self.key) = (certificate, key)
+    validity = (Date().addingTimeInterval(-Self.clockSkew), end)
   }
 
   /// A certificate with the name `<name>.eraft` and those of hosts, and its key.

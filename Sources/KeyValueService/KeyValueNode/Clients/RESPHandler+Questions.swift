@@ -35,7 +35,7 @@ extension RESPHandler {
 
   /// Whether clients may send writes here, because the node is the leader or forwards them. It then reports itself as a
   /// master, whatever its Raft role.
-  private var takesWrites: Bool { host.configuration.writes == .forward || host.isLeading }
+  private var takesWrites: Bool { !host.isRemoved && (host.configuration.writes == .forward || host.isLeading) }
 
   private func information(_ sections: [String]) -> String {
     func wants(_ section: String) -> Bool {

@@ -134,6 +134,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
       let request = connection.requests[place]
       place += 1
       switch request.action {
+      case .execute where host.isRemoved: connection.complete(request.ticket, .removed)
       case .execute(let operation, let consistency):
         let address = ClientAddress(connection: connection.id, ticket: request.ticket)
         let request = ClientRequest(sessionless: operation, consistency: consistency)

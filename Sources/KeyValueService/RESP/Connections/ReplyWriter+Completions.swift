@@ -14,6 +14,7 @@ extension ReplyWriter {
     case .role(let role): if slot.form == .hello { hello(connection: connection, role) } else { self.role(role) }
     case .moved(let endpoint): error(.moved(slot: slot.key.map(HashSlot.of) ?? 0, endpoint))
     case .noLeader: error(.clusterDown)
+    case .removed: error(.removed)
     case .readOnly: error(.readOnly)
     case .busy: error(.tryAgain)
     case .loading: error(.loading)

@@ -13,6 +13,8 @@ package enum RequestOutcome: Hashable, Sendable {
   case moved(to: ClientEndpoint)
   /// Nothing was done, and no node is known that would do it.
   case noLeader
+  /// Nothing was done, since the node was removed from the group.
+  case removed
   /// Nothing was done, since the node serves no writes.
   case readOnly
   /// Nothing was done: try again later.

@@ -52,6 +52,8 @@ package enum ReplyError: Error, Hashable, Sendable {
   case moved(slot: Int, ClientEndpoint)
   /// No leader is known.
   case clusterDown
+  /// The node was removed from the group.
+  case removed
   /// The node does not take writes.
   case readOnly
   /// The node, or the key's group, is overloaded or not ready: nothing was done, and the client may retry.

@@ -112,6 +112,7 @@ extension ReplyWriter {
     case .malformedClientName: "ERR Client names cannot contain spaces, newlines or special characters."
     case .tooLarge: "ERR string exceeds maximum allowed size (proto-max-bulk-len)"
     case .clusterDown: "CLUSTERDOWN The cluster is down"
+    case .removed: "CLUSTERDOWN This node was removed from the group: connect to another node"
     case .readOnly: "READONLY You can't write against a read only replica."
     case .tryAgain: "TRYAGAIN The node cannot take the command now and did nothing: try again later"
     case .loading: "LOADING Redis is loading the dataset in memory"

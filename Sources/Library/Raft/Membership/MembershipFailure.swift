@@ -8,6 +8,8 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case invalid(ConfigurationRefusal)
   /// Without the node's vote, the voters that are reachable would be no majority.
   case wouldLoseQuorum(NodeID, unreachable: [NodeID])
+  /// Without the node's vote, the group would be below the ``VoterFloor``.
+  case tooFewVoters(NodeID, left: Int, intended: Int)
   /// The learner does not respond.
   case unreachable(NodeID)
   /// The learner responds, and has stopped catching up.
@@ -29,6 +31,10 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
       let names = unreachable.map(name).joined(separator: " and ")
       return "without \(name(node)) no majority of the voters would be reachable: first restart, replace or remove "
         + "\(names), which \(unreachable.count == 1 ? "does" : "do") not respond"
+    case .tooFewVoters(let node, let left, let intended):
+      return
+        "\(name(node)) keeps its vote: the change would leave \(left) \(left == 1 ? "voter" : "voters") instead of "
+        + "\(intended); check whether another command has changed the membership"
     case .unreachable(let node): return "\(name(node)) does not respond, so it cannot be promoted"
     case .stalled(let node, let lag): return "\(name(node)) lags by \(lag) entries and has stopped catching up"
     case .timedOut: return "the change was not committed in time, which needs a leader and a majority of the voters"

@@ -48,6 +48,16 @@ package enum MembershipGoal: Hashable, Sendable {
       && remainingSteps(in: configuration).isEmpty
   }
 
+  /// How many voters a caller expects in the end, who asks for the goal in this configuration.
+  package func intendedVoterCount(from configuration: Configuration) -> Int {
+    let voters = configuration.voters
+    return switch self {
+    case .addLearner, .replace: voters.count
+    case .addVoter(let node), .promote(let node): voters.count { $0 != node } + 1
+    case .demote(let node), .remove(let node): voters.count { $0 != node }
+    }
+  }
+
   /// The steps that remain once a new node has joined as a learner; none when the goal is reached.
   func remainingSteps(in configuration: Configuration) -> [ConfigurationChange.Step] {
     var steps: [ConfigurationChange.Step] = []

@@ -10,8 +10,9 @@
 ///   until then the voters may need a node of the old configuration to elect a leader.
 ///
 /// Each step follows from the view, so the host need not report what became of a proposal: a rejected or lost one is repeated,
-/// and a procedure that was interrupted can be started again. Run one procedure per group at a time, or set
-/// ``GroupView/isChangePending`` while another one ``isChanging`` the group.
+/// and a procedure that was interrupted can be started again. A host that runs all procedures of a group sets
+/// ``GroupView/isChangePending`` while another one ``isChanging`` the group. Any other host sets a ``VoterFloor``, and has the
+/// leader reject a proposal unless its configuration is still that of the view.
 package struct MembershipProcedure: Sendable {
   /// What the host is to do.
   package enum Step: Hashable, Sendable {
@@ -38,6 +39,7 @@ package struct MembershipProcedure: Sendable {
   private let gracePeriod: TimeSpan
   private let timeout: TimeSpan?
 
+  private var floor: VoterFloor
   private var lastProgress: Instant
   private var progress: Progress?
   /// What a timeout would be blamed on.
@@ -67,8 +69,11 @@ package struct MembershipProcedure: Sendable {
 
   /// Starts a procedure for a group with these settings. It fails after `timeout` without progress, and never with nil; a
   /// learner may take any time as long as it catches up. `isForced` removes or demotes a voter even if that costs the quorum.
-  package init(_ goal: MembershipGoal, settings: Settings, timeout: TimeSpan?, isForced: Bool = false, at now: Instant)
-  {
+  package init(
+    _ goal: MembershipGoal, settings: Settings, timeout: TimeSpan?, isForced: Bool = false,
+    floor: VoterFloor = .unchecked, at now: Instant
+  ) {
+    self.floor = floor
     self.goal = goal
     self.isForced = isForced
     self.timeout = timeout
@@ -118,6 +123,7 @@ package struct MembershipProcedure: Sendable {
     let configuration = view.configuration
     let since = unreachableSince.take() ?? now
     obstacle = .timedOut
+    if floor == .intended { floor = .count(goal.intendedVoterCount(from: configuration)) }
     if configuration.isJoint {
       return configuration.leavesAutomatically ? .wait : .failed(.invalid(.mustLeaveJointFirst))
     }
@@ -134,6 +140,9 @@ package struct MembershipProcedure: Sendable {
     let change = ConfigurationChange(steps)
     let next: Configuration
     do { next = try configuration.applying(change) } catch { return .failed(.invalid(error)) }
+    if let node = goal.retiring, let failure = floor.violation(retiring: node, from: configuration, to: next) {
+      return .failed(failure)
+    }
 
     let learner = goal.promoted.flatMap { configuration.isLearner($0) ? $0 : nil }
     if let learner, let reason = reasonNotToPromote(learner, view, at: now) {

@@ -43,6 +43,7 @@ final class AdminHandler: @unchecked Sendable {
       return shaper.apply(update, at: now)
     case .stop: onStopAsked()
     case .copyState: return .refused(.notAllowed("copying the state requires a direct connection"))
+    case .notMember: return .refused(.notAllowed("only a leader tells a node that it is not a member"))
     }
     return .done
   }
@@ -60,6 +61,17 @@ final class AdminHandler: @unchecked Sendable {
     guard isSent else { return done(nil) }
     orders[number] = done
     host.loop.scheduleTask(in: .seconds(2)) { self.orders.removeValue(forKey: number)?(nil) }
+  }
+
+  /// Tells the connected nodes that have a log, and are not in the leader's configuration, that they are not.
+  func notifyNodes(outside configuration: Configuration, asOf index: LogIndex) {
+    let members = configuration.members
+    for link in host.peers.links where link.isUp && link.introduction?.role.isMember == true {
+      guard !members.contains(link.node), let version = link.version, version >= .removalNotices else { continue }
+      host.peers.writeDirectly(to: link) {
+        $0.writeFrame(.adminRequest(AdminRequest(id: 0, order: .notMember(asOf: index))))
+      }
+    }
   }
 
   func receive(_ reply: AdminReply) { orders.removeValue(forKey: reply.id)?(reply.answer) }

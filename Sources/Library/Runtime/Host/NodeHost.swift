@@ -42,6 +42,7 @@ package final class NodeHost: @unchecked Sendable {
   private(set) var isLeaving = false
   /// Called when the server or its disk has failed permanently; the first call counts.
   var onFailure: (String) -> Void = { _ in }
+  private var removal: RemovalState
   private var troubles = LogRateLimit()
 
   init(loop: any EventLoop, _ startup: NodeStartup, security: TransportSecurity?, log: Logger) {
@@ -50,6 +51,7 @@ package final class NodeHost: @unchecked Sendable {
     introduction = startup.introduction
     observer = startup.observer
     self.log = log
+    removal = RemovalState(of: startup.introduction.node)
     turns = TurnScheduler(host: self)
     peers = PeerNetwork(host: self, startup, security: security)
     clients = ClientConnections(host: self)
@@ -72,19 +74,40 @@ package final class NodeHost: @unchecked Sendable {
     storage.logConditionChange()
     peers.maintain(at: now)
     replica.maintain(at: now)
+    checkMembership()
     loop.scheduleTask(in: .nanoseconds(PeerNetwork.careInterval.nanoseconds)) { self.startMaintenance() }
   }
 
   /// Whether one more connection may be accepted: descriptors are reserved for the log and for connections that this node opens.
   var hasRoom: Bool { peers.connections.count + clients.addresses.count < peers.connectionLimit }
 
-  /// Whether clients should go to another node.
-  package var redirectsClients: Bool { isStopping || (isLeaving && !introduction.role.isMember) }
+  private var isDraining: Bool { isStopping || (isLeaving && !introduction.role.isMember) }
 
-  /// Whether new clients are accepted.
-  package var acceptsClients: Bool { !redirectsClients && hasRoom }
+  /// Whether clients should go to another node.
+  package var redirectsClients: Bool { isDraining || isRemoved }
+
+  /// Whether new clients are accepted. A removed node accepts them, to tell them why it does not serve.
+  package var acceptsClients: Bool { !isDraining && hasRoom }
 
   package var isLeading: Bool { replica.member?.role == .leader }
+
+  // MARK: Removal
+
+  /// Whether the node was removed from its first group. It serves no clients then, but keeps running: it may be added again.
+  package var isRemoved: Bool { removal.isRemoved }
+
+  /// Updates ``isRemoved``, with the index of a leader's notice if one has arrived. A leader sends its own notices.
+  func checkMembership(notice: LogIndex? = nil) {
+    guard let member = replica.member else { return }
+    let wasRemoved = isRemoved
+    removal.update(member.configuration, applied: member.appliedIndex, notice: notice)
+    if isRemoved, !wasRemoved { log.warning("this node was removed from the group, and no longer serves clients") }
+    if wasRemoved, !isRemoved { logNotice("this node is a member again") }
+    // Never in response to a notice, which two leaders could exchange without end.
+    if member.role == .leader, notice == nil {
+      admin.notifyNodes(outside: member.configuration, asOf: member.appliedIndex)
+    }
+  }
 
   // MARK: Logging
 
@@ -107,6 +130,9 @@ package final class NodeHost: @unchecked Sendable {
         metrics.leaderChanges += 1
         storage.leaderChanged(to: leader)
       }
+    case .configurationApplied, .snapshotInstalled:
+      checkMembership()
+      fallthrough
     default: log.debug("event", metadata: ["what": "\(event)"])
     }
   }

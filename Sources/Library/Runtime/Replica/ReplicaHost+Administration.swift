@@ -38,7 +38,9 @@ extension ReplicaHost {
     -> AdminAnswer
   {
     switch order {
-    case .change(let change):
+    case .change(let change, let expected):
+      // The core rejects a change while another is unapplied, so one that passes both checks applies to exactly `expected`.
+      if let expected, server.node.role == .leader, server.node.configuration != expected { return .refused(.busy) }
       do throws(ConfigurationRefusal) {
         return .proposed(try server.propose(change))
       } catch {

@@ -29,6 +29,7 @@ extension ReplicaHost {
     status.snapshotIndex = server.node.snapshot.last.index
     status.configuration = server.node.configuration
     status.isRetiring = host.isLeaving
+    status.isRemoved = host.isRemoved
     status.fault = server.node.fault.map { "\($0)" }
     status.diskTrouble = host.storage.diskTrouble
     if server.node.role == .leader {

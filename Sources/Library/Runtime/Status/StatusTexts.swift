@@ -19,6 +19,7 @@ extension NodeHost {
       ], 1)
     text.single("eraft_term", .gauge, "The node's current term.", status.term.rawValue)
     text.single("eraft_is_leader", .gauge, "1 if the node is the leader.", status.part == .leader ? 1 : 0)
+    text.single("eraft_removed", .gauge, "1 if the node was removed from the group.", isRemoved ? 1 : 0)
     text.single("eraft_log_last_index", .gauge, "The index of the last log entry.", status.lastIndex.rawValue)
     text.single("eraft_log_first_index", .gauge, "The first log index after compaction.", status.firstIndex.rawValue)
     text.single("eraft_commit_index", .gauge, "The commit index.", status.commitIndex.rawValue)
@@ -98,7 +99,7 @@ extension NodeHost {
       "\"leader\":\(status.leader.map { "\($0.rawValue)" } ?? "null")", "\"first_index\":\(status.firstIndex.rawValue)",
       "\"last_index\":\(status.lastIndex.rawValue)", "\"commit_index\":\(status.commitIndex.rawValue)",
       "\"applied_index\":\(status.appliedIndex.rawValue)", "\"snapshot_index\":\(status.snapshotIndex.rawValue)",
-      "\"clients\":\(clients.addresses.count)", "\"leaving\":\(isLeaving)",
+      "\"clients\":\(clients.addresses.count)", "\"leaving\":\(isLeaving)", "\"removed\":\(isRemoved)",
       "\"disk_trouble\":\(status.diskTrouble.map { "\"\($0)\"" } ?? "null")",
     ]
     if let configuration = status.configuration {

@@ -224,6 +224,9 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       if case .introduce(let nodes) = request.order {
         return host.peers.learn(nodes, from: link.node, at: channel?.remoteAddress?.ipAddress)
       }
+      if case .notMember(let index) = request.order, link.introduction?.role.isMember == true {
+        return host.checkMembership(notice: index)
+      }
       guard host.admin.acceptsFromPeers(request.order) else { return refuse(frame) }
       let answer = AdminReply(
         id: request.id, answer: host.admin.execute(request.order, in: frame.header.group, at: lastHeard))

@@ -53,7 +53,7 @@ package enum AdminRefusal: Error, Hashable, Sendable {
   case notInRole(StartRole)
   /// The node has no such group.
   case noSuchGroup(GroupID)
-  /// The command is already in progress, or the node is overloaded.
+  /// The command is already in progress, another change came first, or the node is overloaded.
   case busy
   /// The command is invalid, or the node's settings do not allow it; the text says why.
   case notAllowed(String)

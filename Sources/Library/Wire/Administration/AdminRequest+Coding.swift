@@ -29,15 +29,16 @@ extension AdminOrder {
     case setLink = 9
     case stop = 10
     case copyState = 11
+    case notMember = 12
   }
 
   /// The bytes after the kind.
   fileprivate var encodedSize: Int {
     switch self {
     case .status, .campaign, .takeSnapshot, .retire, .stop: 0
-    case .change(let change): change.encodedSize
+    case .change(let change, let expected): change.encodedSize + (expected?.encodedSize ?? 0)
     case .transferLeadership: 4
-    case .copyState: 8
+    case .copyState, .notMember: 8
     case .introduce(let peers): peers.encodedSize
     case .interrupt: 9
     case .setLink: LinkUpdate.encodedSize
@@ -47,9 +48,10 @@ extension AdminOrder {
   fileprivate func write(to writer: inout WireWriter) {
     switch self {
     case .status: writer.byte(Kind.status.rawValue)
-    case .change(let change):
+    case .change(let change, let expected):
       writer.byte(Kind.change.rawValue)
       change.write(to: &writer)
+      expected?.write(to: &writer)
     case .transferLeadership(let node):
       writer.byte(Kind.transferLeadership.rawValue)
       writer.node(node)
@@ -70,6 +72,9 @@ extension AdminOrder {
     case .copyState(let offset):
       writer.byte(Kind.copyState.rawValue)
       writer.number(offset)
+    case .notMember(let index):
+      writer.byte(Kind.notMember.rawValue)
+      writer.index(index)
     }
   }
 
@@ -81,7 +86,9 @@ extension AdminOrder {
     }
     switch kind {
     case .status: self = .status
-    case .change: self = .change(try ConfigurationChange(from: &reader))
+    case .change:
+      let change = try ConfigurationChange(from: &reader)
+      self = .change(change, expecting: reader.remaining > 0 ? try Configuration(from: &reader) : nil)
     case .transferLeadership:
       try reader.need(4, .order)
       self = .transferLeadership(to: reader.node())
@@ -95,6 +102,9 @@ extension AdminOrder {
     case .copyState:
       try reader.need(8, .order)
       self = .copyState(offset: reader.number(UInt64.self))
+    case .notMember:
+      try reader.need(8, .order)
+      self = .notMember(asOf: reader.index())
     }
   }
 }

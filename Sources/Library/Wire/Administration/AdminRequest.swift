@@ -18,7 +18,10 @@ package enum AdminOrder: Hashable, Sendable {
   /// Requests the node's status; the reply is ``AdminAnswer/status(_:)``.
   case status
   /// Proposes a change of the configuration to the leader: answered with ``AdminAnswer/proposed(_:)``.
-  case change(ConfigurationChange)
+  ///
+  /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRefusal/busy``. Versions before
+  /// 0.4.0 ignore the condition.
+  case change(ConfigurationChange, expecting: Configuration? = nil)
   /// Transfers leadership to a voter; the reply comes immediately, while the transfer is in progress.
   case transferLeadership(to: NodeID)
   /// Campaigns now, unless a leader is known.
@@ -39,6 +42,8 @@ package enum AdminOrder: Hashable, Sendable {
   /// Copies a member's state, one part at a time; the reply is ``AdminAnswer/state(_:)``. Offset zero freezes a state
   /// that reflects everything completed before. Further parts must be requested in order, over the same connection.
   case copyState(offset: UInt64)
+  /// From a leader to a peer, without a reply: the configuration that is in force at this index does not include the receiver.
+  case notMember(asOf: LogIndex)
 }
 
 /// A node and how to reach it.

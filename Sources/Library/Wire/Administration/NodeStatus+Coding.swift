@@ -9,7 +9,7 @@ extension NodeStatus {
     node.encodedSize + NodeStatus.numbersSize + (configuration?.encodedSize ?? 0)
       + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
       + (fault.map { 4 + $0.utf8.count } ?? 0) + Sending.encodedSize * members.count
-      + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
+      + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize + (isRemoved ? 1 : 0)
   }
 
   func write(to writer: inout WireWriter) {
@@ -31,6 +31,7 @@ extension NodeStatus {
     for member in members { Sending.write(member.sending, to: &writer) }
     writer.text(diskTrouble ?? "")
     addresses.write(to: &writer)
+    if isRemoved { writer.flag(true) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -63,6 +64,7 @@ extension NodeStatus {
     diskTrouble = trouble.isEmpty ? nil : trouble
     guard reader.remaining > 0 else { return }
     addresses = try [PeerAddress](from: &reader)
+    if reader.remaining > 0 { isRemoved = try reader.flag() }
   }
 }
 

@@ -35,6 +35,8 @@ package struct NodeStatus: Hashable, Sendable {
   package var diskTrouble: String?
   /// The node addresses that this node knows, including its own; empty from versions that do not send them.
   package var addresses: [PeerAddress]
+  /// Whether the node knows that it was removed from the group; false from versions that do not say.
+  package var isRemoved = false
 
   /// A member as its leader knows it.
   package struct Member: Hashable, Sendable {

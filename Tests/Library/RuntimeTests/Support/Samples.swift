@@ -176,7 +176,12 @@ extension GroupProblem: Enumerated {
     case .interrupted: .cannotJoin(four, .otherStorage)
     case .cannotJoin: .takenOut(four, .unheard)
     case .takenOut: .leftBehind(four, .notInForce, file: "g/node-1.yaml")
-    case .leftBehind: nil
+    case .leftBehind: .conflict(.tooFewVoters(two, left: 2, intended: 3), newcomer: four)
+    case .conflict: .promotedMeanwhile(four)
+    case .promotedMeanwhile: .notFleet(four, .voter)
+    case .notFleet: .leaving(four)
+    case .leaving: .noMemberAnswers
+    case .noMemberAnswers: nil
     }
   }
 }

@@ -182,7 +182,9 @@ struct Footprint {
 
   private mutating func add(_ order: AdminOrder) {
     switch order {
-    case .change(let change): add(change.steps)
+    case .change(let change, let expected):
+      add(change.steps)
+      if let expected { add(expected) }
     case .introduce(let peers): addPeers(peers)
     default: break
     }

@@ -179,7 +179,8 @@ extension RandomFrames {
       bitsPerSecond: isTrue() ? number() : nil, isPartitioned: isTrue())
     let peers = peers()
     let orders: [AdminOrder] = [
-      .status, .change(change()), .transferLeadership(to: node()), .campaign, .takeSnapshot, .introduce(peers),
+      .status, .change(change()), .change(change(), expecting: configuration()), .notMember(asOf: index()),
+      .transferLeadership(to: node()), .campaign, .takeSnapshot, .introduce(peers),
       .retire, .stop, .setLink(link), .copyState(offset: number()),
       .interrupt(InterruptionNotice(action: InterruptionNotice.Action.allCases[below(3)], timeLeft: span())),
     ]
@@ -230,6 +231,7 @@ extension RandomFrames {
     // No text and an empty one are the same bytes.
     status.diskTrouble = isTrue() ? "disk " + text() : nil
     status.addresses = peers()
+    status.isRemoved = isTrue()
     return status
   }
 
