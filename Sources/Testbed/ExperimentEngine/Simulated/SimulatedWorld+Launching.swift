@@ -5,7 +5,6 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftSimulation
 import RaftTraces
-import RaftWorkload
 
 /// Starts nodes and groups, in the slots of departed ones where that is safe.
 extension SimulatedWorld {
@@ -13,7 +12,7 @@ extension SimulatedWorld {
     disturb(.planned)
     return try endingRunOnFailure(to: "launch a node at \(plan.spec.sites[request.site.slot])") {
       let node = try addNode(request)
-      try register(node, name: request.name)
+      register(node, name: request.name)
       return node
     }
   }
@@ -24,7 +23,7 @@ extension SimulatedWorld {
     let group = try endingRunOnFailure(to: "add a group") { () -> GroupID? in
       try reclaimSlots()
       guard let group = try simulation.scaleOut(plan.groupNodes(on: type), ledFrom: home) else { return nil }
-      for node in simulation.members(of: group) { try register(node) }
+      for node in simulation.members(of: group) { register(node) }
       return group
     }
     guard let group else { throw RunRefusal(SkipReason.changePending.rawValue) }
@@ -42,9 +41,7 @@ extension SimulatedWorld {
   }
 
   /// Names a new node, and separates its records from those of the last one with its ID.
-  func register(_ node: NodeID, name: String? = nil) throws {
-    // The history resolves names when a batch is handed over.
-    if traces.recorder.names.contains(node), packed.size > 0 { try handOverCommands() }
+  func register(_ node: NodeID, name: String? = nil) {
     let isMember = !simulation.isFleet(node)
     if isMember { fastForward?.resetUsage(of: node) }
     naming.add(

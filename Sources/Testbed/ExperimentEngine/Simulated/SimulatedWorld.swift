@@ -65,7 +65,7 @@ final class SimulatedWorld: WorldBackend {
     fastForward = spec.sampling.map { FastForward(plan, $0) }
     naming = NodeNaming(initialSites: plan.initialNodes.map(\.site), keepsHistory: trace != nil)
     self.simulation = simulation
-    for node in self.simulation.memberIDs.dropFirst(plan.initialNodes.count) { try register(node) }
+    for node in self.simulation.memberIDs.dropFirst(plan.initialNodes.count) { register(node) }
     for membership in memberships { membership.reportInitial(to: traces) }
   }
 
