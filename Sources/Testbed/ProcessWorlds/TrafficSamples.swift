@@ -47,6 +47,8 @@ struct TrafficSamples {
   /// What nodes and the clients of each site said to each other, as these counted it from their side.
   private var clients: [SiteID: [NodeID: NodeSample.Link]] = [:]
   private var clientsBefore: [SiteID: [NodeID: NodeSample.Link]] = [:]
+  /// Clients send their final totals unasked, and do not reply afterwards.
+  private var latestClients: [SiteID: [NodeID: NodeSample.Link]] = [:]
   /// The sites whose clients have replied to the current request.
   private(set) var repliedSites: Set<SiteID> = []
   private var isOpen = false
@@ -60,7 +62,7 @@ struct TrafficSamples {
   mutating func begin(_ subjects: [Subject], at now: Instant) {
     self.subjects = subjects
     for subject in subjects { sites[subject.node] = subject.site }
-    (found, repliedSites) = ([:], [])
+    (found, repliedSites, clients) = ([:], [], latestClients)
     // Where nobody answered in time, the window goes on.
     (start, end) = (isOpen ? start : end, now)
     isOpen = true
@@ -73,8 +75,8 @@ struct TrafficSamples {
 
   /// Takes what the clients of a site sent to nodes and got from them since they began.
   mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
-    guard repliedSites.insert(site).inserted else { return }
-    for link in links { clients[site, default: [:]][link.node] = link }
+    for link in links { latestClients[site, default: [:]][link.node] = link }
+    if repliedSites.insert(site).inserted { clients[site] = latestClients[site] }
   }
 
   /// Ends the interval, unless no node has replied.

@@ -6,10 +6,14 @@ extension RaftNode {
     guard !isSilent(slot), !(catchUpIndex(of: slot).map { leadership.catchUps[$0].awaitsSnapshot } ?? false) else {
       return
     }
+    // A new snapshot spares the member the configuration changes since the latest one. Each is a few bytes, but takes at
+    // least as long to apply as a KiB takes to receive.
+    var sizes = feeds.snapshotSizes
+    sizes?.new? -= earlierConfigurations.count * 1_024
     // At position zero the latest snapshot is only a configuration, and the whole log follows it.
     let plan = CatchUpPlan.cheapest(
       after: .zero, through: commitIndex, needsSnapshot: log.snapshot.last != .zero, in: log,
-      sizes: feeds.snapshotSizes, feeds.limits)
+      sizes: sizes, feeds.limits)
     awaitSnapshot(for: slot, isNew: plan == .newSnapshot)
   }
 

@@ -101,6 +101,7 @@ struct FleetRecords {
     (row.group, row.site) = (run.traces.recorder.names.group(instance.group.place), run.name(of: instance.site))
     (row.requested, row.launched) = (bought.requested, bought.phase.launched)
     (row.end, row.endedBy) = end(of: instance, in: markets)
+    row.warned = [life.rebalanceAt, life.noticedAt].compactMap { $0 }.min().map { min($0, row.end) }
     guard let startedAt = life.startedAt else { return row }
     // With real processes, the engine acts slightly after the markets' events.
     let (started, end) = (min(startedAt, row.end), row.end)

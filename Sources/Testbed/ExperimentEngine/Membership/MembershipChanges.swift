@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftTraces
 
 /// Runs the membership procedures that are in progress. A group is polled while it has any.
 struct MembershipChanges {

@@ -14,7 +14,9 @@ struct LoadMeter {
   mutating func nodeStarted(on id: InstanceID, with counters: MachineCounters) { baselines[id] = counters }
 
   /// Measures an epoch that ends now.
-  mutating func measure(_ statistics: EpochStatistics, over length: TimeSpan, in deployment: Deployment) {
+  mutating func measure(_ statistics: EpochStatistics, from start: Instant, to end: Instant, in deployment: Deployment)
+  {
+    let length = end - start
     sites = zip(statistics.reads, statistics.writes).map {
       ($0.observation(over: length), $1.observation(over: length))
     }
@@ -24,8 +26,11 @@ struct LoadMeter {
       guard let node = instance.node, let before = previous[instance.id] else { continue }
       let counters = deployment.run.world.counters(of: node)
       baselines[instance.id] = counters
+      // Like the utilisation, the rate is over the time for which the node ran.
+      let span = end - max(start, instance.lifeCycle.startedAt ?? start)
+      guard span > .zero else { continue }
       nodes[instance.id] = NodeLoad(
-        from: before, to: counters, readsPerSecond: Double(statistics.readsServed[node] ?? 0) / length.seconds)
+        from: before, to: counters, readsPerSecond: Double(statistics.readsServed[node] ?? 0) / span.seconds)
     }
   }
 }

@@ -70,7 +70,7 @@ final class PolicyDriver {
   }
 
   func epochEnded(at moment: Instant, _ statistics: EpochStatistics) throws {
-    meter.measure(statistics, over: moment - epochs.start, in: deployment)
+    meter.measure(statistics, from: epochs.start, to: moment, in: deployment)
     try ask(at: moment, trigger: nil)
   }
 

@@ -60,9 +60,12 @@ struct HarmCheck {
     )
   }
 
-  /// As a share of the operations that were offered.
+  /// As a share of the operations that were offered without the treatment. A slower closed loop offers fewer.
   private func loss(from worse: SpecDraft, to better: SpecDraft, seed: UInt64) throws -> Double {
     let seed: SpecDraft = ["seed": "\(seed)"]
-    return try trial.run(worse.applying(seed)).goodShare - trial.run(better.applying(seed)).goodShare
+    let (before, after) = try (
+      trial.run(worse.applying(seed)).outcome.summary.total, trial.run(better.applying(seed)).outcome.summary.total
+    )
+    return Double((before?.good ?? 0) - (after?.good ?? 0)) / Double(max(1, before?.offered ?? 0))
   }
 }

@@ -56,8 +56,16 @@ struct ProgressCheck {
 
   private func checkVoters(until horizon: Instant) throws {
     let wanted = run.spec.group.voters.reduce(0) { $0 + $1.count }
-    let (added, removed) = (faults.count { $0.fault == "add" }, faults.count { $0.fault == "remove" })
-    if let row = membership.first(where: { $0.counts.voters < wanted - removed }) {
+    let added = faults.count { $0.fault == "add" }
+    let removals = membership.filter { row in
+      row.change == .remove && row.role != .learner
+        && faults.contains { $0.fault == "remove" && $0.resolved == row.node }
+    }
+    for instance in instances where instance.endedBy == .user && instance.end < horizon {
+      guard let node = instance.node, configuredVoters(at: instance.end).contains(node) else { continue }
+      throw Violation("a voter's instance is released", "\(node) at \(instance.end.seconds) s")
+    }
+    for row in membership where row.counts.voters < wanted - removals.count(where: { $0.at <= row.at }) {
       throw Violation("too few voters are configured", "\(row.counts.voters) of \(wanted) at \(row.at.seconds) s")
     }
     guard run.spec.policy.voters != nil || (SpecGenerator.baselines + ["static"]).contains(run.spec.policy.choice.name)
@@ -79,7 +87,7 @@ struct ProgressCheck {
     }
   }
 
-  private func voters(at time: Instant) -> (configured: Int, alive: Int) {
+  private func configuredVoters(at time: Instant) -> Set<String> {
     var voters: Set<String> = []
     for row in membership.prefix(while: { $0.at <= time }) {
       if row.change == .addVoter || row.change == .initial && row.role != .learner {
@@ -88,6 +96,11 @@ struct ProgressCheck {
         voters.remove(row.node)
       }
     }
+    return voters
+  }
+
+  private func voters(at time: Instant) -> (configured: Int, alive: Int) {
+    let voters = configuredVoters(at: time)
     return (voters.count, voters.subtracting(revocations.filter { $0.at <= time }.map(\.node)).count)
   }
 

@@ -17,6 +17,8 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
   case drainAtNotice = "drain-at-notice"
   /// `revocations.csv` misses the instances that were booting.
   case unrecordedRevocation = "unrecorded-revocation"
+  /// `revocations.csv` misses the instances that were released after a notice.
+  case unrecordedNotice = "unrecorded-notice"
   /// A policy decides no more often than a window closes.
   case epochFollowsWindows = "epoch-follows-windows"
   /// `links.loss` has no effect.
@@ -27,7 +29,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .hiddenSessionCap: .noInventedFailures
     case .noReplacement: .progress
     case .drainAtNotice: .noHarm
-    case .unrecordedRevocation: .conservation
+    case .unrecordedRevocation, .unrecordedNotice: .conservation
     case .epochFollowsWindows: .passiveObservation
     case .ignoredLoss: .noSilentSetting
     }
@@ -35,19 +37,21 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
 
   func run(_ spec: ExperimentSpec, directory: String) throws -> RunOutcome {
     var spec = spec
+    var droppedCell: Substring?
     switch self {
     case .hiddenSessionCap: (spec.clients.openLoopSessions, spec.clients.queueLimit) = (1, 1)
     case .noReplacement: spec.policy.instances = 1
     case .drainAtNotice: spec.fleet.drain = spec.duration
     case .epochFollowsWindows: spec.policy.epoch = max(spec.policy.epoch, spec.record.windows)
     case .ignoredLoss: spec.links.loss = 0
-    case .unrecordedRevocation: break
+    case .unrecordedRevocation: droppedCell = "booting"
+    case .unrecordedNotice: droppedCell = "user"
     }
     let outcome = try ExperimentRun(spec, directory: directory).run()
-    if self == .unrecordedRevocation {
+    if let droppedCell {
       let path = "\(directory)/\(TraceFile.revocations.name)"
       let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
-      try lines.filter { !$0.contains(",booting,") }.map { $0 + "\n" }.joined().write(
+      try lines.filter { !$0.split(separator: ",").contains(droppedCell) }.map { $0 + "\n" }.joined().write(
         toFile: path, atomically: false, encoding: .utf8)
     }
     return outcome

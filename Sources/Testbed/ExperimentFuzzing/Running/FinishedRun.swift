@@ -11,8 +11,6 @@ struct FinishedRun {
   let manifest: Manifest
 
   var end: Instant { .zero + spec.duration }
-  /// The share of the operations that succeeded within the SLO.
-  var goodShare: Double { outcome.summary.total.map { Double($0.good) / Double(max(1, $0.offered)) } ?? 0 }
 
   func rows<Row: TraceRow>(_: Row.Type) throws -> [Row] {
     try CSVReader<Row>.readAll(path: "\(outcome.directory)/\(Row.schema.file.name)").rows

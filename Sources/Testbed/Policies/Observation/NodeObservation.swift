@@ -163,3 +163,8 @@ package struct GroupObservation: Hashable, Sendable {
     self.isChangePending = isChangePending
   }
 }
+
+extension NodeObservation {
+  /// Node IDs are reused, so they only break ties.
+  func isNewer(than other: NodeObservation) -> Bool { age != other.age ? age < other.age : id > other.id }
+}

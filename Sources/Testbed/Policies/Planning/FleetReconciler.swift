@@ -19,7 +19,7 @@ struct FleetReconciler: Hashable, Sendable {
     for unit in units { if case .keep(let id) = unit.source { wished.insert(id) } }
     // Dear ones first: they are the first to go when money is short.
     let surplus = layout.fleet.filter { !wished.contains($0.id) }
-      .sorted { $0.price != $1.price ? $0.price > $1.price : $0.id > $1.id }
+      .sorted { $0.price != $1.price ? $0.price > $1.price : $0.isNewer(than: $1) }
     var streaks: [NodeID: Int] = [:]
     var held = surplus.reduce(units.reduce(Money.zero) { $0 + $1.cost }) { $0 + $1.price.cost(of: epochLength) }
     var actions: [ProposedAction] = []

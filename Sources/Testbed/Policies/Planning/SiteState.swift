@@ -40,7 +40,7 @@ struct SiteState {
     hired = cheapest.map { Supply(source: .hire($0.placement), cost: $0.price.cost(of: planner.epochLength)) }
     func kept(_ role: FleetRole) -> [Supply] {
       reusing.filter { $0.site == load.site && $0.fleetRole == role }
-        .sorted { $0.price != $1.price ? $0.price > $1.price : $0.id > $1.id }
+        .sorted { $0.price != $1.price ? $0.price > $1.price : $0.isNewer(than: $1) }
         .map { Supply(source: .keep($0.id), cost: $0.price.cost(of: planner.epochLength)) }
     }
     keptSecretaries = kept(.secretary)

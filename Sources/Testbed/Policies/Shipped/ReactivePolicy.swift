@@ -107,7 +107,8 @@ package struct ReactivePolicy: MembershipPolicy {
       ).first
     }
     guard isIdle, needed < demand.present,
-      let newest = observation.nodes.last(where: { $0.site == site.id && $0.role == .observer && $0.isStaying })
+      let newest = observation.nodes.filter({ $0.site == site.id && $0.role == .observer && $0.isStaying })
+        .min(by: { $0.isNewer(than: $1) })
     else { return nil }
     idleReads[site.id, default: Streak()].reset()
     return ProposedAction(.dismiss(newest.id), because: "\(reason) for long enough")

@@ -138,6 +138,6 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
           interruptionsPerHour: observation.offer(for: node.placement)?.interruptionsPerHour ?? 0), crowd)
     }
     let (mine, theirs) = (price(left), price(right))
-    return mine != theirs ? mine > theirs : left.id > right.id
+    return mine != theirs ? mine > theirs : left.isNewer(than: right)
   }
 }

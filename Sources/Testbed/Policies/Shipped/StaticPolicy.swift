@@ -117,7 +117,8 @@ package struct StaticPolicy: MembershipPolicy {
     var count = voters.count
     while count > observation.limits.votersPerGroup, !doomed.isEmpty {
       // The voter whose site has a successor goes, so that the sites keep their numbers of voters.
-      let newest = voters.filter { !doomed.contains($0) }.max().flatMap { lastSeen[$0]?.site }
+      let newest = voters.filter { !doomed.contains($0) }.compactMap(observation.node).min { $0.isNewer(than: $1) }?
+        .site
       let replaced = doomed.remove(at: doomed.firstIndex { lastSeen[$0]?.site == newest } ?? 0)
       actions.append(ProposedAction(.removeVoter(replaced), because: "its successor has joined"))
       count -= 1

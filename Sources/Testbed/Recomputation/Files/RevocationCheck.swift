@@ -1,7 +1,7 @@
 import RaftBase
 import RaftTraces
 
-/// `revocations.csv` has one row for each instance that another file says its provider ended, and agrees with that file.
+/// `revocations.csv` has one row for each instance that another file says its provider ended or warned, and agrees with that file.
 struct RevocationCheck {
   /// What another file says of an instance.
   private struct Claim {
@@ -12,6 +12,7 @@ struct RevocationCheck {
     /// Nil where the file does not have them.
     var launched: Int64?
     var instance: Int64?
+    var isWarned = false
   }
 
   /// By the name that `revocations.csv` uses.
@@ -25,7 +26,7 @@ struct RevocationCheck {
     while try rows.next() {
       var claim = try Self.claim(rows, launched: "launched_s")
       let (node, instance) = (try rows.text("node"), try rows.number("instance"))
-      claim.instance = instance
+      (claim.instance, claim.isWarned) = (instance, try rows.optional("warned_s") != nil)
       claims[node.isEmpty ? "\(claim.site).i-\(instance)" : node, default: []].append(claim)
     }
     rows = try FieldReader(path: cost)
@@ -64,7 +65,7 @@ struct RevocationCheck {
       for claim in claims[node] ?? [] { try check(rows, against: claim) }
     }
     for (node, claims) in claims.sorted(by: { $0.key < $1.key }) where !seen.contains(node) {
-      if let claim = claims.first(where: { $0.endedBy == "provider" }) {
+      if let claim = claims.first(where: { $0.endedBy == "provider" || $0.endedBy == "user" && $0.isWarned }) {
         try rows.expectRow("a row for \(node)", by: claim.file)
       }
     }

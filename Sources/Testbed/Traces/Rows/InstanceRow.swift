@@ -15,6 +15,7 @@ package struct InstanceRow: TraceRow {
   /// Until ``ready``.
   package var bytesReceived: Int?
   package var draining: Instant?
+  package var warned: Instant?
   package var end = Instant.zero
   package var endedBy = InstanceEnd.endOfRun
 
@@ -53,5 +54,6 @@ package struct InstanceRow: TraceRow {
       "when a secretary or observer stopped taking work, because of a notice or a dismissal")
     column("end_s", &end, .runClock, "when the instance or the request ended; at most the end of the load")
     column("ended_by", &endedBy, "what ended it; `user` is a policy, the budget or the removal of a member")
+    column("warned_s", &warned, .runClock, "when its first rebalance recommendation or notice arrived")
   }
 }
