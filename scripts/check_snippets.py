@@ -1,7 +1,8 @@
 """Runs the shell snippets of Markdown pages, as a reader who pastes them would.
 
 `check_snippets.py [PAGE...]` runs the `sh` blocks of each page, in order, in one shell that stops at the first error.
-The default pages are the README and the tutorials. Each page gets an empty temporary directory that looks like a built
+The default pages are the README, the tutorials and the operations guide.
+Each page gets an empty temporary directory that looks like a built
 checkout. Blocks in other languages, or without one, are not run.
 
 ERAFT names the executable (default: .build/release/eraft) and VENV the Python environment (default: .venv).
@@ -55,7 +56,8 @@ def run(script: str, links: dict[str, Path]) -> str | None:
 
 def main(names: list[str]) -> int:
     """Checks pages, and returns the exit code."""
-    pages = [Path(name) for name in names] or [ROOT / "README.md", *sorted(ROOT.glob("docs/tutorial-*.md"))]
+    default = [ROOT / "README.md", *sorted(ROOT.glob("docs/tutorial-*.md")), ROOT / "docs/operations.md"]
+    pages = [Path(name) for name in names] or default
     links = {
         ".build/release/eraft": Path(os.environ.get("ERAFT", ROOT / ".build/release/eraft")).resolve(),
         ".venv": Path(os.environ.get("VENV", ROOT / ".venv")).resolve(),

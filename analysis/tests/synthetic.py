@@ -47,7 +47,7 @@ HEADERS = {
     "cost": "kind,item,role,site,detail,market,start_s,end_s,ended_by,billed_s,bytes,cost_usd,zone,cross_zone_bytes",
     "prices": "at_s,site,instance,market,price_per_hour_usd,zone,source",
     "instances": "instance,node,role,group,site,market,requested_s,launched_s,started_s,ready_s,time_to_ready_s,"
-    "bytes_to_ready,draining_s,end_s,ended_by",
+    "bytes_to_ready,draining_s,end_s,ended_by,warned_s",
     "segments": "start_s,end_s,resume_s,weight",
     "switch": "at_s,order",
     "links": "from,to,packets,delay_ms,p50_ms,p90_ms,p99_ms,max_ms,error_p50_us,error_p99_us,loss,lost,loss_measured,"
