@@ -1,5 +1,6 @@
 import Raft
 import RaftExperiment
+import RaftExperimentEngine
 import RaftLinkPlans
 import RaftNetworkModel
 import RaftPolicies
