@@ -113,7 +113,9 @@ package struct DerivedFilesCheck {
   }
 
   private func causes(_ facts: RunFacts) throws -> OutageCauses {
-    try OutageCauses(faults: path(.faults), elections: path(.elections), facts)
+    try OutageCauses(
+      faults: path(.faults), revocations: isListed(TraceFile.instances.name) ? path(.revocations) : nil,
+      elections: path(.elections), facts)
   }
 
   private func epochs(_ facts: RunFacts, countsOperations: Bool) throws -> EpochCheck {

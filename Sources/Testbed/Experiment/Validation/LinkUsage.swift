@@ -8,11 +8,13 @@ struct LinkUsage {
   private typealias Layer = (key: String, patch: LinkPatch)
 
   private let spec: ExperimentSpec
+  private let spansSites: Bool
   private let overrides: [Layer]
   private let faults: [Layer]
 
   init(_ spec: ExperimentSpec) {
     self.spec = spec
+    spansSites = RunFeatures(spec).spansSites
     overrides = spec.links.overrides.enumerated().map { ("links.overrides[\($0)]", $1) }
     faults = spec.faults.enumerated().compactMap { index, timed in
       timed.fault.linkPatch.map { ("faults[\(index)].link", $0) }
@@ -57,7 +59,7 @@ struct LinkUsage {
     return selectionUses + routeUses + rules.joined()
   }
 
-  private static let betweenSitesOnly = "with one site: it applies between sites"
+  private static let betweenSitesOnly = "with one site in use: it applies between sites"
 
   private var selectionUses: [SettingUse] {
     (overrides + faults).flatMap { key, patch in
@@ -70,7 +72,7 @@ struct LinkUsage {
 
   private var routeUses: [SettingUse] {
     guard let routes = spec.links.routes?.classes else { return [] }
-    var uses = [SettingUse("links.routes", isIgnored: spec.sites.count == 1, Self.betweenSitesOnly)]
+    var uses = [SettingUse("links.routes", isIgnored: !spansSites, Self.betweenSitesOnly)]
     for (index, route) in routes.enumerated() {
       if route.hold != RouteKeys.defaults.hold {
         uses.append(SettingUse("links.routes[\(index)].hold", isIgnored: routes.count == 1, "with one route"))
@@ -97,7 +99,9 @@ struct LinkUsage {
         ? Self.betweenSitesOnly : reached.isEmpty ? "because overrides replace it on every link" : reason
       return SettingUse("\(key).\(name)", isIgnored: !reached.contains(where: mayMatter), reason)
     }
-    var uses = inPlan ? [use("links", on: links.filter { withinSites || $0.from != $0.to }, below: overrides[...])] : []
+    var uses =
+      inPlan
+      ? [use("links", on: links.filter { withinSites || spansSites && $0.from != $0.to }, below: overrides[...])] : []
     for (index, layer) in (overrides + faults).enumerated() where value(layer.patch) != nil {
       uses.append(use(layer.key, on: links.filter(layer.patch.concerns), below: overrides.dropFirst(index + 1)))
     }

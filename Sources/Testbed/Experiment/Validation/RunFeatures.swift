@@ -80,6 +80,14 @@ struct RunFeatures {
     hasFleetNodes || policyLaunches || spec.faults.contains { $0.fault.addedMember != nil }
   }
 
+  /// Whether nodes and clients may be at more than one site.
+  var spansSites: Bool {
+    guard !policyChoosesPools else { return spec.sites.count > 1 }
+    let counts = spec.group.voters + spec.group.learners + spec.fleet.secretaries + spec.fleet.observers
+    let nodes = counts.filter { $0.count > 0 }.map(\.site) + spec.faults.compactMap { $0.fault.addedMember?.site }
+    return Set(nodes + spec.workload.flatMap(\.sites)).count > 1
+  }
+
   var replicates: Bool { spec.nodes.count > 1 || launchesInstances }
   var promotesLearners: Bool { changesMembers || policyLaunches }
 

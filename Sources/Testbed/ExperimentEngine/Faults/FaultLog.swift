@@ -105,7 +105,7 @@ extension FaultLog {
   private mutating func fail(_ fault: ActiveFault, _ why: String, at now: Instant, in traces: RunTraces) {
     active.removeAll { $0.id == fault.id }
     traces.recorder.faultEnded(fault.id, at: now) { row in
-      (row.until, row.outcome, row.detail) = (nil, .failed, why)
+      (row.outcome, row.detail) = (.failed, why)
       recordMiss(row)
     }
   }

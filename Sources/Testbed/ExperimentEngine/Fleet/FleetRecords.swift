@@ -75,7 +75,7 @@ struct FleetRecords {
       age: max(.zero, now - (bought.phase.launched ?? bought.requested)), activity: activity(of: instance),
       rebalance: instance.lifeCycle.rebalanceAt)
     (row.instance, row.endedBy) = (instance.id.slot, end(of: instance, in: markets).by)
-    run.traces.recorder.rows.revocations.append(row)
+    run.traces.recorder.revocation(row)
     revocationTimes.append(now)
   }
 

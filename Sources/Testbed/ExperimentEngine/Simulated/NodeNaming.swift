@@ -9,23 +9,24 @@ struct NodeNaming {
 
   /// Nil except in a replay.
   private(set) var history: History?
-  private var launchedMembers: [SiteID: Int] = [:]
+  private var nextNumbers: [SiteID: Int] = [:]
 
-  init(initialSites: [SiteID], keepsHistory: Bool) {
-    for site in initialSites { launchedMembers[site, default: 0] += 1 }
+  /// `plannedSites` are those of the members that the spec names, including the ones that faults will add.
+  init(plannedSites: [SiteID], keepsHistory: Bool) {
+    for site in plannedSites { nextNumbers[site, default: 0] += 1 }
     history = keepsHistory ? [:] : nil
   }
 
   /// Names a new node; without a `name`, it gets the next member name of its site.
   mutating func add(
-    _ node: NodeID, name: String?, site: SiteID, isMember: Bool, at now: Instant, to names: inout NameTable
+    _ node: NodeID, name: String?, site: SiteID, at now: Instant, to names: inout NameTable
   ) {
     if names.contains(node) { history?[node, default: []].append((names.node(node), now)) }
     if let name {
       names.add(node, name: name, site: site)
     } else {
-      names.add(node, site: site, number: launchedMembers[site, default: 0])
+      names.add(node, site: site, number: nextNumbers[site, default: 0])
+      nextNumbers[site, default: 0] += 1
     }
-    if isMember || name == nil { launchedMembers[site, default: 0] += 1 }
   }
 }

@@ -45,7 +45,7 @@ extension SimulatedWorld {
     let isMember = !simulation.isFleet(node)
     if isMember { fastForward?.resetUsage(of: node) }
     naming.add(
-      node, name: name, site: simulation.site(of: node), isMember: isMember, at: simulation.now,
+      node, name: name, site: simulation.site(of: node), at: simulation.now,
       to: &traces.recorder.names)
   }
 

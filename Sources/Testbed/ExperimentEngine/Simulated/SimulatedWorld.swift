@@ -63,7 +63,7 @@ final class SimulatedWorld: WorldBackend {
     memberships = simulation.groupIDs.map { MembershipWatch(simulation.configuration(of: $0), group: $0.place) }
     traffic = TrafficSampler(WindowPlan(length: spec.record.windows, clock: recording.traces.clock))
     fastForward = spec.sampling.map { FastForward(plan, $0) }
-    naming = NodeNaming(initialSites: plan.initialNodes.map(\.site), keepsHistory: trace != nil)
+    naming = NodeNaming(plannedSites: plan.nodes.map(\.site), keepsHistory: trace != nil)
     self.simulation = simulation
     for node in self.simulation.memberIDs.dropFirst(plan.initialNodes.count) { register(node) }
     for membership in memberships { membership.reportInitial(to: traces) }

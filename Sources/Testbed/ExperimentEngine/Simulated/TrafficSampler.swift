@@ -69,7 +69,7 @@ package struct TrafficSampler {
       return Sample(node: node, role: applied == nil ? .secretary : .observer, change: change, log: log)
     }
     let role: NodeRole =
-      simulation.configuration(of: node).isLearner(node)
+      simulation.configuration(of: node).isLearner(node) || isUp && simulation.configuration(of: node).voters.isEmpty
       ? .learner : isUp ? NodeRole(simulation.role(of: node)) : .voter
     let log = LogGauges(
       last: simulation.lastPosition(of: node).index, commit: simulation.commitIndex(of: node),

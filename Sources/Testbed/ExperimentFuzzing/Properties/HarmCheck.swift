@@ -39,8 +39,10 @@ struct HarmCheck {
         try compare("another observer", better: [key: "\((trial.draft[key].flatMap { Int($0) } ?? 0) + 1)"]))
     }
     if spec.policy.choice != .none, spec.policy.choice.name != "follow-load" {
-      compared.append(
-        try compare("the policy", worse: ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"]))
+      // Scaling in gives up idle replicas, which would have masked a fault.
+      let calm: SpecDraft = spec.faults.isEmpty ? [:] : ["faults": "[]"]
+      let none: SpecDraft = ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"]
+      compared.append(try compare("the policy", worse: calm.applying(none), better: calm))
     }
     return compared.contains(true)
   }
@@ -49,6 +51,9 @@ struct HarmCheck {
   private func compare(_ treatment: String, worse: SpecDraft = [:], better: SpecDraft = [:]) throws -> Bool {
     guard worse != better else { return false }
     guard try loss(from: worse, to: better, seed: base.spec.seed) > Self.tolerance else { return true }
+    // Under overload, a state transfer takes bandwidth from clients before the new node repays it.
+    let longer: SpecDraft = try Utilisation(base).hasSpareCapacity ? [:] : ["duration": "3min"]
+    let (worse, better) = (worse.applying(longer), better.applying(longer))
     // The first seed was chosen for its loss, so it is left out of the estimate.
     let losses = try (1...Self.seeds).map { try loss(from: worse, to: better, seed: base.spec.seed &+ $0) }
     let count = Double(losses.count)
@@ -57,7 +62,7 @@ struct HarmCheck {
     guard mean - 3 * (variance / count).squareRoot() > Self.tolerance else { return true }
     throw Violation(
       "\(treatment) lowers goodput",
-      "by \((mean * 1_000).rounded() / 10) % over the next \(Self.seeds) seeds; compare with \(worse.applying(better).options)"
+      "by \((mean * 1_000).rounded() / 10) % over the next \(Self.seeds) seeds, from [\(worse.options)] to [\(better.options)]"
     )
   }
 

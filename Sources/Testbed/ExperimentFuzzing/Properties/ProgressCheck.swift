@@ -14,28 +14,31 @@ struct ProgressCheck {
   private let instances: [InstanceRow]
   private let revocations: [RevocationRow]
   private let faults: [FaultRow]
-  private let transferSeconds: Double
+  private let utilisation: Utilisation
 
   init(_ run: FinishedRun) throws {
     self.run = run
     (membership, instances) = (try run.rows(MembershipRow.self), try run.rows(InstanceRow.self))
     (revocations, faults) = (try run.rows(RevocationRow.self), try run.rows(FaultRow.self))
-    transferSeconds = try Utilisation(run).transferSeconds
+    utilisation = try Utilisation(run)
   }
 
   func check() throws -> Bool {
     let horizon = quorumLostAt ?? run.end
-    for instance in instances { try checkServes(instance, until: min(instance.draining ?? instance.end, horizon)) }
+    for instance in instances where !utilisation.isWriteBound {
+      try checkServes(instance, until: min(instance.draining ?? instance.end, horizon))
+    }
     if run.spec.system != .multiRaft { try checkVoters(until: horizon) }
     return !instances.isEmpty || !revocations.isEmpty
   }
 
   /// When a node that starts at `start` must serve. The clock restarts after each fault, and the nodes that catch up at the
-  /// same time share a quarter of the narrowest link.
+  /// same time share a quarter of the narrowest link, or under overload the tenth that pacing guarantees.
   private func deadline(from start: Instant) -> Instant {
     var deadline = start + Self.allowance
     let concurrent = instances.count { $0.started ?? .distantFuture <= deadline && $0.ready ?? $0.end >= start }
-    let bound = Self.allowance + TimeSpan(nanoseconds: Int64(4 * Double(max(1, concurrent)) * transferSeconds * 1e9))
+    let transfer = (utilisation.hasSpareCapacity ? 4 : 10) * utilisation.transferSeconds
+    let bound = Self.allowance + TimeSpan(seconds: Double(max(1, concurrent)) * transfer)
     deadline = start + bound
     for fault in faults where fault.at <= deadline && fault.fault != "add" {
       deadline = max(deadline, (fault.until ?? fault.at) + bound)

@@ -17,7 +17,7 @@ struct SettingCheck {
   private static let probes = [
     Probe(key: "links.duplication", value: "30%"), Probe(key: "links.loss", value: "5%"),
     Probe(key: "links.bandwidth", value: "3Mbps"), Probe(key: "links.jitter", value: "{model: normal, deviation: 9ms}"),
-    Probe(key: "links.matrix", value: "aws-2022-04"), Probe(key: "links.routes", value: "[{extra: 7ms}]"),
+    Probe(key: "links.routes", value: "[{extra: 7ms}]"),
     Probe(key: "workload[0].think", value: "170ms"), Probe(key: "workload[0].think_jitter", value: "50ms"),
     Probe(key: "workload[0].arrival", value: "constant"), Probe(key: "workload[0].scale", value: "0.5"),
     Probe(key: "clients.longest_scan", value: "3"), Probe(key: "group.busy_poll", value: "1ms"),
@@ -36,7 +36,7 @@ struct SettingCheck {
     "fleet.feed": "leader", "fleet.drain": "5s", "group.bounded_age": "1ms", "group.leader_home_after": "1s",
     "group.read_batch": "40ms", "group.read_index_interval": "90ms", "group.relay.reach": "group",
     "group.promotion_lag": "1", "links.congestion": "none", "policy.instances": "1", "policy.groups": "3",
-    "spot.notice_lost": "100%", "spot.rebalance": "9s", "costs.transfer": "false", "workload[0].keys.theta": "0.5",
+    "spot.notice_lost": "100%", "spot.rebalance": "9s", "workload[0].keys.theta": "0.5",
   ]
 
   private let trial: Trial
@@ -50,9 +50,11 @@ struct SettingCheck {
   /// Tries a few keys per spec, since each costs a run.
   func check() throws -> Bool {
     var random = RandomSource(seed: base.spec.seed, stream: 0x5E77)
+    let staysAtOneSite = try base.rows(TrafficRow.self).allSatisfy { $0.counters.wanBytesOut == 0 }
     var count = 0
     for probe in random.pick(2, of: Self.probes) {
-      if try check(probe.change, mustAct: !probe.isContingent || isPredictable) { count += 1 }
+      let isContingent = probe.isContingent || probe.key.hasPrefix("links") && staysAtOneSite
+      if try check(probe.change, mustAct: !isContingent || isPredictable) { count += 1 }
     }
     for setting in random.pick(2, of: Self.others.settings) {
       if try check(SpecDraft([setting]), mustAct: false) { count += 1 }

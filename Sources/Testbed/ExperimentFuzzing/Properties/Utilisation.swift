@@ -36,6 +36,8 @@ struct Utilisation {
   }
 
   var hasSpareCapacity: Bool { reads + replication < 0.5 }
+  /// Whether the log alone may saturate the leader, so that no replica can gain on it.
+  var isWriteBound: Bool { replication >= 0.5 }
 
   private static func largest(_ size: ValueSize) -> Int {
     switch size {

@@ -54,7 +54,8 @@ package struct SpecGenerator {
     draw("zones", ["2", "3"], 0.3)
     if system == "multi-raft" { return draw("group.count", ["1", "2", "3"]) }
     draw("group.leader", [sites[0]], 0.3)
-    draw("group.market", ["spot"], 0.3)
+    // A budget rules out spot voters.
+    if system != "bw-raft" { draw("group.market", ["spot"], 0.3) }
     for site in sites {
       draw("group.learners.\(site)", ["1", "2"], 0.15)
       guard hasFleet else { continue }
@@ -85,7 +86,7 @@ package struct SpecGenerator {
     if system == "bw-raft" { draw("budget.per_epoch", ["0.02", "0.1"]) }
     draw(
       "spot.price", ["{model: generated, reversion: 1min}", "{model: recorded, steps: [[0s, 0.02], [20s, 0.3]]}"], 0.2)
-    guard hasFleet || draft["group.market"] != nil, random.nextBool(probability: 0.6) else { return }
+    guard system != "multi-raft", random.nextBool(probability: 0.6) else { return }
     draw(
       "spot.revocation",
       [
@@ -105,6 +106,9 @@ package struct SpecGenerator {
     draw("policy.name", scaling + ["static", "follow-load"], 0.8)
     draw("policy.epoch", ["3s", "5s", "10s"])
     if Self.sizingPolicies.contains(draft["policy.name"] ?? "") { draw("policy.voters", ["keep", "on-demand"], 0.4) }
+    if system == "raft", Self.sizingPolicies.dropLast().contains(draft["policy.name"] ?? "") {
+      draw("policy.learners", ["spot"], 0.4)
+    }
     if seconds > 60 { draw("sampling", ["{epoch: 1min, window: 2s}"], 0.3) }
     if draft["sampling"] != nil { draft["policy.epoch"] = "20s" }
   }

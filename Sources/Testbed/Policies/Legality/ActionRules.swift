@@ -8,8 +8,8 @@ import Raft
 /// - At most one change of voters or leadership per group and epoch, none while one is in progress, and none without a
 ///   live quorum before and after. Replacing a voter that is lost or under notice does not wait for other changes.
 /// - Never fewer voters than configured. Never a quorum of voters in one pool if another placement, another voter to
-///   remove, or (for a removal) doing nothing avoids it. Removing a voter whose instance is gone is exempt, and so is adding
-///   a missing one where the spec has it.
+///   remove, or (for a removal) doing nothing avoids it. Exempt are the removal of a failing voter, the replacement of a lost
+///   one, an on-demand successor for a failing or spot voter, and adding a missing voter where the spec has it.
 /// - The next epoch's cost stays within ``Budget/nextEpoch``, and the number of instances within ``Limits``. Instances
 ///   under notice count towards neither. An existing excess only blocks new instances.
 /// - A node must exist to be dismissed, removed or made leader.

@@ -17,6 +17,7 @@ extension PlannedWorld {
     }
     // A replacement does not make a group worse that is in one pool by design.
     if isReplacement, Self.isConcentrated(group.voters) { return nil }
+    if isReplacement, group.voters.contains(where: { isFailing($0) && isSafer(placement, than: $0) }) { return nil }
     guard concentrates(at: placement) else { return nil }
     let another = observation.offers.contains { offer in
       refusalToBook([offer.placement], forVoters: true) == nil && !concentrates(at: offer.placement)
@@ -32,7 +33,7 @@ extension PlannedWorld {
     if group.voters.count <= max(1, observation.limits.votersPerGroup) { return .belowWishedVoters }
     let rest = group.voters.filter { $0.id != id }
     if !Self.hasLivingQuorum(group.voters) || !Self.hasLivingQuorum(rest) { return .noQuorum }
-    guard voter.placement != nil, Self.isConcentrated(rest) else { return nil }
+    guard !isFailing(voter), Self.isConcentrated(rest) else { return nil }
     let another = group.voters.contains { other in !Self.isConcentrated(group.voters.filter { $0.id != other.id }) }
     return another || !Self.isConcentrated(group.voters) ? .quorumInOneFaultDomain : nil
   }
@@ -49,6 +50,9 @@ extension PlannedWorld {
     if group.isChangePending, !isReplacement { return .changePending }
     if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
     if group.voters.count >= observation.limits.mostVotersPerGroup, !isReplacement { return .aboveMostVoters }
+    if isReplacement, group.voters.contains(where: { isFailing($0) && isSafer(node.placement, than: $0) }) {
+      return nil
+    }
     return Self.concentrates(group.voters, into: group.voters, adding: node.placement) ? .quorumInOneFaultDomain : nil
   }
 
@@ -60,6 +64,7 @@ extension PlannedWorld {
     if group.isChangePending, !group.voters.contains(where: { $0.id == id && isFailing($0) }) { return .changePending }
     if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
     if let reason = refusalToBook([placement], forVoters: true) { return reason }
+    if group.voters.contains(where: { $0.id == id && isSafer(placement, than: $0) }) { return nil }
     let rest = group.voters.filter { $0.id != id }
     guard Self.concentrates(group.voters, into: rest, adding: placement) else { return nil }
     let another = observation.offers.contains { offer in
@@ -67,6 +72,12 @@ extension PlannedWorld {
         && !Self.concentrates(group.voters, into: rest, adding: offer.placement)
     }
     return another ? .quorumInOneFaultDomain : nil
+  }
+
+  /// Whether a successor improves on a voter even if it puts a quorum in one pool.
+  private func isSafer(_ successor: Placement, than voter: Voter) -> Bool {
+    guard let current = voter.placement else { return true }
+    return successor.market == .onDemand && (current.market == .spot || isFailing(voter))
   }
 
   private func isFailing(_ voter: Voter) -> Bool {

@@ -20,12 +20,12 @@ struct TimeOrderCheck {
     }
   }
 
-  /// Checks the order of `faults.csv`. A fault that failed is written when that becomes known, a time that its row lacks.
+  /// Checks the order of `faults.csv`. Before format 4, a row lacked the time at which a request failed.
   static func checkFaults(path: String) throws {
     let rows = try FieldReader(path: path)
     var order = TimeOrderCheck("until_s", "at_s")
     while try rows.next() {
-      if try rows.text("outcome") != "failed" { try order.check(rows) }
+      if try rows.text("outcome") != "failed" || rows.optional("until_s") != nil { try order.check(rows) }
     }
   }
 

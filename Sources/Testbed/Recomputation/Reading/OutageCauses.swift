@@ -1,6 +1,6 @@
 import RaftTraces
 
-/// What an outage may be put down to: the faults at work when it began, else why the leader was lost, else
+/// What an outage may be put down to: the faults and revocations of voters when it began, else why the leader was lost, else
 /// `unexplained`.
 ///
 /// An outage begins with the last success, somewhat before or after what causes it. So what began no later than the
@@ -18,11 +18,13 @@ struct OutageCauses {
   private var losses: [Cause] = []
   private let threshold: Int64
 
-  init(faults: String, elections: String, _ facts: RunFacts) throws {
+  /// `revocations` is nil before format 4, in which they explain nothing.
+  init(faults: String, revocations: String?, elections: String, _ facts: RunFacts) throws {
     threshold = facts.outageThreshold
     var rows = try FieldReader(path: faults)
     while try rows.next() {
-      guard try rows.text("outcome") == "injected" else { continue }
+      // A request that failed was in progress until then.
+      guard try rows.text("outcome") == "injected" || rows.optional("until_s") != nil else { continue }
       let (resolved, target) = (try rows.text("resolved"), try rows.text("target"))
       let object = resolved.isEmpty ? target : resolved
       let start = try rows.number("at_s")
@@ -32,6 +34,12 @@ struct OutageCauses {
         Cause(
           label: try rows.text("fault") + (object.isEmpty ? "" : " \(object)"), start: facts.time.simulated(start),
           end: facts.time.simulated(end)))
+    }
+    let revoked = try revocations.map { try FieldReader(path: $0) }
+    while let revoked, try revoked.next() {
+      guard try revoked.text("role") == "voter", try revoked.text("ended_by") == "provider" else { continue }
+      let time = facts.time.simulated(try revoked.number("at_s"))
+      self.faults.append(Cause(label: "revoke \(try revoked.text("node"))", start: time, end: time))
     }
     rows = try FieldReader(path: elections)
     while try rows.next() {

@@ -297,6 +297,16 @@ extension Recorder {
     pruneCauses()
   }
 
+  /// Records a revocation. The termination of a voter may explain an outage.
+  package mutating func revocation(_ row: RevocationRow) {
+    rows.revocations.append(row)
+    guard row.role == .voter, row.endedBy == .provider else { return }
+    faultCount += 1
+    let time = clock.simulated(row.at)
+    causes.add(FaultID(rawValue: faultCount), label: "revoke \(row.node)", start: time, end: time)
+    pruneCauses()
+  }
+
   /// Records a fault that lasts until ``faultEnded(_:at:_:)``, or until the end of the run; its row is written then.
   package mutating func faultBegan(_ row: FaultRow) -> FaultID {
     faultCount += 1

@@ -41,7 +41,7 @@ package struct FaultRow: TraceRow {
     column("at_s", &at, .runClock, "when the fault was scheduled")
     column(
       "until_s", &until, .runClock,
-      "when it ended, or when the change that it requested took effect; empty for instantaneous faults")
+      "when it ended, or when the change that it requested took effect or failed; empty for instantaneous faults")
     column("fault", &fault, "the fault type")
     column("target", &target, "the target as written in the spec")
     column("resolved", &resolved, "what the target resolved to at the scheduled time")

@@ -45,6 +45,7 @@ package struct OutageRow: TraceRow {
     column.require("at most end_s - start_s") { isSampled in isSampled || duration <= Fixed.span(from: start, to: end) }
     column(
       "cause", &cause,
-      "the faults active at its start, else why the leader was lost, else `unexplained`; several are joined by `; `")
+      "the faults and revocations of voters at its start, else why the leader was lost, else `unexplained`; several are joined by `; `"
+    )
   }
 }
