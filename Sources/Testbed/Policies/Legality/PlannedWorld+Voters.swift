@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 extension PlannedWorld {
   func refusalToAddVoter(to id: GroupID, at placement: Placement) -> SkipReason? {
