@@ -154,7 +154,8 @@ let modules: [Target] = [
   module(
     "ExperimentFuzzing", in: .testbed,
     uses: [
-      "Raft", "System", "NetworkModel", "Policies", "Cloud", "LinkPlans", "Verification", "Workload", "Traces",
+      "Raft", "System", "KeyValue", "NetworkModel", "Policies", "Cloud", "LinkPlans", "Verification", "Workload",
+      "Traces",
       "Fuzzing",
       "Experiment", "Recomputation", "ExperimentEngine",
     ], settings: unoptimised),

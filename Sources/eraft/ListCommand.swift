@@ -2,6 +2,7 @@ import ArgumentParser
 import Raft
 import RaftCloud
 import RaftExperiment
+import RaftExperimentFuzzing
 import RaftFuzzing
 import RaftNetworkModel
 import RaftPolicies
@@ -154,6 +155,7 @@ struct ListCommand: ParsableCommand {
     #if Mutants
       for mutant in StorageMutant.allCases { table.add([mutant.rawValue, "kill-audit", mutant.summary]) }
     #endif
+    for mutant in ExperimentMutant.allCases { table.add([mutant.rawValue, "--experiments", mutant.summary]) }
     return table.text
   }
 

@@ -5,8 +5,9 @@ warmup: 3s
 system: multi-raft
 sites: [us-east-1, us-west-2]
 group: {count: 2, voters: {us-east-1: 2, us-west-2: 1}}
-resources: t3.medium
-policy: {name: multi-raft, epoch: 4s, high: 0.03, low: 0.001, instances: 12, groups: 4}
+resources: {preset: t3.medium, egress: 4Mbps}
+spot: {start_up: 1s}
+policy: {name: multi-raft, epoch: 4s, high: 0.1, low: 0.001, instances: 12, groups: 4}
 workload:
   - {mix: ycsb-b, rate: 100/s, keys: {distribution: uniform, count: 500}}
   - {from: 8s, rate: 1000/s}

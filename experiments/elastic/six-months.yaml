@@ -1,4 +1,4 @@
-# Six months of nine voters in three regions, with a fleet that a policy resizes every hour. Notices, revocations and node
+# Six months of nine voters in three regions, with a fleet that a policy keeps up. Notices, revocations and node
 # starts are simulated in full, and each steady state is sampled for a second. A history would take 9 GB.
 name: six-months
 seed: 1
@@ -20,7 +20,7 @@ spot:
   notice: 120s
   notice_lost: 0.05
   start_up: 60s
-policy: {name: spot-diversified, instances_per_site: 16, instances: 49, reads_per_server: 20/s, target: 0.7}
+policy: {name: target-tracking, params: {minimum: 2}}
 sampling: {epoch: 1h, window: 1s}
 workload:
   - {mix: ycsb-b, rate: 300/s, keys: {distribution: zipfian, count: 10000}, value: 128B}

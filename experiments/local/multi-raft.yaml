@@ -6,8 +6,9 @@ warmup: 2s
 system: multi-raft
 sites: [us-east-1, us-west-2]
 group: {count: 2, voters: {us-east-1: 2, us-west-2: 1}}
-resources: t3.medium
-policy: {name: multi-raft, epoch: 4s, high: 0.1, low: 0.04, instances: 9, groups: 3}
+resources: {preset: t3.medium, egress: 8Mbps}
+spot: {start_up: 1s}
+policy: {name: multi-raft, epoch: 4s, high: 0.25, low: 0.1, instances: 9, groups: 3}
 workload:
   - {mix: ycsb-a, rate: 100/s, keys: {distribution: uniform, count: 2000}}
   - {from: 6s, rate: 2500/s}

@@ -145,4 +145,27 @@ import Testing
     #expect(bought.compactMap(\.market).sorted() == ["on-demand", "spot"] && seen.last?.nodes.count == 4)
     #expect(bought.first { $0.market == "on-demand" }?.end?.seconds ?? 400 < 350)
   }
+
+  private static let smallFleet = [
+    "instance_types=[{name: small, on_demand: 0.01, egress: 300kbps}]", "fleet.instance=small",
+  ]
+
+  @Test(arguments: ["reactive", "budget", "target-tracking"])
+  func smallObserversAreHiredInNumbersThatCanTakeTheLeadersReads(policy: String) throws {
+    let scratch = try Scratch()
+    let (outcome, _) = try run(Self.smallFleet + ["policy.name=\(policy)", "workload[0].rate=26/s"], in: scratch)
+    let hired = try rows(InstanceRow.self, outcome)
+    #expect(hired.allSatisfy { $0.role == .observer } && hired.count { $0.requested == hired[0].requested } >= 3)
+    #expect(outcome.summary.total?.ok == outcome.summary.total?.offered)
+  }
+
+  @Test func aVoterIsNotMovedToTheFleetsSmallerType() throws {
+    let scratch = try Scratch()
+    let (outcome, _) = try run(
+      Self.smallFleet + ["policy.voters=keep", "workload[0].rate=2/s", "faults=[{at: 12s, revoke: follower}]"],
+      in: scratch)
+    #expect(
+      try rows(CostRow.self, outcome).filter { $0.role == .voter }.map(\.detail) == Array(repeating: "custom", count: 4)
+    )
+  }
 }

@@ -91,4 +91,28 @@ import Testing
     }
     #expect(promotedAfterRevocation > 0)
   }
+
+  @Test(arguments: ["static", "target-tracking"])
+  func aLostVoterIsReplacedInAPoolThatHeldTheQuorumAndUnderANewName(policy: String) throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      [
+        "duration=30s", "system=raft", "policy.name=\(policy)",
+        "faults=[{at: 7s, revoke: us-east-1.1}, {at: 20s, add: us-east-1}]",
+      ], in: scratch)
+    let voters = try rows(MembershipRow.self, outcome).filter { $0.change == .addVoter }
+    #expect(voters.map(\.node) == ["us-east-1.3", "us-east-1.2"])
+  }
+
+  @Test func anOutageNamesTheRevocationsAndTheRequestThatFailed() throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      [
+        "duration=30s", "policy.name=none", "group.market=spot", "faults=[{at: 10s, remove: eu-west-1.0}]",
+        "spot.revocation={model: trace, replays: availability, steps: [[0s, 1], [10s, 0]]}", "workload[0].rate=50/s",
+      ], in: scratch)
+    let cause = try #require(rows(OutageRow.self, outcome).last { $0.start.seconds > 9 }).cause
+    #expect(cause.contains("revoke us-east-1.0") && cause.contains("remove eu-west-1.0"))
+    #expect(try rejectedFiles(outcome) == [])
+  }
 }

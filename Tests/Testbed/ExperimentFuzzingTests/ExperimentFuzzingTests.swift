@@ -13,7 +13,7 @@ import Testing
   @Test func specsAreValidAndVaried() throws {
     let drafts = (1...200).map(SpecGenerator.draft)
     for draft in drafts { _ = try SpecLoader.parse(draft.yaml) }
-    let counts = ["system", "policy.name", "clients.read_from", "resources.preset"].map { key in
+    let counts = ["system", "policy.name", "clients.read_from", "resources"].map { key in
       Set(drafts.compactMap { $0[key] }).count
     }
     #expect(counts == [4, 13, 3, 5])

@@ -65,7 +65,8 @@ enum PolicyKeys {
         "Named parameters: any for `external`, and [their own](policies.md#baselines) for the baselines."),
       Field(
         "fallback", Codec<Bool>.flag.optional(), \.fallsBack, fallback: "`true`; for `static` and `external`, `false`",
-        "Whether on-demand instances stand in while a spot pool is empty."),
+        "Whether on-demand instances stand in while a spot pool is empty. For voters under `policy.voters`, they always do."
+      ),
       Field(
         "voters", Codec<VoterMarket>.words().optional(), \.voters,
         fallback: "none; for `reactive`, planning policies, `external`",

@@ -11,7 +11,8 @@ extension Validation {
       return
     }
     guard spec.costs != nil else {
-      reading.warn("budget", "found a budget with costs: none, where nothing is billed that could exceed it")
+      reading.warn(
+        "budget", "found a budget with costs: none, where nothing is billed: it only limits a policy's requests")
       return
     }
     let members = certainMembers()

@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftCloud
+import RaftKeyValue
 import RaftNetworkModel
 import RaftPolicies
 import RaftWorkload
@@ -76,6 +77,11 @@ extension Validation {
     if policy.learners != nil, spec.system.hasFleet {
       reading.refuse(
         "policy.learners", "found it with system: \(spec.system.rawValue), expected system: raft, or fleet.market")
+    }
+    if policy.learners != nil, spec.clients.linearizableReads != .nearest,
+      spec.workload.allSatisfy({ $0.load.consistency == .linearizable })
+    {
+      reading.warn("policy.learners", "learners get no reads without clients.read_from: nearest, so none is added")
     }
     if case .external = policy.choice, policy.voters != nil, spec.system == .multiRaft {
       reading.refuse("policy.voters", "found it with system: multi-raft, expected raft, geo-raft or bw-raft")

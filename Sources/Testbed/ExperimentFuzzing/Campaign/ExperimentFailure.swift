@@ -20,7 +20,8 @@ package struct ExperimentFailure: Sendable {
 
   /// A file that `eraft run` takes.
   package var yaml: String {
-    let lines = "\(property.rawValue): \(violation)".split(separator: "\n")
+    let condition = mutant.map { "\nwith the mutant \($0.rawValue), which eraft run does not have" } ?? ""
+    let lines = "\(property.rawValue): \(violation)\(condition)".split(separator: "\n")
     return lines.map { "# \($0)\n" }.joined() + draft.yaml
   }
 

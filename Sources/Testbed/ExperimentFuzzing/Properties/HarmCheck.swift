@@ -1,8 +1,7 @@
 import Raft
 import RaftExperiment
 import RaftExperimentEngine
-import RaftLinkPlans
-import RaftNetworkModel
+import RaftKeyValue
 import RaftPolicies
 import RaftTraces
 import RaftWorkload
@@ -25,10 +24,9 @@ struct HarmCheck {
   func check() throws -> Bool {
     let spec = base.spec
     var wider: SpecDraft = [:]
-    if trial.draft["resources.egress"] != nil {
-      wider["resources.egress"] = spec.resources.egress.map { "\($0.bitsPerSecond * 2)bps" }
+    for setting in trial.draft.settings where setting.value.hasSuffix("Mbps") {
+      wider[setting.key] = Int(setting.value.prefix(while: \.isNumber)).map { "\($0 * 2)Mbps" }
     }
-    wider["links.bandwidth"] = spec.links.bandwidth.map { "\($0.bitsPerSecond * 2)bps" }
     var compared = [try compare("more bandwidth", better: wider)]
     if trial.draft["spot.revocation"] != nil, spec.spot.notice ?? .zero < .seconds(30) {
       compared.append(try compare("more notice", better: ["spot.notice": "30s"]))
@@ -39,10 +37,13 @@ struct HarmCheck {
         try compare("another observer", better: [key: "\((trial.draft[key].flatMap { Int($0) } ?? 0) + 1)"]))
     }
     if spec.policy.choice != .none, spec.policy.choice.name != "follow-load" {
-      // Scaling in gives up idle replicas, which would have masked a fault.
+      // Scaling in gives up idle replicas, which would have masked a fault, or served stale reads of a dead group.
       let calm: SpecDraft = spec.faults.isEmpty ? [:] : ["faults": "[]"]
       let none: SpecDraft = ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"]
-      compared.append(try compare("the policy", worse: calm.applying(none), better: calm))
+      let readsStale = spec.workload.contains { $0.load.consistency == .local }
+      if try !readsStale || ProgressCheck(trial.run(calm.applying(none))).quorumLostAt == nil {
+        compared.append(try compare("the policy", worse: calm.applying(none), better: calm))
+      }
     }
     return compared.contains(true)
   }

@@ -108,7 +108,7 @@ struct ProgressCheck {
   }
 
   /// Nothing can be required of a group once half of its voters have lost their disks.
-  private var quorumLostAt: Instant? {
+  var quorumLostAt: Instant? {
     (revocations.map(\.at) + membership.map(\.at)).sorted().first { time in
       let (configured, alive) = voters(at: time)
       return alive * 2 <= configured

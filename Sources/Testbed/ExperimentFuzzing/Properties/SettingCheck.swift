@@ -21,7 +21,6 @@ struct SettingCheck {
     Probe(key: "workload[0].think", value: "170ms"), Probe(key: "workload[0].think_jitter", value: "50ms"),
     Probe(key: "workload[0].arrival", value: "constant"), Probe(key: "workload[0].scale", value: "0.5"),
     Probe(key: "clients.longest_scan", value: "3"), Probe(key: "group.busy_poll", value: "1ms"),
-    Probe(key: "group.relay.acknowledgements", value: "carried", isContingent: true),
     Probe(key: "fleet.market", value: "on-demand", isContingent: true),
     Probe(key: "spot.revocation", value: "{model: exponential, mean: 3s}", isContingent: true),
     Probe(key: "spot.price", value: "{model: constant, usd_per_hour: 0.011}", isContingent: true),
@@ -35,6 +34,7 @@ struct SettingCheck {
     "clients.read_from": "nearest", "clients.sessions": "1", "clients.queue_limit": "1", "fleet.capacity": "1",
     "fleet.feed": "leader", "fleet.drain": "5s", "group.bounded_age": "1ms", "group.leader_home_after": "1s",
     "group.read_batch": "40ms", "group.read_index_interval": "90ms", "group.relay.reach": "group",
+    "group.relay.acknowledgements": "carried",
     "group.promotion_lag": "1", "links.congestion": "none", "policy.instances": "1", "policy.groups": "3",
     "spot.notice_lost": "100%", "spot.rebalance": "9s", "workload[0].keys.theta": "0.5",
   ]

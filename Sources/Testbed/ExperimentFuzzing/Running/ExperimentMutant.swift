@@ -9,20 +9,25 @@ import RaftWorkload
 
 /// A planted bug that a property must catch. It is applied around the engine, which has no code for it.
 package enum ExperimentMutant: String, CaseIterable, Sendable {
-  /// The load generator has one session per site, and drops the arrivals that find it busy.
   case hiddenSessionCap = "hidden-session-cap"
-  /// No instance can be added, so a revoked voter is not replaced.
   case noReplacement = "no-replacement"
-  /// An observer stops serving as soon as it has a notice.
   case drainAtNotice = "drain-at-notice"
-  /// `revocations.csv` misses the instances that were booting.
   case unrecordedRevocation = "unrecorded-revocation"
-  /// `revocations.csv` misses the instances that were released after a notice.
   case unrecordedNotice = "unrecorded-notice"
-  /// A policy decides no more often than a window closes.
   case epochFollowsWindows = "epoch-follows-windows"
-  /// `links.loss` has no effect.
   case ignoredLoss = "ignored-loss"
+
+  package var summary: String {
+    switch self {
+    case .hiddenSessionCap: "the load generator has one session per site, and drops the arrivals that find it busy"
+    case .noReplacement: "no instance can be added, so a revoked voter is not replaced"
+    case .drainAtNotice: "an observer stops serving as soon as it has a notice"
+    case .unrecordedRevocation: "revocations.csv misses the instances that were booting"
+    case .unrecordedNotice: "revocations.csv misses the instances that were released after a notice"
+    case .epochFollowsWindows: "a policy decides no more often than a window closes"
+    case .ignoredLoss: "links.loss has no effect"
+    }
+  }
 
   package var property: ExperimentProperty {
     switch self {

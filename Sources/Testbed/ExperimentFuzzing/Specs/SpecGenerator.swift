@@ -70,10 +70,16 @@ package struct SpecGenerator {
     // A narrow NIC saturates at a rate that is cheap to simulate.
     if isHeavy { draw("resources.egress", ["4Mbps", "6Mbps"]) }
     if hasFleet { draw("fleet.instance", types, 0.5) }
+    if hasFleet, isHeavy, random.nextBool(probability: 0.3) {
+      draft = draft.applying([
+        "instance_types[0].name": "small", "instance_types[0].on_demand": "0.04", "instance_types[0].egress": "2Mbps",
+        "fleet.instance": "small",
+      ])
+    }
     if hasFleet { draw("fleet.feed", ["leader"], 0.15) }
     guard sites.count > 1 else { return }
     draw("links.jitter", ["{model: gamma, shape: 2, scale: 500us}", "{model: normal, deviation: 2ms}"], 0.4)
-    draw("links.bandwidth", ["50Mbps", "1Gbps"], 0.3)
+    draw("links.bandwidth", ["50Mbps", "1000Mbps"], 0.3)
     draw("links.loss", ["0.01%"], 0.1)
   }
 

@@ -28,6 +28,7 @@ package struct VoterKeeper {
   /// A lost voter is in no observation.
   private var lastSeen: [NodeID: Placement] = [:]
   private var firstMarket: Purchase?
+  private var firstEgress: Double?
   private var home: SiteID?
   /// The pools of the successors that the current decision requests.
   private var chosen: [Placement] = []
@@ -43,12 +44,17 @@ package struct VoterKeeper {
   }
 
   mutating func review(_ observation: Observation) -> [ProposedAction] {
+    var observation = observation
     pools.record(observation)
     chosen = []
     guard let group = observation.groups.first else { return [] }
     let present = group.voters.compactMap(observation.node)
     lastSeen = lastSeen.filter { group.voters.contains($0.key) }
     for node in present { lastSeen[node.id] = node.placement }
+    // The fleet's type may be cheaper, and too small for a voter.
+    func egress(_ offer: Offer) -> Double { offer.egressBytesPerSecond ?? .infinity }
+    firstEgress = firstEgress ?? present.compactMap { observation.offer(for: $0.placement) }.map(egress).min()
+    observation.offers.removeAll { egress($0) < firstEgress ?? 0 }
     firstMarket = firstMarket ?? present.first?.placement.market
     if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
 

@@ -37,19 +37,21 @@ struct ReadCost {
     guard let reader = candidates?.min(by: { $0.utilisation / work($0) < $1.utilisation / work($1) }) else {
       return
     }
-    isNICBound = reader.egressBusyRatio >= reader.cpuUtilisation
+    isNICBound = reader.egressBusyRatio * max(1, relativeEgress(of: reader)) >= reader.cpuUtilisation
     // In an outage, a few reads would be charged with all retries.
     let served = max(site.reads.okPerSecond, reader.readsPerSecond)
     let damping = min(1, Self.largestShortfall * served / max(served, site.reads.offeredPerSecond))
     perRead = damping * load(of: reader) / work(reader)
   }
 
-  /// A node's capacity, in observers. A faster NIC counts for no more than one, since the CPU may limit it.
-  func capacity(of node: NodeObservation) -> Double {
-    guard isNICBound == true, let observerEgress,
-      let egress = observation.offer(for: node.placement)?.egressBytesPerSecond
-    else { return 1 }
-    return min(1, egress / observerEgress)
+  /// A node's capacity, in observers.
+  func capacity(of node: NodeObservation) -> Double { isNICBound == true ? relativeEgress(of: node) : 1 }
+
+  private func relativeEgress(of node: NodeObservation) -> Double {
+    guard let observerEgress, let egress = observation.offer(for: node.placement)?.egressBytesPerSecond else {
+      return 1
+    }
+    return egress / observerEgress
   }
 
   /// A node's load on the resource that limits reads, in observers. More observers do not relieve the other one.

@@ -25,12 +25,15 @@ struct ReadDemand {
     local = observation.nodes.filter { $0.site == site.id && $0.state != .down && !$0.isDismissed }
     present = local.count { $0.role == .observer && $0.isStaying }
     let replicas = local.filter { observation.sharesReads($0, at: site.id) }
-    // A voter that is being replaced and its successor count once.
+    // A voter that is being replaced and its successor count once. Clients spread their reads, so a faster member counts
+    // for no more than an observer.
     members = replicas.filter { $0.role == .voter || $0.role == .learner && $0.isServing && $0.isStaying }
-      .reduce(0) { $0 + cost.capacity(of: $1) }
+      .reduce(0) { $0 + min(1, cost.capacity(of: $1)) }
     let measured = observation.isTransferringState(at: site.id) ? [] : replicas.filter(observation.servedWholeEpoch)
     let perRead = cost.perRead ?? 0
-    let otherWork = measured.map { max(0, cost.load(of: $0) - perRead * $0.readsPerSecond) }
+    let otherWork = measured.map {
+      max(0, cost.load(of: $0) - perRead * $0.readsPerSecond) / max(1, cost.capacity(of: $0))
+    }
     // Reads of other sites, and those that are part of a read-modify-write.
     let otherReads = max(0, measured.reduce(0) { $0 + $1.readsPerSecond } - site.reads.offeredPerSecond)
     overhead = (otherWork.reduce(perRead * otherReads, +), otherWork.max() ?? 0)

@@ -57,7 +57,7 @@ package struct ReactivePolicy: MembershipPolicy {
     }
     if observation.limits.fleetRoles.contains(.observer) {
       for site in observation.sites {
-        if let action = serveReads(at: site, observation) { actions.append(action) }
+        actions += serveReads(at: site, observation)
       }
     }
     return actions
@@ -69,6 +69,10 @@ package struct ReactivePolicy: MembershipPolicy {
     let busy = leader.utilisation
     let isIdle = idleLeader[group.id, default: Streak()].extend(if: busy < settings.low, until: settings.patience)
     if busy > settings.high {
+      // A secretary takes no reads.
+      guard observation.copiesPerSecond(sentBy: leader) >= ReadCost.noiseFloor * leader.readsPerSecond else {
+        return nil
+      }
       let unassigned = observation.sites.map { site in
         let relayed = layout.fleet(.secretary, at: site.id).count * settings.followersPerSecretary
         return (site: site.id, count: max(0, layout.followers[site.id, default: 0] - relayed))
@@ -94,7 +98,7 @@ package struct ReactivePolicy: MembershipPolicy {
       .dismiss(least.node.id), because: "leader busy \(percent(busy)), below \(percent(settings.low)) for long enough")
   }
 
-  private mutating func serveReads(at site: SiteObservation, _ observation: Observation) -> ProposedAction? {
+  private mutating func serveReads(at site: SiteObservation, _ observation: Observation) -> [ProposedAction] {
     let demand = ReadDemand(site, in: observation)
     let (needed, used) = (demand.observers(at: settings.high), demand.utilisation(observers: demand.present))
     let isIdle = idleReads[site.id, default: Streak()].extend(
@@ -102,15 +106,18 @@ package struct ReactivePolicy: MembershipPolicy {
     let reason = "servers of reads at \(site.name) busy \(percent(used))"
     if needed > demand.present {
       let offer = observation.cheapestOffer(at: site.id, in: settings.market)
+      // The first observers take all of the reads from the members.
+      let count = demand.members == 0 && demand.present == 0 ? needed : 1
       return observation.hire(
-        1, .observer, from: offer, because: used > settings.high ? reason : "reads at \(site.name) need a local replica"
-      ).first
+        count, .observer, from: offer,
+        because: used > settings.high ? reason : "reads at \(site.name) need a local replica"
+      )
     }
     guard isIdle, needed < demand.present,
       let newest = observation.nodes.filter({ $0.site == site.id && $0.role == .observer && $0.isStaying })
         .min(by: { $0.isNewer(than: $1) })
-    else { return nil }
+    else { return [] }
     idleReads[site.id, default: Streak()].reset()
-    return ProposedAction(.dismiss(newest.id), because: "\(reason) for long enough")
+    return [ProposedAction(.dismiss(newest.id), because: "\(reason) for long enough")]
   }
 }

@@ -116,11 +116,12 @@ struct LegalityOracle {
     guard isConcentrated(after) else { return isAllowedSize(after, action) }
     var others: [Roster] = []
     switch action {
-    case .addVoter:
-      if isReplacement, isConcentrated(before) { return true }
+    case .addVoter(_, let placement):
+      let isOneLost = before.members.contains { $0.placement == nil }
+      if isReplacement, isConcentrated(before) || isOneLost || placement.market == .onDemand { return true }
       others = observation.offers.compactMap { self.after(.addVoter(group: GroupID(0), at: $0.placement)) }.filter(fits)
     case .removeVoter(let id):
-      if !observation.nodes.contains(where: { $0.id == id }) { return isAllowedSize(after, action) }
+      if isReplacement { return isAllowedSize(after, action) }
       others = observation.groups[0].voters.compactMap { self.after(.removeVoter($0)) } + [before]
     default: break
     }
