@@ -44,7 +44,7 @@ import Testing
     #expect(faults.map(\.outcome) == [.injected, .injected, .injected, .injected, .failed, .injected, .injected])
     #expect(faults.map(\.at.seconds) == [5, 10, 15, 20, 25, 40, 50])
     // The last voter stays, also when another one comes later.
-    #expect(faults[4].detail == "it would leave no voter" && faults[4].until == nil)
+    #expect(faults[4].detail == "it would leave no voter" && faults[4].until == faults[4].at)
     #expect(outcome.faults == (due: 7, injected: 6))
     let changes = try rows(MembershipRow.self, outcome)
     for fault in faults where fault.fault == "remove" && fault.outcome == .injected {

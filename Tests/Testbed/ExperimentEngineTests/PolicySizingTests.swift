@@ -168,4 +168,15 @@ import Testing
       try rows(CostRow.self, outcome).filter { $0.role == .voter }.map(\.detail) == Array(repeating: "custom", count: 4)
     )
   }
+
+  @Test func aNewGroupGetsItsKeysEvenIfAPartTakesLongerThanTheFirstTimeout() throws {
+    let scratch = try Scratch()
+    let (outcome, _) = try run(
+      [
+        "system=multi-raft", "policy.name=multi-raft", "policy.groups=2", "workload[0].rate=26/s",
+        "workload[0].keys.count=100",
+      ],
+      in: scratch)
+    #expect(try rows(ActionRow.self, outcome).first?.outcome == .done)
+  }
 }

@@ -115,4 +115,11 @@ import Testing
     #expect(cause.contains("revoke us-east-1.0") && cause.contains("remove eu-west-1.0"))
     #expect(try rejectedFiles(outcome) == [])
   }
+
+  @Test("Epochs agree with latency.csv about operations that end within a microsecond of their borders")
+  func epochBorders() throws {
+    let scratch = try Scratch()
+    let outcome = try run(["duration=5s", "policy={epoch: 1ms}", "workload[0].rate=5000/s"], in: scratch)
+    #expect(try rejectedFiles(outcome) == [])
+  }
 }

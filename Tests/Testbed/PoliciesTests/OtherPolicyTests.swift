@@ -36,11 +36,11 @@ struct StaticPolicyTests {
     sample.nodes.removeAll { $0.id == NodeID(2) }
     #expect(
       policy.decide(sample.observation).steps == [
-        .addVoter(group: Sample.shard, at: Sample.placement(2, .onDemand))
+        .replaceVoter(NodeID(2), at: Sample.placement(2, .onDemand))
       ])
     let offers = sample.offers
     sample.offers.removeAll { $0.placement == Sample.placement(2, .onDemand) }
-    #expect(policy.decide(sample.observation).steps == [.addVoter(group: Sample.shard, at: Sample.placement(2, .spot))])
+    #expect(policy.decide(sample.observation).steps == [.replaceVoter(NodeID(2), at: Sample.placement(2, .spot))])
     sample.offers.removeAll { $0.placement.site == Sample.sites[2] }
     #expect(policy.decide(sample.observation).isEmpty)
     sample.offers = offers

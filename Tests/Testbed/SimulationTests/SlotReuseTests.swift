@@ -13,7 +13,8 @@ import Testing
   /// Five voters at one site, with short logs unless `compacts` is false.
   private func group(compacts: Bool = true) throws -> Simulation {
     var server = ServerSettings()
-    (server.snapshotEvery, server.keepEntries, server.reportsApplied) = (compacts ? 8 : 0, 4, true)
+    // An odd interval: a snapshot that always coincides with a new learner would always keep the log for it.
+    (server.snapshotEvery, server.keepEntries, server.reportsApplied) = (compacts ? 7 : 0, 4, true)
     var simulation = try makeGroup(at: [0, 0, 0, 0, 0], server: server)
     _ = simulation.electLeader()
     return simulation

@@ -7,6 +7,11 @@ package final class RunRecording {
   package let traces: RunTraces
   /// Nil in runs without epochs.
   var statistics: EpochStatistics?
+  /// The operations of each epoch that was closed.
+  private(set) var epochTotals: [EpochRow.Operations] = []
+  /// The last epoch, until an operation ends after it. Traces round to microseconds, so an operation that ends just after
+  /// the engine closed the epoch may still belong to it.
+  private var closing: (end: Instant, statistics: EpochStatistics)?
 
   /// Creates the run directory.
   init(_ plan: RunPlan, directory: String) throws {
@@ -26,7 +31,22 @@ package final class RunRecording {
   /// Records an operation, in the order in which operations end.
   package func record(_ operation: OperationRecord, group: Int) throws {
     try traces.record(operation, group: group)
-    statistics?.record(operation, weight: traces.clock.weight(at: operation.intended.inMicroseconds))
+    var weight: Int { traces.clock.weight(at: operation.intended.inMicroseconds) }
+    if var last = closing.take(), operation.ended.inMicroseconds <= last.end {
+      last.statistics.record(operation, weight: weight)
+      (epochTotals[epochTotals.count - 1], closing) = (last.statistics.operations, last)
+    } else {
+      statistics?.record(operation, weight: weight)
+    }
+  }
+
+  /// Starts the statistics of the next epoch, and returns those of the one that ends.
+  func closeEpoch(at end: Instant) -> EpochStatistics? {
+    guard let closed = statistics else { return nil }
+    epochTotals.append(closed.operations)
+    closing = (traces.clock.simulated(end).inMicroseconds, closed)
+    statistics?.removeAll()
+    return closed
   }
 
   /// Counts a command toward the load of the node that served it.

@@ -10,7 +10,7 @@ final class EpochLoop {
   private let run: RunContext
   private let fleet: Fleet
   /// The epochs that are over, without what is known only at the end of the run.
-  private var rows: [EpochRow] = []
+  private var closed: [(start: Instant, end: Instant, counts: MembershipRow.Counts)] = []
   /// When the current epoch began.
   private(set) var start = Instant.zero
 
@@ -19,32 +19,32 @@ final class EpochLoop {
     self.fleet = fleet
   }
 
-  var number: Int { rows.count }
+  var number: Int { closed.count }
   var end: Instant { start + run.spec.epochLength }
 
   /// Closes the current epoch. `decide` gets its statistics, and runs before the next epoch begins.
   func close(at moment: Instant, decide: (EpochStatistics) throws -> Void) rethrows {
-    guard let statistics = run.world.recording.statistics else { return }
-    let row = EpochRow(
-      epoch: number, start: start, end: moment, sampledStart: start, sampledEnd: moment,
-      operations: statistics.operations, counts: fleet.records.counts(at: moment), revocations: 0, cost: 0,
-      actions: .init())
+    guard let statistics = run.world.recording.closeEpoch(at: moment) else { return }
+    let counts = fleet.records.counts(at: moment)
     try decide(statistics)
-    run.world.recording.statistics?.removeAll()
-    rows.append(row)
+    closed.append((start, moment, counts))
     start = moment
   }
 
   /// Writes the rows, with their revocations, costs and actions.
   func finish(billed: [BilledTime]) {
-    var costs = EpochCosts(length: run.spec.epochLength, count: rows.count)
+    var costs = EpochCosts(length: run.spec.epochLength, count: closed.count)
     for time in billed { costs.add(time) }
     var revocations = fleet.records.revocationTimes[...]
-    for (row, (cost, actions)) in zip(rows, zip(costs.costs, run.actions.summaries(of: rows.count))) {
-      var row = row
-      (row.cost, row.isBilled, row.actions) = (cost.nanoUSD, run.spec.costs != nil, actions)
-      row.revocations = revocations.prefix { $0.inMicroseconds <= row.end.inMicroseconds }.count
-      revocations.removeFirst(row.revocations)
+    let actions = run.actions.summaries(of: closed.count)
+    for (number, (epoch, cost)) in zip(closed, costs.costs).enumerated() {
+      let revoked = revocations.prefix { $0.inMicroseconds <= epoch.end.inMicroseconds }.count
+      revocations.removeFirst(revoked)
+      var row = EpochRow(
+        epoch: number, start: epoch.start, end: epoch.end, sampledStart: epoch.start, sampledEnd: epoch.end,
+        operations: run.world.recording.epochTotals[number], counts: epoch.counts, revocations: revoked,
+        cost: cost.nanoUSD, actions: actions[number])
+      row.isBilled = run.spec.costs != nil
       run.traces.recorder.rows.epochs.append(row)
     }
   }

@@ -68,7 +68,7 @@ struct FleetRecords {
   private mutating func recordRevocation(of instance: FleetInstance, cause: String, in markets: SpotMarkets) {
     let (bought, site, now) = (markets.instances[instance.id.slot], run.name(of: instance.site), run.marketNow)
     var row = RevocationRow(
-      at: now, noticed: instance.lifeCycle.noticedAt.map { min($0, now) },
+      at: now, noticed: instance.lifeCycle.noticedAt.map { min(max($0, instance.lifeCycle.startedAt ?? $0), now) },
       market: "\(instance.pool.type)@\(instance.pool.zone ?? site)",
       node: label(of: instance), role: instance.intendedRole, site: site, cause: cause,
       price: markets.prices(of: instance.id).value(at: now).nanoUSDPerHour,

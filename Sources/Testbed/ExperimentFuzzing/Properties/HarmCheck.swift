@@ -36,7 +36,9 @@ struct HarmCheck {
       compared.append(
         try compare("another observer", better: [key: "\((trial.draft[key].flatMap { Int($0) } ?? 0) + 1)"]))
     }
-    if spec.policy.choice != .none, spec.policy.choice.name != "follow-load" {
+    // SpotHedge buys spares whatever they cost the leader, which sends the log to each learner itself.
+    let overbuys = try spec.policy.choice.name == "spot-hedge" && spec.system == .raft && Utilisation(base).isWriteBound
+    if spec.policy.choice != .none, spec.policy.choice.name != "follow-load", !overbuys {
       // Scaling in gives up idle replicas, which would have masked a fault, or served stale reads of a dead group.
       let calm: SpecDraft = spec.faults.isEmpty ? [:] : ["faults": "[]"]
       let none: SpecDraft = ["policy": "{epoch: \(DurationText.format(spec.policy.epoch))}"]
@@ -67,12 +69,13 @@ struct HarmCheck {
     )
   }
 
-  /// As a share of the operations that were offered without the treatment. A slower closed loop offers fewer.
+  /// The drop in the share of operations that succeed within the SLO. Unlike their number, that does not count the
+  /// milliseconds that a closed loop gains or loses with the placement of leaders and replicas.
   private func loss(from worse: SpecDraft, to better: SpecDraft, seed: UInt64) throws -> Double {
-    let seed: SpecDraft = ["seed": "\(seed)"]
-    let (before, after) = try (
-      trial.run(worse.applying(seed)).outcome.summary.total, trial.run(better.applying(seed)).outcome.summary.total
-    )
-    return Double((before?.good ?? 0) - (after?.good ?? 0)) / Double(max(1, before?.offered ?? 0))
+    func share(_ changes: SpecDraft) throws -> Double {
+      let total = try trial.run(changes.applying(["seed": "\(seed)"])).outcome.summary.total
+      return total.map { Double($0.good) / Double(max(1, $0.offered)) } ?? 0
+    }
+    return try share(worse) - share(better)
   }
 }

@@ -31,6 +31,8 @@ struct SecretaryRule {
     let busiest = sources.map(\.utilisation).max() ?? leader.utilisation
     // The least busy replica is busy with reads, which a secretary does not take over.
     let readWork = receivers.filter(observation.servedWholeEpoch).map(\.utilisation).min() ?? 0
+    let reads = sources.map(\.readsPerSecond).max() ?? leader.readsPerSecond
+    let hasWrites = observation.writesPerSecond * Double(receivers.count) >= ReadCost.noiseFloor * reads
     if receivers.count < 2 {
       wanted.remove(site)
     } else if receivers.count >= fanOut {
@@ -39,7 +41,7 @@ struct SecretaryRule {
       // Its work would go back to the members.
       let isIdle = secretary.utilisation < Self.leastRelief / 2 || busiest + secretary.utilisation < target
       if observation.servedWholeEpoch(secretary), isIdle { wanted.remove(site) }
-    } else if busiest > target, busiest - readWork > Self.leastRelief {
+    } else if hasWrites, busiest > target, busiest - readWork > Self.leastRelief {
       wanted.insert(site)
     }
     return wanted.contains(site) ? 1 : 0

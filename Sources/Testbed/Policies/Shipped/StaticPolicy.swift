@@ -113,6 +113,8 @@ package struct StaticPolicy: MembershipPolicy {
     // Lost voters first: they already count against the quorum.
     var doomed =
       voters.filter { observation.node($0) == nil } + voters.filter { observation.node($0)?.isLeaving == true }
+    let successors = group.joining.compactMap(observation.node).filter { !$0.isLeaving }
+    doomed.removeAll(where: successors.map(\.replaces).contains)
     var actions: [ProposedAction] = []
     var count = voters.count
     while count > observation.limits.votersPerGroup, !doomed.isEmpty {
@@ -123,7 +125,7 @@ package struct StaticPolicy: MembershipPolicy {
       actions.append(ProposedAction(.removeVoter(replaced), because: "its successor has joined"))
       count -= 1
     }
-    for successor in group.joining.compactMap({ observation.node($0) }) where !successor.isLeaving {
+    for successor in successors where successor.replaces == nil {
       if let index = doomed.firstIndex(where: { lastSeen[$0]?.site == successor.site }) ?? doomed.indices.first {
         doomed.remove(at: index)
       }
@@ -132,10 +134,12 @@ package struct StaticPolicy: MembershipPolicy {
       guard let site = lastSeen[voter]?.site ?? observation.vacantSite(in: group),
         let offer = offer(at: site, like: voter, observation)
       else { continue }
-      let event = observation.node(voter) == nil ? "has lost" : "is about to lose"
-      actions.append(
-        ProposedAction(.addVoter(group: group.id, at: offer.placement), because: "voter \(voter) \(event) its instance")
-      )
+      // Next to a lost voter, a fourth one raises the quorum to three: its revocation would stop the group.
+      let (action, event): (Action, String) =
+        observation.node(voter) == nil
+        ? (.replaceVoter(voter, at: offer.placement), "has lost")
+        : (.addVoter(group: group.id, at: offer.placement), "is about to lose")
+      actions.append(ProposedAction(action, because: "voter \(voter) \(event) its instance"))
     }
     guard actions.isEmpty, let peer = voters.first else { return actions }
     return observation.missingVoter(of: group) { offer(at: $0, like: peer, observation) }.map { [$0] } ?? []

@@ -47,7 +47,9 @@ package struct RevocationRow: TraceRow {
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
     column("at_s", &at, .runClock, "when the instance was terminated")
-    column("noticed_s", &noticed, .runClock, "when the notice arrived; empty if there was none")
+    column(
+      "noticed_s", &noticed, .runClock,
+      "when its node got the notice, or the instance if it never had one; empty if there was none")
     column("market", &market, "the pool: instance type and zone, or site where it has no zones")
     column("node", &node, "the node; without one, the instance as `cost.csv` names it")
     column("role", &role, "the node's role")

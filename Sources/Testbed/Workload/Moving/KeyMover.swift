@@ -52,6 +52,9 @@ package struct KeyMover: Sendable {
   private var state = State.idle
   /// How many servers of the group are passed over, since they turned the request away.
   private var skipped = 0
+  /// Backs off like TCP's retransmission timer: a part may take longer to replicate than the first timeout, and each
+  /// retry is replicated too.
+  private var timeout: TimeSpan
 
   private enum State: Sendable {
     case idle
@@ -77,6 +80,7 @@ package struct KeyMover: Sendable {
     self.old = old
     self.new = new
     self.settings = settings
+    timeout = settings.attemptTimeout
     steps = MoveSteps(from: old, to: new)
     tables = servers.mapValues { ServerTable($0) }
     // Answers to an earlier mover's requests fit none of this one.
@@ -98,6 +102,7 @@ package struct KeyMover: Sendable {
     guard now >= nextDeadline else { return }
     if case .waiting(let server) = state, let group = steps.current?.group {
       tables[group]?.recordTimeout(of: server, at: now, avoidance: settings.serverAvoidance)
+      if steps.current?.carriesKeys == true { timeout = min(timeout * 2, settings.attemptTimeout * 32) }
     }
     ask(at: now)
   }
@@ -131,6 +136,8 @@ package struct KeyMover: Sendable {
     if case .install(let part)? = steps.current, answer == .done {
       progress.keys += part.keyCount
       progress.parts += 1
+      let sent = nextDeadline - timeout
+      timeout = max(settings.attemptTimeout, min(timeout, (now - sent) * 2))
     }
     guard steps.handleAnswer(answer) else { return pause(at: now) }
     ask(at: now)
@@ -149,7 +156,7 @@ package struct KeyMover: Sendable {
       Send(to: target, request: ShardRequest(mover: KeyMover.client, sequence: sequence, order: step.order(old, new))))
     progress.requests += 1
     state = .waiting(target)
-    nextDeadline = now + settings.attemptTimeout
+    nextDeadline = now + (step.carriesKeys ? timeout : settings.attemptTimeout)
   }
 
   private mutating func askAnother(at now: Instant) {
@@ -165,7 +172,7 @@ package struct KeyMover: Sendable {
 
 /// The timeouts of key migration.
 package struct KeyMoverSettings: Hashable, Sendable {
-  /// How long a request waits for its answer before it is sent again; positive.
+  /// How long a request first waits for its answer before it is sent again; positive.
   package var attemptTimeout: TimeSpan = .seconds(2)
   /// The pause after a request was turned away; positive.
   package var pause: TimeSpan = .milliseconds(50)

@@ -22,6 +22,13 @@ struct MoveSteps: Sendable {
       }
     }
 
+    var carriesKeys: Bool {
+      switch self {
+      case .collect, .install: true
+      case .reroute, .release: false
+      }
+    }
+
     func order(_ old: KeyRouter, _ new: KeyRouter) -> ShardRequest.Order {
       switch self {
       case .reroute(let group): .commit(.reroute(group, from: old, to: new))

@@ -120,7 +120,7 @@ struct LegalityOracle {
       let isOneLost = before.members.contains { $0.placement == nil }
       if isReplacement, isConcentrated(before) || isOneLost || placement.market == .onDemand { return true }
       others = observation.offers.compactMap { self.after(.addVoter(group: GroupID(0), at: $0.placement)) }.filter(fits)
-    case .removeVoter(let id):
+    case .removeVoter:
       if isReplacement { return isAllowedSize(after, action) }
       others = observation.groups[0].voters.compactMap { self.after(.removeVoter($0)) } + [before]
     default: break

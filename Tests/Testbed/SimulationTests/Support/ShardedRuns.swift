@@ -57,10 +57,11 @@ extension Simulation {
       audit.acknowledged(record)
     }
     // A replica may skip what a snapshot brought it, so the group's order is put together from all of them.
-    var seen: Set<[UInt64]> = []
+    var seen: Set<[AnyHashable]> = []
     for applied in observations.applied {
       let (group, command) = (group(of: applied.node), applied.command)
-      guard seen.insert([UInt64(group.rawValue), command.index.rawValue]).inserted else { continue }
+      // A node ID, and so `group`, may have passed to a later group.
+      guard seen.insert([group, command.index, command.client, command.sequence]).inserted else { continue }
       audit.applied(client: command.client, sequence: command.sequence, at: command.index)
     }
     let report = LinearizabilityChecker().check(history)
