@@ -1,3 +1,4 @@
+import Raft
 import RaftExperiment
 import RaftTraces
 import RaftWorkload
