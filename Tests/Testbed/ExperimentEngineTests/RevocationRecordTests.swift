@@ -6,6 +6,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulation
 
 /// Every interruption is recorded once, and none shrinks the group.
 @Suite struct RevocationRecordTests {
@@ -121,5 +122,26 @@ import Testing
     let scratch = try Scratch()
     let outcome = try run(["duration=5s", "policy={epoch: 1ms}", "workload[0].rate=5000/s"], in: scratch)
     #expect(try rejectedFiles(outcome) == [])
+  }
+
+  @Test func aWorldThatCannotStartANodeEndsTheRun() throws {
+    let scratch = try Scratch()
+    var spec = try SpecLoader.parse(
+      """
+      name: full
+      duration: 1ms
+      system: geo-raft
+      sites: [us-east-1]
+      group: {voters: {us-east-1: 1}}
+      fleet: {secretaries: {us-east-1: 1}}
+      spot: {start_up: 0s}
+      workload: [{rate: 1/s, keys: {count: 1}}]
+      record: {windows: 1ms}
+      """
+    ).spec
+    spec.fleet.secretaries[0].count = Simulation.fleetCapacity + 1
+    let run = try ExperimentRun(spec, directory: scratch.path + "/run")
+    let error = #expect(throws: RunRefusal.self) { try run.run() }
+    #expect(error?.description.contains("at most \(Simulation.fleetCapacity)") == true)
   }
 }
