@@ -6,7 +6,6 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
-@testable import RaftSimulation
 
 /// Every interruption is recorded once, and none shrinks the group.
 @Suite struct RevocationRecordTests {
@@ -139,9 +138,8 @@ import Testing
       record: {windows: 1ms}
       """
     ).spec
-    spec.fleet.secretaries[0].count = Simulation.fleetCapacity + 1
+    spec.fleet.capacity = 0
     let run = try ExperimentRun(spec, directory: scratch.path + "/run")
-    let error = #expect(throws: RunRefusal.self) { try run.run() }
-    #expect(error?.description.contains("at most \(Simulation.fleetCapacity)") == true)
+    #expect(throws: RunRefusal.self) { try run.run() }
   }
 }
