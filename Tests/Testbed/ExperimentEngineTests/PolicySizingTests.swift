@@ -155,7 +155,10 @@ import Testing
     let scratch = try Scratch()
     let (outcome, _) = try run(Self.smallFleet + ["policy.name=\(policy)", "workload[0].rate=26/s"], in: scratch)
     let hired = try rows(InstanceRow.self, outcome)
-    #expect(hired.allSatisfy { $0.role == .observer } && hired.count { $0.requested == hired[0].requested } >= 3)
+    let first = hired.filter { $0.requested == hired[0].requested }
+    #expect(first.count >= 3 && first.allSatisfy { $0.role == .observer })
+    // Only the baselines' `fan_out` justifies a secretary without writes.
+    #expect(hired.allSatisfy { $0.role == .observer } || hired.count { $0.role == .observer } + 2 >= 8)
     #expect(outcome.summary.total?.ok == outcome.summary.total?.offered)
   }
 

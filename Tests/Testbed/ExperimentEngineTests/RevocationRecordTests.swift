@@ -125,21 +125,14 @@ import Testing
 
   @Test func aWorldThatCannotStartANodeEndsTheRun() throws {
     let scratch = try Scratch()
-    var spec = try SpecLoader.parse(
-      """
-      name: full
-      duration: 1ms
-      system: geo-raft
-      sites: [us-east-1]
-      group: {voters: {us-east-1: 1}}
-      fleet: {secretaries: {us-east-1: 1}}
-      spot: {start_up: 0s}
-      workload: [{rate: 1/s, keys: {count: 1}}]
-      record: {windows: 1ms}
-      """
-    ).spec
-    spec.fleet.capacity = 0
-    let run = try ExperimentRun(spec, directory: scratch.path + "/run")
+    let text =
+      "{name: a, system: geo-raft, sites: [us-east-1], group: {voters: {us-east-1: 1}}, workload: [{rate: 1/s}]}"
+    let spec = try SpecLoader.parse(text, overrides: ["sites=[us-east-1, eu-west-1]", "fleet.observers.eu-west-1=1"])
+      .spec
+    // The world lacks the observer's site.
+    let run = try ExperimentRun(spec, directory: scratch.path + "/run") {
+      try SimulatedWorld(RunPlan(SpecLoader.parse(text).spec), openRecording: $1)
+    }
     #expect(throws: RunRefusal.self) { try run.run() }
   }
 }
