@@ -33,10 +33,10 @@ def run(tmp_path: Path) -> Run:
     """An observer that is revoked, a new voter, a rejected request, and an observer that never catches up."""
     path = Synthetic(duration=10.0, rate=20.0, faults=[]).write(tmp_path / "run")
     instances = [
-        (3, "o0", "observer", "g0", "s", "spot", 0, 1, 2, 4, 4, 5_000_000, 8, 9, "provider"),
-        (4, "v", "voter", "g0", "s", "on-demand", 1, 2, 3, 6, 5, 7_000_000, "", 10, "end-of-run"),
-        (5, "", "observer", "g0", "s", "spot", 2, "", "", "", "", "", "", 3, "rejection"),
-        (6, "o1", "observer", "g0", "s", "spot", 7, 7, 8, "", "", "", "", 10, "end-of-run"),
+        (3, "o0", "observer", "g0", "s", "spot", 0, 1, 2, 4, 4, 5_000_000, 8, 9, "provider", ""),
+        (4, "v", "voter", "g0", "s", "on-demand", 1, 2, 3, 6, 5, 7_000_000, "", 10, "end-of-run", ""),
+        (5, "", "observer", "g0", "s", "spot", 2, "", "", "", "", "", "", 3, "rejection", ""),
+        (6, "o1", "observer", "g0", "s", "spot", 7, 7, 8, "", "", "", "", 10, "end-of-run", ""),
     ]
     changes = [
         (0, "initial", "n", "follower", 3, 0, 0),

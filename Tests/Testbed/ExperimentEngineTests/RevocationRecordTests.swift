@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftExperiment
 import RaftRecomputation
+import RaftSimulation
 import RaftTraces
 import Testing
 
@@ -129,9 +130,11 @@ import Testing
       "{name: a, system: geo-raft, sites: [us-east-1], group: {voters: {us-east-1: 1}}, workload: [{rate: 1/s}]}"
     let spec = try SpecLoader.parse(text, overrides: ["sites=[us-east-1, eu-west-1]", "fleet.observers.eu-west-1=1"])
       .spec
-    // The world lacks the observer's site.
+    // The simulation lacks the observer's site.
     let run = try ExperimentRun(spec, directory: scratch.path + "/run") {
-      try SimulatedWorld(RunPlan(SpecLoader.parse(text).spec), openRecording: $1)
+      let world = try SimulatedWorld($0, openRecording: $1)
+      world.simulation = try Simulation.make(RunPlan(SpecLoader.parse(text).spec).setup)
+      return world
     }
     #expect(throws: RunRefusal.self) { try run.run() }
   }

@@ -137,8 +137,8 @@ final class Fleet {
   }
 
   /// The world has started a voter of a new group.
-  func adoptVoter(_ node: NodeID, on id: InstanceID) {
-    attach(node, to: id, by: .started(node))
+  func adoptVoter(_ node: NodeID, on id: InstanceID, startedAt time: Instant) {
+    attach(node, to: id, by: .started(node), at: time)
     join(id, as: .voter)
   }
 
@@ -162,9 +162,9 @@ final class Fleet {
   /// Notes the number of nodes in each role, after a change of members.
   func recordCounts(at time: Instant) { records.recordCounts(at: time, among: live) }
 
-  private func attach(_ node: NodeID, to id: InstanceID, by event: InstanceLifeCycle.Event) {
+  private func attach(_ node: NodeID, to id: InstanceID, by event: InstanceLifeCycle.Event, at time: Instant? = nil) {
     instances[id.slot].name = run.name(of: node)
-    apply(event, to: id)
+    apply(event, to: id, at: time)
     let pool = self[id].pool
     if pool.zone != nil, let zone = run.spec.zones(at: run.name(of: pool.site)).firstIndex(of: pool.zone) {
       run.world.perform(.setZone(zone), on: node)

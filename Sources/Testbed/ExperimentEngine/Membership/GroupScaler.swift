@@ -42,6 +42,7 @@ final class GroupScaler {
   func instanceBooted(_ instance: FleetInstance) throws(RunRefusal) {
     booted.append(instance)
     guard booted.count == run.plan.initialNodes.count else { return }
+    let start = run.now
     let group = try run.world.addGroup(
       on: instance.pool.type, ledFrom: leadership.assignHome(to: nextGroup), by: instance.origin.decidedBy,
       reason: instance.origin.reason)
@@ -49,7 +50,7 @@ final class GroupScaler {
       guard let index = booted.firstIndex(where: { $0.site == run.site(of: node) }) else {
         throw RunRefusal("\(run.name(of: node)) was started at a site without an instance for it")
       }
-      fleet.adoptVoter(node, on: booted.remove(at: index).id)
+      fleet.adoptVoter(node, on: booted.remove(at: index).id, startedAt: start)
     }
     fleet.recordCounts(at: run.now)
     nextGroup = GroupID(group.rawValue + 1)
