@@ -4,6 +4,7 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftLinkPlans
 import RaftNetworkModel
+import RaftPolicies
 import RaftTraces
 import RaftWorkload
 
@@ -11,7 +12,7 @@ import RaftWorkload
 package enum ExperimentMutant: String, CaseIterable, Sendable {
   case hiddenSessionCap = "hidden-session-cap"
   case noReplacement = "no-replacement"
-  case drainAtNotice = "drain-at-notice"
+  case busyLooksIdle = "busy-looks-idle"
   case unrecordedRevocation = "unrecorded-revocation"
   case unrecordedNotice = "unrecorded-notice"
   case epochFollowsWindows = "epoch-follows-windows"
@@ -21,7 +22,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     switch self {
     case .hiddenSessionCap: "the load generator has one session per site, and drops the arrivals that find it busy"
     case .noReplacement: "no instance can be added, so a revoked voter is not replaced"
-    case .drainAtNotice: "an observer stops serving as soon as it has a notice"
+    case .busyLooksIdle: "a policy takes saturated nodes for idle, and scales in"
     case .unrecordedRevocation: "revocations.csv misses the instances that were booting"
     case .unrecordedNotice: "revocations.csv misses the instances that were released after a notice"
     case .epochFollowsWindows: "a policy decides no more often than a window closes"
@@ -33,7 +34,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     switch self {
     case .hiddenSessionCap: .noInventedFailures
     case .noReplacement: .progress
-    case .drainAtNotice: .noHarm
+    case .busyLooksIdle: .noHarm
     case .unrecordedRevocation, .unrecordedNotice: .conservation
     case .epochFollowsWindows: .passiveObservation
     case .ignoredLoss: .noSilentSetting
@@ -46,7 +47,10 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     switch self {
     case .hiddenSessionCap: (spec.clients.openLoopSessions, spec.clients.queueLimit) = (1, 1)
     case .noReplacement: spec.policy.instances = 1
-    case .drainAtNotice: spec.fleet.drain = spec.duration
+    case .busyLooksIdle where spec.policy.choice == .none: break
+    case .busyLooksIdle:
+      spec.policy.choice = .shipped(
+        spec.system == .multiRaft ? .multiRaft(.init(high: 100, low: 100)) : .reactive(.init(high: 100, low: 100)))
     case .epochFollowsWindows: spec.policy.epoch = max(spec.policy.epoch, spec.record.windows)
     case .ignoredLoss: spec.links.loss = 0
     case .unrecordedRevocation: droppedCell = "booting"
