@@ -159,6 +159,7 @@ install_program
 install_licences
 install_manual
 copy . experiments "$share"
+copy . docs "$share"
 "$checkout/packaging/version.sh" >"$share/version"
 install_analysis
 install_units

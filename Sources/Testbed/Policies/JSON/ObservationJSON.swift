@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// An observation as one line of JSON for an external policy: what `experiments/policies/README.md` describes.
+/// An observation as one line of JSON for an external policy: what `docs/policy-protocol.md` describes.
 package enum ObservationJSON {
   /// The line, without its end. Sites go by name, times are seconds, money is whole micro-USD, unknown is null.
   package static func encode(_ observation: Observation) -> [UInt8] {

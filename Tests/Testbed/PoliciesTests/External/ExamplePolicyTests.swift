@@ -5,9 +5,10 @@ import RaftPolicies
 import Testing
 
 @Suite(.serialized) struct ExamplePolicyTests {
-  /// The only block of a language in the README.
+  /// The only block of a language in policy-protocol.md.
   static func example(_ language: String) throws -> String {
-    let text = try String(contentsOf: Support.policies.appendingPathComponent("README.md"), encoding: .utf8)
+    let text = try String(
+      contentsOf: Support.policies.appendingPathComponent("../../docs/policy-protocol.md"), encoding: .utf8)
     let parts = text.components(separatedBy: "```\(language)\n")
     try #require(parts.count == 2)
     return try #require(parts[1].components(separatedBy: "```").first)

@@ -4,7 +4,7 @@ import RaftBase
 import RaftPolicies
 import Testing
 
-/// Holds experiments/policies/README.md to the code.
+/// Holds docs/policy-protocol.md to the code.
 struct ReadmeTests {
   static func keys(of value: Any) -> Set<String> {
     switch value {
@@ -14,9 +14,10 @@ struct ReadmeTests {
     }
   }
 
-  @Test("Every key of an observation and every word of an action stands in the README")
+  @Test("Every key of an observation and every word of an action stands in policy-protocol.md")
   func words() throws {
-    let text = try String(contentsOf: Support.policies.appendingPathComponent("README.md"), encoding: .utf8)
+    let text = try String(
+      contentsOf: Support.policies.appendingPathComponent("../../docs/policy-protocol.md"), encoding: .utf8)
     var observation = Support.observation()
     observation.forecasts = [observation.persistence]
     observation.events = [PolicyEvent(.start, at: .zero)]
@@ -26,13 +27,13 @@ struct ReadmeTests {
     let keys = Self.keys(of: json)
     #expect(keys.count > 40)
     for key in keys.sorted() {
-      #expect(text.contains("`\(key)`") || text.contains("`\(key)[]`"), "the README does not tell of \(key)")
+      #expect(text.contains("`\(key)`") || text.contains("`\(key)[]`"), "policy-protocol.md does not tell of \(key)")
     }
     let words =
       Action.Kind.allCases.map(\.rawValue) + FleetRole.allCases.map(\.rawValue) + Purchase.allCases.map(\.rawValue)
       + NodeObservation.Role.allCases.map(\.rawValue) + NodeObservation.State.allCases.map(\.rawValue)
       + SystemKind.allCases.map(\.rawValue) + PolicyEvent.Kind.allCases.map(\.rawValue)
-    for word in words { #expect(text.contains("`\(word)`"), "the README does not tell of \(word)") }
+    for word in words { #expect(text.contains("`\(word)`"), "policy-protocol.md does not tell of \(word)") }
     #expect(text.contains("at most \(ProposedAction.longestReason) bytes"))
   }
 }
