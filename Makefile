@@ -56,8 +56,10 @@ ERAFT := .build/release/eraft
 GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
 # The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
-SWIFT_SOURCES := Sources Tests Package.swift
+SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
 PYTHON_SCRIPTS := scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/validate_links.py packaging/manual.py
+EXAMPLE_POLICIES := experiments/policies
+JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
 # Every bash or sh script. The links to scripts/lib/launch are not followed.
 SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci/run 2>/dev/null)
@@ -211,9 +213,15 @@ lint: python ## Check the format and the style of all sources.
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/KeyValueService/RedisClients
+	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../$(EXAMPLE_POLICIES)
+	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../$(EXAMPLE_POLICIES)
+	@cd analysis && ../$(VENV_PYTHON) -m mypy ../$(EXAMPLE_POLICIES)
 	@$(VENV_PYTHON) -m ruff check $(END_TO_END)
 	@$(VENV_PYTHON) -m ruff format --check $(END_TO_END)
 	@cd $(END_TO_END) && ../../$(VENV_PYTHON) -m mypy --strict launch.py harness test_validate_etcd.py
+	$(call say,Checking JavaScript)
+	@scripts/setup-python.sh lint
+	@DENO_NO_UPDATE_CHECK=1 DENO_DIR=.build/lint/cache .build/lint/bin/python -m deno lint --no-config --rules-include=no-undef $(JAVASCRIPT)
 	$(call say,Checking the links between pages)
 	@$(VENV_PYTHON) scripts/check_links.py $$(git ls-files '*.md')
 	$(call say,Checking shell scripts)

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Creates .venv from the pinned requirements, with the analysis package importable in it. Does nothing when it is up to
 # date. PYTHON names the interpreter, and later runs keep it.
-# `setup-python.sh clients` creates .build/clients instead, with the Redis clients for scripts/check-clients.
+# An argument creates .build/NAME instead: `clients` (the Redis clients of scripts/check-clients), `lint` (the JavaScript
+# linter) or `manual` (the site generator).
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -9,8 +10,10 @@ readonly root
 case ${1:-} in
   '') place=.venv requirements=$root/analysis/requirements.txt wanted_modules=eraft_analysis.cli ;;
   clients) place=.build/clients requirements=$root/Tests/KeyValueService/RedisClients/requirements.txt wanted_modules='redis, coredis, glide' ;;
+  lint) place=.build/lint requirements=$root/scripts/requirements/lint.txt wanted_modules=deno ;;
+  manual) place=.build/manual requirements=$root/scripts/requirements/manual.txt wanted_modules='furo, myst_parser' ;;
   *)
-    echo "setup-python: found $1, expected clients or nothing" >&2
+    echo "setup-python: found $1, expected clients, lint, manual or nothing" >&2
     exit 2
     ;;
 esac

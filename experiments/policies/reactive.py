@@ -27,21 +27,30 @@ def cheapest_spot(seen, site):
 
 def hire(role, offer, reason):
     """The action that starts a secretary or an observer on a new instance."""
-    return {"action": "hire", "role": role, "site": offer["site"], "instance": offer["instance"],
-            "market": offer["market"], "reason": reason}
+    return {
+        "action": "hire",
+        "role": role,
+        "site": offer["site"],
+        "instance": offer["instance"],
+        "market": offer["market"],
+        "reason": reason,
+    }
 
 
 class Reactive:
     """Remembers for how many epochs the leader, or a site, has been idle."""
 
     def __init__(self):
+        """Start with nothing idle."""
         self.idle = {}
 
     def is_long_idle(self, what, ratio):
+        """Count this epoch, and return whether `what` has been idle for PATIENCE epochs in a row."""
         self.idle[what] = self.idle.get(what, 0) + 1 if ratio < LOW else 0
         return self.idle[what] >= PATIENCE
 
     def decide(self, seen):
+        """The actions for one observation. Nodes with a revocation notice do not count."""
         staying = [n for n in seen["nodes"] if n["revoked_at_seconds"] is None]
         roles = seen["limits"]["fleet_roles"]
         actions = []
@@ -53,6 +62,7 @@ class Reactive:
         return actions
 
     def relieve_leader(self, seen, staying):
+        """Hire a secretary at the site with the most unserved followers, or dismiss one."""
         leader = next((n for n in staying if n["leader"]), None)
         if leader is None:
             return []
@@ -74,8 +84,10 @@ class Reactive:
         return []
 
     def serve_reads(self, seen, site, staying):
-        servers = [n for n in staying if n["site"] == site and n["role"] in ("voter", "observer")
-                   and n["state"] != "down"]
+        """Hire or dismiss one observer, by the mean utilisation of the site's replicas."""
+        servers = [
+            n for n in staying if n["site"] == site and n["role"] in ("voter", "observer") and n["state"] != "down"
+        ]
         if not seen["members_serve_reads"]:
             # Observers take all of the site's reads. Without any, a single member does.
             servers = [n for n in servers if n["role"] == "observer"] or sorted(servers, key=busy)[-1:]
@@ -95,6 +107,7 @@ class Reactive:
 
 
 def main():
+    """Reply to each observation."""
     policy = Reactive()
     for line in sys.stdin:
         # Flush, because eraft blocks until it has the reply.

@@ -1,6 +1,8 @@
 // Draws what the element #data holds. Texts of it become text nodes only, never markup.
 "use strict";
 (() => {
+  // The globals that the linter does not know.
+  const { Bokeh, DOMParser, document, getComputedStyle, matchMedia, requestAnimationFrame } = globalThis;
   const content = JSON.parse(document.getElementById("data").textContent);
   const root = document.documentElement;
   const SVG = "http://www.w3.org/2000/svg";
@@ -442,7 +444,7 @@
           ...names.map((name) => make("option", { value: name, selected: name === this.chosen.get(panel.name) }, name === "all" ? "all sites" : name)));
         more.push(make("label", {}, "from ", select));
       }
-      this.settle(place, panel.unit ? `${panel.title} (${panel.unit})` : panel.title, `${panel.title} over time: ${labels.map((label, place) => spread(label, chosen.series.find((one) => one.label === label)?.y ?? [])).join("; ")}`, ...more);
+      this.settle(place, panel.unit ? `${panel.title} (${panel.unit})` : panel.title, `${panel.title} over time: ${labels.map((label) => spread(label, chosen.series.find((one) => one.label === label)?.y ?? [])).join("; ")}`, ...more);
     }
 
     columns(panel, choice, labels) {
@@ -904,5 +906,5 @@
     if (data.kind === "sweep") sweep(data);
   }
   /** For whoever looks at the page with a program. */
-  window.report = { views, ready: Promise.all(views.map((view) => view.ready)) };
+  globalThis.report = { views, ready: Promise.all(views.map((view) => view.ready)) };
 })();
