@@ -57,7 +57,7 @@ GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
 # The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
-PYTHON_SCRIPTS := scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/validate_links.py packaging/manual.py
+PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/validate_links.py packaging/manual.py
 EXAMPLE_POLICIES := experiments/policies
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
@@ -66,7 +66,7 @@ SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci/run 2>/de
 
 say = @printf '\n== %s\n' "$(1)"
 
-.PHONY: help ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint docs clean system python install uninstall package
+.PHONY: help ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package
 
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -228,7 +228,18 @@ lint: python ## Check the format and the style of all sources.
 	@for file in $(SHELL_SOURCES); do bash -n "$$file"; done
 	@if command -v shellcheck >/dev/null; then shellcheck $(SHELL_SOURCES); else echo "no shellcheck here: syntax only"; fi
 
-docs: system ## Write the libraries' API reference as a static site to dist/api/
+manual: ## Write the manual as a searchable static site to dist/manual/ (needs no Swift).
+	@scripts/setup-system.sh python
+	@scripts/setup-python.sh manual
+	$(call say,Writing dist/manual/)
+	@.build/manual/bin/python scripts/build_manual.py
+	@echo 'To read it, open dist/manual/index.html'
+
+snippets: ready ## Run the manual's commands and check the output that it shows (ARGS=--rewrite updates output and figures).
+	@scripts/setup-system.sh clients
+	@$(VENV_PYTHON) scripts/check_snippets.py $(ARGS)
+
+docs: system manual ## Write the manual to dist/manual/, and the libraries' API reference to dist/api/
 	$(call say,Building the libraries)
 	@swift build $(SWIFT_FLAGS) --target RaftService
 	@swift build $(SWIFT_FLAGS) --target RaftTesting

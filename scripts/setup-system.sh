@@ -4,7 +4,7 @@
 #
 # An argument selects only the tools for one purpose: `lint` (shellcheck), `model` (model checking), `rocksdb` (a build with
 # the trait RocksDB), `clients` (scripts/check-clients), `browser` (the browser tests of reports, which are skipped without
-# one), `package` (installing and packaging), `etcd-core` (the baseline of the core's benchmarks).
+# one), `package` (installing and packaging), `etcd-core` (the baseline of the core's benchmarks), `python` (the manual).
 set -euo pipefail
 
 # The manifests of swift-log, swift-metrics and swift-service-lifecycle need this version.
@@ -28,6 +28,11 @@ missing_packages() {
   has ip || printf '%s\n' iproute2
   [[ -e /usr/include/pcap/pcap.h || -e /usr/local/include/pcap/pcap.h ]] || printf '%s\n' libpcap-dev
   [[ -e /usr/include/openssl/ssl.h || -e /usr/local/include/openssl/ssl.h ]] || printf '%s\n' libssl-dev
+  missing_python_packages
+}
+
+# For creating Python environments.
+missing_python_packages() {
   if ! has python3; then
     printf '%s\n' python3 python3-venv
   elif ! python3 -c 'import ensurepip, venv' 2>/dev/null \
@@ -111,6 +116,7 @@ main() {
   local packages target=${1:-}
   case $target in
     '') mapfile -t packages < <(missing_packages) ;;
+    python) mapfile -t packages < <(missing_python_packages) ;;
     lint) mapfile -t packages < <(missing_lint_packages) ;;
     model) mapfile -t packages < <(missing_model_packages) ;;
     rocksdb) mapfile -t packages < <(missing_rocksdb_packages) ;;
