@@ -91,19 +91,17 @@ struct RunCheck {
       outcome.errors.append("\(directory): the run recorded no \(name): there is no history to check")
       return .unknown
     }
-    var history = History()
-    var isWhole = isListed && !damage.contains { $0.name == name }
+    let (history, isTruncated): (History, Bool)
     do throws(TraceError) {
-      var reader = try HistoryReader(path: "\(directory)/\(name)")
-      while let entry = try reader.next() { history.append(entry) }
-      if reader.isTruncated {
-        isWhole = false
-        outcome.errors.append("\(directory): \(name) is truncated: its last line is incomplete")
-      }
+      // A spec that cannot be read is reported with the derived files.
+      (history, isTruncated) = try History.read(
+        path: "\(directory)/\(name)", boundedAge: try? manifest.boundedAge(in: directory))
     } catch {
       outcome.errors.append("\(directory): the history cannot be read: \(ErrorText.message(error))")
       return .unknown
     }
+    if isTruncated { outcome.errors.append("\(directory): \(name) is truncated: its last line is incomplete") }
+    let isWhole = isListed && !isTruncated && !damage.contains { $0.name == name }
     var report = CheckReport()
     report.add(LinearizabilityChecker().check(history))
     outcome.output.append(Render.checks(report))

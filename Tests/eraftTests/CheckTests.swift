@@ -1,5 +1,8 @@
 import ArgumentParser
 import Foundation
+import RaftKeyValue
+import RaftReplica
+import RaftTraces
 import Testing
 
 @testable import eraft
@@ -28,6 +31,14 @@ struct CheckTests {
     let text = outcome.output.joined(separator: "\n")
     #expect(text.contains("client 2 #21: saw nothing"))
     #expect(text.hasSuffix("verdict: FAIL"))
+  }
+
+  @Test("A bounded read may be stale by the spec's age, 1 s", arguments: [(900, true), (1_100, false)])
+  func bounded(milliseconds: Int64, passes: Bool) throws {
+    let scratch = try Scratch()
+    var read = Sample.entry(2, .get(Sample.key), milliseconds * 1_000_000...2_000_000_000, .value(nil))
+    read.consistency = .bounded
+    #expect(try check(scratch.run([Sample.stale[0], read])).code == (passes ? .success : .violation))
   }
 
   @Test(

@@ -69,10 +69,7 @@ struct RunFacts {
 extension RunFacts {
   /// Reads the spec in a manifest; throws ``SpecRefusal`` when it cannot be read.
   init(_ manifest: Manifest, directory: String) throws {
-    let spec = try SpecLoader.parse(
-      stored: manifest.spec, in: directory, source: "the manifest's spec",
-      policies: RunFacts.policies(in: manifest.spec)
-    ).spec
+    let spec = try manifest.parseSpec(in: directory)
     sites = spec.sites
     hasWeights = manifest.format >= .third
     countsShed = manifest.format >= .fourth
@@ -109,12 +106,4 @@ extension RunFacts {
   }
 
   private static func microseconds(_ span: TimeSpan) -> Int64 { span.nanoseconds / 1_000 }
-
-  /// The policy's name as the spec has it: it may be one that only the program knew that ran the spec.
-  private static func policies(in spec: String) -> [String] {
-    let lines = spec.split(separator: "\n")
-    guard let section = lines.firstIndex(of: "policy:") else { return [] }
-    return lines[(section + 1)...].prefix { $0.hasPrefix("  ") }.filter { $0.hasPrefix("  name: ") }
-      .map { String($0.dropFirst("  name: ".count)) }
-  }
 }
