@@ -102,7 +102,7 @@ extension ProcessWorld {
       let members = nodes.filter { $0.group == group }.map(\.id)
       for member in members { perform(.terminate, on: member) }
       merger.set(group, isThere: false, at: now)
-      events.append(.groupRemoved(group, members: members, at: now))
+      events.append(.groupRemoved(group, at: now))
     }
   }
 

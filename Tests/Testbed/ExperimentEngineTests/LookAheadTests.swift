@@ -99,4 +99,17 @@ import Testing
     #expect(abs(nodes.compactMap { $0["reads_per_second"] as? Double }.reduce(0, +) / 20_000 - 1) < 0.01)
     #expect(try Manifest(directory: outcome.directory).summary == outcome.summary)
   }
+
+  @Test func theObservedTransferCostFollowsTheCurrentLoad() throws {
+    let spent = try ["none", "auto"].map { sampling in
+      try observations(
+        run(
+          "sampling=\(sampling)", "duration=20min", "sites=[us-east-1, us-west-2]",
+          "policy={name: static, epoch: 1min, record: true}", "workload[1]={from: 10min, rate: 4/s}")
+      ).map { try #require(($0["spent"] as? [String: Any])?["transfer_microusd"] as? Double) }
+    }
+    #expect(spent[1].count == 19 && spent[1] == spent[1].sorted())
+    // At the mean rate of the run, the last nine minutes would add nine tenths, and not one.
+    #expect(abs(spent[1][18] / spent[0][18] - 1) < 0.2)
+  }
 }

@@ -52,11 +52,6 @@ final class Bill {
     return try TransferLedger(run.spec, bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes).total
   }
 
-  /// What this traffic would cost; zero if transfer is not billed. See ``ExperimentSpec/transferCost(bytes:crossZoneBytes:)``.
-  func transferCost(bytes: [Int], crossZoneBytes: [Int]) throws -> Money {
-    try run.spec.transferCost(bytes: bytes, crossZoneBytes: crossZoneBytes)
-  }
-
   // MARK: The budget
 
   var hasBudget: Bool { run.spec.costs != nil && !run.spec.budget.isUnlimited }

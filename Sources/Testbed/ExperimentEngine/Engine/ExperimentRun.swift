@@ -71,7 +71,7 @@ package final class ExperimentRun {
         try epochs.flatMap { try LookAhead(deployment: deployment, epochs: $0, policy: policy).nextCut(in: range) }
       }
       try collectEvents()
-      policy?.meter.update()
+      try policy?.followSteadyState()
       // The traces up to a violation show how it came about.
       if world.progress.isHalted, isAtPresent { return try finish(isComplete: false) }
       try performDueActions()
@@ -184,7 +184,7 @@ package final class ExperimentRun {
     case .groupViewed(let group, let view): deployment.members.viewed(group, view)
     case .transferRejected(let effect, let reason): context.fail(effect, reason)
     case .groupAdded(let group, let at): deployment.groups.finished(.hasKeys(group), at: at)
-    case .groupRemoved(let group, _, let at):
+    case .groupRemoved(let group, let at):
       deployment.groups.finished(.isRemoved(group), at: at)
       deployment.members.groupRemoved(group, at: at)
     case .providerNotice(let node, let end):

@@ -17,7 +17,7 @@ package final class RunRecording {
   init(_ plan: RunPlan, directory: String) throws {
     let spec = plan.spec
     var settings = try plan.recorderSettings
-    if max(plan.weights.read, plan.weights.write) > 1 {
+    if plan.weights.isWeighted {
       settings.weights = .init(read: plan.weights.read, write: plan.weights.write, resolution: plan.weights.resolution)
     }
     let stored = StoredSpec(spec)

@@ -16,12 +16,13 @@ struct ObservationBuilder {
   /// The pools in which policies can buy spot instances.
   let spotPools: Set<MarketID>
   let rejections: [Placement: Instant]
+  let spentOnTransfer: Money
   private var run: RunContext { deployment.run }
   private var fleet: Fleet { deployment.fleet }
   private var changes: MembershipChanges { deployment.members.changes }
 
   /// The state at a moment, with the measurements of the last complete epoch.
-  func observation(at moment: Instant, lookahead: Lookahead) throws -> Observation {
+  func observation(at moment: Instant, lookahead: Lookahead) -> Observation {
     let spec = run.spec
     let idle = OperationObservation(
       offeredPerSecond: 0, okPerSecond: 0, failedPerSecond: 0, goodputPerSecond: 0, median: nil, p95: nil)
@@ -41,7 +42,7 @@ struct ObservationBuilder {
       offers: offers(at: moment), forecasts: forecasts(lookahead.epochs(outOf: epochsLeft), from: sites),
       budget: budget(epochsLeft, spent: spent), serviceLevel: serviceLevel, limits: limits)
     observation.parameters = spec.policy.parameters
-    (observation.spentOnInstances, observation.spentOnTransfer) = (spent, try spentOnTransfer())
+    (observation.spentOnInstances, observation.spentOnTransfer) = (spent, spentOnTransfer)
     (observation.provider.startUp, observation.provider.boot) = (spec.spot.startUp.pending, spec.spot.startUp.boot)
     observation.provider.notice = spec.shortestNotice
     observation.membersServeReads = spec.clients.linearizableReads == .nearest
@@ -120,13 +121,6 @@ struct ObservationBuilder {
       }
     }
     return offers
-  }
-
-  /// Ahead of a sampled world, transfer continues at its mean rate so far.
-  private func spentOnTransfer() throws -> Money {
-    let spent = try deployment.bill.spentOnTransfer()
-    guard let ahead = run.lookAheadTime else { return spent }
-    return Money(nanoUSD: Int64(Double(spent.nanoUSD) * ahead.seconds / run.world.now.seconds))
   }
 
   private func budget(_ epochsLeft: Int, spent: Money) -> Budget {

@@ -20,6 +20,7 @@ final class PolicyDriver {
   private let monitor = HealthMonitor()
   private var inbox: PolicyInbox
   let meter: LoadMeter
+  private var transfer = TransferForecast()
   /// Nil unless the run is sampled and the policy is built in.
   private var sensitivity: DecisionSensitivity?
   /// What the policy decided ahead of a sampled world.
@@ -45,7 +46,14 @@ final class PolicyDriver {
 
   var hasWakeUp: Bool { inbox.wakeUp != nil }
   var hasDeferredDecisions: Bool { deferred != nil }
-  var samplingRemarks: [String] { sensitivity?.remarks ?? [] }
+  var samplingRemarks: [String] { sensitivity?.remarks ?? [DecisionSensitivity.untested] }
+
+  /// Called after every step.
+  func followSteadyState() throws {
+    meter.update()
+    try transfer.update(
+      state: run.world.progress.steadyState, at: run.world.now, spent: deployment.bill.spentOnTransfer)
+  }
 
   func handle(_ event: Fleet.Event, of instance: FleetInstance) {
     switch event {
@@ -82,10 +90,11 @@ final class PolicyDriver {
   }
 
   private func ask(at moment: Instant, trigger: PolicyEvent.Kind?) throws {
+    let spent = transfer.spent(by: run.now, given: try deployment.bill.spentOnTransfer(), at: run.world.now)
     let builder = ObservationBuilder(
       deployment: deployment, epoch: epochs.number, meter: meter, monitor: monitor, spotPools: spotPools,
-      rejections: inbox.rejections)
-    var observation = try builder.observation(at: moment, lookahead: policy.lookahead)
+      rejections: inbox.rejections, spentOnTransfer: spent)
+    var observation = builder.observation(at: moment, lookahead: policy.lookahead)
     (observation.decision, observation.events) = inbox.drain(at: run.now)
     (observation.trigger, observation.outcomes) = (trigger, run.actions.drainOutcomes().suffix(PolicyInbox.capacity))
     if policy.external == nil { files.recordObservation(observation) }

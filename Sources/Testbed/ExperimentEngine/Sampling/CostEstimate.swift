@@ -9,7 +9,7 @@ extension Deployment {
   func costVariance() throws -> Double? {
     guard run.spec.costs != nil, let groups = run.world.recording.transfer?.groups else { return nil }
     let transfer = try groups.map {
-      Double(try bill.transferCost(bytes: $0.bytes, crossZoneBytes: $0.crossZoneBytes).nanoUSD) / 1e9
+      Double(try run.spec.transferCost(bytes: $0.bytes, crossZoneBytes: $0.crossZoneBytes).nanoUSD) / 1e9
     }
     // Elections and catch-ups, which vary by about an election timeout, decide when instances are requested and released.
     let hours = run.spec.group.raft.electionTimeout.upperBound.seconds / 3_600

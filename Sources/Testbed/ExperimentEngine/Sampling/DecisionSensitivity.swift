@@ -5,6 +5,11 @@ import RaftPolicies
 ///
 /// The copies decide nothing, so a built-in policy and an external one, which cannot be copied, get the same run.
 struct DecisionSensitivity {
+  /// The remark for a policy that cannot be copied.
+  static let untested =
+    "sampling: the intervals assume that this policy decides as it would in a full run, which is tested only for "
+    + "built-in ones: compare several seeds"
+
   private var copies: [(policy: any MembershipPolicy, sign: Double)]
   private var marginal: (count: Int, first: Instant)?
 

@@ -111,7 +111,7 @@ extension SimulatedWorld {
     case .added(let added): return events.append(.groupAdded(added, at: traces.clock.run(groupChange.ended)))
     case .removed(let removed): group = removed
     }
-    events.append(.groupRemoved(group, members: simulation.members(of: group), at: traces.clock.run(groupChange.ended)))
+    events.append(.groupRemoved(group, at: traces.clock.run(groupChange.ended)))
     traces.recorder.groupEnded(group.place, at: groupChange.ended)
     memberships[group.place].removed(at: groupChange.ended, into: traces)
   }

@@ -43,7 +43,7 @@ package enum WorldEvent {
   case transferRejected(ActionLog.Effect, reason: String)
   /// A new group has its share of the keys.
   case groupAdded(GroupID, at: Instant)
-  case groupRemoved(GroupID, members: [NodeID], at: Instant)
+  case groupRemoved(GroupID, at: Instant)
   /// The provider of a real machine announced its revocation.
   case providerNotice(NodeID, terminatesAt: Instant)
   /// The real machine of a secretary or observer is gone.

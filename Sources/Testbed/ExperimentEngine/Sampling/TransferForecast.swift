@@ -1,0 +1,25 @@
+import Raft
+import RaftBase
+
+/// The money spent on data transfer, as a policy sees it while it runs ahead of a sampled world.
+struct TransferForecast {
+  private var steady: (id: Int, since: Instant, spent: Money)?
+  private var lastReported = Money.zero
+
+  /// Called after every step; `state` is nil in a transient.
+  mutating func update(state: Int?, at now: Instant, spent: () throws -> Money) rethrows {
+    if state != steady?.id { steady = try state.map { ($0, now, try spent()) } }
+  }
+
+  /// Continues what was `spent` until `now` at the rate of the steady state. The result never decreases, although an earlier
+  /// one may have been too high.
+  mutating func spent(by moment: Instant, given spent: Money, at now: Instant) -> Money {
+    var estimate = spent
+    if let steady, steady.since < now, now < moment {
+      let factor = (moment - now).seconds / (now - steady.since).seconds
+      estimate += Money(nanoUSD: Int64(Double((spent - steady.spent).nanoUSD) * factor))
+    }
+    lastReported = max(lastReported, estimate)
+    return lastReported
+  }
+}
