@@ -105,7 +105,8 @@ import Testing
       try observations(
         run(
           "sampling=\(sampling)", "duration=20min", "sites=[us-east-1, us-west-2]",
-          "policy={name: static, epoch: 1min, record: true}", "workload[1]={from: 10min, rate: 4/s}")
+          "policy={name: static, epoch: 1min, record: true}",
+          "workload=[{mix: read-only, rate: 40/s, value: 2KiB, keys: {count: 10}}, {from: 10min, rate: 4/s}]")
       ).map { try #require(($0["spent"] as? [String: Any])?["transfer_microusd"] as? Double) }
     }
     #expect(spent[1].count == 19 && spent[1] == spent[1].sorted())
