@@ -38,7 +38,9 @@ struct CheckTests {
     let scratch = try Scratch()
     var read = Sample.entry(2, .get(Sample.key), milliseconds * 1_000_000...2_000_000_000, .value(nil))
     read.consistency = .bounded
-    #expect(try check(scratch.run([Sample.stale[0], read])).code == (passes ? .success : .violation))
+    let spec =
+      "{name: tiny, duration: 5s, sites: [us-east-1], group: {voters: {us-east-1: 1}}, workload: [{rate: 1/s}]}"
+    #expect(try check(scratch.run([Sample.stale[0], read], spec: spec)).code == (passes ? .success : .violation))
   }
 
   @Test(

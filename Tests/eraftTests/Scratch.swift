@@ -25,9 +25,11 @@ final class Scratch {
   }
 
   /// Makes a run directory whose only trace is a history; nil for none.
-  func run(_ entries: [HistoryEntry]?, verdict: String? = "pass", complete: Bool = true) throws -> String {
+  func run(_ entries: [HistoryEntry]?, verdict: String? = "pass", complete: Bool = true, spec: String = "name: tiny\n")
+    throws -> String
+  {
     let path = "\(path)/run"
-    var manifest = Manifest(name: "tiny", world: "simulated", seed: 3, spec: "name: tiny\n", version: "0")
+    var manifest = Manifest(name: "tiny", world: "simulated", seed: 3, spec: spec, version: "0")
     let directory = try RunDirectory(path: path, manifest: manifest)
     if let entries {
       let writer = try HistoryWriter(path: "\(path)/history.jsonl")
