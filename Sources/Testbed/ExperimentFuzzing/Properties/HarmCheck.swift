@@ -53,10 +53,12 @@ struct HarmCheck {
     guard worse != better else { return false }
     guard try loss(from: worse, to: better, seed: base.spec.seed) > Self.tolerance else { return true }
     // Under overload, a state transfer takes bandwidth from clients before the new node repays it.
-    var longer: SpecDraft = try Utilisation(base).hasSpareCapacity ? [:] : ["duration": "3min"]
+    var conditions: SpecDraft = try Utilisation(base).hasSpareCapacity ? [:] : ["duration": "3min"]
     // Keys are unavailable while they move, for seconds. That must be a one-off cost: a policy that oscillates still fails.
-    if try movesKeys(better), try !movesKeys(worse) { longer = ["duration": "6min"] }
-    let (worse, better) = (worse.applying(longer), better.applying(longer))
+    if try movesKeys(better), try !movesKeys(worse) { conditions = ["duration": "6min"] }
+    // A group that only the control adds keeps serving its keys during a fault in the first one.
+    if try movesKeys(worse), try !movesKeys(better) { conditions["faults"] = "[]" }
+    let (worse, better) = (worse.applying(conditions), better.applying(conditions))
     // The first seed was chosen for its loss, so it is left out of the estimate.
     let losses = try (1...Self.seeds).map { try loss(from: worse, to: better, seed: base.spec.seed &+ $0) }
     let count = Double(losses.count)
