@@ -1,4 +1,4 @@
-import RaftSystem
+import RaftBase
 import Synchronization
 
 /// Checks the specs of many seeds, on several threads.

@@ -1,4 +1,4 @@
-import RaftSystem
+import RaftBase
 import RaftTraces
 import Synchronization
 
