@@ -40,6 +40,10 @@ struct EpochSamples {
 
   mutating func place(_ node: NodeID, inZone zone: Int, of count: Int) { traffic.zones[node] = (zone, count) }
 
+  mutating func recordLaunch(of node: NodeID) { traffic.transfers.begin(to: node) }
+
+  mutating func recordCatchUp(of node: NodeID, bytes: Int) { traffic.transfers.end(to: node, total: bytes) }
+
   /// Updates the counters once all processes have replied, or after the timeout.
   mutating func closeIfComplete(at now: Instant) {
     guard let (_, began, clients) = pending,

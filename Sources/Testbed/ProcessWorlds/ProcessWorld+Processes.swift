@@ -67,6 +67,7 @@ extension ProcessWorld {
     nodes[id.slot].child = child
     nodes[id.slot].status = .starting
     nodes[id.slot].hasCaughtUp = false
+    if !node.role.isMember || !node.wasStarted { epochSamples?.recordLaunch(of: id) }
     nodes[id.slot].lives += 1
     if !waits { child.send("go") }
   }
@@ -221,6 +222,7 @@ extension ProcessWorld {
   /// A node has caught up: clients may read from it.
   private func handleCatchUp(_ slot: Int, bytesReceived: Int, at moment: Instant) {
     nodes[slot].hasCaughtUp = true
+    epochSamples?.recordCatchUp(of: nodes[slot].id, bytes: bytesReceived)
     events.append(.ready(nodes[slot].id, at: moment, bytesReceived: bytesReceived))
     if nodes[slot].role == .observer { tellReaders(nodes[slot].site) }
     if nodes[slot].role.isMember { tellServers(of: nodes[slot].group) }

@@ -42,6 +42,7 @@ struct TrafficSamples {
   private var crossed: [[UInt64]] = []
   /// The index of each node's zone and the number of zones at its site, where the site has zones.
   var zones: [NodeID: (index: Int, count: Int)] = [:]
+  var transfers = TransferBytes()
   private var crossZone: [SiteID: CrossZoneBytes] = [:]
   /// What nodes and the clients of each site said to each other, as these counted it from their side.
   private var clients: [SiteID: [NodeID: NodeSample.Link]] = [:]
@@ -119,7 +120,10 @@ struct TrafficSamples {
     var counters = MachineCounters()
     counters.until = end
     counters.cpuBusy = min(sample.processor, end - start)
-    for link in sample.links { count(link, with: sites[link.node], from: subject.site, in: &counters) }
+    for link in sample.links {
+      count(link, with: sites[link.node], from: subject.site, in: &counters)
+      counters.transferBytesOut += transfers.count(link.bytesOut, to: link.node)
+    }
     var zoneBytes = crossZone[subject.site] ?? CrossZoneBytes()
     defer { crossZone[subject.site] = zoneBytes }
     let zone = zones[subject.node]

@@ -13,6 +13,7 @@ import Testing
       var role: String
       var market: String
       var cpuBusyRatio: Double
+      var egressBusyRatio: Double
       var capacityUsedRatio: Double
       var readsPerSecond: Double
     }
@@ -81,6 +82,22 @@ import Testing
       "rate: 300/s, arrival: constant", ["duration=61s", "policy.epoch=30s", "sampling=\(sampling)"])
     #expect(saturated.capacityUsedRatio > 0.95 && light.cpuBusyRatio > 0.9)
     #expect(abs(light.readsPerSecond / light.capacityUsedRatio / saturated.readsPerSecond - 1) < 0.05)
+  }
+
+  @Test("A state transfer to another site is not load", arguments: ["target-tracking", "reactive"])
+  func transfer(policy: String) throws {
+    let scratch = try Scratch()
+    let seen = try run(
+      [
+        "policy.name=\(policy)", "sites=[us-east-1, us-east-2]", "group.voters={us-east-1: 1}",
+        "clients.read_from=nearest",
+        "workload[0].rate={us-east-1: 10/s}", "workload[0].keys.count=400", "duration=30s",
+        "fleet={observers: {us-east-2: 1}, instance: m5.large}",
+      ], in: scratch
+    ).seen
+    let voter = seen.flatMap(\.nodes).filter { $0.role == "voter" }
+    #expect(voter.contains { $0.egressBusyRatio > 0.8 } && voter.allSatisfy { $0.capacityUsedRatio < 0.5 })
+    #expect(seen.allSatisfy { $0.nodes.count <= 2 })
   }
 
   private static let learners = ["system=raft", "clients.read_from=nearest", "policy.learners=spot"]

@@ -43,4 +43,23 @@ struct EpochSamplesTests {
   }
 
   @Test func aNewNodeCountsFromItsLaunch() { #expect(samples().counters(of: NodeID(1), at: end).until == end) }
+
+  @Test func onlyTheBytesUntilANodeIsReadyAreItsTransfer() {
+    var samples = EpochSamples(epoch: .seconds(2))
+    samples.recordLaunch(of: NodeID(1))
+    for (epoch, expected) in [(1, 100), (2, 130), (3, 130)] {
+      if epoch == 2 { samples.recordCatchUp(of: NodeID(1), bytes: 130) }
+      let now = Instant.zero + .seconds(2 * Int64(epoch))
+      let links = [NodeID(1), NodeID(2)].map {
+        NodeSample.Link(node: $0, framesOut: epoch, bytesOut: 100 * epoch, framesIn: 0, bytesIn: 0)
+      }
+      samples.begin([.init(node: node, group: .first, site: site, role: .voter, card: nil)], clients: [], at: now)
+      let sample = NodeSample(
+        at: now, links: links, processor: .zero, role: .leader, last: .zero, commit: .zero, applied: .zero,
+        digest: nil, turns: 0, operations: 0)
+      samples.ingest(sample, of: node, life: 1)
+      samples.closeIfComplete(at: now)
+      #expect(samples.counters(of: node, at: now).transferBytesOut == expected)
+    }
+  }
 }

@@ -10,6 +10,7 @@ struct NodeLoad {
   private(set) var cpuSlack: Double
   private(set) var egressBusy: Double
   private var bytesOut: Double
+  private var transferBytesOut: Double
   /// By the clients' site.
   private(set) var reads: [Double]
 
@@ -17,7 +18,7 @@ struct NodeLoad {
     let change = after - before
     seconds = (after.until - before.until).seconds
     (cpuBusy, cpuSlack, egressBusy) = (change.cpuBusy.seconds, change.cpuSlack.seconds, change.egressBusy.seconds)
-    (bytesOut, self.reads) = (Double(change.bytesOut), reads)
+    (bytesOut, transferBytesOut, self.reads) = (Double(change.bytesOut), Double(change.transferBytesOut), reads)
   }
 
   /// The CPU time that this work would take in full batches.
@@ -32,6 +33,7 @@ struct NodeLoad {
     sum.cpuSlack += right.cpuSlack
     sum.egressBusy += right.egressBusy
     sum.bytesOut += right.bytesOut
+    sum.transferBytesOut += right.transferBytesOut
     sum.reads = zip(left.reads, right.reads).map(+)
     return sum
   }
@@ -45,6 +47,7 @@ struct NodeLoad {
     load.cpuSlack = max(0, load.cpuBusy - cpuDemand * factor)
     load.egressBusy *= factor
     load.bytesOut *= factor
+    load.transferBytesOut *= factor
     load.reads = reads.map { $0 * factor }
     return load
   }
@@ -55,5 +58,6 @@ struct NodeLoad {
     guard seconds > 0 else { return }
     (node.cpuBusyRatio, node.cpuSlackRatio) = (cpuBusy / seconds, cpuSlack / seconds)
     (node.egressBusyRatio, node.egressBytesPerSecond) = (egressBusy / seconds, bytesOut / seconds)
+    node.transferShare = bytesOut > 0 ? min(1, transferBytesOut / bytesOut) : 0
   }
 }

@@ -51,6 +51,8 @@ package struct NodeObservation: Hashable, Sendable {
   package var cpuSlackRatio = 0.0
   /// The share of the epoch in which its network card was sending, in 0 ... 1.
   package var egressBusyRatio: Double
+  /// The share of its bytes that were state transfers to new nodes.
+  package var transferShare = 0.0
   /// Bytes sent per second.
   package var egressBytesPerSecond: Double
   /// Reads it answered per second.
@@ -108,8 +110,10 @@ package struct NodeObservation: Hashable, Sendable {
   package var busyRatio: Double { max(cpuBusyRatio, egressBusyRatio) }
   /// The share of its CPU's capacity in use. A server batches more as load grows, so it is busy long before it saturates.
   package var cpuUtilisation: Double { max(0, cpuBusyRatio - cpuSlackRatio) }
+  /// The share of its NIC's capacity in use. State transfers fill what is spare, so they do not count.
+  package var egressUtilisation: Double { egressBusyRatio * (1 - transferShare) }
   /// The share of its capacity in use, of CPU or NIC, in 0 ... 1.
-  package var utilisation: Double { max(cpuUtilisation, egressBusyRatio) }
+  package var utilisation: Double { max(cpuUtilisation, egressUtilisation) }
   /// Its role in the fleet; nil for a member of the group.
   package var fleetRole: FleetRole? {
     switch role {
@@ -165,8 +169,8 @@ package struct GroupObservation: Hashable, Sendable {
 }
 
 extension NodeObservation {
-  /// Whether work queues up at it, so that its utilisation understates the demand.
-  var isSaturated: Bool { utilisation >= 0.95 }
+  /// Whether it has no capacity left, not even for another state transfer.
+  var isSaturated: Bool { max(cpuUtilisation, egressBusyRatio) >= 0.95 }
 
   /// Node IDs are reused, so they only break ties.
   func isNewer(than other: NodeObservation) -> Bool { age != other.age ? age < other.age : id > other.id }

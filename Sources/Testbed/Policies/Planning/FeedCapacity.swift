@@ -24,11 +24,11 @@ struct FeedCapacity {
       let leader = observation.leader(of: group)
     else { return nil }
     func egress(_ node: NodeObservation) -> Double? { observation.offer(for: node.placement)?.egressBytesPerSecond }
-    // Retries and state transfers inflate a node's cost per message, so the lowest is the best estimate.
+    // Retries inflate a node's cost per message, so the lowest is the best estimate.
     let costs = observation.nodes.filter(\.isServing).compactMap { node -> Double? in
       let messages = observation.messagesPerSecond(sentBy: node)
       let scale = egress(node).flatMap { own in egress(leader).map { own / $0 } } ?? 1
-      return messages > 0 ? max(node.cpuUtilisation, node.egressBusyRatio * scale) / messages : nil
+      return messages > 0 ? max(node.cpuUtilisation, node.egressUtilisation * scale) / messages : nil
     }
     let writes = observation.sites.reduce(0) { $0 + $1.writes.offeredPerSecond }
     guard let cost = costs.min(), cost * writes > 0 else { return nil }

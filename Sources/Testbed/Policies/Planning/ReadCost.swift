@@ -36,7 +36,7 @@ struct ReadCost {
     guard let reader = candidates?.min(by: { $0.utilisation / work($0) < $1.utilisation / work($1) }) else {
       return
     }
-    isNICBound = reader.egressBusyRatio * max(1, relativeEgress(of: reader)) >= reader.cpuUtilisation
+    isNICBound = reader.egressUtilisation * max(1, relativeEgress(of: reader)) >= reader.cpuUtilisation
     // In an outage, a few reads would be charged with all retries.
     let served = max(site.reads.okPerSecond, reader.readsPerSecond)
     let damping = min(1, Self.largestShortfall * served / max(served, site.reads.offeredPerSecond))
@@ -56,6 +56,6 @@ struct ReadCost {
   /// A node's load on the resource that limits reads, in observers. More observers do not relieve the other one.
   func load(of node: NodeObservation) -> Double {
     guard let isNICBound else { return node.utilisation }
-    return isNICBound ? node.egressBusyRatio * capacity(of: node) : node.cpuUtilisation
+    return isNICBound ? node.egressUtilisation * capacity(of: node) : node.cpuUtilisation
   }
 }

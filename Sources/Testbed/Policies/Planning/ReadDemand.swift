@@ -161,7 +161,7 @@ extension Observation {
     node.site == site && node.role != .secretary && (node.role == .observer ? observersServeReads : membersServeReads)
   }
 
-  /// Whether a node at a site is fetching the state, which makes utilisation useless for sizing.
+  /// Whether a node at a site is fetching the state. It takes no load yet, and the transfer adds to the CPU time of its source.
   func isTransferringState(at site: SiteID) -> Bool {
     nodes.contains { $0.site == site && $0.state == .running && $0.isCatchingUp && $0.age < Self.longestWarmUp }
   }

@@ -16,6 +16,8 @@ package struct MachineCounters: Hashable, Sendable {
   package var wanBytesOut = 0
   /// Bytes sent within the site.
   package var localBytesOut = 0
+  /// Bytes sent to new nodes before they were ready.
+  package var transferBytesOut = 0
   /// Bytes received from clients at other sites.
   package var wanRequestBytes = 0
   /// Bytes received from clients within the site.
@@ -43,6 +45,7 @@ package struct MachineCounters: Hashable, Sendable {
     earlier.bytesIn += change.bytesIn
     earlier.wanBytesOut += change.wanBytesOut
     earlier.localBytesOut += change.localBytesOut
+    earlier.transferBytesOut += change.transferBytesOut
     earlier.wanRequestBytes += change.wanRequestBytes
     earlier.localRequestBytes += change.localRequestBytes
     earlier.overflowed += change.overflowed
@@ -62,6 +65,7 @@ package struct MachineCounters: Hashable, Sendable {
     change.bytesIn -= earlier.bytesIn
     change.wanBytesOut -= earlier.wanBytesOut
     change.localBytesOut -= earlier.localBytesOut
+    change.transferBytesOut -= earlier.transferBytesOut
     change.wanRequestBytes -= earlier.wanRequestBytes
     change.localRequestBytes -= earlier.localRequestBytes
     change.overflowed -= earlier.overflowed

@@ -65,7 +65,6 @@ extension Simulation {
   /// Bills a message from clients or the range mover. It counts on arrival, so that the bill follows from the nodes' counters.
   @inline(__always)
   mutating func countRequest(_ arrival: SimulatedEvent.Arrival, from sender: EndpointID) {
-    if case .node = arrival.sender { return }
     let (machine, bytes) = (machines + arrival.receiver.slot, Int(arrival.bytes))
     let (from, to) = (network.sites[sender.slot], machine.pointee.site)
     if from == to {

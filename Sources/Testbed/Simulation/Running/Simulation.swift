@@ -367,7 +367,11 @@ package struct Simulation: ~Copyable {
       return
     }
     if isTracing { traceArrival(place) }
-    countRequest(arrival, from: from)
+    if case .node(let sender) = arrival.sender {
+      if !hasCaughtUp(arrival.receiver) { machines[sender.slot].counters.transferBytesOut += Int(arrival.bytes) }
+    } else {
+      countRequest(arrival, from: from)
+    }
     arrive(place, arrival.bytes, at: slot)
   }
 
