@@ -71,6 +71,17 @@ import Testing
     #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
   }
 
+  @Test func aQueueFromBeforeARestartIsDrained() {
+    var bottleneck = Bottleneck()
+    bottleneck.free = .zero + .seconds(1)
+    bottleneck.offer(500, seconds: 2)
+    bottleneck.limit.restart(inFlight: 535, at: bottleneck.now)
+    bottleneck.limit.holdBacklog(inFlight: 535, at: bottleneck.now)
+    bottleneck.offer(600, seconds: 20)
+    let steady = bottleneck.offer(600, seconds: 5)
+    #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
+  }
+
   @Test func aSlowStartFindsTheCapacity() {
     var bottleneck = Bottleneck()
     bottleneck.limit.holdBacklog(inFlight: 0, at: .zero)

@@ -129,4 +129,14 @@ import Testing
     #expect(table.share(at: start + .milliseconds(1_999), trial: .zero, load: { _ in 0 }) == nil)
     #expect(table.share(at: start + .seconds(2), trial: .zero, load: { _ in 0 }) == NodeID(0))
   }
+
+  @Test func aShortenedBackoffStillAllowsOneProbeAtATime() {
+    let now = milliseconds(1_000)
+    var table = Self.table(silences: 7, at: now)
+    let chosen = [now, now + Self.avoidance, now + Self.avoidance].map { time in
+      table.shortenBackoff()
+      return table.share(at: time, trial: .seconds(1)) { $0.slot }
+    }
+    #expect(chosen == [NodeID(1), NodeID(0), NodeID(1)])
+  }
 }

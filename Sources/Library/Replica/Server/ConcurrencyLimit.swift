@@ -47,6 +47,9 @@ package struct ConcurrencyLimit: Sendable {
   private var base = TimeSpan(nanoseconds: .max)
   /// The base before a plateau was taken for a longer path, and until when a growing queue refutes that.
   private var formerBase = (latency: TimeSpan.zero, until: Instant(nanoseconds: .min))
+  /// While the base may include a queue: its value before the last attempt to drain that.
+  private var suspectBase: TimeSpan?
+  private var isProbingBase = false
   private var round = Round(start: .zero)
   private var previousMinimum = TimeSpan.zero
   private var window = Window(start: .zero)
@@ -172,6 +175,7 @@ package struct ConcurrencyLimit: Sendable {
     self = ConcurrencyLimit(
       target: target, floor: floor * weight - floorRounding, waitsForOthers: waitsForOthers, weight: weight)
     (peakThroughput, expected, calm) = (old.peakThroughput, old.expected, (now, inFlight))
+    if inFlight > few { suspectBase = base }
   }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
@@ -255,6 +259,8 @@ package struct ConcurrencyLimit: Sendable {
       if !isActive { detectGrowth(latency, sent: round.sentOfMinimum, at: now) }
     } else if latency - base > target {
       reduceLimit(latency)
+    } else if let suspectBase, isProbingBase || roundsWithoutQueue == 0 {
+      probeBase(latency, previous: suspectBase)
     } else if inFlight <= limit {
       raiseLimit(latency)
     }
@@ -291,6 +297,15 @@ package struct ConcurrencyLimit: Sendable {
     (limit, rounding) = (max(floor, initial), floorRounding)
     (rise, reductions, raises, slackRounds, roundsWithoutQueue) = (nil, nil, 0, 0, 0)
     (round, window, drainingSince) = (Round(start: now), Window(start: now), now)
+  }
+
+  /// A base that was measured behind a backlog includes its queue, and the limit would keep that queue for ever. As in BBR's
+  /// ProbeRTT, the limit drops below what the base implies until the latency stops falling.
+  private mutating func probeBase(_ latency: TimeSpan, previous: TimeSpan) {
+    isProbingBase = base < previous - target / 8
+    suspectBase = isProbingBase ? base : nil
+    let withoutQueue = Double(min(limit, round.peakInFlight)) * base.seconds / max(latency.seconds, 1e-9)
+    limit = isProbingBase ? max(floor, Int(withoutQueue * 0.75)) : limit + limit / 3
   }
 
   private mutating func raiseLimit(_ latency: TimeSpan) {

@@ -81,7 +81,9 @@ struct ServerTable: Sendable {
     guard let position = leastLoaded({ $0.avoidedUntil <= now ? load($0.node) : nil }) else {
       return nil
     }
-    if servers[position].silences > 0 { servers[position].avoidedUntil = now + trial }
+    if servers[position].silences > 0 {
+      (servers[position].avoidedUntil, servers[position].distrustedUntil) = (now + trial, now + trial)
+    }
     servers[position].hasRejected = false
     return servers[position].node
   }
@@ -144,6 +146,13 @@ struct ServerTable: Sendable {
     if servers[position].silences == 0 { silentServers += 1 }
     servers[position].silences += 1
     avoidanceEnds = max(avoidanceEnds, servers[position].avoidedUntil)
+  }
+
+  /// Avoids the servers that timed out for no longer than after a first timeout.
+  mutating func shortenBackoff() {
+    for position in servers.indices where servers[position].silences > 0 {
+      servers[position].avoidedUntil = min(servers[position].avoidedUntil, servers[position].distrustedUntil)
+    }
   }
 
   /// The run's clock skipped ahead: avoidance ends that much earlier in simulated time.

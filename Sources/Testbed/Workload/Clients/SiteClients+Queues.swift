@@ -62,6 +62,8 @@ extension SiteClients {
     }
     let consistency = phases[choice.phase].consistency
     if choice.kind.isRead, sharesReads(of: group, consistency) {
+      // A probe costs little while reads are late anyway, and a replica that is back would end the overload.
+      if hasBacklog { replicas[Int(group.rawValue)].shortenBackoff() }
       var earliest: Instant?
       for position in replicas[Int(group.rawValue)].positions {
         let (node, isUsable) = replicas[Int(group.rawValue)].server(position, at: now)
