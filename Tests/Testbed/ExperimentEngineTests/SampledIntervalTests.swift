@@ -65,6 +65,17 @@ import Testing
     #expect((2e-5...2e-4).contains(try #require(sampled.standardError(of: .cost))))
   }
 
+  @Test(arguments: [("2s", true), ("1min", false)])
+  func aRefundIsUncertainIfTheReplacementRacesTheRevocation(notice: String, isClose: Bool) throws {
+    let sampling = try run([
+      "sampling=auto", "resources=m5.large", "group={voters: {us-east-1: 3}, market: spot}",
+      "spot={start_up: 1s, notice: \(notice)}", "policy={name: autopilot, epoch: 1min}",
+      "faults=[{at: 50min, revoke: us-east-1.1, notice: \(notice)}]",
+    ]).summary.sampling
+    // Fifty minutes cost about 0.03 USD.
+    #expect((try #require(sampling?.standardError(of: .cost)) > 0.01) == isClose)
+  }
+
   @Test func aLoadThatDriftsWithinASegmentKeepsItsMean() throws {
     let summary = try run([
       "workload=[{mix: read-only, trace: [[0s, 100/s], [30min, 140/s]]}]", "sampling={window: 80s, load_change: 0.5}",

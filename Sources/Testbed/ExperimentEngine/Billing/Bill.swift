@@ -121,6 +121,19 @@ final class Bill {
       .price(of: fleet.markets.prices(of: fleetInstance.id), launched: launched, at: run.now)
   }
 
+  /// How much less an instance costs if its provider ends it than if it is released at the same moment.
+  func refund(ifRevoked life: InstanceLife) -> Money {
+    func cost(endedBy cause: EndCause) -> Money {
+      let ended = InstanceLife(
+        instance: life.instance, market: life.market, purchase: life.purchase, launched: life.launched,
+        ended: life.ended,
+        endedBy: cause)
+      return billedTime(of: ended, fleet.markets.prices(of: life.instance), hasEnded: true).cost(
+        from: .zero, to: .distantFuture)
+    }
+    return cost(endedBy: .user) - cost(endedBy: .provider)
+  }
+
   private func newTime(
     on market: MarketID, _ purchase: Purchase, launched: Instant, until end: Instant, prices: PriceSeries
   ) -> BilledTime {

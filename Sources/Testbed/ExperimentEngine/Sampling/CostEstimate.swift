@@ -14,6 +14,22 @@ extension Deployment {
     // Elections and catch-ups, which vary by about an election timeout, decide when instances are requested and released.
     let hours = run.spec.group.raft.electionTimeout.upperBound.seconds / 3_600
     let instances = fleet.added.map { Double(bill.billedPrice(of: $0).nanoUSDPerHour) / 1e9 * hours }
-    return instances.reduce(RandomGroups(clock: run.traces.clock).variance(of: transfer)) { $0 + $1 * $1 }
+    return (instances + uncertainRefunds).reduce(RandomGroups(clock: run.traces.clock).variance(of: transfer)) {
+      $0 + $1 * $1
+    }
+  }
+
+  /// A member that is replaced just before its revocation is released, and loses its refund. Where that race was close, a full
+  /// run may end it the other way: the result has a standard deviation of half of each refund, in dollars.
+  private var uncertainRefunds: [Double] {
+    let margin = run.spec.group.raft.electionTimeout.upperBound
+    let readyTimes = fleet.added.filter(\.isMember).compactMap(\.lifeCycle.readyAt)
+    return fleet.markets.lives.compactMap { life -> Double? in
+      guard fleet[life.instance].isMember, let end = fleet[life.instance].lifeCycle.terminatesAt,
+        life.ended >= end - margin,
+        life.endedBy == .user || readyTimes.contains(where: (end - margin...end + margin).contains)
+      else { return nil }
+      return Double(bill.refund(ifRevoked: life).nanoUSD) / 1e9 / 2
+    }
   }
 }
