@@ -132,6 +132,15 @@ import Testing
     #expect(loaded.warnings.contains { $0.key == "resolution" && $0.message.contains(reason) })
   }
 
+  @Test func automaticSamplingNamesTheWindowThatAHighWriteRateNeeds() throws {
+    let text = Self.text.replacing("resolution: auto", with: "sampling: auto")
+    #expect(try SpecLoader.parse(text, overrides: ["workload[0].rate=30/s"]).warnings.isEmpty)
+    let rate = "workload[0].rate=60000/s"
+    let warning = try #require(SpecLoader.parse(text, overrides: [rate]).warnings.first { $0.key == "sampling" })
+    let window = try #require(warning.message.split(separator: " ").last)
+    #expect(try Self.plan([rate, "group.max_inflight=\(window)"]).weights.write > 1)
+  }
+
   @Test func onlyAutomaticSamplingWeightsByDefault() throws {
     var spec = try Self.plan(["sampling={epoch: 4s, window: 1s}"]).spec
     spec.resolution = nil

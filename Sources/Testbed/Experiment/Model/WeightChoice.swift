@@ -16,6 +16,9 @@ package struct WeightChoice {
   /// The bytes of a request, reply or entry without its value, rounded up.
   private static let overheadBytes = 64
 
+  /// Below this many operations per second, a run is quick without weights.
+  private static let highRate = 1_000.0
+
   /// An upper bound on a weight.
   private struct Limit {
     var weight: Double
@@ -26,7 +29,7 @@ package struct WeightChoice {
   package private(set) var weights = OperationWeights.unweighted
   /// `group.max_inflight`, for appends that carry bundles.
   package private(set) var maximumInflightMessages: Int
-  /// Why reads or writes are not weighted although the spec asks for it.
+  /// Why reads or writes are not weighted although the spec asks for it, or implies it at a high rate.
   private(set) var obstacles: [String] = []
 
   private let spec: ExperimentSpec
@@ -52,7 +55,9 @@ package struct WeightChoice {
     ]
     resolution = delays.compactMap { $0 }.reduce(min(resolution, Self.longestGap)) { min($0, $1 / 5) }
     if let obstacle {
-      obstacles = ["no operation is weighted, because \(obstacle)"]
+      if expectsWeight(isRead: true) || expectsWeight(isRead: false) {
+        obstacles = ["no operation is weighted, because \(obstacle)"]
+      }
       return
     }
     let (read, write) = (choose(isRead: true), choose(isRead: false))
@@ -110,7 +115,7 @@ package struct WeightChoice {
     ]
     limits += isRead ? readLimits : writeLimits
     let lowest = limits.reduce(limits[0]) { $1.weight < $0.weight ? $1 : $0 }
-    if lowest.weight < 2 {
+    if lowest.weight < 2, expectsWeight(isRead: isRead) {
       obstacles.append("\(isRead ? "reads" : "writes") are not weighted, because \(lowest.reason)")
     }
     return max(1, Int(lowest.weight))
@@ -130,13 +135,17 @@ package struct WeightChoice {
     }
   }
 
-  private var peakWriteRate: Double {
-    spec.workload.map { rates(of: $0, isRead: false).reduce(0) { $0 + ($1.max() ?? 0) } }.max() ?? 0
+  private func expectsWeight(isRead: Bool) -> Bool {
+    spec.resolution != nil || peakRate(isRead: isRead) >= Self.highRate
+  }
+
+  private func peakRate(isRead: Bool) -> Double {
+    spec.workload.map { rates(of: $0, isRead: isRead).reduce(0) { $0 + ($1.max() ?? 0) } }.max() ?? 0
   }
 
   /// At the peak rate, without weights: the writes of one turn share an append.
   private var appendsPerWrite: Double {
-    let perTurn = peakWriteRate * spec.machine(of: spec.memberType).cpuPerTurn.seconds
+    let perTurn = peakRate(isRead: false) * spec.machine(of: spec.memberType).cpuPerTurn.seconds
     return 1 / (perTurn + exponential(-perTurn))
   }
 
@@ -173,8 +182,10 @@ package struct WeightChoice {
     }
     // A full window makes appends bunch up and adds up to a round trip, which bundles do not reproduce.
     let writesPerWindow = Double(raft.maximumInflightMessages) / appendsPerWrite
-    if peakWriteRate * ((roundTrips.max() ?? .zero) + sync).seconds * 1.25 > writesPerWindow {
-      return [Limit(weight: 1, reason: "their appends may fill group.max_inflight")]
+    let writesInFlight = peakRate(isRead: false) * ((roundTrips.max() ?? .zero) + sync).seconds * 1.25
+    if writesInFlight > writesPerWindow {
+      let needed = Int((writesInFlight * appendsPerWrite).rounded(.up))
+      return [Limit(weight: 1, reason: "their appends may fill group.max_inflight unless it is at least \(needed)")]
     }
     let (bytes, streams) = (valueBytes.upperBound + Self.overheadBytes, spec.busySites.count)
     let observers = spec.fleet.observers.reduce(0) { $0 + $1.count }

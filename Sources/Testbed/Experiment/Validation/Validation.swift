@@ -34,8 +34,9 @@ struct Validation {
     checkHosts()
     guard !reading.hasErrors else { return }
     for warning in spec.memoryWarnings + spec.ignoredSettings { reading.warn(warning.key, warning.message) }
-    guard spec.resolution != nil, let links else { return }
-    for obstacle in WeightChoice(spec, links: links).obstacles { reading.warn("resolution", obstacle) }
+    guard let links else { return }
+    let key = spec.resolution == nil ? "sampling" : "resolution"
+    for obstacle in WeightChoice(spec, links: links).obstacles { reading.warn(key, obstacle) }
   }
 
   // MARK: The run
