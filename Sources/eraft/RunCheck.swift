@@ -92,15 +92,18 @@ struct RunCheck {
       return .unknown
     }
     let (history, isTruncated): (History, Bool)
+    let boundedAge = try? manifest.boundedAge(in: directory)
     do throws(TraceError) {
-      // A spec that cannot be read is reported with the derived files.
       (history, isTruncated) = try History.read(
-        path: "\(directory)/\(name)", boundedAge: try? manifest.boundedAge(in: directory))
+        path: "\(directory)/\(name)", boundedAge: boundedAge)
     } catch {
       outcome.errors.append("\(directory): the history cannot be read: \(ErrorText.message(error))")
       return .unknown
     }
     if isTruncated { outcome.errors.append("\(directory): \(name) is truncated: its last line is incomplete") }
+    if boundedAge == nil, history.counts.localReads > 0 {
+      outcome.output.append("not checked: any bounded reads, because the manifest's spec cannot be read")
+    }
     let isWhole = isListed && !isTruncated && !damage.contains { $0.name == name }
     var report = CheckReport()
     report.add(LinearizabilityChecker().check(history))

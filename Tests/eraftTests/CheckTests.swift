@@ -43,6 +43,13 @@ struct CheckTests {
     #expect(try check(scratch.run([Sample.stale[0], read], spec: spec)).code == (passes ? .success : .violation))
   }
 
+  @Test func boundedReadsWithoutASpecAreReportedAsUnchecked() throws {
+    let scratch = try Scratch()
+    var read = Sample.entry(2, .get(Sample.key), 1_000_000_000...2_000_000_000, .value(nil))
+    read.consistency = .bounded
+    #expect(try check(scratch.run([Sample.stale[0], read], spec: "{")).output.contains { $0.hasPrefix("not checked") })
+  }
+
   @Test(
     "A run that failed other checks, or whose links were wrong, does not pass by its history",
     arguments: ["fail", "invalid"])
