@@ -83,11 +83,13 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// Tells the server that time has passed ``nextDeadline``.
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
+    let wasPaused = now - .milliseconds(settings.readTimeoutMilliseconds / 2) > reads.deadline
     // Reads that timed out suggest that the known leader or the source is stale.
     guard reads.expire(at: now) else { return }
     // The batches behind them asked the same leader, and each would change the source again.
     reads.expireAll()
-    node.noteLagging(at: now)
+    // Its own pause and a snapshot in flight are not the source's fault, and another source may be across the WAN.
+    if !wasPaused, node.incomingSnapshot == nil { node.noteLagging(at: now) }
   }
 
   /// Handles a client's request; the reply goes to `address`. Writes are for the leader.
