@@ -13,6 +13,9 @@ struct ServerTable: Sendable {
     var silentAt = Instant.zero
     /// Whether it rejected a read and has not been tried since.
     var hasRejected = false
+
+    /// The factor of the avoidance after another timeout.
+    var nextBackoff: Int64 { min(1 << Int64(min(silences, 62)), ServerTable.longestAvoidance) }
   }
 
   /// How many times as long as at first a server is avoided at most.
@@ -140,12 +143,40 @@ struct ServerTable: Sendable {
     guard let position = servers.firstIndex(where: { $0.node == node }) else { return }
     if servers[position].silences > 0, asked <= servers[position].silentAt { return }
     servers[position].silentAt = now
-    let factor = min(1 << Int64(min(servers[position].silences, 62)), ServerTable.longestAvoidance)
-    servers[position].avoidedUntil = now + avoidance * factor
+    servers[position].avoidedUntil = now + avoidance * servers[position].nextBackoff
     servers[position].distrustedUntil = now + avoidance
     if servers[position].silences == 0 { silentServers += 1 }
     servers[position].silences += 1
     avoidanceEnds = max(avoidanceEnds, servers[position].avoidedUntil)
+  }
+
+  /// Whether the last request to a server timed out.
+  @inline(__always)
+  func isSilent(_ node: NodeID) -> Bool { silentServers > 0 && servers.contains { $0.node == node && $0.silences > 0 } }
+
+  /// Whether a timeout was recorded ahead of time, and is still to come.
+  func awaitsProbe(of node: NodeID, at now: Instant) -> Bool {
+    servers.contains { $0.node == node && $0.silentAt > now }
+  }
+
+  /// Avoids the silent servers for at least as long as another table does, which probes them.
+  mutating func deferToProbes(of other: ServerTable) {
+    for probed in other.servers where probed.silences > 0 {
+      guard let position = servers.firstIndex(where: { $0.node == probed.node && $0.silences > 0 }) else { continue }
+      servers[position].avoidedUntil = max(servers[position].avoidedUntil, probed.avoidedUntil)
+    }
+  }
+
+  /// Like ``skip(_:)``, as if every probe of the skipped time had timed out.
+  mutating func skipProbes(_ span: TimeSpan, at now: Instant, timeout: TimeSpan, avoidance: TimeSpan) {
+    for position in servers.indices where servers[position].silences > 0 && servers[position].avoidedUntil > now {
+      while servers[position].avoidedUntil < now + span {
+        servers[position].avoidedUntil =
+          servers[position].avoidedUntil + timeout + avoidance * servers[position].nextBackoff
+        servers[position].silences += 1
+      }
+      servers[position].avoidedUntil = servers[position].avoidedUntil - span
+    }
   }
 
   /// Avoids the servers that timed out for no longer than after a first timeout.

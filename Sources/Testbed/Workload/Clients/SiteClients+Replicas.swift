@@ -62,8 +62,44 @@ extension SiteClients {
     guard slots[slot].attempts == 0 else {
       return replicas[place].shareRetry { lanes.load(ofReplica: $0, consistency, at: now) }
     }
-    return replicas[place].share(at: now, trial: settings.attemptTimeout) {
-      lanes.load(ofReplica: $0, consistency, at: now)
+    while let node = replicas[place].share(
+      at: now, trial: settings.attemptTimeout, load: { lanes.load(ofReplica: $0, consistency, at: now) })
+    {
+      if !replicas[place].isSilent(node) || probe(node, with: slot, at: now) { return node }
+    }
+    return nil
+  }
+
+  /// Begins the probe of a silent replica, and returns whether the session's read is that probe.
+  ///
+  /// A bundle is not, or all of its reads would wait for the timeout. A single read that counts nowhere goes instead; its
+  /// timeout is recorded in advance, and a reply in time revokes that.
+  @inline(never)
+  private mutating func probe(_ node: NodeID, with slot: Int, at now: Instant) -> Bool {
+    let (group, place) = (slots[slot].group, Int(slots[slot].group.rawValue))
+    defer { routes[group].deferToProbes(of: replicas[place]) }
+    guard weight(slot) > 1 else { return true }
+    let request = ClientRequest(
+      client: unsentClient, sequence: SequenceNumber(0), operation: slots[slot].operation,
+      consistency: slots[slot].consistency)
+    sends.append(ClientSend(to: node, request: request))
+    replicas[place].recordTimeout(of: node, at: now + settings.attemptTimeout, avoidance: settings.serverAvoidance)
+    return false
+  }
+
+  /// Takes the reply to a probe that was sent for a bundle. Weighted runs have one group.
+  mutating func receiveProbeReply(from node: NodeID, at now: Instant) {
+    guard replicas[0].awaitsProbe(of: node, at: now) else { return }
+    replicas[0].recordResponse(of: node)
+    routes[.first].recordResponse(of: node)
+  }
+
+  /// Time is skipped only while the silent replicas stay silent, so their backoff keeps growing.
+  mutating func skipProbes(_ span: TimeSpan, at now: Instant) {
+    for group in routes.known {
+      let place = Int(group.rawValue)
+      replicas[place].skipProbes(span, at: now, timeout: settings.attemptTimeout, avoidance: settings.serverAvoidance)
+      routes[group].deferToProbes(of: replicas[place])
     }
   }
 

@@ -68,6 +68,7 @@ extension SiteClients {
     defer { nextDeadline = nextEvent }
     // An answer to an operation that is over came too late: the server is no better to ask than a silent one.
     guard let slot = slot(of: reply.client), slots[slot].state.isBusy, slots[slot].sequence == reply.sequence else {
+      if reply.client == unsentClient { return receiveProbeReply(from: server, at: now) }
       switch reply.outcome {
       case .done, .overloaded: lanes.recordLateReply(timeout: settings.attemptTimeout, at: now)
       default: break

@@ -38,10 +38,11 @@ extension SiteClients {
     skipLoad(span - done, at: now)
   }
 
-  /// The same, but servers that are avoided stay so.
+  /// The same, but avoided servers that are not being probed stay avoided.
   package mutating func skipLoad(_ span: TimeSpan, at now: Instant) {
     guard let before = origin, span > .zero else { return }
     advance(to: now)
+    skipProbes(span, at: now)
     let origin = before - span
     self.origin = origin
     if end != .distantFuture { end = end - span }
