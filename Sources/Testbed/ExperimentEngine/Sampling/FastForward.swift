@@ -1,6 +1,8 @@
 import Raft
 import RaftExperiment
+import RaftKeyValue
 import RaftNetworkModel
+import RaftReplica
 import RaftSimulation
 import RaftTraces
 import RaftWorkload
@@ -31,6 +33,9 @@ struct FastForward {
 
     var length: TimeSpan { span.upperBound - span.lowerBound }
   }
+
+  /// An observer tries a saturated source again after 30 s.
+  private static let remoteFeedPatience = TimeSpan.seconds(35)
 
   var detector = SteadyStateDetector()
 
@@ -123,7 +128,9 @@ struct FastForward {
     let raft = plan.spec.group.raft
     let planned = max(.seconds(1), raft.heartbeatInterval * 4, plan.longestDelay * 8)
     let timeouts = raft.electionTimeout.upperBound * 2 + plan.spec.clients.attemptTimeout
-    return disturbance == .fault ? max(planned, timeouts) : planned
+    // A replica that is cut off serves bounded reads as if nothing had happened.
+    let staleness = plan.spec.workload.contains { $0.load.consistency == .bounded } ? plan.spec.group.boundedAge : .zero
+    return disturbance == .fault ? max(planned + staleness, timeouts) : planned
   }
 
   private mutating func closeBatch(_ simulation: borrowing Simulation) {
@@ -133,6 +140,7 @@ struct FastForward {
     for group in simulation.groupIDs where simulation.leader(of: group) == nil {
       patience = max(patience, plan.spec.group.raft.electionTimeout.upperBound * 10)
     }
+    if plan.spec.fleet.feed != .leader, simulation.hasRemoteFeed { patience = max(patience, Self.remoteFeedPatience) }
     detector.closeBatch(
       at: simulation.now, backlog: simulation.clientBacklog, patience: patience,
       utilisations: usage.utilisations(since: usageAtBatchStart, in: simulation.network))

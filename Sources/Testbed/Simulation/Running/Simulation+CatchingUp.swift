@@ -34,6 +34,23 @@ extension Simulation {
     return false
   }
 
+  /// Whether an observer is fed from another site, although a member at its own could do that.
+  package var hasRemoteFeed: Bool {
+    for node in fleet where machines[node.slot].status == .running {
+      guard case .observer(let server) = machines[node.slot].process, let source = server.pointee.node.source,
+        site(of: source) != site(of: node)
+      else { continue }
+      if possibleSources(of: node).contains(where: { site(of: $0) == site(of: node) }) { return true }
+    }
+    return false
+  }
+
+  /// The running members that a running observer reaches.
+  func possibleSources(of observer: NodeID) -> [NodeID] {
+    guard machines[observer.slot].status == .running else { return [] }
+    return members(of: .first).filter { machines[$0.slot].status == .running && areConnected(observer, $0) }
+  }
+
   @inline(never)
   mutating func sampleCommitIndex(of group: GroupID) {
     // Raft needs an election timeout to be longer than a round trip; observers are up to three hops from the leader.

@@ -95,10 +95,12 @@ extension Simulation {
       missed.bytes += entries * skipped.entryBytes
       skipped.missed[node] = missed
       let simulated = Double(max(0, commit - applied))
+      // An observer that is cut off together with a member gets the entries that were retained for that.
+      let followsMember = !isFleet(node) || possibleSources(of: node).contains { !current.contains($0) }
       let usesLog =
         applied > .zero
         && skipped.isRetained(
-          simulated + missed.entries - tail, forMember: !isFleet(node), stateBytes: stateBytes, setup.server)
+          simulated + missed.entries - tail, forMember: followsMember, stateBytes: stateBytes, setup.server)
       model.missedLogBytes[node] = usesLog ? Self.byteCount(simulated * skipped.entryBytes + missed.bytes) : nil
       if machines[node.slot].status == .paused { dropInbox(of: node) }
     }

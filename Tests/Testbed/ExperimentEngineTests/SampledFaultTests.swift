@@ -1,0 +1,96 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftTraces
+import Testing
+
+@testable import RaftExperimentEngine
+
+/// Faults whose effects depend on timers that outlast the first steady window.
+@Suite final class SampledFaultTests {
+  private static let observer = ["fleet={observers: {eu-central-1: 1}}", "workload[0].keys.count=50000"]
+  private static let partition = "faults=[{at: 100s, partition: [[eu-central-1], [us-east-1, us-west-2]], for: 10min}]"
+  private let scratch: Scratch
+
+  init() throws { scratch = try Scratch() }
+
+  private func run(_ overrides: [String]) throws -> RunOutcome {
+    let text = """
+      name: faults
+      duration: 20min
+      warmup: 10s
+      system: geo-raft
+      sites: [us-east-1, us-west-2, eu-central-1]
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+      spot: {start_up: 1s}
+      clients: {read_from: nearest}
+      workload: [{mix: {read: 9, update: 1}, rate: 90/s, value: 1KiB, keys: {count: 100}}]
+      slo: {read: 400ms, write: 400ms}
+      record: {latency: none, history: false, windows: 10s}
+      """
+    let spec = try SpecLoader.parse(text, overrides: overrides).spec
+    return try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID())").run()
+  }
+
+  private func misses(_ overrides: [String]) throws -> Double {
+    let total = try #require(run(overrides).summary.total)
+    return Double(total.offered - total.good)
+  }
+
+  /// The megabytes that nodes sent to other sites after the observer's first transfer.
+  private func wanMegabytes(_ overrides: [String]) throws -> Double {
+    let later = try rows(TrafficRow.self, run(overrides)).filter { $0.start.seconds >= 100 }
+    return Double(later.reduce(0) { $0 + $1.counters.wanBytesOut * $1.weight }) / 1e6
+  }
+
+  @Test func boundedReadsFailOnceAPartitionOutlastsTheirBound() throws {
+    let spec = ["workload[0].read=bounded", "group.bounded_age=2min", Self.partition]
+    #expect(abs(try misses(spec + ["sampling=auto"]) / misses(spec) - 1) < 0.15)
+  }
+
+  @Test func aDeadReplicaDelaysOnlyItsProbes() throws {
+    // A second of the site's reads until the first timeout, and a probe every two minutes.
+    #expect(try misses(["faults=[{at: 100s, crash: eu-central-1.0}]"]) < 27 * 2 + 15)
+  }
+
+  @Test(arguments: ["resolution=auto", "sampling=auto"])
+  func aProbeIsOneReadAndNotABundle(reduction: String) throws {
+    let spec = [
+      "workload[0].rate=9000/s", "duration=6min", "faults=[{at: 20s, crash: eu-central-1.0, restart_after: 4min}]",
+    ]
+    let outcome = try run(spec + [reduction])
+    let total = try #require(outcome.summary.total)
+    // The site has 2,700 reads/s, and those of 1.2 s are lost.
+    #expect((2_700...3_800).contains(total.offered - total.good))
+    let isServing = try rows(TrafficRow.self, outcome).contains {
+      $0.start.seconds >= 260 && $0.site.slot == 2 && $0.counters.localBytesOut > 1_000_000
+    }
+    #expect(isServing)
+  }
+
+  @Test func anObserverBehindAPartitionGetsTheLogThatItsVoterGets() throws {
+    let spec = Self.observer + [Self.partition, "group.snapshot_every=500", "group.keep_entries=100"]
+    // The state has 50 MB.
+    #expect(abs(try wanMegabytes(spec + ["sampling=auto"]) - wanMegabytes(spec)) < 25)
+  }
+
+  @Test(arguments: ["sampling=none", "sampling=auto"])
+  func aPausedObserverReturnsToItsLocalSource(sampling: String) throws {
+    let spec = Self.observer + [sampling, "duration=6min", "group.snapshot_every=500", "group.keep_entries=100"]
+    #expect(try wanMegabytes(spec + ["faults=[{at: 100s, pause: observer, for: 3min}]"]) < wanMegabytes(spec) + 25)
+  }
+
+  @Test func aBenchmarkCellHasTheVerdictAndTheFleetOfItsFullRun() throws {
+    let path = URL(fileURLWithPath: #filePath + "/../../../../experiments/suite/write-heavy.yaml").standardized.path
+    let policy = "policy={name: target-tracking, epoch: 10min, params: {target: 0.66, stabilization_seconds: 2400}}"
+    let results = try [[], ["sampling=none"]].map { (more: [String]) in
+      let spec = try SpecLoader.load(path: path, overrides: ["seed=9", policy] + more).spec
+      let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID())").run()
+      return (
+        meetsSLO: try #require(outcome.summary.withinSLO).value >= 0.99,
+        hires: try rows(InstanceRow.self, outcome).count
+      )
+    }
+    #expect(results[0] == results[1])
+  }
+}
