@@ -8,9 +8,8 @@ struct Analysis: Hashable {
 
   /// What is said when there is none.
   static let refusal = """
-    eraft: found no Python environment with eraft_analysis: there is no .venv in the current directory, the \
-    program's directory or their parents, and no eraft-analysis on the PATH; in a checkout of eraft, make python \
-    makes it
+    eraft: found no Python environment with eraft_analysis: there is no checkout with a .venv at or above the current \
+    directory or the program's, and no eraft-analysis on the PATH; in a checkout of eraft, make python makes it
     """
 
   /// The one that this program finds from where it is and where it was called.

@@ -68,7 +68,7 @@ class View:
     def statistic(self) -> str:
         """What a mark stands for, as a sentence of a caption."""
         if self.seeds == "1 seed":
-            return "One run each, so there are no intervals."
+            return "One run each, so there are no intervals over seeds."
         return f"Means of {self.seeds}, with 95% confidence intervals."
 
     def cases(self, is_at_one_value: bool) -> Iterator[View]:

@@ -8,12 +8,21 @@ final class BudgetKeeper {
   private let run: RunContext
   private let fleet: Fleet
   private let bill: Bill
+  private var dismissals: [Instant] = []
   private var nextCheck = Instant.distantFuture
 
   init(_ run: RunContext, fleet: Fleet, bill: Bill) {
     self.run = run
     self.fleet = fleet
     self.bill = bill
+  }
+
+  /// The caveat for a fleet that is smaller than its spec or policy wanted.
+  var remarks: [String] {
+    guard let first = dismissals.first else { return [] }
+    return [
+      "the budget ended \(dismissals.count) of the instances, the first at \(Int(first.seconds)) s: see membership.csv"
+    ]
   }
 
   /// A scheduled check may have been postponed since.
@@ -31,6 +40,7 @@ final class BudgetKeeper {
           next = min(next, later)
           break
         }
+        dismissals.append(run.now)
         fleet.dismiss(instance.id, Origin(decidedBy: "budget", reason: "\(excess)"))
       } else if let instance = fleet.live.first(where: isInGracePeriod) {
         fleet.release(instance.id)

@@ -102,7 +102,7 @@ package final class ExperimentRun {
     context.faults.finish(at: now, in: traces)
     let (report, worldRemarks) = try world.check()
     let remarks =
-      plan.spec.remarks + context.actions.remarks + worldRemarks + deployment.bill.remarks
+      plan.spec.remarks + context.actions.remarks + worldRemarks + deployment.bill.remarks + deployment.budget.remarks
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {
