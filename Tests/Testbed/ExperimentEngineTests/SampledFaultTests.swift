@@ -63,7 +63,7 @@ import Testing
     // The site has 2,700 reads/s, and those of 1.2 s are lost.
     #expect((2_700...3_800).contains(total.offered - total.good))
     let isServing = try rows(TrafficRow.self, outcome).contains {
-      $0.start.seconds >= 260 && $0.site.slot == 2 && $0.counters.localBytesOut > 1_000_000
+      $0.start.seconds >= 260 && $0.site == "eu-central-1" && $0.counters.localBytesOut > 1_000_000
     }
     #expect(isServing)
   }

@@ -1,6 +1,5 @@
 import Raft
 import RaftExperiment
-import RaftKeyValue
 import RaftNetworkModel
 import RaftReplica
 import RaftSimulation
