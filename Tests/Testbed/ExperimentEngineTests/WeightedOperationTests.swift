@@ -121,6 +121,7 @@ import Testing
     ("links.jitter={model: normal, deviation: 5ms}", "jitter", false), ("workload[0].rate=30/s", "lowest rate", false),
     ("faults=[{at: 1s, link: {bandwidth: 1Mbps}}]", "on a link", false), ("world=local", "real nodes", false),
     ("workload[0].mix={read: 9, insert: 1}", "size of the state", true),
+    ("clients.avoid_silent=0s", "avoid_silent", false),
     ("group.max_inflight=16", "max_inflight", true),
     ("faults=[{at: 1s, disk: leader, problem: slow, slower_by: 20ms}]", "group commit", true),
   ])
@@ -139,6 +140,15 @@ import Testing
     let warning = try #require(SpecLoader.parse(text, overrides: [rate]).warnings.first { $0.key == "sampling" })
     let window = try #require(warning.message.split(separator: " ").last)
     #expect(try Self.plan([rate, "group.max_inflight=\(window)"]).weights.write > 1)
+  }
+
+  @Test func asManyBoundedReadsWaitForARefresh() throws {
+    let shares = try ["none", "auto"].map {
+      let run = try Measurement(["workload[0].read=bounded", "duration=24s", "resolution=\($0)"])
+      let slow = run.records.filter { $0.kind == .read && $0.ended - $0.intended > .milliseconds(50) }
+      return Double(slow.reduce(0) { $0 + $1.weight }) / run.completed
+    }
+    #expect(abs(shares[1] / shares[0] - 1) < 0.1)
   }
 
   @Test func onlyAutomaticSamplingWeightsByDefault() throws {

@@ -86,6 +86,7 @@ package struct WeightChoice {
   private var obstacle: String? {
     if resolution == .zero { return "neither an SLO nor a delay gives a scale for the resolution" }
     if spec.workload.contains(where: \.isClosedLoop) { return "the clients of a closed loop wait for each reply" }
+    if spec.clients.serverAvoidance < Self.longestGap { return "clients.avoid_silent would end between two bundles" }
     if spec.system == .multiRaft { return "a bundle's keys would belong to different groups" }
     if links.contains(where: { $0.loss > 0 || $0.ordering == .unordered }) {
       return "loss and reordering affect single messages"
@@ -113,6 +114,10 @@ package struct WeightChoice {
       Limit(weight: rate * gap.seconds, reason: "a site's lowest rate would leave long gaps between bundles"),
       Limit(weight: slots / Self.bundlesPerLimit, reason: "clients.sessions or clients.queue_limit is small"),
     ]
+    if isRead, phases.contains(where: { $0.load.consistency == .bounded }) {
+      limits.append(
+        Limit(weight: rate * resolution.seconds, reason: "a whole bundle would wait for each refresh of bounded reads"))
+    }
     limits += isRead ? readLimits : writeLimits
     let lowest = limits.reduce(limits[0]) { $1.weight < $0.weight ? $1 : $0 }
     if lowest.weight < 2, expectsWeight(isRead: isRead) {

@@ -73,7 +73,7 @@ extension SiteClients {
   /// Begins the probe of a silent replica, and returns whether the session's read is that probe.
   ///
   /// A bundle is not, or all of its reads would wait for the timeout. A single read that counts nowhere goes instead; its
-  /// timeout is recorded in advance, and a reply in time revokes that.
+  /// timeout is recorded in advance, and the node's reply to any probe before then revokes that.
   @inline(never)
   private mutating func probe(_ node: NodeID, with slot: Int, at now: Instant) -> Bool {
     let (group, place) = (slots[slot].group, Int(slots[slot].group.rawValue))
