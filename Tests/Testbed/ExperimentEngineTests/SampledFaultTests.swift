@@ -48,6 +48,21 @@ import Testing
     #expect(abs(try misses(spec + ["sampling=auto"]) / misses(spec) - 1) < 0.15)
   }
 
+  @Test(
+    arguments: [
+      (["workload[0].read=bounded"], nil), (["workload[0].read=bounded", "group.bounded_age=30s"], "bounded_age"),
+      (["group.max_retained=3600KiB"], "retains"), (["group.max_retained=1MiB"], nil),
+    ] as [([String], String?)])
+  func aCloseCallGetsARemark(overrides: [String], topic: String?) throws {
+    // The two other sites write 3.7 MB during the partition.
+    let spec = [
+      "sampling=auto", Self.partition, "workload[0].keys.count=50000", "group.snapshot_every=100",
+      "group.keep_entries=10",
+    ]
+    let remarks = try run(spec + overrides).remarks.filter { $0.hasPrefix("sampling:") }
+    #expect(remarks.map { $0.contains(topic ?? "") } == (topic == nil ? [] : [true]))
+  }
+
   @Test func aDeadReplicaDelaysOnlyItsProbes() throws {
     // A second of the site's reads until the first timeout, and a probe every two minutes.
     #expect(try misses(["faults=[{at: 100s, crash: eu-central-1.0}]"]) < 27 * 2 + 15)

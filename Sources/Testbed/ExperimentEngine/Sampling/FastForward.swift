@@ -22,6 +22,8 @@ struct FastForward {
     case planned
     /// A fault begins or ends. Others notice it only by timeouts.
     case fault
+    /// The run starts with an election.
+    case start
   }
 
   private struct Window {
@@ -50,18 +52,37 @@ struct FastForward {
   private var plannedCut = Instant.zero
   /// When the current random group began.
   private var groupStart = Instant.zero
+  private var hasSeenFault = false
 
   init(_ plan: RunPlan, _ sampling: Sampling, recording: RunRecording) {
     (self.plan, self.sampling, self.recording, clock) = (plan, sampling, recording, recording.traces.clock)
     cuts = Cuts(plan.spec, sampling)
     usageAtBatchStart = Usage(sites: plan.spec.sites.count)
-    detector.disturb(at: .zero, hold: hold(after: .fault), backlog: 0)
+    detector.disturb(at: .zero, hold: hold(after: .start), backlog: 0)
   }
 
   /// Whether a weight has been given whose skip is still to come.
   var isCommitted: Bool { window != nil }
 
+  /// What may have put a full run on another course.
+  func remarks(on simulation: borrowing Simulation) -> [String] {
+    var doubts: [String] = []
+    // The intervals allow for outages that differ by an election timeout.
+    if hasSeenFault, staleness > plan.spec.group.raft.electionTimeout.upperBound {
+      doubts.append(
+        "replicas do not age in skipped time, so a full run's bounded reads may fail up to group.bounded_age earlier or later"
+      )
+    }
+    if simulation.hasMarginalRetention {
+      doubts.append(
+        "a replica missed about as many entries as the log retains, so a full run may send it the log in place of a snapshot, or the reverse"
+      )
+    }
+    return doubts.map { "sampling: \($0): check with sampling: none" }
+  }
+
   mutating func disturb(_ disturbance: Disturbance, _ simulation: borrowing Simulation) {
+    if disturbance == .fault { hasSeenFault = true }
     detector.disturb(at: simulation.now, hold: hold(after: disturbance), backlog: simulation.clientBacklog)
     usageAtBatchStart = Usage(simulation)
   }
@@ -127,9 +148,16 @@ struct FastForward {
     let raft = plan.spec.group.raft
     let planned = max(.seconds(1), raft.heartbeatInterval * 4, plan.longestDelay * 8)
     let timeouts = raft.electionTimeout.upperBound * 2 + plan.spec.clients.attemptTimeout
+    switch disturbance {
+    case .planned: return planned
+    case .start: return max(planned, timeouts)
     // A replica that is cut off serves bounded reads as if nothing had happened.
-    let staleness = plan.spec.workload.contains { $0.load.consistency == .bounded } ? plan.spec.group.boundedAge : .zero
-    return disturbance == .fault ? max(planned + staleness, timeouts) : planned
+    case .fault: return max(planned + staleness, timeouts)
+    }
+  }
+
+  private var staleness: TimeSpan {
+    plan.spec.workload.contains { $0.load.consistency == .bounded } ? plan.spec.group.boundedAge : .zero
   }
 
   private mutating func closeBatch(_ simulation: borrowing Simulation) {

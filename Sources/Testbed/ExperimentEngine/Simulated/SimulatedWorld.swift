@@ -128,7 +128,8 @@ final class SimulatedWorld: WorldBackend {
     if let failure { throw failure }
     try handOverCommands()
     var report = CheckReport()
-    guard plan.spec.record.checks != .none else { return (report, []) }
+    let remarks = fastForward?.remarks(on: simulation) ?? []
+    guard plan.spec.record.checks != .none else { return (report, remarks) }
     var details: [String] = []
     if let violation = simulation.violation { details.append(violation.description) }
     details += violationsOfReleased
@@ -137,7 +138,7 @@ final class SimulatedWorld: WorldBackend {
     report.add(simulation.groupIDs.flatMap { ReplicaDigest.disagreements(among: replicas(of: $0)) })
     report.add(audit.result())
     if plan.spec.record.history { report.add(LinearizabilityChecker().check(history.settled())) }
-    return (report, [])
+    return (report, remarks)
   }
 
   /// The final check of a member.

@@ -48,6 +48,9 @@ extension Simulation {
     }
   }
 
+  /// Whether the choice between log and snapshot for a replica has rested on the estimate of the skipped writes.
+  package var hasMarginalRetention: Bool { groups.contains { $0.skipped.hasMarginalRetention } }
+
   /// A replica is gone: the next one with its node ID starts empty.
   mutating func forgetSkippedWrites(missedBy node: NodeID) {
     let group = group(of: node)
@@ -97,10 +100,16 @@ extension Simulation {
       let simulated = Double(max(0, commit - applied))
       // An observer that is cut off together with a member gets the entries that were retained for that.
       let followsMember = !isFleet(node) || possibleSources(of: node).contains { !current.contains($0) }
-      let usesLog =
+      func isRetained(times factor: Double) -> Bool {
         applied > .zero
-        && skipped.isRetained(
-          simulated + missed.entries - tail, forMember: followsMember, stateBytes: stateBytes, setup.server)
+          && skipped.isRetained(
+            simulated + missed.entries * factor - tail, forMember: followsMember, stateBytes: stateBytes, setup.server)
+      }
+      let usesLog = isRetained(times: 1)
+      // A small state arrives about as quickly as the log.
+      if stateBytes > Double(setup.raft.maximumInflightBytes), isRetained(times: 0.75) != isRetained(times: 1.25) {
+        skipped.hasMarginalRetention = true
+      }
       model.missedLogBytes[node] = usesLog ? Self.byteCount(simulated * skipped.entryBytes + missed.bytes) : nil
       if machines[node.slot].status == .paused { dropInbox(of: node) }
     }

@@ -33,6 +33,7 @@ struct SkippedWrites: Sendable {
   var window: Window?
   /// The mean size of a recent entry in a message.
   var entryBytes = Double(Entry.overhead)
+  var hasMarginalRetention = false
   var missed: [NodeID: Missed] = [:]
   /// How many entries were skipped, and the bytes of the keys that they inserted.
   private(set) var entries = 0.0
