@@ -75,8 +75,10 @@ import Testing
     ]
     let outcome = try run(spec + [reduction])
     let total = try #require(outcome.summary.total)
-    // The site has 2,700 reads/s, and those of 1.2 s are lost.
-    #expect((2_700...3_800).contains(total.offered - total.good))
+    // Without weights, all but a few misses come in the first two seconds, whose two ends each round to a bundle.
+    let expected = try misses([spec[0], "duration=25s", "faults=[{at: 20s, crash: eu-central-1.0}]"])
+    let bundle = try #require(outcome.summary.weights).read
+    #expect(abs(total.offered - total.good - Int(expected)) <= 2 * bundle)
     let isServing = try rows(TrafficRow.self, outcome).contains {
       $0.start.seconds >= 260 && $0.site == "eu-central-1" && $0.counters.localBytesOut > 1_000_000
     }

@@ -68,7 +68,7 @@ import Testing
   @Test(arguments: [("2s", true), ("1min", false)])
   func aRefundIsUncertainIfTheReplacementRacesTheRevocation(notice: String, isClose: Bool) throws {
     let sampling = try run([
-      "sampling=auto", "resources=m5.large", "group={voters: {us-east-1: 3}, market: spot}",
+      "sampling=auto", "resources=m5.large", "costs={provider: aws}", "group={voters: {us-east-1: 3}, market: spot}",
       "spot={start_up: 1s, notice: \(notice)}", "policy={name: autopilot, epoch: 1min}",
       "faults=[{at: 50min, revoke: us-east-1.1, notice: \(notice)}]",
     ]).summary.sampling
