@@ -119,6 +119,24 @@ extension ReplicaProcess {
     }
   }
 
+  /// Its side of a read lease, and how many reads it has served under one; nil unless it requests one.
+  package var readLease: (holder: LeaseHolder, reads: Int)? {
+    switch self {
+    case .member(let server): server.pointee.leased.map { ($0.holder, $0.servedCount) }
+    case .secretary: nil
+    case .observer(let server): server.pointee.leased.map { ($0.holder, $0.servedCount) }
+    }
+  }
+
+  /// Gives up its read lease for good, so that no write waits when the process ends.
+  package func releaseReadLease() {
+    switch self {
+    case .member(let server): server.pointee.leased?.holder.pause(until: .distantFuture)
+    case .secretary: break
+    case .observer(let server): server.pointee.leased?.holder.pause(until: .distantFuture)
+    }
+  }
+
   /// Whether requests are blocked on the disk or on another node.
   package var awaitsAnswer: Bool {
     switch self {

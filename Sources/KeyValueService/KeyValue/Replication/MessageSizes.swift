@@ -1,4 +1,5 @@
 import Raft
+import RaftWire
 
 /// What messages take on a wire, in bytes: a model of a binary encoding, used to account for bandwidth and CPU.
 ///
@@ -27,8 +28,8 @@ package enum MessageSizes {
     case .preVoteRequest, .voteRequest, .timeoutNow: return frame + 32
     case .installSnapshot(let message): return frame + 96 + message.bytes.count
     case .snapshotReceived: return frame + 32
-    case .readIndexRequest: return frame + 16
-    case .readIndexResponse: return frame + 24
+    case .readIndexRequest(let message): return frame + 16 + (message.lease == nil ? 0 : HolderMessage.encodedSize)
+    case .readIndexResponse(let message): return frame + 24 + (message.lease?.encodedSize ?? 0)
     case .relayAppend(let message):
       return frame + 64 + 16 * message.targets.count + bytes(of: message.append.entries)
     case .relayNotice: return frame + 32

@@ -109,7 +109,7 @@ public struct ObserverNode: Sendable {
     case .feedSnapshot(let message): handleFeedSnapshot(message, from: envelope.from)
     case .feedRefusal(let message): handleRefusal(message, from: envelope.from)
     case .feedRequest(let message): handleFeedRequest(message, from: envelope.from)
-    case .readIndexResponse(let message):
+    case .readIndexResponse(let message) where message.lease == nil:
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
       if let index = message.index { knownCommit = max(knownCommit, index) }
       effects.reads.append(ReadOutcome(id: message.id, index: message.index))

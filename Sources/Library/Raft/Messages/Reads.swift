@@ -15,6 +15,8 @@ public struct ReadIndexRequest: Sendable, Hashable {
   public var term: Term
   /// The batch of reads.
   public var id: ReadID
+  /// If set, the message is about a read lease and asks for no index.
+  package var lease: HolderMessage?
 
   /// Creates the message.
   public init(term: Term, id: ReadID) {
@@ -31,6 +33,8 @@ public struct ReadIndexResponse: Sendable, Hashable {
   public var id: ReadID
   /// The index to wait for; nil if the leader cannot confirm it and the request must be retried.
   public var index: LogIndex?
+  /// If set, the message is about a read lease and answers no request.
+  package var lease: GrantorMessage?
 
   /// Creates the message.
   public init(term: Term, id: ReadID, index: LogIndex?) {

@@ -49,6 +49,22 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   /// A voter whose term was raised by another message skips the stickiness check for vote requests of that term.
   case raisedTermEndsPromise = "raised-term-ends-promise"
 
+  // Read leases.
+
+  case commitIgnoresHolders = "commit-ignores-holders"
+  case leaseFloorIgnored = "lease-floor-ignored"
+  case grantFromReceipt = "grant-from-receipt"
+  case grantWithoutDrift = "grant-without-drift"
+  case grantWithoutQuorum = "grant-without-quorum"
+  case renewalRaisesAcked = "renewal-raises-acked"
+  case invalidationGapIgnored = "invalidation-gap-ignored"
+  case grantAfterRelease = "grant-after-release"
+  case staleReleaseEndsLease = "stale-release-ends-lease"
+  case transferIgnoresHolders = "transfer-ignores-holders"
+  case grantsAfterAbortedTransfer = "grants-after-aborted-transfer"
+  case stepDownEndsPromise = "step-down-ends-promise"
+  case footprintOmitsKeys = "footprint-omits-keys"
+
   // Clients.
 
   case duplicateExecuted = "duplicate-executed"
@@ -88,6 +104,8 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
     case membership
     /// Linearizable reads.
     case reads
+    /// Reads at the holders of leases.
+    case readLeases
     /// Secretaries and observers.
     case fleet
   }
@@ -105,6 +123,10 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
       .relayAcknowledges, .relaySendsToLeader, .relayKeepsAlive, .relayWithholdsCommit, .relayNeverTakenOver,
       .repeatedRoundCounts, .feedsUncommitted, .observerReadsEarly, .observerReusesIndex:
       .fleet
+    case .commitIgnoresHolders, .leaseFloorIgnored, .grantFromReceipt, .grantWithoutDrift, .grantWithoutQuorum,
+      .renewalRaisesAcked, .invalidationGapIgnored, .grantAfterRelease, .staleReleaseEndsLease, .transferIgnoresHolders,
+      .grantsAfterAbortedTransfer, .stepDownEndsPromise, .footprintOmitsKeys:
+      .readLeases
     default: .everything
     }
   }
@@ -137,6 +159,19 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
     case .leaseFromReceipt: "leases start when responses arrive, not when the round is sent"
     case .leaseDuringTransfer: "leases are trusted during a transfer"
     case .raisedTermEndsPromise: "a voter whose term was raised without a vote breaks its lease promise"
+    case .commitIgnoresHolders: "entries commit without the acks of lease holders"
+    case .leaseFloorIgnored: "a holder ignores a grant's floor"
+    case .grantFromReceipt: "a read lease starts when its grant arrives"
+    case .grantWithoutDrift: "a read lease has no margin for clock drift"
+    case .grantWithoutQuorum: "a read lease outlasts the leader lease"
+    case .renewalRaisesAcked: "a renewal counts as an ack"
+    case .invalidationGapIgnored: "a holder ignores a lost invalidation"
+    case .grantAfterRelease: "a holder accepts a grant that it has released"
+    case .staleReleaseEndsLease: "a late release ends a newer lease"
+    case .transferIgnoresHolders: "a transfer does not wait for read leases to end"
+    case .grantsAfterAbortedTransfer: "grants resume while a TimeoutNow may still arrive"
+    case .stepDownEndsPromise: "a former leader votes during its read leases"
+    case .footprintOmitsKeys: "commands declare no keys"
     case .duplicateExecuted: "a retried command is executed again"
     case .answersOverwritten: "a write that was overwritten is acknowledged"
     case .relayAdoptsTerm: "a secretary sends old batches under a higher term"

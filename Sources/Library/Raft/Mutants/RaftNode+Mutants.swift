@@ -27,6 +27,18 @@ extension RaftNode {
     #endif
   }
 
+  var activeMutant: ActiveMutant {
+    @inline(__always) get {
+      #if Mutants
+        var active = ActiveMutant()
+        active.value = mutant
+        return active
+      #else
+        ActiveMutant()
+      #endif
+    }
+  }
+
   /// The quorums of the configuration in force.
   var quorumInForce: Quorum {
     #if Mutants

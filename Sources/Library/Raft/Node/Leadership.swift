@@ -27,8 +27,12 @@ struct Leadership: Sendable {
   var nextHandover: Instant = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
-  /// Whether a transfer in this term may still elect another node, which invalidates leases.
-  var isLeaseForfeited = false
+  /// The targets of transfers that may still campaign, which invalidates leases, and the log's end when they were told to.
+  var toldTargets: [(slot: Int, last: LogIndex)] = []
+  /// Nil until a read lease is requested.
+  var grantor: LeaseGrantor?
+  /// When the first read lease ends.
+  @usableFromInline var readLeaseDeadline: Instant = .distantFuture
 
   @usableFromInline var heartbeatDeadline: Instant = .distantFuture
   @usableFromInline var quorumDeadline: Instant = .distantFuture
@@ -91,6 +95,7 @@ struct Leadership: Sendable {
     if readDeadline < earliest { earliest = readDeadline }
     if waveDeadline < earliest { earliest = waveDeadline }
     if thrift.deadline < earliest { earliest = thrift.deadline }
+    if readLeaseDeadline < earliest { earliest = readLeaseDeadline }
     if stallDeadline < earliest { earliest = stallDeadline }
     if fleet.deadline < earliest { earliest = fleet.deadline }
     if let transfer, transfer.deadline < earliest { earliest = transfer.deadline }

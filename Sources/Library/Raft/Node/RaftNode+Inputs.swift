@@ -21,6 +21,7 @@ extension RaftNode {
 
   @inline(never)
   private mutating func endLeadersTurn() {
+    if hasLeaseHolders { announceEntries() }
     flushProposalsIfDue()
     if now >= leadership.thrift.deadline { sendOwed() }
     startReadRoundIfDue()

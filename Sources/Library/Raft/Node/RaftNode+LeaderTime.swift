@@ -3,6 +3,7 @@ extension RaftNode {
   mutating func advanceLeadership() {
     if now >= leadership.quorumDeadline { checkQuorum() }
     guard role == .leader else { return }
+    if hasLeaseHolders { superviseLeases() }
     if now >= leadership.stallDeadline { checkCommitProgress() }
     guard role == .leader else { return }
     if let transfer = leadership.transfer, now >= transfer.deadline { abortTransfer() }

@@ -13,8 +13,7 @@ extension RaftNode {
     guard case .lease(let drift) = settings.readConfirmation, response.round <= leadership.round,
       let sent = leadership.rounds.sent(atMost: response.round)
     else { return }
-    let promise = min(response.leasePromise, leasePromise).nanoseconds
-    let duration = TimeSpan(nanoseconds: max(0, promise - (promise / 1_000_000 + 1) * Int64(drift) - 1))
+    let duration = min(response.leasePromise, leasePromise).shortened(byDrift: drift)
     let start = plays(.leaseFromReceipt) ? now : sent
     progress[slot].leaseExpiry = max(progress[slot].leaseExpiry, start + duration)
   }
@@ -23,13 +22,20 @@ extension RaftNode {
   var holdsLease: Bool {
     mutating get {
       guard leasePromise > .zero else { return false }
-      guard (leadership.transfer == nil && !leadership.isLeaseForfeited) || plays(.leaseDuringTransfer) else {
+      guard (leadership.transfer == nil && leadership.toldTargets.isEmpty) || plays(.leaseDuringTransfer) else {
         return false
       }
-      progress[id.slot].leaseExpiry = .distantFuture
+      return now < promiseExpiry
+    }
+  }
+
+  /// Until when a quorum has promised not to vote.
+  var promiseExpiry: Instant {
+    mutating get {
+      progress[id.slot].leaseExpiry = leasePromise > .zero ? .distantFuture : .zero
       let expiry = reached { UInt64(max(0, $0[$1].leaseExpiry.nanoseconds)) }
       // Zero stands for no promise, also on a clock that starts below zero.
-      return expiry > 0 && now.nanoseconds < Int64(clamping: expiry)
+      return Instant(nanoseconds: expiry > 0 ? Int64(clamping: expiry) : .min)
     }
   }
 

@@ -20,7 +20,9 @@ extension RaftNode {
   }
 
   mutating func onReadIndexRequest(_ message: ReadIndexRequest, from: NodeID) {
-    if role == .leader, message.term <= term {
+    if let lease = message.lease {
+      onHolderMessage(lease, in: message.term, from: from)
+    } else if role == .leader, message.term <= term {
       admitRead(message.id, from: from)
     } else {
       send(ReadIndexResponse(term: term, id: message.id, index: nil), to: from)
@@ -28,6 +30,7 @@ extension RaftNode {
   }
 
   mutating func onReadIndexResponse(_ message: ReadIndexResponse, from: NodeID) {
+    guard message.lease == nil else { return }
     if message.term > term { becomeFollower(term: message.term, leader: nil) }
     // A leader of an older term may confirm: it did lead when its round was acknowledged, after the read began.
     effects.reads.append(ReadOutcome(id: message.id, index: message.index))

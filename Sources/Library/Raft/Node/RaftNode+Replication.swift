@@ -359,9 +359,10 @@ extension RaftNode {
     if leadership.ahead >= quorum.majority || plays(.commitsOnHalf) { commitByCounting() }
   }
 
-  /// Only entries of the current term are committed by counting (thesis, 3.6.2).
+  /// The commit rule: an entry of the current term (thesis, 3.6.2) that a quorum has, and that all lease holders know of.
   mutating func commitByCounting() {
-    let reached = matchOfQuorum
+    var reached = matchOfQuorum
+    if hasLeaseHolders { reached = min(reached, commitLimitOfLeases()) }
     guard reached > commitIndex, reached <= log.lastIndex else { return }
     guard reached >= leadership.termStart || plays(.commitsOlderTerm) else { return }
     let before = commitIndex

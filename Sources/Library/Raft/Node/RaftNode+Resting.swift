@@ -8,7 +8,7 @@ extension RaftNode {
     mutating get {
       guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
         leadership.transfer == nil, leadership.departure == nil, leadership.fleet.isEmpty, !configuration.isJoint,
-        leadership.waveDeadline == .distantFuture, leadership.thrift.deadline == .distantFuture
+        leadership.waveDeadline == .distantFuture, leadership.thrift.deadline == .distantFuture, !hasLeaseHolders
       else { return false }
       return peers.allSatisfy { progress[$0].match == log.lastIndex }
     }

@@ -19,17 +19,21 @@ extension RaftNode {
     leadership.transfer = Leadership.Transfer(
       target: target, deadline: now + settings.electionTimeout.lowerBound)
     flushProposals()
+    recallLeases()
     continueTransfer(to: target)
     sendAppend(to: target.slot, evenIfEmpty: false)
   }
 
-  /// Tells the target to campaign as soon as it has everything.
+  /// Tells the target to campaign as soon as it has everything and all read leases have ended.
   mutating func continueTransfer(to target: NodeID) {
     guard let transfer = leadership.transfer, transfer.target == target, !transfer.wasTold else { return }
-    guard progress[target.slot].match == log.lastIndex else { return }
+    guard progress[target.slot].match == log.lastIndex, !hasLeaseHolders || plays(.transferIgnoresHolders) else {
+      return
+    }
     leadership.transfer?.wasTold = true
     // From here on the target may win at any time, even after the transfer is given up.
-    leadership.isLeaseForfeited = true
+    leadership.toldTargets.removeAll { $0.slot == target.slot }
+    leadership.toldTargets.append((target.slot, log.lastIndex))
     send(TimeoutNow(term: term, last: log.last), to: target)
   }
 

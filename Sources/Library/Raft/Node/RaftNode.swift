@@ -169,7 +169,7 @@ public struct RaftNode: Sendable {
       throw .entryBeyondTerm(last: log.last, term: state.hardState.term)
     }
     self.id = id
-    self.settings = settings
+    self.settings = settings.effective
     self.log = log
     self.random = random
     self.now = now
@@ -193,7 +193,7 @@ public struct RaftNode: Sendable {
     }
     // A restarted node has forgotten any lease that it granted, so it waits one out before voting. This includes term
     // zero, because rounds are acknowledged before their term is durable.
-    if case .lease = settings.readConfirmation {
+    if case .lease = self.settings.readConfirmation {
       stickyUntil = now + settings.electionTimeout.lowerBound
     }
     rebuildMembership()

@@ -40,6 +40,9 @@ public struct Settings: Sendable, Hashable {
   public var thriftInterval: TimeSpan = .zero
   /// How the leader confirms its leadership before it serves a read.
   public var readConfirmation: ReadConfirmation = .round
+  /// Lets other replicas serve linearizable reads locally; nil turns that off. `RaftService` holds the leases: in a group
+  /// of bare nodes, this only turns on the leader lease.
+  public var readLeases: ReadLeaseSettings?
   /// A leader steps down if its commit index stalls for this long while entries are pending, since its disk or a
   /// quorum's disks may have stalled. Nil disables this.
   public var commitStallTimeout: TimeSpan?

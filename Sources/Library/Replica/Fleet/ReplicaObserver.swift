@@ -19,6 +19,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package private(set) var nextDeadline: Instant
 
   var reads: PendingReads<State.Input.Read>
+  /// Nil unless the observer requests a read lease.
+  var leased: LeasedReads<State>?
   var arriving: RestoringSnapshot<State>?
   var source: ObserverSnapshots
   /// The core's effects while they are processed; kept for its buffers.
@@ -39,6 +41,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     store = State(settings.state.inMemory)
     reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40)
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
+    leased = LeasedReads(id: id, incarnation: incarnation, raft, now: now)
     node.serveFeeds(raft, retaining: settings.maximumRetainedBytes)
     source = ObserverSnapshots(SnapshotShelf(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers))
     nextDeadline = node.nextDeadline
@@ -46,7 +49,10 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   #if Mutants
     /// Runs a mutant from now on.
-    package mutating func play(_ mutant: Mutant) { self.mutant = mutant }
+    package mutating func play(_ mutant: Mutant) {
+      self.mutant = mutant
+      leased?.holder.mutant.value = mutant
+    }
   #endif
 
   /// The last entry of the snapshot that is arriving; nil when none is.
@@ -54,7 +60,10 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   // MARK: Inputs
 
-  package mutating func receive(_ envelope: Envelope, at now: Instant) { node.receive(envelope, at: now) }
+  package mutating func receive(_ envelope: Envelope, at now: Instant) {
+    leased?.receive(envelope, at: now)
+    node.receive(envelope, at: now)
+  }
 
   /// Replaces the nodes to take a feed from. Among equals, it starts at one that depends on its ID, so that observers which
   /// start together do not all ask the same.
@@ -105,7 +114,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     guard node.isCaughtUp else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    guard reads.count * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
+    guard (reads.count + (leased?.count ?? 0)) * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     reads.append(
@@ -123,6 +132,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
   package mutating func endTurn(at now: Instant) {
     node.endTurn(at: now)
+    leased?.route(&reads, of: store, applied: applied.index, leader: node.leader, at: now)
     var readsLeft = settings.operationsPerTurn
     // An index that arrived in this turn lets the next request leave.
     repeat {
@@ -136,6 +146,11 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     } while nextReadIndexRequest <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
     nextDeadline = readsLeft <= 0 ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
+    guard var leased = self.leased.take() else { return }
+    leased.collect(applied: applied.index)
+    for read in leased.ready { answer(read, isServed: true) }
+    leased.endTurn(sending: &effects.messages)
+    (nextDeadline, self.leased) = (min(nextDeadline, leased.deadline), leased)
   }
 
   /// When the reads without a batch may ask for their index.

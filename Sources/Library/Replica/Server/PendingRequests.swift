@@ -98,6 +98,18 @@ struct PendingReads<Query: Sendable>: Sendable {
     unasked += 1
   }
 
+  /// Puts reads before those of this turn. There must be no batch.
+  mutating func prepend(_ earlier: [Waiting]) {
+    reads.prepend(contentsOf: earlier)
+    unasked += earlier.count
+  }
+
+  /// Forgets all requests for an index. The caller then removes all reads.
+  mutating func cancelBatches() {
+    batches.removeAll(keepingCapacity: true)
+    unasked = 0
+  }
+
   /// Makes a batch of the reads of this turn; nil when there are none.
   mutating func ask(at now: Instant, deadline: Instant) -> ReadID? {
     guard unasked > 0 else { return nil }

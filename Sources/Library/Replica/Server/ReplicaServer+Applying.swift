@@ -118,7 +118,7 @@ extension ReplicaServer {
   }
 
   @inline(__always)
-  private mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, isServed: Bool) {
+  mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, isServed: Bool) {
     if isServed, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
       reply(refusal, to: read.address, read.client, read.sequence)
     } else if isServed {

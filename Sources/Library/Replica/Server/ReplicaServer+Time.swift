@@ -22,7 +22,9 @@ extension ReplicaServer {
     if let rejection = State.stamp(&command.operation, unixMilliseconds: unixTime(at: now), obstacle: obstacle) {
       return reply(.done(rejection), to: address, request.client, request.sequence)
     }
+    let last = node.lastPosition.index
     propose(command.encoded(), for: request.client, request.sequence, from: address)
+    if hasReadLeases { declareFootprint(of: command.operation, ifProposedAfter: last) }
   }
 
   /// Appends an entry that advances the state's clock when something has expired, unless one is in flight.
@@ -35,6 +37,7 @@ extension ReplicaServer {
     let command = ReplicaCommand<State.Input>(client: .sessionless, sequence: SequenceNumber(0), operation: operation)
     do {
       passing = try node.propose(command.encoded())
+      node.declareFootprint { $0.insertClock() }
     } catch {
       // The log is full, or leadership is being transferred. Retrying in every turn would keep the host spinning.
       passingPause = now + Self.passingRetry

@@ -27,6 +27,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// The time of the latest request or turn.
   var clock: Instant
   var reads: PendingReads<State.Input.Read>
+  /// Nil unless the server requests a read lease.
+  var leased: LeasedReads<State>?
+  let hasReadLeases: Bool
   /// Commands that a user's state machine is about to be given; empty between turns.
   var batch = MachineBatch()
   var snapshots: SnapshotShelf
@@ -62,6 +65,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     snapshots = SnapshotShelf(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers)
     writes = PendingWrites(maximumQueueing: settings.maximumQueueing, weight: settings.bundles?.writeWeight ?? 1)
     reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
+    hasReadLeases = raft.readLeases != nil
+    leased = LeasedReads(id: id, incarnation: Incarnation(incarnation), raft, now: now)
     if let snapshot {
       let save = SnapshotSave(description: state.snapshot, content: snapshot, replacesLog: false)
       store = try Self.restore(save.content, settings)
@@ -82,7 +87,10 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   #if Mutants
     /// Runs a mutant from now on.
-    package mutating func play(_ mutant: Mutant) { node.play(mutant) }
+    package mutating func play(_ mutant: Mutant) {
+      node.play(mutant)
+      leased?.holder.mutant.value = mutant
+    }
   #endif
 
   /// Sets the members' localities, by slot.
@@ -113,6 +121,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   /// Handles a message from another member.
   package mutating func receive(_ envelope: consuming Envelope, at now: Instant) {
+    if hasReadLeases { leased?.receive(envelope, at: now) }
     node.receive(consuming: envelope, at: now)
   }
 
@@ -153,6 +162,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   package mutating func endTurn(at now: Instant) {
     guard node.fault == nil else { return fallSilent() }
     clock = now
+    if hasReadLeases { routeLeasedReads(at: now) }
     if let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)) {
       node.requestReadIndex(id, at: now)
     }
@@ -168,6 +178,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       if node.appliedIndex == before && !node.hasOwnEffects { break }
       node.endTurn(at: now)
     }
+    if hasReadLeases { answerLeasedReads() }
     snapshotIfDue()
     if now >= nextSizeReport || node.isTransferringState { attendToTransfers(at: now) }
     if store.isTimed, !isSealed { isSealed = takeSnapshot() }
@@ -177,6 +188,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return fallSilent()
     }
     nextDeadline = min(node.nextDeadline, reads.deadline)
+    if hasReadLeases, let deadline = leased?.deadline { nextDeadline = min(nextDeadline, deadline) }
     if node.appliedIndex == lastOfTurn || readsLeft <= 0 { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }
@@ -225,7 +237,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if case .snapshot = arrival, node.incomingSnapshot != nil {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    guard reads.count * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
+    let waiting = reads.count + (hasReadLeases ? leased?.count ?? 0 : 0)
+    guard waiting * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     store.prefetch(query)
@@ -255,7 +268,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     let command = ReplicaCommand<State.Input>(
       client: request.client, sequence: request.sequence, operation: request.operation)
     let bundles = settings.bundles
+    let last = node.lastPosition.index
     propose(bundles?.encode(command) ?? command.encoded(), for: request.client, request.sequence, from: address)
+    if hasReadLeases { declareFootprint(of: request.operation, ifProposedAfter: last) }
   }
 
   /// Appends a command to the leader's log, and answers when it is applied or when it cannot be appended.

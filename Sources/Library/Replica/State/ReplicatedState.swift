@@ -47,6 +47,13 @@ package protocol ReplicatedState: Sendable {
   var appliesBatches: Bool { get }
   mutating func execute(batch: [[UInt8]]) -> [Output]
 
+  // MARK: Read leases
+
+  /// Adds the keys that an operation may change in any state; by default everything.
+  static func addFootprint(of operation: Input, to footprint: inout Footprint)
+  /// Adds the keys that a query may read in any state, and the clock if one of them has an expiry in this one.
+  func addFootprint(ofQuery query: Input.Read, to footprint: inout Footprint)
+
   // MARK: Sharding
 
   /// Whether this group has only a part of the state. If not, `place(of:)` is never called.
@@ -75,6 +82,8 @@ extension ReplicatedState {
   package var failure: StateFailure? { nil }
   package var estimatedSnapshotBytes: Int { snapshot().reduce(0) { $0 + $1.count } }
   package var knownSnapshotBytes: Int { 0 }
+  package static func addFootprint(of operation: Input, to footprint: inout Footprint) { footprint.insertEverything() }
+  package func addFootprint(ofQuery query: Input.Read, to footprint: inout Footprint) { footprint.insertEverything() }
   package var isSharded: Bool { false }
   package func place(of operation: Input) -> ShardPlace<Router> { .here }
   package func place(of query: Input.Read) -> ShardPlace<Router> { .here }

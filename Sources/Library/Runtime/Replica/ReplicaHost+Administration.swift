@@ -18,6 +18,7 @@ extension ReplicaHost {
   }
 
   package func handOver(isStopping: Bool, at now: Instant) {
+    process.releaseReadLease()
     switch process {
     case .secretary(let server): server.pointee.retire(at: now)
     case .observer(let server): server.pointee.retire()

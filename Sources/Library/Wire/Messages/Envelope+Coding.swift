@@ -77,8 +77,8 @@ extension Message {
     case .installSnapshot(let message): message.encodedSize
     case .snapshotReceived(let message): message.encodedSize
     case .timeoutNow: TimeoutNow.encodedSize
-    case .readIndexRequest: ReadIndexRequest.encodedSize
-    case .readIndexResponse: ReadIndexResponse.encodedSize
+    case .readIndexRequest(let message): message.encodedSize
+    case .readIndexResponse(let message): message.encodedSize
     case .relayAppend(let message): message.headSize
     case .relayNotice: RelayNotice.encodedSize
     case .carriedResponses(let message): message.encodedSize

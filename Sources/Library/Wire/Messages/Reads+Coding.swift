@@ -1,37 +1,45 @@
 import Raft
 
 extension ReadIndexRequest {
-  static let encodedSize = 16
+  private static let headSize = 16
+
+  var encodedSize: Int { Self.headSize + (lease == nil ? 0 : HolderMessage.encodedSize) }
 
   func write(to writer: inout WireWriter) {
     writer.term(term)
     writer.number(id.rawValue)
+    lease?.write(to: &writer)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(ReadIndexRequest.encodedSize, .fields)
+    try reader.need(Self.headSize, .fields)
     let term = reader.term()
     self.init(term: term, id: ReadID(reader.number(UInt64.self)))
+    if id == .lease, reader.remaining > 0 { lease = try HolderMessage(from: &reader) }
   }
 }
 
 extension ReadIndexResponse {
-  static let encodedSize = 25
+  private static let headSize = 25
+
+  var encodedSize: Int { Self.headSize + (lease?.encodedSize ?? 0) }
 
   func write(to writer: inout WireWriter) {
     writer.term(term)
     writer.number(id.rawValue)
     writer.flag(index != nil)
     writer.index(index ?? .zero)
+    lease?.write(to: &writer)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(ReadIndexResponse.encodedSize, .fields)
+    try reader.need(Self.headSize, .fields)
     let term = reader.term()
     let id = ReadID(reader.number(UInt64.self))
     let isKnown = try reader.flag()
     let index = reader.index()
     self.init(term: term, id: id, index: isKnown ? index : nil)
+    if id == .lease, reader.remaining > 0 { lease = try GrantorMessage(from: &reader) }
   }
 }
 

@@ -1,0 +1,149 @@
+/// The leader's side of read leases in one term: who holds one, and how far that lets the commit index advance.
+///
+/// Its owner drains ``messages`` after every call.
+struct LeaseGrantor: Sendable {
+  /// The most leases, and the most probes.
+  static let capacity = 128
+  /// The longest that a node is refused, in durations.
+  private static let longestPenalty: Int64 = 32
+
+  /// A process. A restart ends no lease, because the old process may still be running.
+  struct Holder: Sendable, Equatable {
+    var node: NodeID
+    var incarnation: Incarnation
+  }
+
+  struct Lease: Sendable {
+    var holder: Holder
+    var end: Instant
+    var acked: LogIndex
+    var newestRequest: Instant
+  }
+
+  var messages: ContiguousArray<(to: NodeID, message: GrantorMessage)> = []
+  var mutant = ActiveMutant()
+  private(set) var leases: ContiguousArray<Lease> = []
+
+  private let settings: ReadLeaseSettings
+  /// Requests for a new lease. Each is granted only if its node acks a probe promptly, or writes would wait for it in vain.
+  private var probes: ContiguousArray<(holder: Holder, requested: Instant, deadline: Instant)> = []
+  /// The nodes that have kept writes waiting until their lease expired.
+  private var penalties: ContiguousArray<(node: NodeID, until: Instant, length: TimeSpan)> = []
+  /// The last entry of the last invalidation, and the footprint of the entries after it, as far as they were declared.
+  private var announced = LogIndex.zero
+  private var pending = (footprint: Footprint(), entries: 0)
+  /// The invalidations that some holder has not acked.
+  private var inFlight = Queue<(last: LogIndex, sent: Instant)>()
+
+  init(_ settings: ReadLeaseSettings) { self.settings = settings }
+
+  /// The last entry that every holder has acked.
+  var commitLimit: LogIndex { leases.reduce(LogIndex(.max)) { min($0, $1.acked) } }
+  var earliestEnd: Instant { leases.reduce(.distantFuture) { min($0, $1.end) } }
+  var latestEnd: Instant { leases.reduce(Instant(nanoseconds: .min)) { max($0, $1.end) } }
+
+  // MARK: Invalidations
+
+  /// Records the footprint of one new entry. An entry without one covers everything.
+  mutating func declare(_ footprint: (inout Footprint) -> Void) {
+    guard !leases.isEmpty else { return }
+    footprint(&pending.footprint)
+    pending.entries += 1
+  }
+
+  /// Invalidates the keys of the new entries at all holders.
+  mutating func announce(through last: LogIndex, at now: Instant) {
+    guard last > announced else { return }
+    if !leases.isEmpty {
+      if pending.entries != last - announced { pending.footprint.insertEverything() }
+      let message = GrantorMessage.invalidation(after: announced, through: last, pending.footprint)
+      for lease in leases { messages.append((lease.holder.node, message)) }
+      inFlight.append((last, now))
+    }
+    (announced, pending) = (last, (Footprint(), 0))
+  }
+
+  /// Asks for the acks that are outstanding. A holder that has lost an invalidation sees the gap.
+  mutating func requestAcks() {
+    for lease in leases where lease.acked < announced { probe(lease.holder.node) }
+  }
+
+  private mutating func probe(_ node: NodeID) {
+    messages.append((node, .invalidation(after: announced, through: announced, Footprint())))
+  }
+
+  // MARK: Leases
+
+  /// Handles a message, once the whole log is announced. No lease outlasts `limit`; nil asks for all leases back.
+  mutating func receive(_ message: HolderMessage, from node: NodeID, limit: Instant?, at now: Instant) {
+    switch message {
+    case .request(let incarnation, let sent):
+      handleRequest(of: Holder(node: node, incarnation: incarnation), sent: sent, limit: limit, at: now)
+    case .ack(let incarnation, let covered):
+      handleAck(of: Holder(node: node, incarnation: incarnation), covered: covered, limit: limit, at: now)
+    case .release(let incarnation, let through):
+      let (holder, endsAny) = (Holder(node: node, incarnation: incarnation), mutant.plays(.staleReleaseEndsLease))
+      leases.removeAll { $0.holder == holder && ($0.newestRequest <= through || endsAny) }
+      probes.removeAll { $0.holder == holder && $0.requested <= through }
+    }
+    let acked = commitLimit
+    while let oldest = inFlight.first, oldest.last <= acked { _ = inFlight.removeFirst() }
+  }
+
+  mutating func recall() {
+    for lease in leases { messages.append((lease.holder.node, .recall)) }
+  }
+
+  mutating func expire(at now: Instant) {
+    let longest = settings.duration * Self.longestPenalty
+    penalties.removeAll { $0.until + longest <= now }
+    for lease in leases where lease.end <= now && lease.acked < announced {
+      let earlier = penalties.firstIndex { $0.node == lease.holder.node }.map { penalties.remove(at: $0) }
+      let length = earlier.map { min($0.length * 2, longest) } ?? settings.duration
+      penalties.append((lease.holder.node, now + length, length))
+    }
+    leases.removeAll { $0.end <= now }
+  }
+
+  /// Lets penalties age by time that a simulation skips.
+  mutating func skip(_ span: TimeSpan) {
+    for index in penalties.indices { penalties[index].until = penalties[index].until - span }
+  }
+
+  private mutating func handleRequest(of holder: Holder, sent: Instant, limit: Instant?, at now: Instant) {
+    if let index = leases.firstIndex(where: { $0.holder == holder }) {
+      guard let limit else { return messages.append((holder.node, .recall)) }
+      return renew(index, requested: sent, limit: limit, at: now)
+    }
+    probes.removeAll { $0.deadline <= now }
+    guard limit != nil, probes.count < Self.capacity, !probes.contains(where: { $0.holder == holder }),
+      !penalties.contains(where: { $0.node == holder.node && $0.until > now })
+    else { return }
+    probes.append((holder, sent, now + settings.duration / 2))
+    probe(holder.node)
+  }
+
+  private mutating func handleAck(of holder: Holder, covered: LogIndex, limit: Instant?, at now: Instant) {
+    if let index = leases.firstIndex(where: { $0.holder == holder }) {
+      if covered <= announced { leases[index].acked = max(leases[index].acked, covered) }
+    } else if let index = probes.firstIndex(where: { $0.holder == holder }) {
+      let probe = probes.remove(at: index)
+      guard let limit, now < min(limit, probe.deadline), leases.count < Self.capacity else { return }
+      leases.append(Lease(holder: holder, end: now, acked: announced, newestRequest: probe.requested))
+      renew(leases.count - 1, requested: probe.requested, limit: limit, at: now)
+    }
+  }
+
+  private mutating func renew(_ index: Int, requested: Instant, limit: Instant, at now: Instant) {
+    if mutant.plays(.renewalRaisesAcked) { leases[index].acked = announced }
+    let lease = leases[index]
+    // A holder whose requests arrive, but not its invalidations, would otherwise block writes for ever.
+    let oldestUnacked = (0..<inFlight.count).first { inFlight[$0].last > lease.acked }
+    let end = min(limit, (oldestUnacked.map { inFlight[$0].sent } ?? now) + settings.duration)
+    guard end > now else { return }
+    (leases[index].end, leases[index].newestRequest) = (max(lease.end, end), max(lease.newestRequest, requested))
+    let span = (end - now).shortened(byDrift: mutant.plays(.grantWithoutDrift) ? 0 : settings.clockDriftPartsPerMillion)
+    messages.append(
+      (lease.holder.node, .grant(lease.holder.incarnation, requested: requested, span: span, floor: lease.acked)))
+  }
+}

@@ -1,0 +1,116 @@
+/// A replica's side of read leases: which entry a local read must wait for. docs/read-leases.md has the rules.
+///
+/// Its owner drains ``messages`` after every call.
+package struct LeaseHolder: Sendable {
+  /// A holder without reads for this many durations releases its lease, so that it slows no write.
+  package static let idleDurations: Int64 = 5
+  private static let tableSize = 1 << 14
+  private static let never = Instant(nanoseconds: .min)
+
+  package var messages: ContiguousArray<Envelope> = []
+  package let incarnation: Incarnation
+  package private(set) var term = Term.zero
+  /// The footprints of all entries up to here are known, or lie behind the barrier.
+  package private(set) var covered = LogIndex.zero
+  /// When ``advance(to:leader:)`` is to be called next.
+  package private(set) var deadline = Instant.distantFuture
+  package var mutant = ActiveMutant()
+
+  private let id: NodeID
+  private let interval: TimeSpan
+  private let duration: TimeSpan
+  private var expiry = never
+  /// Every read waits for this entry.
+  private var barrier = LogIndex.zero
+  /// By key hash, the last entry that may have changed it; empty until the term's first.
+  private var lastWrites: ContiguousArray<LogIndex> = []
+  /// Who got the last request, unless that was released.
+  private var grantor: NodeID?
+  private var releasedAt: Instant
+  private var pausedUntil = never
+  private var wantedUntil = never
+  private var now: Instant
+
+  /// Nil unless the settings make the node a holder.
+  package init?(id: NodeID, incarnation: Incarnation, _ settings: Settings, now: Instant) {
+    guard let leases = settings.readLeases, leases.isHolder else { return nil }
+    // Two observers that start within a second have the same start number, and must not ack for each other.
+    self.incarnation = Incarnation(RandomSource.mix(incarnation.rawValue) ^ UInt64(bitPattern: now.nanoseconds))
+    (self.id, interval, duration, releasedAt, self.now) = (id, settings.heartbeatInterval, leases.duration, now, now)
+  }
+
+  /// Whether a read that has arrived by this time may use the lease.
+  package func isValid(at time: Instant) -> Bool { max(now, time) < expiry }
+
+  /// The entry that a read under the lease must wait for.
+  package func target(of footprint: borrowing Footprint) -> LogIndex {
+    if footprint.isEverything { return covered }
+    var target = barrier
+    guard !lastWrites.isEmpty else { return target }
+    for key in footprint.keys { target = max(target, lastWrites[Int(key) % Self.tableSize]) }
+    return target
+  }
+
+  package mutating func recordRead(at time: Instant) { wantedUntil = time + duration * Self.idleDurations }
+
+  /// Requests, renews or releases the lease. `leader` is nil if none is known.
+  package mutating func advance(to time: Instant, leader: NodeID?) {
+    now = max(now, time)
+    guard now < wantedUntil, now >= pausedUntil, leader != id else {
+      deadline = .distantFuture
+      return release()
+    }
+    guard let leader = leader ?? grantor, leader != grantor || now >= deadline else { return }
+    (grantor, deadline) = (leader, now + interval)
+    send(.request(incarnation, sent: now), to: leader)
+  }
+
+  /// Releases the lease, and requests none before `end`.
+  package mutating func pause(until end: Instant) {
+    (pausedUntil, deadline) = (max(pausedUntil, end), .distantFuture)
+    release()
+  }
+
+  package mutating func receive(_ message: GrantorMessage, in messageTerm: Term, from leader: NodeID, at time: Instant)
+  {
+    now = max(now, time)
+    guard messageTerm >= term else { return }
+    if messageTerm > term { (term, expiry, covered, barrier, lastWrites) = (messageTerm, Self.never, .zero, .zero, []) }
+    switch message {
+    case .grant(let holder, let requested, let span, let floor):
+      guard holder == incarnation, requested <= now, span > .zero,
+        requested > releasedAt || mutant.plays(.grantAfterRelease)
+      else { return }
+      if !mutant.plays(.leaseFloorIgnored) { skip(to: floor) }
+      expiry = max(expiry, (mutant.plays(.grantFromReceipt) ? now : requested) + min(span, duration))
+    case .invalidation(let previous, let last, let footprint):
+      if !mutant.plays(.invalidationGapIgnored) { skip(to: previous) }
+      if footprint.isEverything { skip(to: last) } else if last > covered { record(footprint, through: last) }
+      send(.ack(incarnation, covered: covered), to: leader)
+    case .recall:
+      grantor = leader
+      pause(until: now + interval)
+    }
+  }
+
+  /// Covers entries without knowing their keys.
+  private mutating func skip(to index: LogIndex) {
+    if index > covered { (covered, barrier) = (index, index) }
+  }
+
+  private mutating func record(_ footprint: Footprint, through last: LogIndex) {
+    if lastWrites.isEmpty { lastWrites = ContiguousArray(repeating: .zero, count: Self.tableSize) }
+    for key in footprint.keys { lastWrites[Int(key) % Self.tableSize] = last }
+    covered = last
+  }
+
+  private mutating func release() {
+    guard let leader = grantor.take() else { return }
+    (expiry, releasedAt) = (Self.never, now)
+    send(.release(incarnation, through: now), to: leader)
+  }
+
+  private mutating func send(_ message: HolderMessage, to leader: NodeID) {
+    messages.append(Envelope(from: id, to: leader, message: .readIndexRequest(ReadIndexRequest(term: term, message))))
+  }
+}

@@ -1,0 +1,80 @@
+/// Connects the leader's ``LeaseGrantor`` to its lease, its log and its commit index.
+extension RaftNode {
+  /// Declares the footprint of the entry that was just proposed. Call it at most once for each.
+  @inline(never)
+  package mutating func declareFootprint(_ footprint: (inout Footprint) -> Void) {
+    leadership.grantor?.declare(footprint)
+  }
+
+  /// Until when this leader waits for the acks of a process; nil if it does not.
+  package mutating func readLeaseEnd(of node: NodeID, _ incarnation: Incarnation) -> Instant? {
+    leadership.grantor?.leases.first { $0.holder == LeaseGrantor.Holder(node: node, incarnation: incarnation) }?.end
+  }
+
+  /// Lets the penalties of holders age by time that a simulation skips.
+  package mutating func skipLeasePenalties(_ span: TimeSpan) { leadership.grantor?.skip(span) }
+
+  var hasLeaseHolders: Bool { @inline(__always) get { leadership.readLeaseDeadline != .distantFuture } }
+
+  @inline(never)
+  mutating func onHolderMessage(_ message: HolderMessage, in messageTerm: Term, from: NodeID) {
+    guard role == .leader, let leases = settings.readLeases else { return }
+    if case .ack = message, messageTerm != term { return }
+    if leadership.grantor == nil {
+      leadership.grantor = LeaseGrantor(leases)
+      leadership.grantor?.mutant = activeMutant
+    }
+    // A target that has acked a later entry ignores the TimeoutNow, whenever that arrives.
+    leadership.toldTargets.removeAll { [progress, mutant = activeMutant] in
+      progress[$0.slot].match > $0.last || mutant.plays(.grantsAfterAbortedTransfer)
+    }
+    let mayGrant =
+      leadership.transfer == nil && leadership.toldTargets.isEmpty && votes && commitIndex >= leadership.termStart
+    let limit = min(now + leasePromise, plays(.grantWithoutQuorum) ? .distantFuture : promiseExpiry)
+    updateLeases { [last = log.lastIndex] grantor, now in
+      grantor.announce(through: last, at: now)
+      grantor.receive(message, from: from, limit: mayGrant ? limit : nil, at: now)
+    }
+    resumeAfterHolders()
+  }
+
+  @inline(never)
+  mutating func announceEntries() { updateLeases { [last = log.lastIndex] in $0.announce(through: last, at: $1) } }
+
+  /// Ends the leases that have expired, and with each heartbeat asks for outstanding acks.
+  @inline(never)
+  mutating func superviseLeases() {
+    updateLeases { [heartbeat = leadership.heartbeatDeadline] grantor, now in
+      grantor.expire(at: now)
+      if now >= heartbeat { grantor.requestAcks() }
+    }
+    resumeAfterHolders()
+  }
+
+  mutating func recallLeases() { updateLeases { grantor, _ in grantor.recall() } }
+
+  /// The last entry that the leases allow to commit.
+  @inline(never)
+  mutating func commitLimitOfLeases() -> LogIndex {
+    guard let acked = leadership.grantor?.commitLimit, let end = leadership.grantor?.latestEnd,
+      !plays(.commitIgnoresHolders)
+    else { return LogIndex(.max) }
+    // Promises prevent an election only in their own configuration and the next one.
+    guard let change = pendingConfigurations.last, change > commitIndex, promiseExpiry < end else { return acked }
+    return min(acked, change.previous)
+  }
+
+  private mutating func resumeAfterHolders() {
+    commitByCounting()
+    if let target = leadership.transfer?.target { continueTransfer(to: target) }
+  }
+
+  private mutating func updateLeases(_ update: (inout LeaseGrantor, _ now: Instant) -> Void) {
+    guard var grantor = leadership.grantor.take() else { return }
+    update(&grantor, now)
+    for (holder, message) in grantor.messages { send(ReadIndexResponse(term: term, message), to: holder) }
+    grantor.messages.removeAll(keepingCapacity: true)
+    leadership.readLeaseDeadline = grantor.earliestEnd
+    leadership.grantor = grantor
+  }
+}

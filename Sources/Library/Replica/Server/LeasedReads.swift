@@ -1,0 +1,110 @@
+import Raft
+
+/// The linearizable reads that a replica serves under its read lease.
+///
+/// A connection's reads must be served in order. So reads wait either here or for a read index, never in both places.
+struct LeasedReads<State: ReplicatedState>: Sendable {
+  typealias Pending = PendingReads<State.Input.Read>
+
+  /// Whose reads stay in order: a session, or a connection without one.
+  private struct Reader: Hashable {
+    var connection: UInt32
+    var client: ClientID
+
+    init(of read: Pending.Waiting) { (connection, client) = (read.address.connection, read.client) }
+  }
+
+  var holder: LeaseHolder
+  /// The reads to serve in this turn, in order.
+  var ready: ContiguousArray<Pending.Waiting> = []
+  private(set) var servedCount = 0
+
+  private var waiting: ContiguousArray<(read: Pending.Waiting, target: LogIndex, since: Instant)> = []
+  private var lastTargets: [Reader: LogIndex] = [:]
+  /// What was applied when `waiting` was last examined, and the term of its targets.
+  private var examined = LogIndex.zero
+  private var term = Term.zero
+  /// A read that waits this long is not held up by the failure of another holder, but by this replica's lag.
+  private let timeout: TimeSpan
+  private var footprint = Footprint()
+
+  init?(id: NodeID, incarnation: Incarnation, _ settings: Settings, now: Instant) {
+    guard let holder = LeaseHolder(id: id, incarnation: incarnation, settings, now: now),
+      let leases = settings.readLeases
+    else { return nil }
+    (self.holder, timeout) = (holder, leases.duration * 2)
+  }
+
+  var count: Int { waiting.count }
+  var deadline: Instant { min(holder.deadline, waiting.first.map { $0.since + timeout } ?? .distantFuture) }
+
+  mutating func receive(_ envelope: Envelope, at now: Instant) {
+    guard case .readIndexResponse(let response) = envelope.message, let message = response.lease else { return }
+    holder.receive(message, in: response.term, from: envelope.from, at: now)
+  }
+
+  /// Under a lease, takes over all `reads`; without one, gives them the reads that wait here. Call it before they ask for an index.
+  mutating func route(_ reads: inout Pending, of state: State, applied: LogIndex, leader: NodeID?, at now: Instant) {
+    if reads.unasked > 0 { holder.recordRead(at: now) }
+    if let oldest = waiting.first, now >= oldest.since + timeout { holder.pause(until: now + timeout) }
+    holder.advance(to: now, leader: leader)
+    let isValid = holder.isValid(at: now)
+    // A new leader may never fill the log up to a target of the old one.
+    if !waiting.isEmpty, !isValid || term != holder.term {
+      reads.prepend(waiting.map(\.read))
+      waiting.removeAll(keepingCapacity: true)
+      lastTargets.removeAll(keepingCapacity: true)
+    }
+    guard isValid else { return }
+    term = holder.term
+    collect(applied: applied)
+    reads.cancelBatches()
+    while reads.count > 0 { admit(reads.removeFirst(), of: state, applied: applied, at: now) }
+  }
+
+  /// Moves the reads whose target is applied to ``ready``.
+  mutating func collect(applied: LogIndex) {
+    guard exchange(&examined, with: applied) != applied, !waiting.isEmpty else { return }
+    for entry in waiting where entry.target <= applied {
+      if lastTargets[Reader(of: entry.read)] == entry.target { lastTargets[Reader(of: entry.read)] = nil }
+      serve(entry.read)
+    }
+    waiting.removeAll { $0.target <= applied }
+  }
+
+  /// Forgets the reads that were ready, and passes the holder's messages on.
+  mutating func endTurn(sending messages: inout ContiguousArray<Envelope>) {
+    ready.removeAll(keepingCapacity: true)
+    messages.append(contentsOf: holder.messages)
+    holder.messages.removeAll(keepingCapacity: true)
+  }
+
+  private mutating func admit(_ read: Pending.Waiting, of state: State, applied: LogIndex, at now: Instant) {
+    footprint.removeAll()
+    state.addFootprint(ofQuery: read.query, to: &footprint)
+    let earlier = waiting.isEmpty ? .zero : lastTargets[Reader(of: read)] ?? .zero
+    guard max(earlier, holder.target(of: footprint)) > applied else { return serve(read) }
+    // An entry that it waits for may give its key an expiry.
+    footprint.insertClock()
+    let target = max(earlier, holder.target(of: footprint))
+    lastTargets[Reader(of: read)] = target
+    waiting.append((read, target, now))
+  }
+
+  private mutating func serve(_ read: Pending.Waiting) {
+    ready.append(read)
+    servedCount += 1
+  }
+}
+
+extension Footprint {
+  /// Adds the state's clock: timed operations advance it, and a key with an expiry depends on it.
+  package mutating func insertClock() { insert(0) }
+
+  /// Adds a key. The hash is part of the wire protocol.
+  package mutating func insert(key: UnsafeRawBufferPointer) {
+    var hash = StableHash(seed: 0x1EA5E)
+    hash.combine(key)
+    insert(UInt16(truncatingIfNeeded: hash.value))
+  }
+}
