@@ -47,6 +47,10 @@ package enum GroupSettingsKeys {
         "How a leader makes sure that it still leads before it serves a read: `round` asks a quorum; `lease` trusts "
           + "clocks that drift apart by at most the bound."),
       Field(
+        "read_leases", ReadLeaseKeys.codec, \.readLeaseKeys, fallback: "`none`",
+        "Lets followers, learners and observers serve linearizable reads locally. It turns on the leader lease, and every "
+          + "write waits for the most distant holder."),
+      Field(
         "read_batch", .duration, \.raft.readBatchInterval,
         "The minimum interval between heartbeat rounds that only confirm reads; reads that arrive in between "
           + "share the next one."),
@@ -174,7 +178,7 @@ package enum GroupSettingsKeys {
     ])
   }
 
-  private static let drift = Codec<Int>.parsed(
+  static let drift = Codec<Int>.parsed(
     "drift in ppm", expected: "a drift such as 200ppm, a whole number from 0ppm to 500000ppm", format: { "\($0)ppm" },
     { $0.hasSuffix("ppm") ? WholeNumber.parse(String($0.dropLast(3)), in: 0...500_000) : nil })
 }

@@ -87,6 +87,10 @@ extension NodeFileFormat {
     checkMessages(configuration, reading)
     checkSite("site", configuration.site, in: configuration, reading)
     checkNodes(configuration, reading)
+    if let problem = configuration.readLeaseProblem { reading.refuse("group.read_leases", problem) }
+    for site in configuration.group.readLeaseSites ?? [] {
+      checkSite("group.read_leases.sites", site, in: configuration, reading)
+    }
     let timeout = configuration.group.raft.electionTimeout
     if configuration.group.raft.heartbeatInterval >= timeout.lowerBound {
       reading.refuse(

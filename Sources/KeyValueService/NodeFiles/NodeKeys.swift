@@ -51,6 +51,9 @@ package enum NodeKeys {
       Field("writes", .words(), \.writes, "How a node that is not the leader handles a client's write."),
       Field("feed", feed, \.feed, "The source of an observer's feed."),
       Field(
+        "read_index", readIndex.optional(), \.readIndex, fallback: "`leader`", "Whom an observer asks for a read index."
+      ),
+      Field(
         "follower_reads", .flag, \.followerReads,
         "Whether followers serve linearizable reads using ReadIndex."),
       Field("group", group, \.group, fallback: "see the keys below", "The group's Raft settings."),
@@ -82,6 +85,11 @@ package enum NodeKeys {
 
   /// The source of an observer's feed.
   package static let feed = Codec<ObserverSettings.FeedPreference>.choice([("nearest", .nearest), ("leader", .leader)])
+
+  /// Whom an observer asks for a read index.
+  package static let readIndex = Codec<ObserverSettings.ReadIndexSource>.choice([
+    ("leader", .leader), ("quorum", .quorum),
+  ])
 
   private static let known = Codec<KnownNode>.section(
     {

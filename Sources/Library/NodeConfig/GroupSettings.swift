@@ -6,6 +6,8 @@ package struct GroupSettings: Hashable, Sendable {
   package var raft = Settings()
   /// How members replicate through secretaries.
   package var relay = RelayPlan()
+  /// The sites whose replicas request read leases; nil for all.
+  package var readLeaseSites: [String]?
   /// A member takes a snapshot whenever it has applied this many entries since the last one; nil means never.
   package var snapshotEvery: Int? = 10_000
   /// How many entries before a snapshot stay in the log for slow followers.
@@ -34,6 +36,13 @@ package struct GroupSettings: Hashable, Sendable {
     settings.relayReach = relay.reach
     settings.relayTimeout = relay.timeout
     settings.acknowledgements = relay.acknowledgements
+    return settings
+  }
+
+  /// The same for a node at a site.
+  package func settings(at site: String) -> Settings {
+    var settings = settings
+    if readLeaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }
     return settings
   }
 }

@@ -39,6 +39,8 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var writes = WriteRoute.forward
   /// The source of an observer's feed.
   package var feed = ObserverSettings.FeedPreference.nearest
+  /// Whom an observer asks for a read index; nil for the leader.
+  package var readIndex: ObserverSettings.ReadIndexSource?
   /// Whether followers serve linearizable reads using ReadIndex.
   package var followerReads = true
   /// The files of mutual TLS; nil: plain text, which is refused for addresses that are not loopback.
@@ -145,6 +147,13 @@ extension NodeConfiguration {
     return Configuration(
       voters: nodes.filter { $0.role == .voter }.map(\.node), learners: nodes.filter { $0.role == .learner }.map(\.node)
     )
+  }
+
+  /// Why the node cannot run with its read leases; nil if it can.
+  package var readLeaseProblem: String? {
+    guard group.raft.readLeases != nil else { return nil }
+    return groupCount > 1
+      ? "found \(groupCount) groups, expected 1: groups that quiesce renew no leases" : group.raft.readLeaseProblem
   }
 
   /// The number of a site.

@@ -186,6 +186,7 @@ extension ReplicaConfiguration {
       throw .configuration("busyPoll: found \(result.group.busyPoll), expected 0 to \(GroupSettings.longestBusyPoll)")
     }
     result.group.raft = settings
+    if let problem = result.readLeaseProblem { throw .configuration("settings.readLeases: \(problem)") }
     result.group.snapshotEvery = snapshotEvery
     result.group.keepEntries = keepEntries
     result.group.boundedAge = TimeSpan(boundedAge)

@@ -86,6 +86,7 @@ extension ProcessWorld {
     configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
     configuration.writes = .redirect
     configuration.feed = plan.spec.fleet.feed
+    if plan.spec.fleet.readIndex == .quorum { configuration.readIndex = .quorum }
     if node.role == .secretary { configuration.secretaryCapacity = plan.spec.fleet.capacity }
     if node.role.isMember {
       configuration.data = "data-\(node.id.rawValue)"

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftWire
 
-/// The optional fields of transfers follow the released ones, so that earlier versions skip them.
+/// The optional fields of transfers and read leases follow the released ones, so that earlier versions skip them.
 @Suite struct TransferFieldTests {
   /// Messages without and with the fields, and how many bytes those take.
   private static var pairs: [(plain: Message, extended: Message, bytes: Int)] {
@@ -29,7 +29,26 @@ import Testing
       (.feedRequest(request), .feedRequest(conditional), 4), (.feedEntries(entries), .feedEntries(progressing), 2),
       (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 6),
       (.snapshotReceived(ack), .snapshotReceived(delegated), 1), (.heartbeat(heartbeat), .heartbeat(retaining), 8),
+    ] + leasePairs
+  }
+
+  private static var leasePairs: [(plain: Message, extended: Message, bytes: Int)] {
+    let (term, holder, time, index) = (Term(2), Incarnation(.max - 1), Instant(nanoseconds: -5), LogIndex(9))
+    var (keys, everything) = (Footprint(), Footprint())
+    for key: UInt16 in [0, 258, .max] { keys.insert(key) }
+    everything.insertEverything()
+    let requests: [HolderMessage] = [
+      .request(holder, sent: time), .ack(holder, covered: index), .release(holder, through: time),
     ]
+    let responses: [(GrantorMessage, Int)] = [
+      (.grant(holder, requested: time, span: .seconds(1), floor: index), 33), (.recall, 1),
+      (.invalidation(after: LogIndex(7), through: index, keys), 25),
+      (.invalidation(after: .zero, through: index, everything), 19),
+    ]
+    let request = Message.readIndexRequest(ReadIndexRequest(term: term, id: .lease))
+    let response = Message.readIndexResponse(ReadIndexResponse(term: term, id: .lease, index: nil))
+    return requests.map { (request, .readIndexRequest(ReadIndexRequest(term: term, $0)), 17) }
+      + responses.map { (response, .readIndexResponse(ReadIndexResponse(term: term, $0)), $1) }
   }
 
   private func envelope(_ message: Message) -> Envelope { Envelope(from: NodeID(1), to: NodeID(2), message: message) }

@@ -21,10 +21,10 @@ struct LeaseGrantor: Sendable {
   }
 
   var messages: ContiguousArray<(to: NodeID, message: GrantorMessage)> = []
-  var mutant = ActiveMutant()
   private(set) var leases: ContiguousArray<Lease> = []
 
   private let settings: ReadLeaseSettings
+  private let mutant: ActiveMutant
   /// Requests for a new lease. Each is granted only if its node acks a probe promptly, or writes would wait for it in vain.
   private var probes: ContiguousArray<(holder: Holder, requested: Instant, deadline: Instant)> = []
   /// The nodes that have kept writes waiting until their lease expired.
@@ -35,7 +35,9 @@ struct LeaseGrantor: Sendable {
   /// The invalidations that some holder has not acked.
   private var inFlight = Queue<(last: LogIndex, sent: Instant)>()
 
-  init(_ settings: ReadLeaseSettings) { self.settings = settings }
+  init(_ settings: ReadLeaseSettings, mutant: ActiveMutant = ActiveMutant()) {
+    (self.settings, self.mutant) = (settings, mutant)
+  }
 
   /// The last entry that every holder has acked.
   var commitLimit: LogIndex { leases.reduce(LogIndex(.max)) { min($0, $1.acked) } }

@@ -11,6 +11,9 @@ extension RaftNode {
     leadership.grantor?.leases.first { $0.holder == LeaseGrantor.Holder(node: node, incarnation: incarnation) }?.end
   }
 
+  /// The nodes whose read leases this leader waits for.
+  package var leaseHolders: [NodeID] { leadership.grantor?.leases.map(\.holder.node).sorted() ?? [] }
+
   /// Lets the penalties of holders age by time that a simulation skips.
   package mutating func skipLeasePenalties(_ span: TimeSpan) { leadership.grantor?.skip(span) }
 
@@ -21,8 +24,7 @@ extension RaftNode {
     guard role == .leader, let leases = settings.readLeases else { return }
     if case .ack = message, messageTerm != term { return }
     if leadership.grantor == nil {
-      leadership.grantor = LeaseGrantor(leases)
-      leadership.grantor?.mutant = activeMutant
+      leadership.grantor = LeaseGrantor(leases, mutant: activeMutant)
     }
     // A target that has acked a later entry ignores the TimeoutNow, whenever that arrives.
     leadership.toldTargets.removeAll { [progress, mutant = activeMutant] in

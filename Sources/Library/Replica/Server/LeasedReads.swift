@@ -98,6 +98,11 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
 }
 
 extension Footprint {
+  mutating func insert<State: ReplicatedState>(changesOf operation: State.Input, in state: State.Type) {
+    state.addFootprint(of: operation, to: &self)
+    if operation.isTimed { insertClock() }
+  }
+
   /// Adds the state's clock: timed operations advance it, and a key with an expiry depends on it.
   package mutating func insertClock() { insert(0) }
 

@@ -14,10 +14,7 @@ extension ReplicaServer {
   mutating func declareFootprint(of operation: State.Input, ifProposedAfter last: LogIndex) {
     guard node.lastPosition.index > last else { return }
     let omitsKeys = node.plays(.footprintOmitsKeys)
-    node.declareFootprint { footprint in
-      if !omitsKeys { State.addFootprint(of: operation, to: &footprint) }
-      if operation.isTimed { footprint.insertClock() }
-    }
+    node.declareFootprint { if !omitsKeys { $0.insert(changesOf: operation, in: State.self) } }
   }
 
   @inline(never)

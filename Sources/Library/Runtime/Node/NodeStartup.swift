@@ -152,6 +152,7 @@ package final class NodeStartup: @unchecked Sendable {
     case .observer:
       var observer = ObserverSettings()
       observer.feed = configuration.feed
+      observer.readIndex = configuration.readIndex ?? .leader
       if self.observer?.isExperiment == true {
         observer.requestInterval = configuration.group.raft.heartbeatInterval
         observer.sourceTimeout = configuration.group.raft.heartbeatInterval * 4
@@ -161,7 +162,8 @@ package final class NodeStartup: @unchecked Sendable {
       return .observer(
         ReplicaObserver(
           id: configuration.node, incarnation: Incarnation(start), observer: observer,
-          settings: settings, raft: configuration.group.settings, sources: configuration.members, now: now))
+          settings: settings, raft: configuration.group.settings(at: configuration.site),
+          sources: configuration.members, now: now))
     }
   }
 
@@ -172,7 +174,8 @@ package final class NodeStartup: @unchecked Sendable {
     do throws(ServerRefusal) {
       return try ReplicaServer(
         id: configuration.node, state: recovered.state, snapshot: recovered.snapshot,
-        raft: raft ?? configuration.group.settings, settings: settings, random: random, incarnation: start,
+        raft: raft ?? configuration.group.settings(at: configuration.site), settings: settings, random: random,
+        incarnation: start,
         now: MonotonicClock.now)
     } catch {
       throw .server(error)

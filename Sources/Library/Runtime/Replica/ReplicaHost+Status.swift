@@ -17,6 +17,10 @@ extension ReplicaHost {
 
   package var isReady: Bool { process.isReady }
 
+  package var readLease: (isHeld: Bool, reads: Int) {
+    process.readLease.map { ($0.holder.isValid(at: MonotonicClock.now), $0.reads) } ?? (false, 0)
+  }
+
   /// The status of a group's server.
   func memberStatus(_ server: ReplicaServer<State>) -> NodeStatus {
     var status = NodeStatus(node: host.introduction, part: .member(server.node.role))

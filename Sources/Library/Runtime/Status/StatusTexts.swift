@@ -63,8 +63,18 @@ extension NodeHost {
       "eraft_misaddressed_total", .counter, "Messages with a wrong sender or receiver.", metrics.misaddressed)
     text.single("eraft_late_replies_total", .counter, "Replies for closed connections.", metrics.lateReplies)
     text.single("eraft_clients", .gauge, "Open client connections.", clients.addresses.count)
+    if configuration.group.raft.readLeases != nil { readLeaseMetrics(&text) }
     peerMetrics(&text)
     return text.text
+  }
+
+  private func readLeaseMetrics(_ text: inout MetricsText) {
+    let (isHeld, reads) = replica.readLease
+    text.single("eraft_read_lease_held", .gauge, "1 if the node holds a read lease.", isHeld ? 1 : 0)
+    text.single("eraft_read_lease_reads_total", .counter, "Reads served under a read lease.", reads)
+    text.single(
+      "eraft_read_lease_holders", .gauge, "The holders that this leader's writes wait for.",
+      replica.member?.leaseHolders.count ?? 0)
   }
 
   private func peerMetrics(_ text: inout MetricsText) {
@@ -106,6 +116,9 @@ extension NodeHost {
       fields.append("\"voters\":\(ids(configuration.voters))")
       fields.append("\"outgoing_voters\":\(ids(configuration.outgoing))")
       fields.append("\"learners\":\(ids(configuration.learners))")
+    }
+    if configuration.group.raft.readLeases != nil {
+      fields.append("\"lease_holders\":\(ids(replica.member?.leaseHolders ?? []))")
     }
     let connected = peers.links.filter(\.isUp).map(\.node).sorted()
     fields.append("\"connected\":\(ids(connected))")

@@ -27,6 +27,10 @@ enum FleetKeys {
         "feed", NodeKeys.feed, \.feed,
         "The source of an observer's feed: the nearest secretary, member or ready observer, or always the leader."),
       Field(
+        "read_index", NodeKeys.readIndex, \.readIndex,
+        "Whom an observer asks for a read index: the `leader`, or a `quorum` of voters. A quorum read waits for all entries in their logs."
+      ),
+      Field(
         "drain", Codec<TimeSpan>.duration.optional(), \.drain,
         fallback: "1s for an observer, the whole notice period for a secretary",
         "How long before its revocation a secretary or observer with a notice stops taking work."),

@@ -16,6 +16,8 @@ package struct FleetPlan: Hashable, Sendable {
   package var capacity = 64
   /// Whom observers take their feed from.
   package var feed = ObserverSettings.FeedPreference.nearest
+  /// Whom observers ask for a read index.
+  package var readIndex = ObserverSettings().readIndex
   /// How long before its revocation a node stops taking work; nil for the default of its role, which for a secretary is the
   /// whole notice period.
   package var drain: TimeSpan?

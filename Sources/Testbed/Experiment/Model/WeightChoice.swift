@@ -91,6 +91,7 @@ package struct WeightChoice {
     if links.contains(where: { $0.loss > 0 || $0.ordering == .unordered }) {
       return "loss and reordering affect single messages"
     }
+    if spec.fleet.readIndex == .quorum { return "the messages of quorum reads are not modelled" }
     let jitters = Set(links.flatMap { [$0.jitter] + ($0.routes?.classes.compactMap(\.jitter) ?? []) })
     if jitters.contains(where: { Self.tail(of: $0).seconds * Self.hops > resolution.seconds }) {
       return "head-of-line blocking by this much jitter depends on the number of messages"
@@ -178,6 +179,9 @@ package struct WeightChoice {
   private var writeLimits: [Limit] {
     if uses(.insert, .delete, .append) || Set(spec.workload.map(\.load.value)).count > 1 {
       return [Limit(weight: 1, reason: "each of them changes the size of the state")]
+    }
+    if spec.group.raft.readLeases != nil {
+      return [Limit(weight: 1, reason: "reads under a lease wait for the keys of single writes")]
     }
     if uses(.compareAndSwap) { return [Limit(weight: 1, reason: "the swaps of a bundle would not conflict")] }
     let raft = spec.group.raft

@@ -30,7 +30,7 @@ extension ExperimentSpec {
       rule("without observers", unless: run.hasObservers, key("group.read_index_interval", \.group.readIndexInterval)),
       rule(
         "without linearizable or bounded reads", unless: run.sendsReads(.linearizable, .bounded),
-        key("group.read_batch", \.group.raft.readBatchInterval),
+        key("group.read_batch", \.group.raft.readBatchInterval), key("group.read_leases", \.group.raft.readLeases),
         key("group.read_index_interval", \.group.readIndexInterval)),
       rule("without bounded reads", unless: run.sendsReads(.bounded), key("group.bounded_age", \.group.boundedAge)),
       rule(
@@ -63,6 +63,11 @@ extension ExperimentSpec {
     [
       rule("without secretaries", unless: run.hasSecretaries, key("fleet.capacity", \.fleet.capacity)),
       rule("without observers", unless: run.hasObservers, key("fleet.feed", \.fleet.feed)),
+      rule(
+        "without observers that get linearizable or bounded reads",
+        unless: run.hasObservers
+          && (run.sendsReads(.bounded) || run.sendsReads(.linearizable) && clients.linearizableReads != .leaderOnly),
+        key("fleet.read_index", \.fleet.readIndex)),
       rule(
         "without secretaries or observers", unless: run.hasFleetNodes || system.hasFleet && run.policyPlans,
         key("fleet.instance", \.fleet.instance)),

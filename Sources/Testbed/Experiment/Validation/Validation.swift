@@ -115,6 +115,10 @@ struct Validation {
         "found a heartbeat of \(DurationText.format(heartbeat)) and election timeouts from "
           + "\(DurationText.format(timeout.lowerBound)), expected the heartbeat to be shorter")
     }
+    if let problem = group.raft.readLeaseProblem, !reading.blames("group.read_leases") {
+      reading.refuse("group.read_leases", problem)
+    }
+    for site in group.readLeaseSites ?? [] { requireSite(site, "group.read_leases.sites") }
     if case .lease = group.raft.readConfirmation, !group.raft.checksQuorum {
       reading.refuse(
         "group.read_confirmation",
@@ -122,8 +126,27 @@ struct Validation {
     }
   }
 
+  private func checkReadLeases(_ links: LinkTable) {
+    guard let leases = spec.group.raft.readLeases else { return }
+    let routing = spec.clients.linearizableReads
+    if routing == .leaderOnly || routing == .leader && !RunFeatures(spec).hasObservers {
+      return reading.warn(
+        "group.read_leases",
+        "only the leader gets linearizable reads, so this is just a leader lease: see clients.read_from")
+    }
+    let sites = spec.sites.compactMap(spec.siteID)
+    let roundTrip = sites.flatMap { from in sites.map { links[from, $0].delay + links[$0, from].delay } }.max() ?? .zero
+    let needed = (spec.group.raft.heartbeatInterval + roundTrip) * 2
+    guard leases.duration < needed else { return }
+    reading.warn(
+      "group.read_leases",
+      "found a duration of \(DurationText.format(leases.duration)), less than two heartbeats and two round trips "
+        + "(\(DurationText.format(needed))): leases may lapse between renewals")
+  }
+
   /// Doubts timeouts that the round trips between voters eat up (they need a vote and its answer).
   private func checkTimeouts(_ links: LinkTable) {
+    checkReadLeases(links)
     let voters = spec.group.voters.filter { $0.count > 0 }.compactMap { spec.siteID(of: $0.site) }
     var longest = TimeSpan.zero
     for from in voters {

@@ -133,6 +133,13 @@ extension CriticalPath {
       }
       return explainWait(.readIndex, since: since, at: server, confirming) { $0.explainConfirmation(in: turn) }
     }
+    let hasAsked = trace.messages[id...].lazy.prefix { $0.sent <= trace.turns[turn].at }.contains {
+      [.readIndexRequest, .quorumReadRequest].contains($0.kind) && $0.from == server && $0.sentIn ?? -1 >= first
+    }
+    if !hasAsked, trace.messages.contains(where: { $0.kind == .leaseGrant && $0.to == server }) {
+      return wait(
+        .conflictWait, since: since, at: server, "waits under its read lease for a conflicting write to be applied")
+    }
     // Other replicas use the next read index that they ask for.
     let asked = trace.messages[id...].first {
       $0.kind == .readIndexRequest && $0.from == server && $0.sentIn ?? -1 >= first

@@ -61,6 +61,15 @@ extension CriticalPath {
     // An observer applies its feed at the end of the turn, so none of its inputs moves the index.
     let feed = inputs.last { [.feedEntries, .feedSnapshot].contains(trace.messages[$0].kind) }
     let cause = inputs.first { trace.messages[$0].before.commit < index && index <= trace.messages[$0].after.commit }
+    if let cause, [.invalidationAck, .leaseRelease].contains(trace.messages[cause].kind) {
+      let detail = "waits for the lease holder \(name(trace.messages[cause].from))"
+      return explainWait(.holderWait, since: floor, at: .node(turn.node), detail) { $0.follow(cause, for: .response) }
+    }
+    // Only the expiry of a read lease lets a leader commit without an input.
+    if cause == nil, turn.role == .leader, turn.hadTimeout, turn.before.durable >= index {
+      return wait(
+        .holderWait, since: floor, at: .node(turn.node), "waits for the read lease of a silent holder to expire")
+    }
     guard let cause = cause ?? feed else { return explainDurability(of: index, in: id) }
     follow(cause, for: Self.acks.contains(trace.messages[cause].kind) ? .entry(index) : .commit(index))
   }
@@ -119,6 +128,7 @@ extension CriticalPath {
     case .preVoteResponse: followRequest(of: message, [.preVoteRequest], for: .response)
     case .voteResponse: followRequest(of: message, [.voteRequest], for: .response)
     case .quorumReadResponse: followRequest(of: message, [.quorumReadRequest], for: .response)
+    case .invalidationAck: followRequest(of: message, [.invalidation], for: .response)
     case .snapshotReceived: followRequest(of: message, [.installSnapshot], for: .response)
     case .carriedResponses: followRequest(of: message, Self.acks, for: purpose)
     case .voteRequest: explainCandidacy(upTo: turn)

@@ -10,6 +10,8 @@ package enum DelayPart: String, Sendable, CaseIterable {
   case quorumWait = "quorum-wait"
   case readIndex = "read-index"
   case applyWait = "apply-wait"
+  case holderWait = "holder-wait"
+  case conflictWait = "conflict-wait"
   case electionTimeout = "election-timeout"
   case failedCampaigns = "failed-campaigns"
 

@@ -188,9 +188,11 @@ final class Fleet {
     planDrain(of: self[id])
   }
 
-  /// Tells a secretary or observer with a notice to hand its work over.
+  /// Tells a secretary or observer with a notice to hand its work over, and a member to release its read lease.
   func drain(_ id: InstanceID) {
-    guard let node = self[id].node, let end = self[id].lifeCycle.terminatesAt, apply(.drain, to: id) else { return }
+    guard let node = self[id].node, let end = self[id].lifeCycle.terminatesAt,
+      self[id].isMember || apply(.drain, to: id)
+    else { return }
     run.world.perform(.notice(timeLeft: max(.zero, end - run.now)), on: node)
   }
 
@@ -217,8 +219,11 @@ final class Fleet {
   }
 
   private func planDrain(of instance: FleetInstance) {
-    guard !instance.isMember, instance.lifeCycle.hasJoined, let end = instance.lifeCycle.terminatesAt else { return }
-    let lead = instance.role == .observer ? run.spec.fleet.observerDrain : run.spec.fleet.drain
+    let lease = run.spec.group.raft.readLeases?.duration
+    guard instance.isMember ? lease != nil : instance.lifeCycle.hasJoined, let end = instance.lifeCycle.terminatesAt
+    else { return }
+    let lead =
+      instance.isMember ? lease : instance.role == .observer ? run.spec.fleet.observerDrain : run.spec.fleet.drain
     if let lead, end - lead > run.now { return run.schedule.add(.drain(instance.id), at: end - lead) }
     drain(instance.id)
   }

@@ -95,7 +95,10 @@ final class Members {
       // A procedure would add the node again.
       abandon("it was removed") { $0.goal.joining == node }
       // Its clients have time to go elsewhere.
-      if let id = fleet.instance(of: node)?.id { run.schedule.add(.release(id), at: run.now + run.plan.grace) }
+      if let id = fleet.instance(of: node)?.id {
+        if run.spec.group.raft.readLeases != nil { run.world.perform(.notice(timeLeft: run.plan.grace), on: node) }
+        run.schedule.add(.release(id), at: run.now + run.plan.grace)
+      }
     }
   }
 

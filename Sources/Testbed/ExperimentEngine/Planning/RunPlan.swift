@@ -64,9 +64,10 @@ package struct RunPlan {
   package var setup: SimulationSetup {
     var setup = SimulationSetup(
       links: links, nodes: groupNodes,
-      configuration: configuration, raft: spec.group.settings, server: serverSettings, seed: spec.seed,
+      configuration: configuration, raft: spec.group.settings.effective, server: serverSettings, seed: spec.seed,
       checksEveryStep: spec.record.checks == .everyStep)
     setup.modelsSnapshots = true
+    setup.readLeaseSites = spec.group.readLeaseSites.map { $0.compactMap(spec.siteID) }
     setup.congestion = spec.links.congestion
     setup.prepare(keys, groups: spec.system == .multiRaft ? spec.group.count : 1)
     setup.apply(weights, maximumInflightMessages: maximumInflightMessages)
@@ -95,6 +96,7 @@ package struct RunPlan {
   package var observerSettings: ObserverSettings {
     var settings = ObserverSettings()
     settings.feed = spec.fleet.feed
+    settings.readIndex = spec.fleet.readIndex
     settings.requestInterval = spec.group.raft.heartbeatInterval
     settings.sourceTimeout = spec.group.raft.heartbeatInterval * 4
     return settings

@@ -146,7 +146,9 @@ struct FastForward {
 
   private func hold(after disturbance: Disturbance) -> TimeSpan {
     let raft = plan.spec.group.raft
-    let planned = max(.seconds(1), raft.heartbeatInterval * 4, plan.longestDelay * 8)
+    // A holder that has lost its readers slows writes until it releases its lease.
+    let idle = (raft.readLeases?.duration ?? .zero) * (LeaseHolder.idleDurations + 1)
+    let planned = max(.seconds(1), raft.heartbeatInterval * 4, plan.longestDelay * 8, idle)
     let timeouts = raft.electionTimeout.upperBound * 2 + plan.spec.clients.attemptTimeout
     switch disturbance {
     case .planned: return planned

@@ -64,7 +64,8 @@ extension SimulatedWorld {
     case .restart: simulation.restart(node)
     case .pause: simulation.pause(node)
     case .resume: simulation.resume(node)
-    case .notice: simulation.noticeRevocation(node)
+    case .notice where simulation.isFleet(node): simulation.noticeRevocation(node)
+    case .notice: simulation.releaseReadLease(of: node)
     case .terminate:
       simulation.terminate(node)
       // The next node may get this ID before the engine collects.

@@ -10,6 +10,8 @@ package struct FuzzProfile: Sendable, Hashable {
   package var weights: [Weight]
   /// How likely a seed's leaders serve reads by lease.
   package var leases = 0.3
+  /// Whether other replicas hold read leases.
+  package var hasReadLeases = false
   /// The baseline probability that links lose, duplicate or reorder messages.
   package var noise = 0.6
   /// How likely a kind of fault is part of a seed (swarm testing: what a seed leaves out makes the rest go deeper).
@@ -115,6 +117,22 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
+  /// Read leases.
+  package static let readLeases: FuzzProfile = {
+    var profile = FuzzProfile(
+      "read-leases",
+      "read leases of members and observers among clock drift, pauses, restarts, transfers and membership changes",
+      [
+        (.crash, 4), (.pause, 4), (.skewClock, 8), (.split, 4), (.isolate, 4), (.oneWay, 4), (.bridge, 2),
+        (.transfer, 8),
+        (.strandLeader, 4), (.deafenAfterTransfer, 4), (.delayCandidate, 4), (.change, 6), (.disturbLinks, 3),
+        (.hire, 2),
+        (.revoke, 2), (.revokeWithNotice, 2), (.pauseFleet, 2), (.cutOffFleet, 2),
+      ])
+    (profile.leases, profile.hasReadLeases, profile.mostVoters) = (1, true, 5)
+    return profile
+  }()
+
   /// Secretaries and observers among everything else.
   package static let elastic: FuzzProfile = {
     var profile = FuzzProfile(
@@ -166,7 +184,9 @@ package struct FuzzProfile: Sendable, Hashable {
   }()
 
   /// The profiles that draw a ``FuzzPlan``.
-  package static let all = [standard, elections, membership, disk, storage, reads, elastic, fleet, groups, managed]
+  package static let all = [
+    standard, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases,
+  ]
 
   /// All profiles that can be named, in the order in which they are listed.
   package static let selectable = all + [manyGroups]

@@ -79,8 +79,21 @@ struct PlanDrawing {
       faults: faults(timeout, until: calm), calm: calm, clockError: clockError(raft))
     if profile.hasFleet { addFleet(to: &plan, sites: sites) }
     if profile.hasFiles { addFiles(to: &plan) }
+    if profile.hasReadLeases { addReadLeases(to: &plan) }
     if chance(0.5) { plan.setup.prepare(PreparedKeys(for: plan.clients.map(\.phase)), groups: 1) }
     return plan
+  }
+
+  private mutating func addReadLeases(to plan: inout FuzzPlan) {
+    let duration = plan.setup.raft.electionTimeout.lowerBound * pick([10, 10, 10, 7, 5]) / 10
+    plan.setup.raft.readLeases = ReadLeaseSettings(
+      duration: duration, clockDriftPartsPerMillion: Int(plan.clockError) * 2)
+    plan.setup.server.servesFollowerReads = true
+    for place in plan.clients.indices {
+      plan.clients[place].settings.linearizableReads = .nearest
+      // Clients that also write would all be waiting whenever a lease matters.
+      if place > 0, chance(0.6) { plan.clients[place].phase.mix = .ycsbB }
+    }
   }
 
   // MARK: The fleet

@@ -11,7 +11,7 @@ package struct Coverage: Sendable, Hashable {
     case changesProposed, changesRefused, plainConfigurationsApplied, jointConfigurationsApplied, jointLeftByProposal
     case learnersCaughtUp, membersReplaced
     case transfersBegun, transfersRefused, transfersAborted, transfersOverdue
-    case readsByRound, readsByLease, readsByFollowers, readsHeldForTerm
+    case readsByRound, readsByLease, readsByHolders, readsByFollowers, readsHeldForTerm
     case writesAnswered, readsAnswered, operationsRetried, operationsFailed, operationsUnknown
     case crashes, restarts, tailsLost, tailsTorn, tornRecordsDiscarded, crashesBeforeWrite, crashesAfterWrite
     case crashesBeforeMessages

@@ -80,6 +80,7 @@ extension FuzzRun {
     collectStorageCoverage()
     let nodes = simulation.nodeCounters
     coverage.count(.readsByLease, nodes.leaseReads)
+    coverage.count(.readsByHolders, simulation.leasedReadCount)
     coverage.count(.readsByRound, nodes.roundReads)
     coverage.count(.readsHeldForTerm, nodes.readsHeldForTerm)
     coverage.count(.quorumStepDowns, nodes.quorumStepDowns)

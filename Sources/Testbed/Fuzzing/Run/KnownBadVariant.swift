@@ -27,6 +27,7 @@ package struct KnownBadVariant: Sendable, Hashable {
       case .everything: .standard
       case .membership: .membership
       case .reads: .reads
+      case .readLeases: .readLeases
       case .fleet: .elastic
       }
     place = .core(mutant)

@@ -71,6 +71,7 @@ extension Simulation {
   /// Makes a machine that is to go hand its work over.
   mutating func deliverRevocationNotice(_ slot: Int) {
     guard machines[slot].isLeaving else { return }
+    machines[slot].process.releaseReadLease()
     switch machines[slot].process {
     case .secretary(let server): server.pointee.retire(at: machines[slot].clock.local(now))
     case .observer(let server): server.pointee.retire()
@@ -132,7 +133,7 @@ extension Simulation {
       settings.window = UInt32(weights.entries(forWrites: Int(settings.window)))
       var server = ObserverServer(
         id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine),
-        raft: setup.raft,
+        raft: raftSettings(at: site),
         sources: [], now: now)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }

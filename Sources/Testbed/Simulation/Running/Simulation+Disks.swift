@@ -187,7 +187,8 @@ extension Simulation {
   ) throws(MachineFailure) -> Server {
     do throws(ServerRefusal) {
       return try makeServer(
-        machines[slot].id, of: machines[slot].group, on: machines[slot].model, state, snapshot: snapshot,
+        machines[slot].id, of: machines[slot].group, at: machines[slot].site, on: machines[slot].model, state,
+        snapshot: snapshot,
         incarnation: machines[slot].incarnation,
         now: local)
     } catch {

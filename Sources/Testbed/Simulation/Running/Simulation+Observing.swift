@@ -9,6 +9,7 @@ extension Simulation {
   @inline(__always)
   mutating func observe(_ slot: Int) {
     if let before = machines[slot].bytesInAtLaunch, machines[slot].process.isReady { reportReady(slot, since: before) }
+    if setup.checksEveryStep, setup.raft.readLeases != nil { checkReadLeases(of: machines[slot].group) }
     if machines[slot].process.isFleet { return observeFleet(slot) }
     if !machines[slot].process.server.effects.events.isEmpty { observeEvents(slot) }
     if !machines[slot].process.server.effects.lags.isEmpty {

@@ -30,6 +30,9 @@ extension Simulation {
   ///   - done: The part of `span` that ``skipSchedules(_:)`` has made already.
   package mutating func skip(_ span: TimeSpan, like measured: TimeSpan = .zero, done: TimeSpan = .zero) {
     network.skipRoutes(span - done, at: now)
+    for group in groupIDs {
+      if let leader = runningLeader(of: group) { machines[leader.slot].process.server.skipLeasePenalties(span) }
+    }
     if span > .zero, measured > .zero {
       for group in groupIDs { skipWrites(of: group, windows: Double(span.nanoseconds) / Double(measured.nanoseconds)) }
     }

@@ -199,11 +199,13 @@ package struct Simulation: ~Copyable {
   // MARK: Setting up
 
   func makeServer(
-    _ id: NodeID, of group: GroupID, on machine: MachineModel, _ state: DurableState, snapshot: SnapshotBytes?,
+    _ id: NodeID, of group: GroupID, at site: SiteID, on machine: MachineModel, _ state: DurableState,
+    snapshot: SnapshotBytes?,
     incarnation: UInt32, now: Instant
   ) throws(ServerRefusal) -> Server {
     var server = try Server(
-      id: id, state: state, snapshot: snapshot, raft: setup.raft, settings: serverSettings(of: group, on: machine),
+      id: id, state: state, snapshot: snapshot, raft: raftSettings(at: site),
+      settings: serverSettings(of: group, on: machine),
       random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | UInt64(incarnation)),
       incarnation: UInt64(incarnation), now: now)
     #if Mutants

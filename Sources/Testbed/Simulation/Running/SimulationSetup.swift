@@ -47,6 +47,8 @@ package struct SimulationSetup: Sendable {
   /// Whether snapshots have the size of a real node's and are not encoded, see ``RaftReplica/SnapshotModel``: for runs that
   /// measure. The fuzzer encodes them, since it tests the encoding and damages it. Not together with `storage`.
   package var modelsSnapshots = false
+  /// The sites whose replicas request read leases; nil for all.
+  package var readLeaseSites: [SiteID]?
   /// The weights of the clients' operations; see ``apply(_:maximumInflightMessages:)``.
   package private(set) var weights = OperationWeights.unweighted
   /// In a weighted run, the limit on appends in flight that an unweighted one would have.

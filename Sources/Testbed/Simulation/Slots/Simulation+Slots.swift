@@ -27,7 +27,8 @@ extension Simulation {
     var state = DurableState(bootstrap: bootstrap)
     if let initial { state.snapshot = initial.description }
     let server = try makeServer(
-      id, of: group, on: node.machine, state, snapshot: initial?.content, incarnation: incarnation, now: now)
+      id, of: group, at: node.site, on: node.machine, state, snapshot: initial?.content, incarnation: incarnation,
+      now: now)
     // No two storages have one number.
     let identity = StorageIdentity(
       cluster: ClusterID(high: 0, low: 0), node: id, incarnation: UInt64(incarnation - 1) << 32 + UInt64(slot) + 1)
@@ -110,7 +111,8 @@ extension Simulation {
       try placeholder
       ?? .member(
         makeServer(
-          NodeID(0), of: .first, on: .ideal, DurableState(bootstrap: nobody), snapshot: nil, incarnation: 0, now: now))
+          NodeID(0), of: .first, at: SiteID(0), on: .ideal, DurableState(bootstrap: nobody), snapshot: nil,
+          incarnation: 0, now: now))
     placeholder = blank
     retiredCounters = retiredCounters + machine.pointee.process.server.node.counters
     exchange(&machine.pointee.process, with: blank).deallocate()

@@ -11,7 +11,7 @@ package struct TracedMessage: Sendable {
     case clients(SiteID)
   }
 
-  /// The type of a message, named as in `wire.csv`.
+  /// The type of a message, named as in `wire.csv`. That file lists those of read leases as ReadIndex messages.
   package enum Kind: String, Sendable {
     case request, reply, heartbeat, enlistment
     case preVoteRequest = "pre-vote-request"
@@ -27,6 +27,12 @@ package struct TracedMessage: Sendable {
     case timeoutNow = "timeout-now"
     case readIndexRequest = "read-index-request"
     case readIndexResponse = "read-index-response"
+    case invalidation
+    case invalidationAck = "invalidation-ack"
+    case leaseRequest = "lease-request"
+    case leaseGrant = "lease-grant"
+    case leaseRecall = "lease-recall"
+    case leaseRelease = "lease-release"
     case relayAppend = "relay-append"
     case relayNotice = "relay-notice"
     case carriedResponses = "carried-responses"
@@ -110,8 +116,20 @@ package struct TracedMessage: Sendable {
     case .appendRejected(let body): (kind, term, round) = (.appendRejected, body.term, body.round.rawValue)
     case .heartbeat(let body): (kind, term, round) = (.heartbeat, body.term, body.round.rawValue)
     case .heartbeatResponse(let body): (kind, term, round) = (.heartbeatResponse, body.term, body.round.rawValue)
-    case .readIndexRequest(let body): (kind, round) = (.readIndexRequest, body.id.rawValue)
-    case .readIndexResponse(let body): (kind, round, index) = (.readIndexResponse, body.id.rawValue, body.index)
+    case .readIndexRequest(let body):
+      switch body.lease {
+      case nil: (kind, round) = (.readIndexRequest, body.id.rawValue)
+      case .request: kind = .leaseRequest
+      case .ack: kind = .invalidationAck
+      case .release: kind = .leaseRelease
+      }
+    case .readIndexResponse(let body):
+      switch body.lease {
+      case nil: (kind, round, index) = (.readIndexResponse, body.id.rawValue, body.index)
+      case .grant: kind = .leaseGrant
+      case .invalidation: kind = .invalidation
+      case .recall: kind = .leaseRecall
+      }
     case .quorumReadRequest(let body): (kind, round) = (.quorumReadRequest, body.id.rawValue)
     case .quorumReadResponse(let body): (kind, round) = (.quorumReadResponse, body.id.rawValue)
     case .installSnapshot: kind = .installSnapshot

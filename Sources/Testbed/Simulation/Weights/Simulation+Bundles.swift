@@ -31,7 +31,9 @@ extension Simulation {
     case .deliver(let envelope, _, _):
       let single = MessageSizes.bytes(envelope)
       if bytes > single { count += (bytes - single) / Self.headerBytes(of: envelope.message, bytes: single) }
-      if case .readIndexRequest = envelope.message { machine.pointee.turns.tally.forwardedReads += count }
+      if case .readIndexRequest(let request) = envelope.message, request.lease == nil {
+        machine.pointee.turns.tally.forwardedReads += count
+      }
       // The responses of one round arrive together.
       if case .readIndexResponse = envelope.message {
         machine.pointee.turns.tally.wakeUps += 1
@@ -129,7 +131,7 @@ extension Simulation {
     while let envelope = effects.pointee.messages.popLast() {
       guard exists(envelope.receiver) else { continue }
       switch envelope.message {
-      case .readIndexRequest: machines[slot].turns.tally.indexRequests += 1
+      case .readIndexRequest(let request) where request.lease == nil: machines[slot].turns.tally.indexRequests += 1
       case .heartbeat: rounds = 1
       case .appendEntries, .relayAppend: appends = 1
       default: break

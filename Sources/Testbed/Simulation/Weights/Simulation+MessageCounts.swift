@@ -31,8 +31,8 @@ extension Simulation {
   mutating func drawCount(of message: Message, from slot: Int, to target: Int) -> Int {
     let mean: Double =
       switch message {
-      case .readIndexRequest: machines[slot].turns.requestsPerMessage
-      case .readIndexResponse: machines[target].turns.requestsPerMessage
+      case .readIndexRequest(let request) where request.lease == nil: machines[slot].turns.requestsPerMessage
+      case .readIndexResponse(let response) where response.lease == nil: machines[target].turns.requestsPerMessage
       case .heartbeat, .heartbeatResponse: messageCounts.perHeartbeat
       case .appendEntries, .appendAccepted, .relayAppend, .carriedResponses: messageCounts.perAppend
       case .feedEntries(let feed) where !feed.entries.isEmpty: messageCounts.perFeed
@@ -45,7 +45,8 @@ extension Simulation {
   mutating func estimateMessageCounts(_ slot: Int) {
     let machine = machines + slot
     let (tally, seconds) = machine.pointee.turns.estimate(perTurn: .nanoseconds(machine.pointee.times.perTurn), at: now)
-    let reads = Double(tally.reads) / seconds
+    let hasLease = machine.pointee.process.readLease?.holder.isValid(at: machine.pointee.clock.local(now)) == true
+    let reads = hasLease ? 0 : Double(tally.reads) / seconds
     var requests = machine.pointee.turns.turnRate(with: reads)
     if machine.pointee.process.isFleet {
       // An observer asks again after its interval, or earlier if the last request was answered.

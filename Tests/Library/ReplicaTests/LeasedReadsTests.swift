@@ -1,0 +1,103 @@
+import Raft
+import Testing
+
+@testable import RaftKeyValue
+@testable import RaftReplica
+
+/// Which reads of the key-value store wait under a lease.
+@Suite struct LeasedReadsTests {
+  private let leader = NodeID(0)
+  private var now = Instant.zero + .seconds(1)
+  private var leased: LeasedReads<Store>
+  private var reads = PendingReads<Query>(firstID: 0)
+  private var store = Store(StoreSetup())
+  private var sequence = UInt64(0)
+
+  init() throws {
+    var settings = Settings()
+    settings.readLeases = ReadLeaseSettings(clockDriftPartsPerMillion: 0)
+    leased = try #require(LeasedReads<Store>(id: NodeID(1), incarnation: Incarnation(1), settings, now: .zero))
+    grant()
+  }
+
+  private static func transaction(_ command: DataCommand, _ arguments: String...) -> RaftKeyValue.Operation {
+    .transaction(Transaction(Transaction.Call(command, arguments.map { Array($0.utf8) }), seed: 0))
+  }
+
+  private mutating func grant() {
+    leased.holder.receive(
+      .grant(leased.holder.incarnation, requested: now, span: .seconds(1), floor: .zero), in: Term(1), from: leader,
+      at: now)
+  }
+
+  private mutating func announce(_ operation: RaftKeyValue.Operation) {
+    var footprint = Footprint()
+    footprint.insert(changesOf: operation, in: Store.self)
+    let last = leased.holder.covered
+    leased.holder.receive(.invalidation(after: last, through: last.next, footprint), in: Term(1), from: leader, at: now)
+  }
+
+  private mutating func read(_ operation: RaftKeyValue.Operation, connection: UInt32 = 0) throws {
+    sequence += 1
+    let address = ClientAddress(connection: connection, ticket: RequestID(UInt32(sequence)))
+    reads.append(
+      .init(
+        address: address, client: .sessionless, sequence: SequenceNumber(sequence), query: try #require(operation.query)
+      ))
+    leased.route(&reads, of: store, applied: .zero, leader: leader, at: now)
+  }
+
+  /// The numbers of all reads that are served once an entry is applied.
+  private mutating func served(by applied: UInt64) -> [UInt64] {
+    leased.collect(applied: LogIndex(applied))
+    return leased.ready.map(\.sequence.rawValue)
+  }
+
+  @Test(
+    arguments: [
+      (.put(Key("a"), []), .get(Key("b")), false), (.put(Key("a"), []), .get(Key("a")), true),
+      (.put(Key("a"), []), .barrier, true),
+      (.put(Key("a"), []), transaction(.dbsize), true), (.put(Key("a"), []), transaction(.sunion, "b", "a"), true),
+      (transaction(.flushall), .get(Key("b")), true), (transaction(.rename, "a", "b"), .length(Key("b")), true),
+      (transaction(.hset, "a", "b", "c"), .get(Key("b")), false),
+      (transaction(.hset, "a", "b", "c"), .get(Key("expiring")), true),
+    ] as [(RaftKeyValue.Operation, RaftKeyValue.Operation, Bool)])
+  mutating func aReadWaitsOnlyForAConflict(write: RaftKeyValue.Operation, query: RaftKeyValue.Operation, waits: Bool)
+    throws
+  {
+    _ = store.execute(Self.transaction(.setex, "expiring", "10", "v"))
+    announce(write)
+    try read(query)
+    let (before, after) = (served(by: 0), served(by: 1))
+    #expect(before.isEmpty == waits && after == [1])
+  }
+
+  @Test mutating func aReadWaitsForTheExpiryThatAnUnappliedEntrySets() throws {
+    announce(Self.transaction(.psetex, "a", "1", "v"))
+    announce(.transaction(.passing(to: 2)))
+    try read(.get(Key("a")))
+    let order = [served(by: 1), served(by: 2)]
+    #expect(order == [[], [1]])
+  }
+
+  @Test mutating func aWaitingReadDelaysOnlyItsOwnConnection() throws {
+    announce(.put(Key("a"), []))
+    try read(.get(Key("a")))
+    try read(.get(Key("b")))
+    try read(.get(Key("b")), connection: 1)
+    let order = [served(by: 0), served(by: 1)]
+    #expect(order == [[3], [3, 1, 2]])
+  }
+
+  @Test(arguments: [false, true])
+  mutating func readsFallBackInOrderAfterExpiryOrLag(isRenewed: Bool) throws {
+    announce(.put(Key("a"), []))
+    try read(.get(Key("a")))
+    now = now + .seconds(isRenewed ? 2 : 1)
+    if isRenewed { grant() }
+    try read(.get(Key("b")))
+    try #require(leased.ready.isEmpty && leased.count == 0 && reads.unasked == 2)
+    let first = reads.removeFirst()
+    #expect(first.sequence == SequenceNumber(1))
+  }
+}
