@@ -70,7 +70,7 @@ let modules: [Target] = [
   module("System", in: .library, uses: ["Raft"], and: ["ProcessIntrinsics"], hasTests: false),
   module(
     "Storage", in: .library, uses: ["Raft", "System"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques],
-    fixtures: ["Released"]),
+    testsUse: ["OfflineStorage", "StorageModel"], fixtures: ["Released"]),
   module("RaftFiles", in: .library, uses: ["Storage"]),
   module(
     "Replica", in: .library, uses: ["Raft", "Storage"], and: [deques, heaps], testsUse: ["KeyValue"],
@@ -97,13 +97,17 @@ let modules: [Target] = [
   module("RESP", in: .service, uses: ["Raft", "KeyValue"]),
   module(
     "NodeFiles", in: .service, uses: ["Raft", "Wire", "NodeConfig", "YAMLSchema", "KeyValue"], settings: unoptimised),
-  module("Recovery", in: .service, uses: ["Raft", "Storage", "Wire", "KeyValue", "NodeFiles"], settings: unoptimised),
+  module("OfflineStorage", in: .service, uses: ["Raft", "Storage"], hasTests: false),
+  module(
+    "Recovery", in: .service, uses: ["Raft", "Storage", "Wire", "KeyValue", "NodeFiles", "OfflineStorage"],
+    settings: unoptimised),
   module(
     "KeyValueNode", in: .service,
     uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
     and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
   module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"]),
+  module("StorageModel", in: .testbed, uses: ["Raft", "Storage"], hasTests: false),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
   module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),
   module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
@@ -121,11 +125,13 @@ let modules: [Target] = [
     and: ["PacketIntrinsics", heaps]),
   module(
     "Simulation", in: .testbed,
-    uses: ["Raft", "Storage", "KeyValue", "Base", "NetworkModel", "Verification", "Workload"],
+    uses: ["Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Verification", "Workload"],
     and: ["ProcessIntrinsics", deques], testsUse: ["Replica"]),
   module(
     "Fuzzing", in: .testbed,
-    uses: ["Raft", "Storage", "KeyValue", "Base", "NetworkModel", "Verification", "Workload", "Simulation"],
+    uses: [
+      "Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Verification", "Workload", "Simulation",
+    ],
     and: [heaps]),
   module(
     "Experiment", in: .testbed,
@@ -142,8 +148,8 @@ let modules: [Target] = [
   module(
     "RaftTesting", in: .testbed,
     uses: [
-      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Base", "NetworkModel", "Workload", "Simulation",
-      "Fuzzing",
+      "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Base", "StorageModel", "NetworkModel", "Workload",
+      "Simulation", "Fuzzing",
     ]),
   module(
     "ExperimentEngine", in: .testbed,
@@ -207,9 +213,9 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base", "NetworkModel",
-        "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing", "Experiment",
-        "TraceImport", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
+        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "OfflineStorage", "Recovery", "KeyValueNode", "Base",
+        "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing",
+        "Experiment", "TraceImport", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
         "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
@@ -226,7 +232,7 @@ let package = Package(
     .executableTarget(
       name: "eraft-bench",
       dependencies: targets([
-        "Raft", "Storage", "Wire", "KeyValue", "RESP", "Base", "Verification", "Workload", "Experiment",
+        "Raft", "Storage", "Wire", "KeyValue", "RESP", "Base", "StorageModel", "Verification", "Workload", "Experiment",
         "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Testbed/Benchmarks",

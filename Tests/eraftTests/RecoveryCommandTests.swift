@@ -1,6 +1,7 @@
 import Foundation
 import RaftBase
 import RaftKeyValue
+import RaftOfflineStorage
 import RaftRuntime
 import RaftStorage
 import Testing

@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftKeyValue
 import RaftNodeFiles
+import RaftOfflineStorage
 import RaftStorage
 import RaftWire
 

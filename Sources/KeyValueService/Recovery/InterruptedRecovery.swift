@@ -1,6 +1,7 @@
 import Foundation
 import Raft
 import RaftNodeFiles
+import RaftOfflineStorage
 import RaftStorage
 
 /// A recovery that ended after some nodes had got their new files and before all had: what is left is to be done, since the

@@ -1,4 +1,5 @@
 import Raft
+import RaftOfflineStorage
 import RaftStorage
 
 /// Directories of members that begin with a state: those of a group that is made from a backup or from a survivor.

@@ -1,6 +1,7 @@
 import Foundation
 import Raft
 import RaftNodeFiles
+import RaftOfflineStorage
 import RaftStorage
 
 /// A stopped member of a group that lost its majority, and what its disk holds. It cannot start as long as the value is

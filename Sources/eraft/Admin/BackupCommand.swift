@@ -5,6 +5,7 @@ import RaftBase
 import RaftExperiment
 import RaftKeyValue
 import RaftKeyValueNode
+import RaftOfflineStorage
 import RaftRuntime
 import RaftStorage
 import RaftWire

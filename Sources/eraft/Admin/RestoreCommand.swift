@@ -3,6 +3,7 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftOfflineStorage
 import RaftRecovery
 import RaftRuntime
 import RaftStorage

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import RaftOfflineStorage
 import RaftStorage
 
 /// `eraft inspect backup FILE`: shows what a backup is of, and checks all of it.

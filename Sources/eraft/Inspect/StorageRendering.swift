@@ -69,3 +69,23 @@ enum StorageRendering {
     return lines.joined(separator: "\n")
   }
 }
+
+extension LogInspection.RecordSummary: CustomStringConvertible {
+  /// The value in words.
+  package var description: String {
+    switch self {
+    case .write(let state, let first, let count):
+      let entries =
+        switch count {
+        case 0: "no entries, cut before \(first)"
+        case 1: "entry \(first)"
+        default: "entries \(first) to \(first + (count - 1))"
+        }
+      guard let state else { return entries }
+      let vote = state.vote.map { "\($0)" } ?? "none"
+      return "term \(state.term), vote \(vote), commit \(state.commit); \(entries)"
+    case .snapshot(let last, let number, let replacesLog):
+      return "snapshot \(number) up to \(last)\(replacesLog ? ", replacing the log" : "")"
+    }
+  }
+}

@@ -1,4 +1,6 @@
 import Raft
+import RaftOfflineStorage
+import RaftStorageModel
 import Testing
 
 @testable import RaftStorage

@@ -1,4 +1,5 @@
 import Raft
+import RaftStorageModel
 import Testing
 
 @testable import RaftStorage

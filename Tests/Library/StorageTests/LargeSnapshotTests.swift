@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import RaftStorageModel
 import Testing
 
 @testable import RaftStorage

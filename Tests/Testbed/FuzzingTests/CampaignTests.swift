@@ -1,5 +1,6 @@
 import Raft
 import RaftStorage
+import RaftStorageModel
 import Testing
 
 @testable import RaftFuzzing

@@ -2,6 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftNetworkModel
 import RaftStorage
+import RaftStorageModel
 import Testing
 
 @testable import RaftSimulation

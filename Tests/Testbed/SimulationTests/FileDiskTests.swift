@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftStorage
+import RaftStorageModel
 import RaftWorkload
 import Testing
 

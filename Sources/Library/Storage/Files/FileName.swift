@@ -1,10 +1,10 @@
 /// The names of the files of a storage.
-enum FileName {
-  static let lock = "LOCK"
-  static let identity = "IDENTITY"
+package enum FileName {
+  package static let lock = "LOCK"
+  package static let identity = "IDENTITY"
   static let rejection = "REJECTED"
   static let unfinishedIdentity = "IDENTITY.tmp"
-  static let unfinishedSnapshot = "snapshot.tmp"
+  package static let unfinishedSnapshot = "snapshot.tmp"
   static let unfinishedSegment = "segment.tmp"
   static let spare = "spare-"
   /// What a large snapshot is called while it is made. Every version removes what begins with "spare-" when it starts.
@@ -14,11 +14,6 @@ enum FileName {
   static func number(_ name: String, prefix: String) -> UInt64? {
     guard name.hasPrefix(prefix), let number = UInt64(name.dropFirst(prefix.utf8.count), radix: 16) else { return nil }
     return name == prefix + hex(number, digits: 16) && number <= RecordLayout.largestNumber ? number : nil
-  }
-
-  /// Whether a start reads what is in the file.
-  static func isRead(_ name: String) -> Bool {
-    name == identity || SegmentHeader.number(name) != nil || SnapshotFile.number(name) != nil
   }
 
   /// Whether a file of this name belongs to a storage.

@@ -23,7 +23,7 @@ package struct FileDamage: Hashable, Sendable, CustomStringConvertible {
 
 extension StorageError {
   /// The refusal of a damaged file.
-  static func damaged(_ file: String, _ offset: Int, found: String, expected: String) -> StorageError {
+  package static func damaged(_ file: String, _ offset: Int, found: String, expected: String) -> StorageError {
     .refused(.fileDamaged(FileDamage(file: file, offset: offset, found: found, expected: expected)))
   }
 }

@@ -1,7 +1,7 @@
 import Raft
 
 /// The file that says whose storage a directory is: 56 bytes, written once at the set-up.
-enum IdentityFile {
+package enum IdentityFile {
   static let magic: UInt64 = 0x3144_4954_4641_5245  // "ERAFTID1"
   static let bytes = 56
 
@@ -21,7 +21,7 @@ enum IdentityFile {
   }
 
   /// Reads the identity of a directory; nil when there is no such file.
-  static func read<Files: FileSystem>(_ files: inout Files) throws(StorageError) -> StorageIdentity? {
+  package static func read<Files: FileSystem>(_ files: inout Files) throws(StorageError) -> StorageIdentity? {
     let name = FileName.identity
     guard try files.list().contains(name) else { return nil }
     let file = try files.open(name, .read)

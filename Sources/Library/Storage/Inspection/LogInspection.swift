@@ -27,29 +27,11 @@ package struct LogInspection: Sendable {
   }
 
   /// A record without its payloads.
-  package enum RecordSummary: Sendable, CustomStringConvertible {
+  package enum RecordSummary: Sendable {
     /// A write: its hard state, the first index, and how many entries it has.
     case write(HardState?, first: LogIndex, count: Int)
     /// A snapshot's marker: the last entry covered, the number of its file, and whether it replaces the log.
     case snapshot(LogPosition, number: UInt64, replacesLog: Bool)
-
-    /// The value in words.
-    package var description: String {
-      switch self {
-      case .write(let state, let first, let count):
-        let entries =
-          switch count {
-          case 0: "no entries, cut before \(first)"
-          case 1: "entry \(first)"
-          default: "entries \(first) to \(first + (count - 1))"
-          }
-        guard let state else { return entries }
-        let vote = state.vote.map { "\($0)" } ?? "none"
-        return "term \(state.term), vote \(vote), commit \(state.commit); \(entries)"
-      case .snapshot(let last, let number, let replacesLog):
-        return "snapshot \(number) up to \(last)\(replacesLog ? ", replacing the log" : "")"
-      }
-    }
   }
 
   /// Whose storage it is; nil when that cannot be read.

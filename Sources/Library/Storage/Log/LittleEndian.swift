@@ -1,20 +1,22 @@
 /// Numbers in files are little-endian, at any address.
 extension UnsafeMutableRawPointer {
   @inline(__always)
-  func put<Number: FixedWidthInteger & BitwiseCopyable>(_ number: Number, at offset: Int) {
+  package func put<Number: FixedWidthInteger & BitwiseCopyable>(_ number: Number, at offset: Int) {
     storeBytes(of: number.littleEndian, toByteOffset: offset, as: Number.self)
   }
 }
 
 extension UnsafeRawPointer {
   @inline(__always)
-  func get<Number: FixedWidthInteger & BitwiseCopyable>(_ type: Number.Type = Number.self, at offset: Int) -> Number {
+  package func get<Number: FixedWidthInteger & BitwiseCopyable>(
+    _ type: Number.Type = Number.self, at offset: Int
+  ) -> Number {
     Number(littleEndian: loadUnaligned(fromByteOffset: offset, as: Number.self))
   }
 }
 
 /// A number as files' names and messages give it.
-func hex(_ number: some BinaryInteger, digits: Int = 0) -> String {
+package func hex(_ number: some BinaryInteger, digits: Int = 0) -> String {
   let text = String(number, radix: 16)
   return String(repeating: "0", count: max(0, digits - text.utf8.count)) + text
 }

@@ -4,9 +4,9 @@
 /// distinguish three cases that a per-batch checksum cannot: a written sector, one that never reached the disk (zeros,
 /// or an older batch in a recycled segment), and a corrupted one. A power loss during an unacknowledged write causes
 /// only the second.
-enum Sector {
+package enum Sector {
   /// The bytes of a sector.
-  static let bytes = 512
+  package static let bytes = 512
   /// The bytes of a sector before what it carries: checksum, index in the batch, number of the batch.
   static let prefix = 16
   /// The bytes that a sector carries.
@@ -37,7 +37,7 @@ enum Sector {
   }
 
   /// What a sector is found to be.
-  enum Condition: Hashable {
+  package enum Condition: Hashable {
     /// Nothing but zeros.
     case blank
     /// A sector of a batch, as it was written.
@@ -47,7 +47,7 @@ enum Sector {
   }
 
   /// Looks at a sector.
-  static func condition(_ sector: UnsafeRawPointer, at place: Int) -> Condition {
+  package static func condition(_ sector: UnsafeRawPointer, at place: Int) -> Condition {
     if isBlank(sector) { return .blank }
     let (stored, computed) = (sector.get(UInt32.self, at: 0), checksum(sector, at: place))
     guard stored == computed else { return .damaged(checksum: stored, computed: computed) }

@@ -1,7 +1,7 @@
 import Raft
 
 /// The first sector of a segment: which one it is, whose it is, and what the log amounted to where it begins.
-struct SegmentHeader: Hashable, Sendable {
+package struct SegmentHeader: Hashable, Sendable {
   static let magic: UInt64 = 0x4C41_5754_4641_5245  // "ERAFTWAL"
   static let version: UInt32 = 1
 
@@ -22,7 +22,7 @@ struct SegmentHeader: Hashable, Sendable {
   static func name(_ number: UInt64) -> String { "wal-" + hex(number, digits: 16) }
 
   /// The number in a segment's name; nil for other names.
-  static func number(_ name: String) -> UInt64? { FileName.number(name, prefix: "wal-") }
+  package static func number(_ name: String) -> UInt64? { FileName.number(name, prefix: "wal-") }
 
   /// The sector.
   var bytes: [UInt8] {

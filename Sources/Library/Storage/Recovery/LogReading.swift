@@ -1,7 +1,7 @@
 import Raft
 
 /// Reads the segments of a log one after the other.
-struct LogReading<Files: FileSystem> {
+package struct LogReading<Files: FileSystem> {
   private(set) var replay: LogReplay
   private(set) var segments: [Segment] = []
   /// The last segment, where its log ends in sectors, and its last batch.
@@ -70,5 +70,21 @@ struct LogReading<Files: FileSystem> {
       try files.writeAll(bytes, to: current, at: offset)
     }
     try files.synchronize(current)
+  }
+
+  /// Reads a whole storage, whose files have these names.
+  package static func all(
+    _ names: [String], identity: StorageIdentity, _ access: FileAccess, in files: inout Files
+  ) throws(StorageError) -> (reading: LogReading, recovered: RecoveredStorage) {
+    let headers = try SegmentHeader.all(names, identity: identity, in: &files)
+    var reading = LogReading(headers[0].image, access)
+    for (place, header) in headers.enumerated() {
+      try reading.read(header, next: place + 1 < headers.count ? headers[place + 1] : nil, in: &files)
+    }
+    let image = reading.replay.image
+    let entries = try reading.replay.entriesAfterSnapshot(in: headers[0].name)
+    let snapshot = try SnapshotFile.read(image.snapshot, of: names, in: &files)
+    let state = DurableState(hardState: image.hardState, snapshot: snapshot.description, entries: entries)
+    return (reading, RecoveredStorage(state: state, snapshot: snapshot.content, discarded: reading.discarded))
   }
 }

@@ -1,14 +1,14 @@
 import Raft
 
 /// The layout of a snapshot's file: a header with the description, then the content in chunks, each with its checksum.
-enum SnapshotFile {
+package enum SnapshotFile {
   static let magic: UInt64 = 0x504E_5354_4641_5245  // "ERAFTSNP"
   static let version: UInt32 = 1
   /// The bytes of the header before the members of the configuration, and before a chunk.
   static let headerBytes = 72
   static let chunkHead = 8
   /// The bytes of content in every chunk but the last.
-  static let chunkBytes = 64 << 10
+  package static let chunkBytes = 64 << 10
   /// The most members that a configuration's list may have: one for each identifier.
   static let mostMembers = 65_536
 
@@ -18,7 +18,7 @@ enum SnapshotFile {
   static func name(_ number: UInt64) -> String { "snapshot-" + hex(number, digits: 16) }
 
   /// The number in a snapshot's name; nil for other names.
-  static func number(_ name: String) -> UInt64? { FileName.number(name, prefix: "snapshot-") }
+  package static func number(_ name: String) -> UInt64? { FileName.number(name, prefix: "snapshot-") }
 
   /// The header of a snapshot; without content it is the one that a storage is set up with.
   static func header(_ description: SnapshotDescription, number: UInt64, content: Int?) -> [UInt8] {
@@ -52,7 +52,7 @@ enum SnapshotFile {
   }
 
   /// The head of a chunk: its length, and a checksum over that and its bytes that is bound to its number.
-  static func chunkHead(_ bytes: UnsafeRawBufferPointer, number: Int) -> (length: UInt32, checksum: UInt32) {
+  package static func chunkHead(_ bytes: UnsafeRawBufferPointer, number: Int) -> (length: UInt32, checksum: UInt32) {
     let length = UInt32(bytes.count)
     let seed = withUnsafeBytes(of: length.littleEndian) {
       CRC32C.checksum($0, seed: UInt32(truncatingIfNeeded: number))
@@ -61,9 +61,9 @@ enum SnapshotFile {
   }
 
   /// Goes on with the checksum of a file: over the header's bytes first, then over the checksum of every chunk.
-  static func fingerprint(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { CRC32C.checksum($0) } }
+  package static func fingerprint(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { CRC32C.checksum($0) } }
 
-  static func fingerprint(_ earlier: UInt32, adding checksum: UInt32) -> UInt32 {
+  package static func fingerprint(_ earlier: UInt32, adding checksum: UInt32) -> UInt32 {
     withUnsafeBytes(of: checksum.littleEndian) { CRC32C.checksum($0, seed: earlier) }
   }
 }

@@ -8,26 +8,9 @@ package protocol StateSource {
   mutating func next() throws(StorageError) -> [UInt8]?
 }
 
-/// A state whose bytes are there.
-package struct StateInMemory: StateSource {
-  private let content: SnapshotBytes
-  private var place = 0
-
-  /// Begins with the first byte.
-  package init(_ content: SnapshotBytes) { self.content = content }
-
-  package var count: Int { content.count }
-
-  package mutating func next() throws(StorageError) -> [UInt8]? {
-    let piece = try content.part(from: place, limit: SnapshotFile.chunkBytes)
-    place += piece.count
-    return piece.isEmpty ? nil : piece
-  }
-}
-
 extension SnapshotFile {
   /// Appends a chunk with its head to what is to be written; the chunk's checksum.
-  static func append(_ chunk: [UInt8], number: Int, to buffer: inout [UInt8]) -> UInt32 {
+  package static func append(_ chunk: [UInt8], number: Int, to buffer: inout [UInt8]) -> UInt32 {
     let head = chunk.withUnsafeBytes { chunkHead($0, number: number) }
     withUnsafeBytes(of: (head.length.littleEndian, head.checksum.littleEndian)) { buffer.append(contentsOf: $0) }
     buffer.append(contentsOf: chunk)

@@ -1,4 +1,5 @@
 import RaftStorage
+import RaftStorageModel
 
 /// Files in memory that drop what is written to segments, save their headers: what is left is the cost of the log.
 struct DiscardingFiles: FileSystem {

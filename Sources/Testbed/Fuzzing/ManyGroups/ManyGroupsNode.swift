@@ -2,6 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftSimulation
 import RaftStorage
+import RaftStorageModel
 
 /// A machine of a ``ManyGroupsRun``: what outlasts its processes.
 final class ManyGroupsNode {

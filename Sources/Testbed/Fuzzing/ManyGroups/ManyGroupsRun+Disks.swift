@@ -2,6 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftSimulation
 import RaftStorage
+import RaftStorageModel
 
 /// The shared log on the real write-ahead log, in files that lose power; crashes and restarts.
 extension ManyGroupsRun {

@@ -2,6 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftSimulation
 import RaftStorage
+import RaftStorageModel
 
 /// The steps of a plan: load, faults and control commands.
 extension ManyGroupsRun {

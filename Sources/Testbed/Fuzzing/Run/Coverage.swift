@@ -1,4 +1,5 @@
 import RaftStorage
+import RaftStorageModel
 
 /// How often a run, or all runs of a campaign, reached what is worth reaching.
 package struct Coverage: Sendable, Hashable {

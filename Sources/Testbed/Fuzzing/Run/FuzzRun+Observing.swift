@@ -3,6 +3,7 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftSimulation
 import RaftStorage
+import RaftStorageModel
 import RaftVerification
 import RaftWorkload
 

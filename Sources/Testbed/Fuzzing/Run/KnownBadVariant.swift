@@ -2,6 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftSimulation
 import RaftStorage
+import RaftStorageModel
 
 /// A mutant that the checkers must detect: of the protocol, of a host's disk handling, or of the write-ahead log.
 package struct KnownBadVariant: Sendable, Hashable {

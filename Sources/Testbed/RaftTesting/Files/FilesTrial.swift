@@ -1,6 +1,7 @@
 import Raft
 @_exported public import RaftFiles
 import RaftStorage
+import RaftStorageModel
 
 /// Tests custom log storage: data must read back as written, and a log must survive power loss during any operation.
 ///

@@ -1,6 +1,7 @@
 import Raft
 public import RaftFiles
 import RaftStorage
+import RaftStorageModel
 import Synchronization
 
 /// In-memory files that model power loss: each unsynced sector is independently lost or kept. A ``FilesTrial`` passes

@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftStorage
+import RaftStorageModel
 
 /// Damage to what is stored, and how recovery finds it.
 extension DiskContents {

@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftStorage
+import RaftStorageModel
 
 /// A disk of files: the real write-ahead log, on files in memory that lose power.
 ///

@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftStorage
+import RaftStorageModel
 
 /// A disk of files.
 extension SimulatedDisk {

@@ -1,4 +1,5 @@
 import RaftStorage
+import RaftStorageModel
 
 /// How often the logs on disks of files took their rarer paths, over all machines since the start.
 package struct StorageCounts: Hashable, Sendable {

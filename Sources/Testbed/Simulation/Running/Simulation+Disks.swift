@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftStorage
+import RaftStorageModel
 
 /// What goes wrong with disks, and what a machine does about it.
 extension Simulation {

@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftStorage
+import RaftStorageModel
 
 /// Disks of files: the real log under every fault that its files can have.
 extension Simulation {

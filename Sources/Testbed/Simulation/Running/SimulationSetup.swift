@@ -3,6 +3,7 @@ import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 import RaftStorage
+import RaftStorageModel
 import RaftWorkload
 
 /// How a simulation is set up: who is where at the start.

@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// The storage of a member that does not run, read without changing anything. The member cannot start as long as the
 /// value is there.
@@ -26,23 +27,5 @@ package struct StoppedStorage<Files: FileSystem>: Sendable {
     let state = recovered.state
     guard let entry = state.entries.last else { return state.snapshot.last }
     return LogPosition(index: state.snapshot.last.index + state.entries.count, term: entry.term)
-  }
-}
-
-extension LogReading {
-  /// Reads a whole storage, whose files have these names.
-  static func all(
-    _ names: [String], identity: StorageIdentity, _ access: FileAccess, in files: inout Files
-  ) throws(StorageError) -> (reading: LogReading, recovered: RecoveredStorage) {
-    let headers = try SegmentHeader.all(names, identity: identity, in: &files)
-    var reading = LogReading(headers[0].image, access)
-    for (place, header) in headers.enumerated() {
-      try reading.read(header, next: place + 1 < headers.count ? headers[place + 1] : nil, in: &files)
-    }
-    let image = reading.replay.image
-    let entries = try reading.replay.entriesAfterSnapshot(in: headers[0].name)
-    let snapshot = try SnapshotFile.read(image.snapshot, of: names, in: &files)
-    let state = DurableState(hardState: image.hardState, snapshot: snapshot.description, entries: entries)
-    return (reading, RecoveredStorage(state: state, snapshot: snapshot.content, discarded: reading.discarded))
   }
 }

@@ -1,3 +1,5 @@
+import RaftStorage
+
 /// Files in memory, with a defect of the storage on top, or none.
 package struct DefectiveFiles: FileSystem {
   package var base: MemoryFiles

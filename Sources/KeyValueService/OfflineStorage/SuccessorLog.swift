@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// A member of a new group that is made where a member of an old one is: with a directory of its own for its log, to which
 /// nothing refers until the node's file changes.

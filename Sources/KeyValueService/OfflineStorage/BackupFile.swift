@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// What a backup is of.
 package struct BackupDescription: Hashable, Sendable {

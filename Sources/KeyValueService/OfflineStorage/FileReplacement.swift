@@ -1,3 +1,5 @@
+import RaftStorage
+
 /// Gives a file new content in two steps, so that others can be made ready before the first one counts: whenever the power
 /// fails, the file is the old one or the new one.
 package struct FileReplacement: Hashable, Sendable {

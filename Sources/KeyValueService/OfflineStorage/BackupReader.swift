@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// A backup's file, of which every byte was checked before the first one is given out.
 package struct BackupReader<Files: FileSystem>: StateSource {

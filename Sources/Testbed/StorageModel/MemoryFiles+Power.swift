@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 extension MemoryFiles {
   /// Which unsynced changes survive a power loss.
@@ -146,5 +147,12 @@ struct MemoryFile: Hashable, Sendable {
     let end = min(start + Sector.bytes, content.count, medium.count)
     guard start < end else { return }
     medium.replaceSubrange(start..<end, with: content[start..<end])
+  }
+}
+
+extension FileName {
+  /// Whether a start reads what is in the file.
+  static func isRead(_ name: String) -> Bool {
+    name == identity || SegmentHeader.number(name) != nil || SnapshotFile.number(name) != nil
   }
 }

@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// Writes a backup as its bytes come, under a name of its own until all of it is durable.
 package struct BackupWriter<Files: FileSystem>: Sendable {

@@ -1,4 +1,5 @@
 import Raft
+import RaftStorage
 
 /// An in-memory directory that models power loss, for tests and simulated disks.
 ///
