@@ -12,6 +12,9 @@ local FORMAT = 1
 local LARGEST_BODY = 32 * 1024 * 1024
 local NOBODY = 0xFFFFFFFF
 
+local HOLDER_MESSAGES = { "lease-request", "invalidation-ack", "lease-release" }
+local GRANTOR_MESSAGES = { "lease-grant", "invalidation", "lease-recall" }
+
 -- The fields that filters know, as eraft.<name>.
 local f = {
   size = ProtoField.uint32("eraft.size", "Size of the body"),
@@ -43,6 +46,11 @@ local f = {
   storage = ProtoField.uint8(
     "eraft.storage", "Storage", base.DEC, { [0] = "sound", [1] = "nearly full", [2] = "stands still" }),
   read = ProtoField.uint64("eraft.read", "Read"),
+  holder = ProtoField.uint8("eraft.lease.holder", "From a lease holder", base.DEC, HOLDER_MESSAGES),
+  grantor = ProtoField.uint8("eraft.lease.grantor", "To a lease holder", base.DEC, GRANTOR_MESSAGES),
+  requested = ProtoField.int64("eraft.lease.requested", "Time of the request on the holder's clock, in ns"),
+  span = ProtoField.int64("eraft.lease.span", "Span in ns"),
+  keys = ProtoField.uint16("eraft.lease.keys", "Keys (65535 for all)"),
   answered = ProtoField.bool("eraft.answered", "Has an index"),
   index = ProtoField.uint64("eraft.index", "Index"),
   incarnation = ProtoField.uint64("eraft.incarnation", "Incarnation"),
@@ -295,12 +303,27 @@ kinds = {
   [0x2B] = { "timeout-now", true, vote_request },
   [0x2C] = { "read-index-request", true, function(c)
     c:term()
-    c:u64(f.read)
+    if c:u64(f.read) ~= UInt64.max() or c.at == c.body:len() then return end
+    local name = HOLDER_MESSAGES[c:u8(f.holder)]
+    if not name then return end
+    c:note(name)
+    c:u64(f.incarnation)
+    c:u64(name == "invalidation-ack" and f.index or f.requested)
   end },
   [0x2D] = { "read-index-response", true, function(c)
     c:term()
-    c:u64(f.read)
-    if c:u8(f.answered) == 1 then c:u64(f.index) end
+    local read = c:u64(f.read)
+    if c:u8(f.answered) == 1 then c:u64(f.index) else c:take(8) end
+    if read ~= UInt64.max() or c.at == c.body:len() then return end
+    local name = GRANTOR_MESSAGES[c:u8(f.grantor)]
+    if name then c:note(name) end
+    if name == "lease-grant" then
+      for _, field in ipairs({ f.incarnation, f.requested, f.span, f.index }) do c:u64(field) end
+    elseif name == "invalidation" then
+      c:u64(f.previous_index)
+      c:u64(f.last_index)
+      c:u16(f.keys)
+    end
   end },
   [0x2E] = { "relay-append", true, function(c)
     local previous = append(c)

@@ -119,12 +119,21 @@ extension ReplicaProcess {
     }
   }
 
-  /// Its side of a read lease, and how many reads it has served under one; nil unless it requests one.
-  package var readLease: (holder: LeaseHolder, reads: Int)? {
+  /// Its read lease, if that is valid when its clock shows `local`.
+  package func readLease(at local: Instant) -> LeaseHolder.Lease? {
     switch self {
-    case .member(let server): server.pointee.leased.map { ($0.holder, $0.servedCount) }
+    case .member(let server): server.pointee.leased?.holder.lease(at: local)
     case .secretary: nil
-    case .observer(let server): server.pointee.leased.map { ($0.holder, $0.servedCount) }
+    case .observer(let server): server.pointee.leased?.holder.lease(at: local)
+    }
+  }
+
+  /// How many reads it has served under a read lease.
+  package var leasedReadCount: Int {
+    switch self {
+    case .member(let server): server.pointee.leased?.servedCount ?? 0
+    case .secretary: 0
+    case .observer(let server): server.pointee.leased?.servedCount ?? 0
     }
   }
 

@@ -11,8 +11,8 @@
  *
  * Lease messages, TimeoutNow and requests for votes may arrive late, often, in any order or never, except that a second
  * grant for one request replaces the first. A round and its response take no time: a late round only makes the
- * follower's promise outlast what the leader counts. Commits need no quorum, votes ignore logs, and the holder may
- * release at any time, which stands for a recall: the real rules only forbid runs that are covered here.
+ * follower's promise outlast what the leader counts. Commits need no quorum, only votes in a transfer compare logs,
+ * and the holder may release at any time, which stands for a recall: the real rules only forbid runs that are covered here.
  *
  * Left out: clock drift, membership, snapshots, durability, mixed settings, a second holder, restarts of the holder,
  * leases of the later leader, probes and penalties, key expiry, the order of reads, and everything about liveness.
@@ -51,7 +51,7 @@ byte votes;                /* the candidate of the next term, and who voted for 
 bool isTransfer;           /* the campaign follows a TimeoutNow */
 bool isSuperseded;         /* the candidate has won and committed */
 byte told;                 /* 0, or 1 + the end of the log in the TimeoutNow */
-bool isTargetAhead;        /* n1 has acknowledged an entry after that */
+byte ahead;                /* the set of followers that have an entry after that */
 
 /* The leader. */
 bool leads = true;
@@ -189,16 +189,17 @@ inline tick() {
 /* MARK: What may happen */
 
 #define follows (i != 0 && !has(votes, i))
+#define isAhead (i == 0 && last >= told || has(ahead, i))
 #define isFree (sticky[i] == 0 && !(i == 0 && leads))
 
 proctype Voter(byte i) {
 end:
   do
   step(leads && follows, sticky[i] = PROMISE; promised = PROMISE; printf("n%d promises\n", i))
-  step(i == 1 && follows && told > 0 && last >= told, isTargetAhead = true; printf("n1 acknowledges a later entry\n"))
+  step(follows && told > 0 && last >= told, ahead = ahead | 1 << i; printf("n%d acknowledges a later entry\n", i))
   step(i == 1 && votes == 0 && told > 0 && obeysTimeoutNow, isTransfer = true; giveVote(); printf("n1 hears TimeoutNow\n"))
   step(votes == 0 && isFree, giveVote(); printf("n%d campaigns\n", i))
-  step(size(votes) == 1 && !has(votes, i) && (isFree || isTransfer), giveVote(); commitInNextTerm())
+  step(size(votes) == 1 && !has(votes, i) && (isFree || isTransfer && (has(ahead, 1) || !isAhead)), giveVote(); commitInNextTerm())
   step(!has(votes, i), restart())
   od
 }

@@ -11,7 +11,7 @@
  *   RESTART_ENDS_PROMISE      a voter may vote right after a restart
  *   STEP_DOWN_ENDS_PROMISE    a leader may vote right after it steps down
  *   TRANSFER_IGNORES_HOLDERS  TimeoutNow leaves during a lease
- *   GRANT_AFTER_ABORT         grants resume while the target may still campaign
+ *   GRANT_AFTER_ABORT         grants resume while the target may still win
  *   LATE_TIMEOUT_NOW          a target with a later entry obeys TimeoutNow
  *   GRANT_AFTER_RELEASE       a grant for a released request is accepted
  *   STALE_RELEASE             a release ends the lease of a later request
@@ -74,13 +74,13 @@
 #ifdef GRANT_AFTER_ABORT
 #define mayGrant (last >= told)
 #else
-#define mayGrant (told == 0 || isTargetAhead)
+#define mayGrant (told == 0 || commit >= told && ahead != 0)
 #endif
 
 #ifdef LATE_TIMEOUT_NOW
 #define obeysTimeoutNow true
 #else
-#define obeysTimeoutNow !isTargetAhead
+#define obeysTimeoutNow !has(ahead, 1)
 #endif
 
 #ifdef GRANT_AFTER_RELEASE

@@ -44,7 +44,8 @@ import Testing
       .init(
         address: address, client: .sessionless, sequence: SequenceNumber(sequence), query: try #require(operation.query)
       ))
-    leased.route(&reads, of: store, applied: .zero, leader: leader, at: now)
+    leased.holder.recordRead(at: now)
+    leased.route(&reads, of: store, applied: .zero, leader: leader, in: Term(1), at: now)
   }
 
   /// The numbers of all reads that are served once an entry is applied.
@@ -99,5 +100,25 @@ import Testing
     try #require(leased.ready.isEmpty && leased.count == 0 && reads.unasked == 2)
     let first = reads.removeFirst()
     #expect(first.sequence == SequenceNumber(1))
+  }
+
+  @Test mutating func aReplicaThatLagsTakesNoReadBack() throws {
+    announce(.put(Key("a"), []))
+    for _ in 0..<10 {
+      try read(.get(Key("a")))
+      #expect(!leased.holder.isValid(at: now) || sequence == 1)
+      now = now + .seconds(3)
+    }
+    // The ack, one request and its release.
+    #expect(reads.count == 10 && leased.holder.messages.count == 3)
+  }
+
+  @Test mutating func boundedReadsAreAsFreshAsTheLastAnnouncementThatIsApplied() throws {
+    announce(.put(Key("a"), []))
+    try read(.get(Key("b")))
+    for applied: UInt64 in [0, 1] {
+      leased.route(&reads, of: store, applied: LogIndex(applied), leader: leader, in: Term(1), at: now)
+      #expect(reads.mayServeAtOnce(.bounded, settings: ServerSettings(), at: now) == (applied == 1))
+    }
   }
 }

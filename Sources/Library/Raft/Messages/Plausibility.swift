@@ -24,7 +24,8 @@ extension Message {
     case .snapshotReceived(let message): Message.isPlausible(message.term, message.last) && message.isPlausible
     case .timeoutNow(let message): Message.isPlausible(message.term)
     case .readIndexRequest(let message): Message.isPlausible(message.term)
-    case .readIndexResponse(let message): Message.isPlausible(message.term, message.index ?? .zero)
+    case .readIndexResponse(let message):
+      Message.isPlausible(message.term, message.index ?? .zero) && message.lease?.isPlausible ?? true
     case .relayAppend(let message):
       message.append.isPlausible && message.targets.allSatisfy { Message.isPlausible(.zero, $0.next) }
     case .relayNotice(let message): Message.isPlausible(message.term)
@@ -72,6 +73,16 @@ extension Heartbeat {
 extension HeartbeatResponse {
   /// Whether the number is small enough.
   var isPlausible: Bool { Message.isPlausible(term) }
+}
+
+extension GrantorMessage {
+  fileprivate var isPlausible: Bool {
+    switch self {
+    case .grant(_, _, _, let floor): Message.isPlausible(.zero, floor)
+    case .invalidation(let previous, let last, _): previous <= last && Message.isPlausible(.zero, last)
+    case .recall: true
+    }
+  }
 }
 
 extension CarriedResponses {

@@ -27,8 +27,8 @@ struct Leadership: Sendable {
   var nextHandover: Instant = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
-  /// The targets of transfers that may still campaign, which invalidates leases, and the log's end when they were told to.
-  var toldTargets: [(slot: Int, last: LogIndex)] = []
+  /// The end of the log in the last TimeoutNow, while that may still elect another node. It invalidates leases.
+  var timeoutNowIndex: LogIndex?
   /// Nil until a read lease is requested.
   var grantor: LeaseGrantor?
   /// When the first read lease ends.

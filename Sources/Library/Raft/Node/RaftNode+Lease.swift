@@ -22,7 +22,7 @@ extension RaftNode {
   var holdsLease: Bool {
     mutating get {
       guard leasePromise > .zero else { return false }
-      guard (leadership.transfer == nil && leadership.toldTargets.isEmpty) || plays(.leaseDuringTransfer) else {
+      guard (leadership.transfer == nil && leadership.timeoutNowIndex == nil) || plays(.leaseDuringTransfer) else {
         return false
       }
       return now < promiseExpiry

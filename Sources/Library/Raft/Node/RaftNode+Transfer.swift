@@ -32,8 +32,7 @@ extension RaftNode {
     }
     leadership.transfer?.wasTold = true
     // From here on the target may win at any time, even after the transfer is given up.
-    leadership.toldTargets.removeAll { $0.slot == target.slot }
-    leadership.toldTargets.append((target.slot, log.lastIndex))
+    leadership.timeoutNowIndex = log.lastIndex
     send(TimeoutNow(term: term, last: log.last), to: target)
   }
 

@@ -99,7 +99,9 @@ struct LeaseGrantor: Sendable {
   mutating func expire(at now: Instant) {
     let longest = settings.duration * Self.longestPenalty
     penalties.removeAll { $0.until + longest <= now }
-    for lease in leases where lease.end <= now && lease.acked < announced {
+    for lease in leases where lease.end <= now {
+      // A healthy holder's lease ends too if the leader lease lapses.
+      guard let since = oldestUnacked(of: lease), now - since >= settings.duration / 2 else { continue }
       let earlier = penalties.firstIndex { $0.node == lease.holder.node }.map { penalties.remove(at: $0) }
       let length = earlier.map { min($0.length * 2, longest) } ?? settings.duration
       penalties.append((lease.holder.node, now + length, length))
@@ -126,8 +128,9 @@ struct LeaseGrantor: Sendable {
   }
 
   private mutating func handleAck(of holder: Holder, covered: LogIndex, limit: Instant?, at now: Instant) {
+    guard covered <= announced else { return }
     if let index = leases.firstIndex(where: { $0.holder == holder }) {
-      if covered <= announced { leases[index].acked = max(leases[index].acked, covered) }
+      leases[index].acked = max(leases[index].acked, covered)
     } else if let index = probes.firstIndex(where: { $0.holder == holder }) {
       let probe = probes.remove(at: index)
       guard let limit, now < min(limit, probe.deadline), leases.count < Self.capacity else { return }
@@ -140,12 +143,16 @@ struct LeaseGrantor: Sendable {
     if mutant.plays(.renewalRaisesAcked) { leases[index].acked = announced }
     let lease = leases[index]
     // A holder whose requests arrive, but not its invalidations, would otherwise block writes for ever.
-    let oldestUnacked = (0..<inFlight.count).first { inFlight[$0].last > lease.acked }
-    let end = min(limit, (oldestUnacked.map { inFlight[$0].sent } ?? now) + settings.duration)
+    let end = min(limit, (oldestUnacked(of: lease) ?? now) + settings.duration)
     guard end > now else { return }
     (leases[index].end, leases[index].newestRequest) = (max(lease.end, end), max(lease.newestRequest, requested))
     let span = (end - now).shortened(byDrift: mutant.plays(.grantWithoutDrift) ? 0 : settings.clockDriftPartsPerMillion)
     messages.append(
       (lease.holder.node, .grant(lease.holder.incarnation, requested: requested, span: span, floor: lease.acked)))
+  }
+
+  /// When the first invalidation was sent that a holder has not acked.
+  private func oldestUnacked(of lease: Lease) -> Instant? {
+    (0..<inFlight.count).first { inFlight[$0].last > lease.acked }.map { inFlight[$0].sent }
   }
 }

@@ -7,6 +7,15 @@ package struct LeaseHolder: Sendable {
   private static let tableSize = 1 << 14
   private static let never = Instant(nanoseconds: .min)
 
+  /// What a holder relies on at one instant.
+  package struct Lease: Sendable {
+    package var holder: NodeID
+    package var incarnation: Incarnation
+    package var grantor: NodeID
+    package var term: Term
+    package var covered: LogIndex
+  }
+
   package var messages: ContiguousArray<Envelope> = []
   package let incarnation: Incarnation
   package private(set) var term = Term.zero
@@ -20,6 +29,8 @@ package struct LeaseHolder: Sendable {
   private let interval: TimeSpan
   private let duration: TimeSpan
   private var expiry = never
+  /// The leader of ``term``.
+  private var leader: NodeID?
   /// Every read waits for this entry.
   private var barrier = LogIndex.zero
   /// By key hash, the last entry that may have changed it; empty until the term's first.
@@ -41,6 +52,12 @@ package struct LeaseHolder: Sendable {
 
   /// Whether a read that has arrived by this time may use the lease.
   package func isValid(at time: Instant) -> Bool { max(now, time) < expiry }
+
+  /// The lease, if it is valid. Mutating, because checkers ask at every step and the holder would be copied.
+  package mutating func lease(at time: Instant) -> Lease? {
+    guard isValid(at: time), let leader else { return nil }
+    return Lease(holder: id, incarnation: incarnation, grantor: leader, term: term, covered: covered)
+  }
 
   /// The entry that a read under the lease must wait for.
   package func target(of footprint: borrowing Footprint) -> LogIndex {
@@ -71,11 +88,20 @@ package struct LeaseHolder: Sendable {
     release()
   }
 
+  /// Handles a message if it is about a lease.
+  package mutating func receive(_ envelope: Envelope, at time: Instant) {
+    guard case .readIndexResponse(let response) = envelope.message, let message = response.lease, envelope.to == id,
+      envelope.from != id, envelope.message.isPlausible
+    else { return }
+    receive(message, in: response.term, from: envelope.from, at: time)
+  }
+
   package mutating func receive(_ message: GrantorMessage, in messageTerm: Term, from leader: NodeID, at time: Instant)
   {
     now = max(now, time)
     guard messageTerm >= term else { return }
     if messageTerm > term { (term, expiry, covered, barrier, lastWrites) = (messageTerm, Self.never, .zero, .zero, []) }
+    self.leader = leader
     switch message {
     case .grant(let holder, let requested, let span, let floor):
       guard holder == incarnation, requested <= now, span > .zero,

@@ -26,12 +26,9 @@ extension RaftNode {
     if leadership.grantor == nil {
       leadership.grantor = LeaseGrantor(leases, mutant: activeMutant)
     }
-    // A target that has acked a later entry ignores the TimeoutNow, whenever that arrives.
-    leadership.toldTargets.removeAll { [progress, mutant = activeMutant] in
-      progress[$0.slot].match > $0.last || mutant.plays(.grantsAfterAbortedTransfer)
-    }
-    let mayGrant =
-      leadership.transfer == nil && leadership.toldTargets.isEmpty && votes && commitIndex >= leadership.termStart
+    let staysLeader = leadership.transfer == nil && votes
+    if staysLeader { fenceAbortedTransfer() }
+    let mayGrant = staysLeader && leadership.timeoutNowIndex == nil && commitIndex >= leadership.termStart
     let limit = min(now + leasePromise, plays(.grantWithoutQuorum) ? .distantFuture : promiseExpiry)
     updateLeases { [last = log.lastIndex] grantor, now in
       grantor.announce(through: last, at: now)
@@ -64,6 +61,16 @@ extension RaftNode {
     // Promises prevent an election only in their own configuration and the next one.
     guard let change = pendingConfigurations.last, change > commitIndex, promiseExpiry < end else { return acked }
     return min(acked, change.previous)
+  }
+
+  /// A target campaigns only with the log that its TimeoutNow names, so it cannot win once a later entry is committed.
+  private mutating func fenceAbortedTransfer() {
+    guard let index = leadership.timeoutNowIndex else { return }
+    if commitIndex > index || plays(.grantsAfterAbortedTransfer) {
+      leadership.timeoutNowIndex = nil
+    } else if log.lastIndex == index {
+      appendAsLeader(.empty)
+    }
   }
 
   private mutating func resumeAfterHolders() {

@@ -30,6 +30,9 @@ extension Settings {
     if duration <= heartbeatInterval {
       return "found a duration of \(duration), expected more than the heartbeat interval, \(heartbeatInterval)"
     }
+    if let commitStallTimeout, commitStallTimeout <= duration {
+      return "found a duration of \(duration), expected less than the commit stall timeout, \(commitStallTimeout)"
+    }
     if case .lease(let other) = readConfirmation, other != drift {
       return "found a drift of \(drift) ppm, expected that of the leader lease, \(other) ppm"
     }

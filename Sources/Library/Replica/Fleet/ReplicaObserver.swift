@@ -61,7 +61,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   // MARK: Inputs
 
   package mutating func receive(_ envelope: Envelope, at now: Instant) {
-    leased?.receive(envelope, at: now)
+    leased?.holder.receive(envelope, at: now)
     node.receive(envelope, at: now)
   }
 
@@ -117,6 +117,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     guard (reads.count + (leased?.count ?? 0)) * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
+    if request.consistency == .linearizable { leased?.holder.recordRead(at: now) }
     reads.append(
       PendingReads<State.Input.Read>.Waiting(
         address: address, client: request.client, sequence: request.sequence, query: query))
@@ -132,7 +133,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
   package mutating func endTurn(at now: Instant) {
     node.endTurn(at: now)
-    leased?.route(&reads, of: store, applied: applied.index, leader: node.leader, at: now)
+    leased?.route(&reads, of: store, applied: applied.index, leader: node.leader, in: node.term, at: now)
     var readsLeft = settings.operationsPerTurn
     // An index that arrived in this turn lets the next request leave.
     repeat {
@@ -150,7 +151,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     leased.collect(applied: applied.index)
     for read in leased.ready { answer(read, isServed: true) }
     leased.endTurn(sending: &effects.messages)
-    (nextDeadline, self.leased) = (min(nextDeadline, leased.deadline), leased)
+    (nextDeadline, self.leased) = (min(nextDeadline, leased.holder.deadline), leased)
   }
 
   /// When the reads without a batch may ask for their index.

@@ -19,12 +19,14 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
   var ready: ContiguousArray<Pending.Waiting> = []
   private(set) var servedCount = 0
 
-  private var waiting: ContiguousArray<(read: Pending.Waiting, target: LogIndex, since: Instant)> = []
+  private var waiting: ContiguousArray<(read: Pending.Waiting, target: LogIndex)> = []
   private var lastTargets: [Reader: LogIndex] = [:]
   /// What was applied when `waiting` was last examined, and the term of its targets.
   private var examined = LogIndex.zero
   private var term = Term.zero
-  /// A read that waits this long is not held up by the failure of another holder, but by this replica's lag.
+  /// An entry that was announced and is not applied yet. Everything that was committed at that time precedes it.
+  private var checkpoint: (index: LogIndex, term: Term, at: Instant)?
+  /// An entry that takes this long is not held up by the failure of another holder, but by this replica's lag.
   private let timeout: TimeSpan
   private var footprint = Footprint()
 
@@ -36,17 +38,20 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
   }
 
   var count: Int { waiting.count }
-  var deadline: Instant { min(holder.deadline, waiting.first.map { $0.since + timeout } ?? .distantFuture) }
-
-  mutating func receive(_ envelope: Envelope, at now: Instant) {
-    guard case .readIndexResponse(let response) = envelope.message, let message = response.lease else { return }
-    holder.receive(message, in: response.term, from: envelope.from, at: now)
-  }
 
   /// Under a lease, takes over all `reads`; without one, gives them the reads that wait here. Call it before they ask for an index.
-  mutating func route(_ reads: inout Pending, of state: State, applied: LogIndex, leader: NodeID?, at now: Instant) {
-    if reads.unasked > 0 { holder.recordRead(at: now) }
-    if let oldest = waiting.first, now >= oldest.since + timeout { holder.pause(until: now + timeout) }
+  mutating func route(
+    _ reads: inout Pending, of state: State, applied: LogIndex, leader: NodeID?, in leaderTerm: Term, at now: Instant
+  ) {
+    if let (index, announcedIn, since) = checkpoint {
+      if applied >= index { reads.recordFreshness(asOf: since) }
+      if applied >= index || leaderTerm > announcedIn {
+        checkpoint = nil
+      } else if now >= since + timeout {
+        // Reads with an index time out, and go to a replica that keeps up.
+        holder.pause(until: now + timeout)
+      }
+    }
     holder.advance(to: now, leader: leader)
     let isValid = holder.isValid(at: now)
     // A new leader may never fill the log up to a target of the old one.
@@ -57,9 +62,10 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     }
     guard isValid else { return }
     term = holder.term
+    if checkpoint == nil { checkpoint = (holder.covered, term, now) }
     collect(applied: applied)
     reads.cancelBatches()
-    while reads.count > 0 { admit(reads.removeFirst(), of: state, applied: applied, at: now) }
+    while reads.count > 0 { admit(reads.removeFirst(), of: state, applied: applied) }
   }
 
   /// Moves the reads whose target is applied to ``ready``.
@@ -79,7 +85,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     holder.messages.removeAll(keepingCapacity: true)
   }
 
-  private mutating func admit(_ read: Pending.Waiting, of state: State, applied: LogIndex, at now: Instant) {
+  private mutating func admit(_ read: Pending.Waiting, of state: State, applied: LogIndex) {
     footprint.removeAll()
     state.addFootprint(ofQuery: read.query, to: &footprint)
     let earlier = waiting.isEmpty ? .zero : lastTargets[Reader(of: read)] ?? .zero
@@ -88,7 +94,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     footprint.insertClock()
     let target = max(earlier, holder.target(of: footprint))
     lastTargets[Reader(of: read)] = target
-    waiting.append((read, target, now))
+    waiting.append((read, target))
   }
 
   private mutating func serve(_ read: Pending.Waiting) {

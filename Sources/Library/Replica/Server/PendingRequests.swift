@@ -168,6 +168,8 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
+  mutating func recordFreshness(asOf time: Instant) { freshAsOf = max(freshAsOf ?? time, time) }
+
   /// Fails every batch without an index: the leader that was asked is gone.
   mutating func refuseAll() {
     for place in batches.indices {
@@ -195,7 +197,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     case .confirmed(let index):
       guard index <= applied else { return nil }
       isServed = true
-      freshAsOf = max(freshAsOf ?? first.asked, first.asked)
+      recordFreshness(asOf: first.asked)
     }
     batches.removeFirst()
     return (first.count, isServed)

@@ -19,7 +19,7 @@ extension ReplicaServer {
 
   @inline(never)
   mutating func routeLeasedReads(at now: Instant) {
-    leased?.route(&reads, of: store, applied: node.appliedIndex, leader: node.leader, at: now)
+    leased?.route(&reads, of: store, applied: node.appliedIndex, leader: node.leader, in: node.term, at: now)
   }
 
   @inline(never)

@@ -121,7 +121,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   /// Handles a message from another member.
   package mutating func receive(_ envelope: consuming Envelope, at now: Instant) {
-    if hasReadLeases { leased?.receive(envelope, at: now) }
+    if hasReadLeases { leased?.holder.receive(envelope, at: now) }
     node.receive(consuming: envelope, at: now)
   }
 
@@ -188,7 +188,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return fallSilent()
     }
     nextDeadline = min(node.nextDeadline, reads.deadline)
-    if hasReadLeases, let deadline = leased?.deadline { nextDeadline = min(nextDeadline, deadline) }
+    if hasReadLeases, let deadline = leased?.holder.deadline { nextDeadline = min(nextDeadline, deadline) }
     if node.appliedIndex == lastOfTurn || readsLeft <= 0 { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }
@@ -241,6 +241,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     guard waiting * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
+    if hasReadLeases, request.consistency == .linearizable { leased?.holder.recordRead(at: now) }
     store.prefetch(query)
     reads.append(
       PendingReads<State.Input.Read>.Waiting(

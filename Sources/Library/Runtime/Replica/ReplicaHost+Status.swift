@@ -18,7 +18,7 @@ extension ReplicaHost {
   package var isReady: Bool { process.isReady }
 
   package var readLease: (isHeld: Bool, reads: Int) {
-    process.readLease.map { ($0.holder.isValid(at: MonotonicClock.now), $0.reads) } ?? (false, 0)
+    (process.readLease(at: MonotonicClock.now) != nil, process.leasedReadCount)
   }
 
   /// The status of a group's server.

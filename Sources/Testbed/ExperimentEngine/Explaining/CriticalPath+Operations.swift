@@ -63,7 +63,7 @@ extension CriticalPath {
       }
       if let arrived = reply.arrived, arrived <= cursor { return explainRejection(id, replyID, answer, at: arrived) }
     }
-    explainSilence(request)
+    explainSilence(of: id)
     addTransit(of: id)
   }
 
@@ -87,7 +87,8 @@ extension CriticalPath {
   }
 
   /// Explains why an attempt had no reply, back to when its server received it.
-  private mutating func explainSilence(_ request: TracedMessage) {
+  private mutating func explainSilence(of id: Int) {
+    let request = trace.messages[id]
     let (clients, server) = (request.from, name(request.to))
     let lossInTransit = request.loss ?? request.reply.flatMap { trace.messages[$0].loss }
     let down = loss(of: request.to).flatMap { request.loss == .receiverDown || $0.start >= request.sent ? $0 : nil }
@@ -106,6 +107,7 @@ extension CriticalPath {
     case .receiverDown, nil: break
     }
     if let turn = request.receivedIn {
+      if isUnderLease(id, until: cursor) { return waitForConflict(since: trace.turns[turn].at, at: request.to) }
       wait(request.isRead ? .readIndex : .quorumWait, since: trace.turns[turn].at, at: request.to, "no quorum in time")
     }
   }
@@ -133,13 +135,7 @@ extension CriticalPath {
       }
       return explainWait(.readIndex, since: since, at: server, confirming) { $0.explainConfirmation(in: turn) }
     }
-    let hasAsked = trace.messages[id...].lazy.prefix { $0.sent <= trace.turns[turn].at }.contains {
-      [.readIndexRequest, .quorumReadRequest].contains($0.kind) && $0.from == server && $0.sentIn ?? -1 >= first
-    }
-    if !hasAsked, trace.messages.contains(where: { $0.kind == .leaseGrant && $0.to == server }) {
-      return wait(
-        .conflictWait, since: since, at: server, "waits under its read lease for a conflicting write to be applied")
-    }
+    if isUnderLease(id, until: trace.turns[turn].at) { return waitForConflict(since: since, at: server) }
     // Other replicas use the next read index that they ask for.
     let asked = trace.messages[id...].first {
       $0.kind == .readIndexRequest && $0.from == server && $0.sentIn ?? -1 >= first
@@ -154,5 +150,20 @@ extension CriticalPath {
       let cause = response ?? trace.turns[turn].inputs.last { trace.messages[$0].kind != .request }
       if let cause { path.follow(cause, for: .response) }
     }
+  }
+
+  /// Whether a read waited at the holder of a lease, which asked for no read index.
+  private func isUnderLease(_ id: Int, until end: Instant) -> Bool {
+    let request = trace.messages[id]
+    guard request.isRead, let first = request.receivedIn, trace.turns[first].role != .leader else { return false }
+    let hasAsked = trace.messages[id...].prefix { $0.sent <= end }.contains {
+      [.readIndexRequest, .quorumReadRequest].contains($0.kind) && $0.from == request.to && $0.sentIn ?? -1 >= first
+    }
+    return !hasAsked
+      && trace.messages.contains { [.leaseGrant, .invalidation].contains($0.kind) && $0.to == request.to }
+  }
+
+  private mutating func waitForConflict(since: Instant, at server: Party) {
+    wait(.conflictWait, since: since, at: server, "waits under its read lease for a conflicting write to be applied")
   }
 }

@@ -8,7 +8,7 @@ extension Simulation {
   /// How many reads the processes that are up have served under a read lease.
   package var leasedReadCount: Int {
     (memberIDs + fleet).reduce(0) {
-      $0 + (machines[$1.slot].isUp ? machines[$1.slot].process.readLease?.reads ?? 0 : 0)
+      $0 + (machines[$1.slot].isUp ? machines[$1.slot].process.leasedReadCount : 0)
     }
   }
 
@@ -25,24 +25,24 @@ extension Simulation {
     return settings
   }
 
-  /// Checks every lease that is valid by its holder's clock against every leader.
+  /// Checks every lease that is valid by its holder's clock against every member.
   @inline(never)
   mutating func checkReadLeases(of group: GroupID) {
-    guard violation == nil else { return }
-    for member in members(of: group) where machines[member.slot].isUp {
-      let (process, local) = (machines[member.slot].process, machines[member.slot].clock.local(now))
-      let (role, term, commit) = process.server.withNode { ($0.pointee.role, $0.pointee.term, $0.pointee.commitIndex) }
-      guard role == .leader else { continue }
-      for node in replicas(of: group) where machines[node.slot].isUp {
-        guard let lease = machines[node.slot].process.readLease?.holder,
-          lease.isValid(at: machines[node.slot].clock.local(now))
-        else { continue }
-        let isCounted = process.server.readLeaseEnd(of: node, lease.incarnation).map { $0 > local } ?? false
-        if let found = ReadLeaseSafety.check(
-          lease, of: node, leader: member, in: term, commit: commit, isCounted: isCounted)
-        {
-          return halt(InvariantBreach(found, at: now))
-        }
+    for member in members(of: group) { checkReadLease(of: member.slot) }
+    guard group == .first else { return }
+    for offset in 0..<fleetCount { checkReadLease(of: Simulation.firstFleetNode.slot + offset) }
+  }
+
+  private mutating func checkReadLease(of slot: Int) {
+    guard violation == nil, machines[slot].isUp,
+      let lease = machines[slot].process.readLease(at: machines[slot].clock.local(now))
+    else { return }
+    for member in members(of: machines[slot].group) where machines[member.slot].isUp {
+      let process = machines[member.slot].process
+      let end = member == lease.grantor ? process.server.readLeaseEnd(of: lease.holder, lease.incarnation) : nil
+      let isCounted = end.map { $0 > machines[member.slot].clock.local(now) } ?? false
+      if let found = process.server.withNode({ ReadLeaseSafety.check(lease, against: $0, isCounted: isCounted) }) {
+        return halt(InvariantBreach(found, at: now))
       }
     }
   }

@@ -45,7 +45,7 @@ extension Simulation {
   mutating func estimateMessageCounts(_ slot: Int) {
     let machine = machines + slot
     let (tally, seconds) = machine.pointee.turns.estimate(perTurn: .nanoseconds(machine.pointee.times.perTurn), at: now)
-    let hasLease = machine.pointee.process.readLease?.holder.isValid(at: machine.pointee.clock.local(now)) == true
+    let hasLease = machine.pointee.process.readLease(at: machine.pointee.clock.local(now)) != nil
     let reads = hasLease ? 0 : Double(tally.reads) / seconds
     var requests = machine.pointee.turns.turnRate(with: reads)
     if machine.pointee.process.isFleet {

@@ -51,7 +51,8 @@ import Testing
         // Written.
         "termStart", "round", "uncommittedBytes", "pendingConfiguration", "departure",
         // Nothing is in them at the end of a turn without reads and transfers, as is made sure.
-        "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "toldTargets", "grantor", "readLeaseDeadline",
+        "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "timeoutNowIndex", "grantor",
+        "readLeaseDeadline",
         "fleet",
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
