@@ -199,7 +199,7 @@ end:
   step(follows && told > 0 && last >= told, ahead = ahead | 1 << i; printf("n%d acknowledges a later entry\n", i))
   step(i == 1 && votes == 0 && told > 0 && obeysTimeoutNow, isTransfer = true; giveVote(); printf("n1 hears TimeoutNow\n"))
   step(votes == 0 && isFree, giveVote(); printf("n%d campaigns\n", i))
-  step(size(votes) == 1 && !has(votes, i) && (isFree || isTransfer && (has(ahead, 1) || !isAhead)), giveVote(); commitInNextTerm())
+  step(size(votes) == 1 && !has(votes, i) && (isTransfer -> has(ahead, 1) || !isAhead : isFree), giveVote(); commitInNextTerm())
   step(!has(votes, i), restart())
   od
 }
