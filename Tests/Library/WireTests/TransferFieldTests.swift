@@ -34,7 +34,8 @@ import Testing
 
   private static var leasePairs: [(plain: Message, extended: Message, bytes: Int)] {
     let (term, holder, time, index) = (Term(2), Incarnation(.max - 1), Instant(nanoseconds: -5), LogIndex(9))
-    var (keys, everything) = (Footprint(), Footprint())
+    var keys = Raft.Footprint()
+    var everything = keys
     for key: UInt16 in [0, 258, .max] { keys.insert(key) }
     everything.insertEverything()
     let requests: [HolderMessage] = [
