@@ -57,7 +57,7 @@ GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
 # The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
-PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/validate_links.py packaging/manual.py
+PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_links.py packaging/manual.py
 EXAMPLE_POLICIES := experiments/policies
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd

@@ -80,7 +80,7 @@ import Testing
   @Test(arguments: [(-0.0001, Verdict.pass), (-0.5, .fail)])
   func aClockBeyondTheBoundCausesStaleReads(error: Double, verdict: Verdict) throws {
     let faults =
-      "faults=[{at: 6s, clock: observer, error: \(error)}, {at: 8s, partition: [[eu-central-1], [us-east-1, us-west-2]]}]"
+      "faults=[{at: 6s, clock: us-west-2.0, error: \(error)}, {at: 8s, partition: [[us-west-2], [us-east-1, eu-central-1]]}]"
     #expect(try run(faults, "workload[0].keys.count=100", "duration=12s").report.verdict == verdict)
   }
 

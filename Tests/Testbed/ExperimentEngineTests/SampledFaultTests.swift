@@ -73,10 +73,12 @@ import Testing
     let spec = [
       "workload[0].rate=9000/s", "duration=6min", "faults=[{at: 20s, crash: eu-central-1.0, restart_after: 4min}]",
     ]
-    let outcome = try run(spec + [reduction])
+    // TCP's slow start after the failover takes longer with bundles, which docs/weighted-operations.md lists as a limit.
+    let links = "links.congestion=none"
+    let outcome = try run(spec + [links, reduction])
     let total = try #require(outcome.summary.total)
     // Without weights, all but a few misses come in the first two seconds, whose two ends each round to a bundle.
-    let expected = try misses([spec[0], "duration=25s", "faults=[{at: 20s, crash: eu-central-1.0}]"])
+    let expected = try misses([spec[0], links, "duration=25s", "faults=[{at: 20s, crash: eu-central-1.0}]"])
     let bundle = try #require(outcome.summary.weights).read
     #expect(abs(total.offered - total.good - Int(expected)) <= 2 * bundle)
     let isServing = try rows(TrafficRow.self, outcome).contains {

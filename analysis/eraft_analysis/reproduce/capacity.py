@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -110,7 +110,7 @@ def _goodput(ladder: Results, slo_ms: float, budget: float, prices: Prices) -> f
         if not meets_slo(row, slo_ms):
             continue
         if cost is None:
-            cost = prices.instances(bill(row))
+            cost = prices.total(replace(bill(row), transfer=0.0))
         if cost > budget:
             return 0.0
         next_rate, next_cost = row.number("rate"), prices.total(bill(row))

@@ -62,7 +62,6 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case staleReleaseEndsLease = "stale-release-ends-lease"
   case transferIgnoresHolders = "transfer-ignores-holders"
   case grantsAfterAbortedTransfer = "grants-after-aborted-transfer"
-  case stepDownEndsPromise = "step-down-ends-promise"
   case footprintOmitsKeys = "footprint-omits-keys"
 
   // Clients.
@@ -125,7 +124,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
       .fleet
     case .commitIgnoresHolders, .leaseFloorIgnored, .grantFromReceipt, .grantWithoutDrift, .grantWithoutQuorum,
       .renewalRaisesAcked, .invalidationGapIgnored, .grantAfterRelease, .staleReleaseEndsLease, .transferIgnoresHolders,
-      .grantsAfterAbortedTransfer, .stepDownEndsPromise, .footprintOmitsKeys:
+      .grantsAfterAbortedTransfer, .footprintOmitsKeys:
       .readLeases
     default: .everything
     }
@@ -170,7 +169,6 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
     case .staleReleaseEndsLease: "a late release ends a newer lease"
     case .transferIgnoresHolders: "a transfer does not wait for read leases to end"
     case .grantsAfterAbortedTransfer: "grants resume while a TimeoutNow may still arrive"
-    case .stepDownEndsPromise: "a former leader votes during its read leases"
     case .footprintOmitsKeys: "commands declare no keys"
     case .duplicateExecuted: "a retried command is executed again"
     case .answersOverwritten: "a write that was overwritten is acknowledged"

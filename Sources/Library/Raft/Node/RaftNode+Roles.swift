@@ -92,7 +92,7 @@ extension RaftNode {
       effects.events.append(.transferAborted(transfer.target))
     }
     // Its own promise was part of every quorum that its read leases rest on.
-    if let end = leadership.grantor?.latestEnd, !plays(.stepDownEndsPromise) { stickyUntil = max(stickyUntil, end) }
+    if let end = leadership.grantor?.latestEnd { stickyUntil = max(stickyUntil, end) }
     leadership = Leadership()
     // A node that steps down drops its replication windows and slices.
     for slot in progress.indices { progress[slot].inflights.removeAll() }

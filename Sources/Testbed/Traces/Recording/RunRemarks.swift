@@ -66,7 +66,7 @@ package enum RunRemarks {
   private static func weights(_ summary: Summary) -> [String] {
     guard summary.weights != nil, let total = summary.total, total.good < total.offered else { return [] }
     return [
-      "resolution: operations failed or missed the SLO, and under overload weights can misstate misses and tail "
+      "resolution: operations failed or missed the SLO, and in overload or failover weights can misstate misses and tail "
         + "latency twofold: check a slice with resolution: none"
     ]
   }

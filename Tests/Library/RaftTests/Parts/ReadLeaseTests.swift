@@ -63,4 +63,21 @@ import Testing
     ack()
     #expect(leader.node.commitIndex == LogIndex(3))
   }
+
+  @Test mutating func aFormerLeaderDoesNotVoteDuringItsLeases() throws {
+    // By then the promise of its own start has expired.
+    for _ in 0..<3 {
+      _ = leader.wait(.milliseconds(400))
+      promise(from: 1)
+      acquire()
+    }
+    leader.receive(beaten(2), from: 2)
+    try #require(leader.node.role == .follower)
+    let request = Message.voteRequest(VoteRequest(term: Term(2), last: leader.node.lastPosition, isTransfer: false))
+    leader.receive(request, from: 2)
+    #expect(leader.node.vote == nil)
+    leader.now = leader.now + .seconds(1)
+    leader.receive(request, from: 2)
+    #expect(leader.node.vote == n(2))
+  }
 }
