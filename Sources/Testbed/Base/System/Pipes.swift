@@ -17,8 +17,8 @@ package struct PipeEnds {
   }
 }
 
-/// System calls on the descriptors of files and pipes, retried after EINTR.
-package enum Descriptor {
+/// System calls on pipes.
+extension Descriptor {
   /// The same open file under a number above 2, so that setting up a child's standard streams cannot overwrite it.
   static func aboveStandard(_ descriptor: Int32) -> Int32 {
     guard descriptor >= 0, descriptor <= 2 else { return descriptor }
@@ -56,30 +56,6 @@ package enum Descriptor {
       return count > 0 ? .bytes(count) : .closed
     } catch {
       return error.code == EAGAIN || error.code == EWOULDBLOCK ? .wouldWait : .closed
-    }
-  }
-
-  /// Reads at most as many bytes as fit; 0 at the end of a file.
-  package static func readSome(
-    _ descriptor: Int32, into buffer: UnsafeMutableRawBufferPointer
-  ) throws(SystemError) -> Int {
-    while true {
-      let count = Glibc.read(descriptor, buffer.baseAddress, buffer.count)
-      if count >= 0 { return count }
-      if errno != EINTR { throw SystemError("read") }
-    }
-  }
-
-  /// Writes all the bytes to a file, or to a pipe if this process ignores SIGPIPE.
-  package static func writeAll(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer) throws(SystemError) {
-    var rest = bytes
-    while !rest.isEmpty {
-      let count = Glibc.write(descriptor, rest.baseAddress, rest.count)
-      if count < 0 {
-        if errno == EINTR { continue }
-        throw SystemError("write")
-      }
-      rest = UnsafeRawBufferPointer(rebasing: rest[count...])
     }
   }
 
