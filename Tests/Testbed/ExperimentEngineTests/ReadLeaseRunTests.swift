@@ -84,6 +84,24 @@ import Testing
     #expect(try run(faults, "workload[0].keys.count=100", "duration=12s").report.verdict == verdict)
   }
 
+  @Test(arguments: [0, 2], [260, 350, 400])
+  func aHolderThatIsTooDistantLosesItsLease(second: Int, delay: Int) throws {
+    let link = "{from: [eu-central-1], to: [us-east-1, us-west-2], both_ways: true, delay: \(delay)ms}"
+    let outcome = try run("faults=[{at: \(second)s, link: \(link)}]")
+    #expect(try #require(latencies(outcome, "update", at: "us-east-1").last) < 80)
+  }
+
+  @Test func aPenaltyIsNoSteadyState() throws {
+    let misses = try ["auto", "none"].map {
+      let outcome = try run(
+        "sampling=\($0)", "resolution=none", "duration=12min", "workload[0].rate=150/s",
+        "slo={read: 50ms, write: 400ms}",
+        "record={latency: none, history: false}", "faults=[{every: 20s, until: 130s, pause: us-west-2.0, for: 1500ms}]")
+      return 1 - (try #require(outcome.summary.withinSLO)).value
+    }
+    #expect(abs(misses[0] / misses[1] - 1) < 0.25)
+  }
+
   @Test func aQuorumReadAsksTheVoters() throws {
     let medians = try ["leader", "quorum"].map {
       let outcome = try run(

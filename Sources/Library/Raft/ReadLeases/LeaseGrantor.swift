@@ -27,7 +27,7 @@ struct LeaseGrantor: Sendable {
   private let mutant: ActiveMutant
   /// Requests for a new lease. Each is granted only if its node acks a probe promptly, or writes would wait for it in vain.
   private var probes: ContiguousArray<(holder: Holder, requested: Instant, deadline: Instant)> = []
-  /// The nodes that have kept writes waiting until their lease expired.
+  /// The nodes that have kept writes waiting.
   private var penalties: ContiguousArray<(node: NodeID, until: Instant, length: TimeSpan)> = []
   /// The last entry of the last invalidation, and the footprint of the entries after it, as far as they were declared.
   private var announced = LogIndex.zero
@@ -97,16 +97,25 @@ struct LeaseGrantor: Sendable {
   }
 
   mutating func expire(at now: Instant) {
-    let longest = settings.duration * Self.longestPenalty
-    penalties.removeAll { $0.until + longest <= now }
-    for lease in leases where lease.end <= now {
-      // A healthy holder's lease ends too if the leader lease lapses.
-      guard let since = oldestUnacked(of: lease), now - since >= settings.duration / 2 else { continue }
-      let earlier = penalties.firstIndex { $0.node == lease.holder.node }.map { penalties.remove(at: $0) }
-      let length = earlier.map { min($0.length * 2, longest) } ?? settings.duration
-      penalties.append((lease.holder.node, now + length, length))
-    }
+    for lease in leases where lease.end <= now { penaliseIfLate(lease, at: now) }
     leases.removeAll { $0.end <= now }
+  }
+
+  /// Whether a node, or without one any node, gets no lease at present.
+  func refuses(_ node: NodeID? = nil, at now: Instant) -> Bool {
+    penalties.contains { $0.node == node ?? $0.node && $0.until > now }
+  }
+
+  /// A holder that needs half a duration for an ack slows every write, and its lease would hardly outlast its grant's way back.
+  private mutating func penaliseIfLate(_ lease: Lease, at now: Instant) {
+    let (node, longest) = (lease.holder.node, settings.duration * Self.longestPenalty)
+    guard let since = oldestUnacked(of: lease), now - since >= settings.duration / 2, !refuses(node, at: now) else {
+      return
+    }
+    penalties.removeAll { $0.until + longest <= now }
+    let earlier = penalties.firstIndex { $0.node == node }.map { penalties.remove(at: $0) }
+    let length = earlier.map { min($0.length * 2, longest) } ?? settings.duration
+    penalties.append((node, now + length, length))
   }
 
   /// Lets penalties age by time that a simulation skips.
@@ -116,12 +125,13 @@ struct LeaseGrantor: Sendable {
 
   private mutating func handleRequest(of holder: Holder, sent: Instant, limit: Instant?, at now: Instant) {
     if let index = leases.firstIndex(where: { $0.holder == holder }) {
-      guard let limit else { return messages.append((holder.node, .recall)) }
+      guard let limit, !refuses(holder.node, at: now) else { return messages.append((holder.node, .recall)) }
       return renew(index, requested: sent, limit: limit, at: now)
     }
-    probes.removeAll { $0.deadline <= now }
+    // A failed probe stays for a while, or its late ack would pass for a prompt one of the next.
+    probes.removeAll { [duration = settings.duration] in $0.deadline + duration <= now }
     guard limit != nil, probes.count < Self.capacity, !probes.contains(where: { $0.holder == holder }),
-      !penalties.contains(where: { $0.node == holder.node && $0.until > now })
+      !refuses(holder.node, at: now)
     else { return }
     probes.append((holder, sent, now + settings.duration / 2))
     probe(holder.node)
@@ -130,6 +140,7 @@ struct LeaseGrantor: Sendable {
   private mutating func handleAck(of holder: Holder, covered: LogIndex, limit: Instant?, at now: Instant) {
     guard covered <= announced else { return }
     if let index = leases.firstIndex(where: { $0.holder == holder }) {
+      penaliseIfLate(leases[index], at: now)
       leases[index].acked = max(leases[index].acked, covered)
     } else if let index = probes.firstIndex(where: { $0.holder == holder }) {
       let probe = probes.remove(at: index)

@@ -141,7 +141,7 @@ struct Validation {
     reading.warn(
       "group.read_leases",
       "found a duration of \(DurationText.format(leases.duration)), less than two heartbeats and two round trips "
-        + "(\(DurationText.format(needed))): leases may lapse between renewals")
+        + "(\(Int(needed.milliseconds.rounded(.up)))ms): leases may lapse between renewals")
   }
 
   /// Doubts timeouts that the round trips between voters eat up (they need a vote and its answer).

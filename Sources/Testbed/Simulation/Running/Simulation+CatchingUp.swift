@@ -14,11 +14,14 @@ struct RecentCommits: Sendable {
 /// Whether nodes are still fetching state.
 extension Simulation {
   /// Whether a running node that reaches its group is still receiving a snapshot or a backlog of entries, clients still avoid
-  /// such a node after timeouts, or keys are being moved. A node that can never keep up makes it true permanently.
+  /// such a node after timeouts, a node is refused a read lease, or keys are being moved. A node that can never keep up makes it true permanently.
   package var isCatchingUp: Bool {
     if isRegrouping { return true }
     for group in groupIDs {
       let leader = runningLeader(of: group)
+      if let leader, setup.raft.readLeases != nil, machines[leader.slot].process.server.node.hasLeasePenalty {
+        return true
+      }
       let due = leader.map { max(groups[group.slot].commits.older, firstIndex(of: $0).previous) } ?? .zero
       for node in replicas(of: group) where machines[node.slot].status == .running {
         let (applied, incoming) = replicationProgress(of: node)
