@@ -106,7 +106,7 @@ let modules: [Target] = [
     uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
     and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
-  module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"]),
+  module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"], and: ["ProcessIntrinsics"]),
   module("StorageModel", in: .testbed, uses: ["Raft", "Storage"], hasTests: false),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
   module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),

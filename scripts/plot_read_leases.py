@@ -5,6 +5,7 @@ Reads the output of `eraft sweep read-leases`, and prints the table of docs/read
 
 import argparse
 import csv
+import json
 import math
 from collections import Counter, defaultdict
 from dataclasses import dataclass
@@ -49,13 +50,15 @@ def measure(sweep: Path, run: dict[str, str]) -> Point:
     for row in operations:
         latencies[row["operation"], row["site"]].append(float(row["latency_ms"]))
     means = {key: fmean(values) for key, values in latencies.items()}
-    writes = Counter(row["key"] for row in operations if row["operation"] == "update")
+    with (sweep / run["run"] / "history.jsonl").open(encoding="utf-8") as file:
+        commands = [command for command in map(json.loads, file) if command["invoked_ns"] >= WARMUP_S * 1e9]
+    writes = Counter(command["key"] for command in commands if command["op"] == "put")
     span_ms, commit_ms = 1000 * float(run["measured_s"]), means["update", SITES[0]]
     return Point(
         int(run["writes"].removesuffix("-percent")),
         means,
         fmean(float(row["latency_ms"]) for row in operations),
-        fmean(mean_wait(writes[row["key"]] / span_ms, commit_ms) for row in operations if row["operation"] == "read"),
+        fmean(mean_wait(writes[read["key"]] / span_ms, commit_ms) for read in commands if read["op"] == "get"),
     )
 
 
