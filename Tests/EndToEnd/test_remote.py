@@ -188,7 +188,9 @@ def test_a_lost_machine_is_remarked_on(hosts):
     # The pause shows that the run has begun.
     faults = [{"every": "1s", "pause": "us-west-2.0", "for": "1h"}]
     driver = hosts.lab.start(*hosts.command(hosts.usual, hosts.usual, doomed, duration="2h", faults=faults))
-    wait_until(lambda: "(stopped)" in hosts.lab.run("sh", "-c", "cat /proc/[0-9]*/status", code=None))
+    statuses = ["sh", "-c", "cat /proc/[0-9]*/status"]
+    wait_until(lambda: driver.poll() is not None or "(stopped)" in hosts.lab.run(*statuses, code=None))
+    assert driver.poll() is None, hosts.lab.finish(driver)
     os.killpg(hosts.last_server.pid, signal.SIGKILL)
     wait_until(lambda: doomed["address"] not in hosts.lab.run("sh", "-c", "cat /proc/[0-9]*/cmdline", code=None))
     os.killpg(driver.pid, signal.SIGINT)
