@@ -137,7 +137,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Gives up its read lease for good, so that no write waits when the process ends.
+  /// Releases its read lease permanently, so that no write waits when the process ends.
   package func releaseReadLease() {
     switch self {
     case .member(let server): server.pointee.leased?.holder.pause(until: .distantFuture)

@@ -50,7 +50,7 @@ extension Settings {
 }
 
 extension TimeSpan {
-  /// A span that passes on one clock before this one has passed on another.
+  /// A span that elapses on one clock before this one has elapsed on another.
   func shortened(byDrift partsPerMillion: Int) -> TimeSpan {
     TimeSpan(nanoseconds: max(0, nanoseconds - (nanoseconds / 1_000_000 + 1) * Int64(partsPerMillion) - 1))
   }

@@ -78,7 +78,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     waiting.removeAll { $0.target <= applied }
   }
 
-  /// Forgets the reads that were ready, and passes the holder's messages on.
+  /// Forgets the reads that were ready, and sends the holder's messages.
   mutating func endTurn(sending messages: inout ContiguousArray<Envelope>) {
     ready.removeAll(keepingCapacity: true)
     messages.append(contentsOf: holder.messages)
