@@ -1,7 +1,7 @@
 /// A deliberately wrong variant of the protocol, which shows that the checkers can fail.
 ///
 /// Compiled in only with the package trait `Mutants`. Only `eraft fuzz --mutant` enables one; no setting or spec
-/// does. ``summary`` describes each one.
+/// does. `eraft list mutants` describes each one.
 @usableFromInline
 package enum Mutant: String, Hashable, Sendable, CaseIterable {
   // Elections.
@@ -94,98 +94,4 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   /// The mutant as a non-zero number.
   @inlinable
   package var tag: UInt8 { unsafeBitCast(self, to: UInt8.self) + 1 }
-
-  /// The activity that exposes a mutant.
-  package enum Concern: Sendable, Hashable {
-    /// Elections, writes and crashes.
-    case everything
-    /// Changes of the configuration.
-    case membership
-    /// Linearizable reads.
-    case reads
-    /// Reads at the holders of leases.
-    case readLeases
-    /// Secretaries and observers.
-    case fleet
-  }
-
-  /// The activity that exposes this mutant.
-  package var concern: Concern {
-    switch self {
-    case .readsWithoutIndex, .readBeforeFirstCommit, .readWithoutRound, .readBeforeApplied, .leaseFromReceipt,
-      .leaseDuringTransfer, .raisedTermEndsPromise:
-      .reads
-    case .twoChangesAtOnce, .entriesWithoutCommit, .campaignsUnderOldConfiguration, .jointNeverLeft,
-      .outgoingHalfIgnored:
-      .membership
-    case .relayAdoptsTerm, .relayRaisesCommit, .relayCachesMatch, .relayMisattributes, .relayForgesRejection,
-      .relayAcknowledges, .relaySendsToLeader, .relayKeepsAlive, .relayWithholdsCommit, .relayNeverTakenOver,
-      .repeatedRoundCounts, .feedsUncommitted, .observerReadsEarly, .observerReusesIndex:
-      .fleet
-    case .commitIgnoresHolders, .leaseFloorIgnored, .grantFromReceipt, .grantWithoutDrift, .grantWithoutQuorum,
-      .renewalRaisesAcked, .invalidationGapIgnored, .grantAfterRelease, .staleReleaseEndsLease, .transferIgnoresHolders,
-      .grantsAfterAbortedTransfer, .footprintOmitsKeys:
-      .readLeases
-    default: .everything
-    }
-  }
-
-  /// A one-line description.
-  package var summary: String {
-    switch self {
-    case .votesAlwaysGranted: "every vote request is granted"
-    case .voteIgnoresLog: "votes for candidates whose log is behind"
-    case .voteNotPersisted: "votes are not persisted"
-    case .voteBeforeDurable: "votes are sent before they are durable"
-    case .acknowledgedBeforeDurable: "entries are acknowledged before they are durable"
-    case .truncatesWithoutConflict: "every append truncates the log, even without a conflict"
-    case .acknowledgesLocalLast: "acknowledges up to the follower's own last entry"
-    case .previousTermIgnored: "the term of the entry before an append is not compared"
-    case .staleWriteCompletion: "a stale write completion counts for the entry that replaced it"
-    case .commitsOlderTerm: "entries of older terms are committed by counting"
-    case .commitsOnHalf: "half of the voters count as a majority"
-    case .commitsOneBeyond: "followers commit one entry beyond the leader's commit index"
-    case .appliesUncommitted: "entries are applied before they are committed"
-    case .outgoingHalfIgnored: "joint consensus ignores the outgoing voters"
-    case .twoChangesAtOnce: "concurrent membership changes, without joint consensus"
-    case .entriesWithoutCommit: "entries are sent without the commit index"
-    case .campaignsUnderOldConfiguration: "campaigns with a committed configuration that is not applied"
-    case .jointNeverLeft: "joint configurations are not left automatically"
-    case .readsWithoutIndex: "reads are answered from local state"
-    case .readBeforeFirstCommit: "read index before the term's first commit"
-    case .readWithoutRound: "read index without confirming leadership"
-    case .readBeforeApplied: "reads are served before their index is applied"
-    case .leaseFromReceipt: "leases start when responses arrive, not when the round is sent"
-    case .leaseDuringTransfer: "leases are trusted during a transfer"
-    case .raisedTermEndsPromise: "a voter whose term was raised without a vote breaks its lease promise"
-    case .commitIgnoresHolders: "entries commit without the acks of lease holders"
-    case .leaseFloorIgnored: "a holder ignores a grant's floor"
-    case .grantFromReceipt: "a read lease starts when its grant arrives"
-    case .grantWithoutDrift: "a read lease has no margin for clock drift"
-    case .grantWithoutQuorum: "a read lease outlasts the leader lease"
-    case .renewalRaisesAcked: "a renewal counts as an ack"
-    case .invalidationGapIgnored: "a holder ignores a lost invalidation"
-    case .grantAfterRelease: "a holder accepts a grant that it has released"
-    case .staleReleaseEndsLease: "a late release ends a newer lease"
-    case .transferIgnoresHolders: "a transfer does not wait for read leases to end"
-    case .grantsAfterAbortedTransfer: "grants resume while a TimeoutNow may still arrive"
-    case .footprintOmitsKeys: "commands declare no keys"
-    case .duplicateExecuted: "a retried command is executed again"
-    case .answersOverwritten: "a write that was overwritten is acknowledged"
-    case .relayAdoptsTerm: "a secretary sends old batches under a higher term"
-    case .relayRaisesCommit: "a secretary relays old batches with a newer commit index"
-    case .relayCachesMatch: "a secretary repeats acknowledgements of earlier terms"
-    case .relayMisattributes: "a secretary attributes acknowledgements to the wrong follower"
-    case .relayForgesRejection: "a secretary turns acknowledgements into rejections"
-    case .relayAcknowledges: "a secretary acknowledges for followers"
-    case .relaySendsToLeader: "a secretary sends the leader its own batch, which truncates the leader's log"
-    case .relayKeepsAlive: "a secretary forges heartbeats"
-    case .relayWithholdsCommit: "a secretary relays entries without their commit index"
-    case .relayNeverTakenOver: "no fallback to direct replication when a secretary is silent"
-    case .repeatedRoundCounts: "a repeated round resets the election timer"
-    case .feedsUncommitted: "observers receive uncommitted entries"
-    case .observerReadsEarly: "an observer serves reads before their index is applied"
-    case .observerReusesIndex: "an observer serves reads with an earlier read's index"
-    }
-  }
 }

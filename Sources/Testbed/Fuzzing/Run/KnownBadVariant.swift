@@ -23,14 +23,7 @@ package struct KnownBadVariant: Sendable, Hashable {
   package let profile: FuzzProfile
 
   private init(_ mutant: Mutant) {
-    profile =
-      switch mutant.concern {
-      case .everything: .standard
-      case .membership: .membership
-      case .reads: .reads
-      case .readLeases: .readLeases
-      case .fleet: .elastic
-      }
+    profile = mutant.profile
     place = .core(mutant)
     name = mutant.rawValue
     summary = mutant.summary
