@@ -56,7 +56,7 @@ extension Configuration {
 
   /// Whether the voters that satisfy the predicate form a majority of each half.
   public func isQuorum(where holds: (NodeID) -> Bool) -> Bool {
-    func isMajority(_ half: [NodeID]) -> Bool { half.count(where: holds) > half.count / 2 }
+    func isMajority(_ half: [NodeID]) -> Bool { half.count(where: holds) >= half.count.majority }
     return isMajority(voters) && (outgoing.isEmpty || isMajority(outgoing))
   }
 

@@ -20,7 +20,7 @@ struct Quorum: Sendable {
   var isJoint: Bool { !outgoing.isEmpty }
 
   /// How many of the incoming voters make a majority.
-  var majority: Int { incoming.count / 2 + 1 }
+  var majority: Int { incoming.count.majority }
 
   /// The largest value that a quorum has reached, given every voter's value: the commit index of match indices, the
   /// confirmed round of acknowledged rounds, the last contact of times of contact.
@@ -34,7 +34,7 @@ struct Quorum: Sendable {
   private func reached(_ voters: ContiguousArray<Int>, _ value: (Int) -> UInt64) -> UInt64 {
     // An empty half agrees with everything; only a node that knows no configuration at all sees one.
     guard !voters.isEmpty else { return .max }
-    var rank = (voters.count - 1) / 2
+    var rank = voters.count - voters.count.majority
     #if Mutants
       if takesHalfForMajority { rank = voters.count / 2 }
     #endif
@@ -63,10 +63,16 @@ struct Quorum: Sendable {
       case .refused: break
       }
     }
-    let majority = voters.count / 2 + 1
+    let majority = voters.count.majority
     if voters.isEmpty || granted >= majority { return .won }
     return granted + missing >= majority ? .pending : .lost
   }
+}
+
+extension Int {
+  /// The smallest majority of this many voters.
+  @inlinable
+  package var majority: Int { self / 2 + 1 }
 }
 
 /// What a voter answered to a candidate.

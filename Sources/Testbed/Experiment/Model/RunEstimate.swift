@@ -74,7 +74,7 @@ package struct RunEstimate: Sendable {
       (links[one, other].delay + links[other, one].delay).seconds
     }
     let sum = voters.reduce(0) { sum, leader in
-      sum + roundTrip(client, leader) + voters.map { roundTrip(leader, $0) }.sorted()[voters.count / 2]
+      sum + roundTrip(client, leader) + voters.map { roundTrip(leader, $0) }.sorted()[voters.count.majority - 1]
     }
     return processing + sum / Double(voters.count)
   }

@@ -71,7 +71,7 @@ struct ObservationBuilder {
         || removed.contains(where: configuration.isVoter))
     (group.joining, group.removing) = (joining, removed)
     let healthy = nodes.count { group.voters.contains($0.id) && $0.state == .running && $0.health?.isHealthy != false }
-    group.failureTolerance = max(0, healthy - (group.voters.count / 2 + 1))
+    group.failureTolerance = max(0, healthy - group.voters.count.majority)
     group.stateBytes = monitor.stateBytes[id] ?? 0
     return group
   }

@@ -163,7 +163,7 @@ package struct VoterKeeper {
     let replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces) + [voter].compactMap { $0 })
     let members = observation.nodes.filter { $0.fleetRole == nil && $0.site == site && !$0.isDismissed }
     let staying = members.filter { $0.isStaying && !replaced.contains($0.id) }.map(\.placement) + chosen
-    let majority = observation.limits.votersPerGroup / 2 + 1
+    let majority = observation.limits.votersPerGroup.majority
     var offers = observation.offers.filter { $0.placement.site == site && $0.placement.market == .onDemand }
     if market == .spot {
       offers = pools.spotOffers(at: site, in: observation).filter { offer in

@@ -92,7 +92,7 @@ extension PlannedWorld {
   }
 
   /// Whether more than half of the voters are alive.
-  static func hasLivingQuorum(_ voters: [Voter]) -> Bool { voters.filter(\.isAlive).count >= majority(of: voters) }
+  static func hasLivingQuorum(_ voters: [Voter]) -> Bool { voters.filter(\.isAlive).count >= voters.count.majority }
 
   /// Whether one pool holds a majority of the voters; a single voter cannot be spread and does not count.
   static func isConcentrated(_ voters: [Voter]) -> Bool {
@@ -101,10 +101,8 @@ extension PlannedWorld {
     for voter in voters {
       guard let placement = voter.placement else { continue }
       count[placement, default: 0] += 1
-      if count[placement, default: 0] >= majority(of: voters) { return true }
+      if count[placement, default: 0] >= voters.count.majority { return true }
     }
     return false
   }
-
-  private static func majority(of voters: [Voter]) -> Int { voters.count / 2 + 1 }
 }

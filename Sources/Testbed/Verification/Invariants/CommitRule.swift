@@ -37,6 +37,7 @@ struct CommitRule {
     _ position: LogPosition, _ configuration: Configuration, _ isDurable: (NodeID, LogPosition) -> Bool
   ) -> Bool {
     func isOnMajority(_ voters: [NodeID]) -> Bool {
+      // Not `majority`: a checker must not share the arithmetic that it checks.
       voters.isEmpty || voters.count { isDurable($0, position) } > voters.count / 2
     }
     return isOnMajority(configuration.voters) && isOnMajority(configuration.outgoing)
