@@ -32,9 +32,25 @@ public protocol CodableStateMachine: StateMachine, Codable {
   mutating func apply(_ command: Command) -> Reply
   /// Answers a read-only query.
   func answer(_ query: Query) -> Answer
+  /// The keys of a command or a query, for read leases; see `StateMachine.footprint(of:)`.
+  static func footprint(of access: StateAccess<Command, Query>) -> [String]?
 }
 
 extension CodableStateMachine {
+  /// Every query conflicts with every command.
+  public static func footprint(of access: StateAccess<Command, Query>) -> [String]? { nil }
+
+  /// The keys of an encoded command or query.
+  public static func footprint(of access: StateAccess<[UInt8], [UInt8]>) -> [[UInt8]]? {
+    let keys: [String]? =
+      switch access {
+      case .command(let bytes): try? footprint(of: .command(JSONCoding.decode(Command.self, from: bytes)))
+      case .query(let bytes): try? footprint(of: .query(JSONCoding.decode(Query.self, from: bytes)))
+      }
+    // Strings that Swift considers equal may differ in their bytes.
+    return keys?.map { Array($0.precomposedStringWithCanonicalMapping.utf8) }
+  }
+
   /// Applies an encoded command. An invalid one changes nothing and returns an empty result.
   public mutating func apply(_ command: [UInt8]) -> [UInt8] {
     guard let command = try? JSONCoding.decode(Command.self, from: command) else { return [] }

@@ -31,7 +31,7 @@ public struct RaftTrial<Machine: StateMachine>: Sendable {
   ///   - machine: The state machine as it is before any command. The expression is evaluated for each copy.
   ///   - model: What the answers should be; the state machine itself when there is no model.
   ///   - commands: Draws a command. Whatever is random in it must come from the source that is passed in.
-  ///   - queries: Draws a query; nil when there are none.
+  ///   - queries: Draws a query; nil when there are none. Footprints are checked only against these.
   public init(
     _ machine: @autoclosure @escaping @Sendable () -> Machine, model: (any SequentialModel)? = nil,
     commands: @escaping @Sendable (inout RandomSource) -> [UInt8],

@@ -32,7 +32,7 @@ import Testing
 
   private mutating func announce(_ operation: RaftKeyValue.Operation) {
     var footprint = Footprint()
-    footprint.insert(changesOf: operation, in: Store.self)
+    footprint.insert(changesOf: operation, in: store)
     let last = leased.holder.covered
     leased.holder.receive(.invalidation(after: last, through: last.next, footprint), in: Term(1), from: leader, at: now)
   }

@@ -2,7 +2,9 @@ import Raft
 
 /// The keys of commands and queries, for read leases.
 extension Store {
-  package static func addFootprint(of operation: Operation, to footprint: inout Footprint) {
+  package static var pipelinesReads: Bool { true }
+
+  package func addFootprint(of operation: Operation, to footprint: inout Footprint) {
     switch operation {
     case .machine: footprint.insertEverything()
     case .transaction(let transaction) where transaction.coversAllKeys: footprint.insertEverything()

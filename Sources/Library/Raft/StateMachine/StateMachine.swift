@@ -50,9 +50,27 @@ public protocol StateMachine: Sendable {
   /// boundaries that ``snapshot()`` produced. Throw if a part cannot be read; the replica then keeps its previous
   /// state.
   mutating func restore(_ part: [UInt8]) throws
+
+  /// The keys that a command may change, or that a query's result may depend on, in any state; nil, the default, for all.
+  ///
+  /// Under a read lease, a query waits only for commands that share a key with it. An omitted key causes stale reads, and
+  /// so do keys that differ between nodes.
+  static func footprint(of access: StateAccess<[UInt8], [UInt8]>) -> [[UInt8]]?
+}
+
+/// A command or a query.
+@frozen
+public enum StateAccess<Command, Query> {
+  /// A command, which may change the state.
+  case command(Command)
+  /// A read-only query.
+  case query(Query)
 }
 
 extension StateMachine {
+  /// Every query conflicts with every command.
+  public static func footprint(of access: StateAccess<[UInt8], [UInt8]>) -> [[UInt8]]? { nil }
+
   /// Applies the commands one after the other.
   public mutating func apply(contentsOf commands: [[UInt8]]) -> [[UInt8]] {
     var results: [[UInt8]] = []

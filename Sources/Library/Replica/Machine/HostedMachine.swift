@@ -43,6 +43,11 @@ extension HostedMachine {
     return results.map { MachineResult($0, limit: limit) }
   }
 
+  func addFootprint(of access: StateAccess<[UInt8], [UInt8]>?, to footprint: inout Footprint) {
+    guard let access, let keys = type(of: value).footprint(of: access) else { return footprint.insertEverything() }
+    for key in keys { key.withUnsafeBytes { footprint.insert(key: $0) } }
+  }
+
   /// A digest of the state machine's snapshot. It takes as long as a snapshot does.
   package var digest: UInt64 {
     var hash = StableHash(seed: 0x3AC4)

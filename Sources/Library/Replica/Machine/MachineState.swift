@@ -23,6 +23,16 @@ package struct MachineState: ReplicatedState {
     query.map { machine.answer($0, limit: limits.valueBytes) } ?? .bytes([])
   }
 
+  package static var pipelinesReads: Bool { false }
+
+  package func addFootprint(of operation: MachineOperation, to footprint: inout Footprint) {
+    machine.addFootprint(of: operation.batchedCommand.map { .command($0) }, to: &footprint)
+  }
+
+  package func addFootprint(ofQuery query: [UInt8]?, to footprint: inout Footprint) {
+    machine.addFootprint(of: query.map { .query($0) }, to: &footprint)
+  }
+
   package var appliesBatches: Bool { true }
 
   package mutating func execute(batch: [[UInt8]]) -> [MachineResult] {

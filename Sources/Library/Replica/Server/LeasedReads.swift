@@ -93,7 +93,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     // An entry that it waits for may give its key an expiry.
     footprint.insertClock()
     let target = max(earlier, holder.target(of: footprint))
-    lastTargets[Reader(of: read)] = target
+    if State.pipelinesReads { lastTargets[Reader(of: read)] = target }
     waiting.append((read, target))
   }
 
@@ -104,7 +104,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
 }
 
 extension Footprint {
-  mutating func insert<State: ReplicatedState>(changesOf operation: State.Input, in state: State.Type) {
+  mutating func insert<State: ReplicatedState>(changesOf operation: State.Input, in state: State) {
     state.addFootprint(of: operation, to: &self)
     if operation.isTimed { insertClock() }
   }

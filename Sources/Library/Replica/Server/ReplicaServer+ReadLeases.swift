@@ -14,7 +14,7 @@ extension ReplicaServer {
   mutating func declareFootprint(of operation: State.Input, ifProposedAfter last: LogIndex) {
     guard node.lastPosition.index > last else { return }
     let omitsKeys = node.plays(.footprintOmitsKeys)
-    node.declareFootprint { if !omitsKeys { $0.insert(changesOf: operation, in: State.self) } }
+    node.declareFootprint { if !omitsKeys { $0.insert(changesOf: operation, in: store) } }
   }
 
   @inline(never)

@@ -49,8 +49,10 @@ package protocol ReplicatedState: Sendable {
 
   // MARK: Read leases
 
-  /// Adds the keys that an operation may change in any state; by default everything.
-  static func addFootprint(of operation: Input, to footprint: inout Footprint)
+  /// Whether a connection may send a read before the reply to its last one, and expects them to be served in order.
+  static var pipelinesReads: Bool { get }
+  /// Adds the keys that an operation may change in any state.
+  func addFootprint(of operation: Input, to footprint: inout Footprint)
   /// Adds the keys that a query may read in any state, and the clock if one of them has an expiry in this one.
   func addFootprint(ofQuery query: Input.Read, to footprint: inout Footprint)
 
@@ -82,8 +84,6 @@ extension ReplicatedState {
   package var failure: StateFailure? { nil }
   package var estimatedSnapshotBytes: Int { snapshot().reduce(0) { $0 + $1.count } }
   package var knownSnapshotBytes: Int { 0 }
-  package static func addFootprint(of operation: Input, to footprint: inout Footprint) { footprint.insertEverything() }
-  package func addFootprint(ofQuery query: Input.Read, to footprint: inout Footprint) { footprint.insertEverything() }
   package var isSharded: Bool { false }
   package func place(of operation: Input) -> ShardPlace<Router> { .here }
   package func place(of query: Input.Read) -> ShardPlace<Router> { .here }

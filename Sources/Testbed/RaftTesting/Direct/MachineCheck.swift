@@ -51,7 +51,37 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
     for cut in cuts {
       if let found = snapshotDifference(steps, cut, expected) { return found }
     }
+    guard let omission = footprintOmission(in: steps) else { return nil }
+    return repeated(steps, expected) ?? omission
+  }
+
+  /// Finds a command that changes the result of a query although their footprints are disjoint.
+  private func footprintOmission(in steps: [Step]) -> Difference? {
+    var queries: [(bytes: [UInt8], keys: [[UInt8]])] = []
+    for case .query(let bytes) in steps {
+      if let keys = Machine.footprint(of: .query(bytes)) { queries.append((bytes, keys)) }
+    }
+    guard !queries.isEmpty else { return nil }
+    var machine = make()
+    for case .command(let command) in steps {
+      let before = machine
+      _ = machine.apply(command)
+      guard let changed = Machine.footprint(of: .command(command)) else { continue }
+      for query in queries where !query.keys.contains(where: changed.contains) {
+        let (old, new) = (before.answer(query.bytes), machine.answer(query.bytes))
+        if old == new { continue }
+        return Difference(
+          defect: .notLinearizable,
+          expected: "footprints that share a key, since \(ByteText.text(.command(command))) changes the result of "
+            + "\(ByteText.text(.query(query.bytes))) from \(ByteText.text(old)) to \(ByteText.text(new))",
+          found: "\(Self.list(changed)) and \(Self.list(query.keys))")
+      }
+    }
     return nil
+  }
+
+  private static func list(_ keys: [[UInt8]]) -> String {
+    "[\(keys.map { ByteText.text($0) }.joined(separator: ", "))]"
   }
 
   private func modelDifference(_ steps: [Step], _ expected: Transcript) -> Difference? {

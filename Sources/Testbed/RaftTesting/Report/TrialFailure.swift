@@ -36,7 +36,7 @@ public struct TrialFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case replicasDiffer = "replicas differ"
     /// A command was acknowledged and has no effect.
     case losesCommand = "an acknowledged command is lost"
-    /// The client history is not linearizable.
+    /// The client history is not linearizable, or would not be under read leases because a footprint omits a key.
     case notLinearizable = "what clients saw is not linearizable"
     /// The group violated one of its own invariants. The state machine is not necessarily the cause.
     case groupFails = "the group fails"
