@@ -18,6 +18,8 @@ struct NodeFigures: Sendable {
   var entriesForDisk: Int
   /// Bytes that wait for connections to other nodes.
   var bytesToSend: Int
+  var leasedReads: Int
+  var leaseHolders: Int
 }
 
 extension NodeHost {
@@ -30,7 +32,8 @@ extension NodeHost {
     return NodeFigures(
       status: replica.status, logBytes: metrics.logBytes, leaderChanges: metrics.leaderChanges,
       waitingCalls: waitingCalls, entriesForDisk: entriesForDisk,
-      bytesToSend: peers.links.reduce(0) { $0 + $1.queuedBytes })
+      bytesToSend: peers.links.reduce(0) { $0 + $1.queuedBytes }, leasedReads: replica.readLease.reads.served,
+      leaseHolders: replica.member?.leaseHolders.count ?? 0)
   }
 
   /// Replies with the node's current metrics.

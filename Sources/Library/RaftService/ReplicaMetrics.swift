@@ -21,6 +21,8 @@ final class ReplicaMetrics: Sendable {
   private let entriesForDisk: Gauge
   private let bytesToSend: Gauge
   private let waitingCalls: Gauge
+  private let leasedReads: Counter
+  private let leaseHolders: Gauge
   /// The metrics of commands.
   let submits: CallMetrics
   /// The metrics of queries.
@@ -42,6 +44,8 @@ final class ReplicaMetrics: Sendable {
     entriesForDisk = gauge("raft_disk_queue_entries")
     bytesToSend = gauge("raft_send_queue_bytes")
     waitingCalls = gauge("raft_waiting_calls")
+    leasedReads = counter("raft_leased_reads_total")
+    leaseHolders = gauge("raft_lease_holders")
     submits = CallMetrics("submit", labels, factory)
     reads = CallMetrics("read", labels, factory)
   }
@@ -70,6 +74,8 @@ final class ReplicaMetrics: Sendable {
     entriesForDisk.record(figures.entriesForDisk)
     bytesToSend.record(figures.bytesToSend)
     waitingCalls.record(figures.waitingCalls)
+    leasedReads.increment(by: figures.leasedReads - last.leasedReads)
+    leaseHolders.record(figures.leaseHolders)
   }
 }
 
@@ -103,7 +109,7 @@ extension NodeFigures {
   /// Their values when the node started, as far as known.
   fileprivate var atStart: NodeFigures {
     var start = self
-    (start.logBytes, start.leaderChanges) = (0, 0)
+    (start.logBytes, start.leaderChanges, start.leasedReads) = (0, 0, 0)
     return start
   }
 }

@@ -120,29 +120,22 @@ extension ReplicaProcess {
   }
 
   /// Its read lease, if that is valid when its clock shows `local`.
-  package func readLease(at local: Instant) -> LeaseHolder.Lease? {
-    switch self {
-    case .member(let server): server.pointee.leased?.holder.lease(at: local)
-    case .secretary: nil
-    case .observer(let server): server.pointee.leased?.holder.lease(at: local)
-    }
-  }
+  package func readLease(at local: Instant) -> LeaseHolder.Lease? { leased?.pointee?.holder.lease(at: local) }
 
-  /// How many reads it has served under a read lease.
-  package var leasedReadCount: Int {
-    switch self {
-    case .member(let server): server.pointee.leased?.servedCount ?? 0
-    case .secretary: 0
-    case .observer(let server): server.pointee.leased?.servedCount ?? 0
-    }
-  }
+  package var leasedReads: LeasedReadCounts { leased?.pointee?.counts ?? LeasedReadCounts() }
 
   /// Releases its read lease permanently, so that no write waits when the process ends.
-  package func releaseReadLease() {
+  package func releaseReadLease() { leased?.pointee?.holder.pause(until: .distantFuture) }
+
+  /// Sets whether it requests read leases, from the end of this turn.
+  package func setLeaseHolder(_ isHolder: Bool) { leased?.pointee?.holder.isEnabled = isHolder }
+
+  @inline(__always)
+  private var leased: UnsafeMutablePointer<LeasedReads<State>?>? {
     switch self {
-    case .member(let server): server.pointee.leased?.holder.pause(until: .distantFuture)
-    case .secretary: break
-    case .observer(let server): server.pointee.leased?.holder.pause(until: .distantFuture)
+    case .member(let server): server.pointer(to: \.leased)
+    case .secretary: nil
+    case .observer(let server): server.pointer(to: \.leased)
     }
   }
 

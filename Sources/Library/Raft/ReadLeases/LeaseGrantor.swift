@@ -101,9 +101,11 @@ struct LeaseGrantor: Sendable {
     leases.removeAll { $0.end <= now }
   }
 
-  /// Whether a node, or without one any node, gets no lease at present.
-  func refuses(_ node: NodeID? = nil, at now: Instant) -> Bool {
-    penalties.contains { $0.node == node ?? $0.node && $0.until > now }
+  /// The nodes that get no lease at present.
+  func penalised(at now: Instant) -> [NodeID] { penalties.filter { $0.until > now }.map(\.node) }
+
+  private func refuses(_ node: NodeID, at now: Instant) -> Bool {
+    penalties.contains { $0.node == node && $0.until > now }
   }
 
   /// A holder that needs half a duration for an ack slows every write, and its lease would hardly outlast its grant's way back.

@@ -23,6 +23,8 @@ package struct LeaseHolder: Sendable {
   package private(set) var covered = LogIndex.zero
   /// When ``advance(to:leader:)`` is to be called next.
   package private(set) var deadline = Instant.distantFuture
+  /// Whether it requests leases. If not, the next ``advance(to:leader:)`` releases the current one.
+  package var isEnabled: Bool
   package var mutant = ActiveMutant()
 
   private let id: NodeID
@@ -42,9 +44,10 @@ package struct LeaseHolder: Sendable {
   private var wantedUntil = never
   private var now: Instant
 
-  /// Nil unless the settings make the node a holder.
+  /// Nil if read leases are off.
   package init?(id: NodeID, incarnation: Incarnation, _ settings: Settings, now: Instant) {
-    guard let leases = settings.readLeases, leases.isHolder else { return nil }
+    guard let leases = settings.readLeases else { return nil }
+    isEnabled = leases.isHolder
     // Two observers that start within a second have the same start number, and must not ack for each other.
     self.incarnation = Incarnation(RandomSource.mix(incarnation.rawValue) ^ UInt64(bitPattern: now.nanoseconds))
     (self.id, interval, duration, releasedAt, self.now) = (id, settings.heartbeatInterval, leases.duration, now, now)
@@ -73,7 +76,7 @@ package struct LeaseHolder: Sendable {
   /// Requests, renews or releases the lease. `leader` is nil if none is known.
   package mutating func advance(to time: Instant, leader: NodeID?) {
     now = max(now, time)
-    guard now < wantedUntil, now >= pausedUntil, leader != id else {
+    guard isEnabled, now < wantedUntil, now >= pausedUntil, leader != id else {
       deadline = .distantFuture
       return release()
     }

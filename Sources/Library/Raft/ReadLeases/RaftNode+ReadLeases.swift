@@ -14,8 +14,8 @@ extension RaftNode {
   /// The nodes whose read leases this leader waits for.
   package var leaseHolders: [NodeID] { leadership.grantor?.leases.map(\.holder.node).sorted() ?? [] }
 
-  /// Whether this leader refuses a node a lease because it has stalled writes.
-  package var hasLeasePenalty: Bool { leadership.grantor?.refuses(at: now) ?? false }
+  /// The nodes that this leader refuses a lease because they have stalled writes.
+  package var penalisedHolders: [NodeID] { leadership.grantor?.penalised(at: now) ?? [] }
 
   /// Lets the penalties of holders age by time that a simulation skips.
   package mutating func skipLeasePenalties(_ span: TimeSpan) { leadership.grantor?.skip(span) }

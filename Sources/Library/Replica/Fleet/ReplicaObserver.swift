@@ -19,7 +19,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package private(set) var nextDeadline: Instant
 
   var reads: PendingReads<State.Input.Read>
-  /// Nil unless the observer requests a read lease.
+  /// Nil if read leases are off.
   var leased: LeasedReads<State>?
   var arriving: RestoringSnapshot<State>?
   var source: ObserverSnapshots
@@ -117,7 +117,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     guard (reads.count + (leased?.count ?? 0)) * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
-    if request.consistency == .linearizable { leased?.holder.recordRead(at: now) }
+    leased?.recordRead(request.consistency, isLeader: false, at: now)
     reads.append(
       PendingReads<State.Input.Read>.Waiting(
         address: address, client: request.client, sequence: request.sequence, query: query))

@@ -17,7 +17,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
   var holder: LeaseHolder
   /// The reads to serve in this turn, in order.
   var ready: ContiguousArray<Pending.Waiting> = []
-  private(set) var servedCount = 0
+  private(set) var counts = LeasedReadCounts()
 
   private var waiting: ContiguousArray<(read: Pending.Waiting, target: LogIndex)> = []
   private var lastTargets: [Reader: LogIndex] = [:]
@@ -38,6 +38,12 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
   }
 
   var count: Int { waiting.count }
+
+  /// Records a read that needs a lease or a read index.
+  mutating func recordRead(_ consistency: ReadConsistency, isLeader: Bool, at now: Instant) {
+    if consistency == .linearizable { holder.recordRead(at: now) }
+    if !isLeader { counts.eligible += 1 }
+  }
 
   /// Under a lease, takes over all `reads`; without one, gives them the reads that wait here. Call it before they ask for an index.
   mutating func route(
@@ -95,12 +101,23 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     let target = max(earlier, holder.target(of: footprint))
     if State.pipelinesReads { lastTargets[Reader(of: read)] = target }
     waiting.append((read, target))
+    counts.conflicts += 1
   }
 
   private mutating func serve(_ read: Pending.Waiting) {
     ready.append(read)
-    servedCount += 1
+    counts.served += 1
   }
+}
+
+/// A replica's reads since its start.
+package struct LeasedReadCounts: Sendable {
+  /// Those that needed a lease or a read index while it did not lead.
+  package var eligible = 0
+  /// Those that it served under a lease.
+  package var served = 0
+  /// Those that waited for a conflicting write.
+  package var conflicts = 0
 }
 
 extension Footprint {

@@ -27,7 +27,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// The time of the latest request or turn.
   var clock: Instant
   var reads: PendingReads<State.Input.Read>
-  /// Nil unless the server requests a read lease.
+  /// Nil if read leases are off.
   var leased: LeasedReads<State>?
   let hasReadLeases: Bool
   /// Commands that a user's state machine is about to be given; empty between turns.
@@ -241,7 +241,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     guard waiting * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
-    if hasReadLeases, request.consistency == .linearizable { leased?.holder.recordRead(at: now) }
+    if hasReadLeases { leased?.recordRead(request.consistency, isLeader: node.role == .leader, at: now) }
     store.prefetch(query)
     reads.append(
       PendingReads<State.Input.Read>.Waiting(

@@ -17,8 +17,8 @@ extension ReplicaHost {
 
   package var isReady: Bool { process.isReady }
 
-  package var readLease: (isHeld: Bool, reads: Int) {
-    (process.readLease(at: MonotonicClock.now) != nil, process.leasedReadCount)
+  package var readLease: (isHeld: Bool, reads: LeasedReadCounts) {
+    (process.readLease(at: MonotonicClock.now) != nil, process.leasedReads)
   }
 
   /// The status of a group's server.

@@ -18,6 +18,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   var forwarding: Forwarding<State>
   /// The effects of the turn, taken out before they are executed: executing them may give the server new input.
   private var effects = ReplicaEffects<State>()
+  private var penalisedHolders: [NodeID] = []
 
   init(_ service: Service, on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) {
     self.host = host
@@ -152,7 +153,13 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   }
 
   package func maintain(at now: Instant) {
-    if case .member(let server) = process { server.pointee.calendar = MonotonicClock.calendar }
+    if case .member(let server) = process {
+      server.pointee.calendar = MonotonicClock.calendar
+      let logged = exchange(&penalisedHolders, with: server.pointee.node.penalisedHolders)
+      for node in penalisedHolders where !logged.contains(node) {
+        host.logNotice("node \(node.rawValue) stalled writes while it held a read lease, and gets none for a while")
+      }
+    }
     // Deadlines rise: while the first has not passed, none has.
     guard let oldest = forwarding.oldestDeadline, oldest <= now else { return }
     abandonForwarded { _, deadline in deadline <= now }

@@ -43,7 +43,7 @@ package protocol HostedReplica: AnyObject {
   /// Whether it has caught up and does the work of its role.
   var isReady: Bool { get }
   /// Whether it holds a read lease, and how many reads it has served under one.
-  var readLease: (isHeld: Bool, reads: Int) { get }
+  var readLease: (isHeld: Bool, reads: LeasedReadCounts) { get }
   /// Whether requests cannot proceed until a disk or another node replies.
   var awaitsAnswer: Bool { get }
   /// How many groups the node has after its first one, and how many of them are quiescent.

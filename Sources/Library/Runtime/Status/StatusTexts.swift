@@ -71,7 +71,10 @@ extension NodeHost {
   private func readLeaseMetrics(_ text: inout MetricsText) {
     let (isHeld, reads) = replica.readLease
     text.single("eraft_read_lease_held", .gauge, "1 if the node holds a read lease.", isHeld ? 1 : 0)
-    text.single("eraft_read_lease_reads_total", .counter, "Reads served under a read lease.", reads)
+    text.single("eraft_read_lease_reads_total", .counter, "Reads served under a read lease.", reads.served)
+    text.single(
+      "eraft_read_lease_eligible_reads_total", .counter, "Reads that needed a lease or the leader.", reads.eligible)
+    text.single("eraft_read_lease_conflicts_total", .counter, "Reads that waited for a write.", reads.conflicts)
     text.single(
       "eraft_read_lease_holders", .gauge, "The holders that this leader's writes wait for.",
       replica.member?.leaseHolders.count ?? 0)
@@ -119,6 +122,9 @@ extension NodeHost {
     }
     if configuration.group.raft.readLeases != nil {
       fields.append("\"lease_holders\":\(ids(replica.member?.leaseHolders ?? []))")
+      let (isHeld, reads) = replica.readLease
+      let share = reads.eligible > 0 ? "\(min(1, Double(reads.served) / Double(reads.eligible)))" : "null"
+      fields += ["\"holds_lease\":\(isHeld)", "\"local_read_share\":\(share)"]
     }
     let connected = peers.links.filter(\.isUp).map(\.node).sorted()
     fields.append("\"connected\":\(ids(connected))")

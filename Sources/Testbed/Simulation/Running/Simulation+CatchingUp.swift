@@ -19,7 +19,7 @@ extension Simulation {
     if isRegrouping { return true }
     for group in groupIDs {
       let leader = runningLeader(of: group)
-      if let leader, setup.raft.readLeases != nil, machines[leader.slot].process.server.node.hasLeasePenalty {
+      if let leader, setup.raft.readLeases != nil, !machines[leader.slot].process.server.node.penalisedHolders.isEmpty {
         return true
       }
       let due = leader.map { max(groups[group.slot].commits.older, firstIndex(of: $0).previous) } ?? .zero

@@ -8,7 +8,7 @@ extension Simulation {
   /// How many reads the processes that are up have served under a read lease.
   package var leasedReadCount: Int {
     (memberIDs + fleet).reduce(0) {
-      $0 + (machines[$1.slot].isUp ? machines[$1.slot].process.leasedReadCount : 0)
+      $0 + (machines[$1.slot].isUp ? machines[$1.slot].process.leasedReads.served : 0)
     }
   }
 
