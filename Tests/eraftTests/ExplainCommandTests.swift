@@ -94,6 +94,16 @@ struct ExplainCommandTests {
     #expect(queued > 0 && explanation.partsAhead.reduce(0) { $0 + $1.length } == queued)
   }
 
+  @Test("A holder that stops keeps writes waiting, and with them the reads of their keys")
+  func stoppedHolder() throws {
+    try run([
+      "group.read_leases={drift: 200ppm}", "clients.read_from=nearest",
+      "faults=[{at: 1500ms, pause: us-east-1.2, for: 200ms}]",
+    ])
+    let causes = try command("--slowest", "20").explain().map { $0.cause?.part }
+    #expect(causes.contains(.holderWait) && causes.contains(.conflictWait))
+  }
+
   @Test("An election, which lasts as long as elections.csv says")
   func election() throws {
     let explanation = try slowest([Self.crash, "clients.timeout=100ms"])

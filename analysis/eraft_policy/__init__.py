@@ -16,6 +16,7 @@ from eraft_policy.actions import (
     remove_learner,
     remove_voter,
     replace_voter,
+    set_lease_sites,
     transfer_leadership,
 )
 from eraft_policy.observation import Event, Group, Node, Observation, Offer, Outcome, Site
@@ -42,5 +43,6 @@ __all__ = [
     "remove_learner",
     "remove_voter",
     "replace_voter",
+    "set_lease_sites",
     "transfer_leadership",
 ]

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, Literal
 
-from eraft_policy.observation import Node, Offer
+from eraft_policy.observation import Node, Offer, Site
 
 #: The JSON object of the protocol.
 Action = dict[str, Any]
@@ -68,6 +69,11 @@ def add_group(instance: str, reason: str) -> Action:
 def remove_group(group: int, reason: str) -> Action:
     """Remove a group; for `multi-raft`."""
     return _action("remove-group", reason, group=group)
+
+
+def set_lease_sites(sites: Iterable[Site | str], reason: str) -> Action:
+    """Let the replicas at these sites hold read leases, and no others."""
+    return _action("set-lease-sites", reason, sites=[site if isinstance(site, str) else site.name for site in sites])
 
 
 def _action(name: str, reason: str, **keys: object) -> Action:

@@ -56,6 +56,7 @@ class Site(Record):
     zones: list[str]
     reads: Traffic
     writes: Traffic
+    round_trips_ms: dict[str, float]
 
 
 class Node(Record):
@@ -88,6 +89,7 @@ class Node(Record):
     healthy: bool | None
     lag_entries: int | None
     last_contact_seconds: float | None
+    holds_lease: bool = False
 
     @property
     def utilisation(self) -> float:
@@ -111,6 +113,8 @@ class Group(Record):
     removing: list[int]
     failure_tolerance: int
     state_bytes: int
+    quorum_round_trip_ms: float | None = None
+    commit_round_trip_ms: float | None = None
 
 
 class Offer(Record):
@@ -241,6 +245,7 @@ class Observation(Record):
     members_serve_reads: bool = True
     observers_serve_reads: bool = True
     leader_feeds_observers: bool = False
+    lease_sites: list[str] | None = None
     offers: list[Offer]
     events: list[Event]
     outcomes: list[Outcome]

@@ -106,6 +106,32 @@ def test_a_decision_is_replayed_under_the_debugger(recorded_run):
     assert subprocess.run([*command, "9999"], capture_output=True).returncode == 2
 
 
+LEASES = """
+name: leases
+duration: 12s
+sites: [us-east-1, eu-central-1]
+group: {voters: {us-east-1: 1}, learners: {eu-central-1: 1}, read_leases: {drift: 200ppm, sites: []}}
+clients: {read_from: nearest}
+workload:
+  - {sites: [eu-central-1], mix: {read: 9, update: 1}, rate: 100/s}
+  - {from: 6s, mix: {read: 1, update: 9}}
+"""
+
+
+@needs_program
+@pytest.mark.parametrize("world", ["simulated", "local"])
+def test_a_distant_site_holds_a_lease_only_while_it_mostly_reads(tmp_path, world):
+    command = [sys.executable, str(HEADROOM.with_name("leases.py"))]
+    policy = json.dumps({"name": "external", "epoch": "1s", "command": command, "timeout": "60s"})
+    (tmp_path / "spec.yaml").write_text(f"{LEASES}world: {world}\npolicy: {policy}")
+    out = tmp_path / "run"
+    subprocess.run([ERAFT, "run", tmp_path / "spec.yaml", f"--out={out}"], check=True, capture_output=True)
+    assert [action["target"] for action in table(out / "actions.csv")][-2:] == ["us-east-1 eu-central-1", "us-east-1"]
+    seen = [Observation(json.loads(text)) for text in (out / "observations.jsonl").read_text().splitlines()]
+    waits = [round(each.groups[0].commit_round_trip_ms or 0) for each in seen]
+    assert (waits[0], max(waits), waits[-1]) == (0, 85, 0)
+
+
 @needs_program
 def test_the_engine_reads_every_action(tmp_path):
     names = [name for name in eraft_policy.__all__ if inspect.isfunction(getattr(eraft_policy, name))]
@@ -114,7 +140,7 @@ import inspect, eraft_policy
 class All(eraft_policy.Policy):
     def decide(self, seen):
         values = dict(role="observer", offer=seen.offers[0], node=seen.nodes[0], reason="r", group=0)
-        values["instance"] = "c5.large"
+        values.update(instance="c5.large", sites=seen.sites)
         for action in [getattr(eraft_policy, name) for name in {names} if seen.decision == 3]:
             yield action(*(values[key] for key in inspect.signature(action).parameters))
 All().run()

@@ -41,7 +41,19 @@ extension ProcessWorld {
     epochSamples.map { $0.traffic.crossZoneBytes(at: site) } ?? merger.crossZoneBytes(at: site)
   }
 
+  func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan {
+    network.roundTrip(between: one, and: other)
+      + testbed.physicalRoundTrip(between: plan.spec.sites[one.slot], and: plan.spec.sites[other.slot])
+  }
+
+  func holdsReadLease(_ node: NodeID) -> Bool { nodes[node.slot].status == .running && nodes[node.slot].holdsLease }
+
   // MARK: Nodes
+
+  /// A process that starts later finds the sites in its node file.
+  func sendLeaseSites() {
+    for node in nodes { node.child?.send(leaseSites?.contains(node.site) == false ? "lease off" : "lease on") }
+  }
 
   func perform(_ operation: NodeOperation, on id: NodeID) {
     switch operation {

@@ -66,7 +66,7 @@ extension ProcessWorld {
     let child = try testbed.start(command, errors: "\(directory.path)/node-\(id.rawValue).log", for: .node(id))
     nodes[id.slot].child = child
     nodes[id.slot].status = .starting
-    nodes[id.slot].hasCaughtUp = false
+    (nodes[id.slot].hasCaughtUp, nodes[id.slot].holdsLease) = (false, false)
     if !node.role.isMember || !node.wasStarted { epochSamples?.recordLaunch(of: id) }
     nodes[id.slot].lives += 1
     if !waits { child.send("go") }
@@ -82,6 +82,7 @@ extension ProcessWorld {
     configuration.sites = plan.spec.sites
     configuration.listen = node.address
     configuration.group = plan.spec.group.shared
+    configuration.group.readLeaseSites = leaseSites?.sorted().map { plan.spec.sites[$0.slot] }
     testbed.adapt(&configuration, to: plan.spec.laidLinks)
     configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
     configuration.writes = .redirect
@@ -154,7 +155,9 @@ extension ProcessWorld {
     guard let report = NodeReport(line: line, clockAhead: clockAhead) else { return }
     let id = nodes[slot].id
     switch report {
-    case .sample(let sample): epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
+    case .sample(let sample):
+      nodes[slot].holdsLease = sample.holdsLease
+      epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
     case .ready: handleReady(slot)
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)

@@ -47,6 +47,7 @@ final class ProcessWorld: WorldBackend {
   /// What is to be done with answers that have not come.
   var awaited: [Int: (ProcessWorld, AdministrationQueue.Answer) -> Void] = [:]
   var orderCount = 0
+  var leaseSites: Set<SiteID>? { didSet { sendLeaseSites() } }
 
   /// The groups that there are or were, by number.
   var memberGroups: [ProcessGroup]
@@ -98,6 +99,7 @@ final class ProcessWorld: WorldBackend {
     }
     self.directory = try ProcessDirectory(in: recording.traces.directory.path, keeps: keepsFiles)
     self.plan = plan
+    leaseSites = plan.leaseSites
     self.cluster = cluster
     self.testbed = testbed
     self.network = network

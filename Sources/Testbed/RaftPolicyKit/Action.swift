@@ -20,6 +20,8 @@ public struct Action: Codable, Hashable, Sendable {
   public private(set) var instance: String?
   /// How it is bought.
   public private(set) var market: Market?
+  /// The sites that are to hold read leases.
+  public private(set) var sites: [String]?
 
   private init(
     _ action: String, role: Role? = nil, group: Int? = nil, node: Int? = nil, _ offer: Offer?, _ reason: String
@@ -82,6 +84,13 @@ public struct Action: Codable, Hashable, Sendable {
   /// Moves a group's keys to the other groups, and removes it.
   public static func removeGroup(_ group: Int, reason: String) -> Action {
     Action("remove-group", group: group, nil, reason)
+  }
+
+  /// Lets the replicas at these sites hold read leases, and no others.
+  public static func setLeaseSites(_ sites: [String], reason: String) -> Action {
+    var action = Action("set-lease-sites", nil, reason)
+    action.sites = sites
+    return action
   }
 }
 

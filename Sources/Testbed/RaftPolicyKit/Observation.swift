@@ -48,6 +48,8 @@ public struct Observation: Decodable, Sendable {
   public var observersServeReads: Bool?
   /// Whether the leader sends the log to every observer itself. Nil in observations from before 0.4.0.
   public var leaderFeedsObservers: Bool?
+  /// The sites whose replicas request read leases; nil if leases are off.
+  public var leaseSites: [String]?
 
   /// The nodes of a role at a site, including starting ones, that are not about to be revoked or dismissed.
   public func staying(_ role: Role, at site: String) -> [Node] {
@@ -128,6 +130,8 @@ public struct Site: Decodable, Sendable {
   public var reads: Operations
   /// All other operations.
   public var writes: Operations
+  /// The round-trip time to each site, without jitter and queueing. Nil in observations from before 0.4.0.
+  public var roundTripsMs: [String: Double]?
 }
 
 /// One node on one instance.
@@ -187,6 +191,8 @@ public struct Node: Decodable, Sendable {
   public var lagEntries: Int?
   /// For how long it has been silent; 0 while it replies.
   public var lastContactSeconds: Double?
+  /// Whether it holds a read lease. Nil in observations from before 0.4.0.
+  public var holdsLease: Bool?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
@@ -212,6 +218,10 @@ public struct Group: Decodable, Sendable {
   public var failureTolerance: Int
   /// The size of the state that a new node fetches.
   public var stateBytes: Int
+  /// The leader's round trip to its nearest quorum; nil without either.
+  public var quorumRoundTripMs: Double?
+  /// The same, or that to the most distant lease holder if it is longer.
+  public var commitRoundTripMs: Double?
 }
 
 /// One pool in one market.

@@ -66,4 +66,19 @@ struct MetricsTests {
     #expect(sum("raft_submit_failures_total") == 0)
     #expect(metrics.names.count == 14)
   }
+
+  @Test("A follower serves every acknowledged write under its read lease")
+  func leasedReads() async throws {
+    let metrics = RememberedMetrics()
+    let group = try TestReplicas(metrics: metrics) {
+      $0.settings.readLeases = ReadLeaseSettings(duration: .milliseconds(300), clockDriftPartsPerMillion: 200)
+      // The metrics are those of node 1, which must not lead.
+      if $0.node == 1 { $0.settings.electionTimeout = .seconds(200)...(.seconds(300)) }
+    }
+    while metrics.values("raft_leased_reads_total", group: group[1].configuration.group).reduce(0, +) < 20 {
+      let count = try await group[2].submit("note", within: .seconds(60))
+      #expect(try await group[1].read(count - 1, within: .seconds(60)) == "note")
+    }
+    await group.stopAll()
+  }
 }

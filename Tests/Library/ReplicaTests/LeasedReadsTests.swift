@@ -87,7 +87,7 @@ import Testing
     try read(.get(Key("b")))
     try read(.get(Key("b")), connection: 1)
     let order = [served(by: 0), served(by: 1)]
-    #expect(order == [[3], [3, 1, 2]])
+    #expect(order == [[3], [3, 1, 2]] && leased.counts.served == 3 && leased.counts.conflicts == 2)
   }
 
   @Test(arguments: [false, true])

@@ -120,4 +120,11 @@ import Testing
     let error = #expect(throws: (any Error).self) { try SpecLoader.parse(Self.text, overrides: [override]) }
     #expect(error.map { "\($0)".contains("group.read_leases") } == true)
   }
+
+  @Test(arguments: [(950, 950), (3_000, 1_000)] as [(Int64, Int64)])
+  func theDefaultDurationFitsTheElectionTimeout(timeout: Int64, duration: Int64) throws {
+    let overrides = ["group.read_leases={drift: 1ppm}", "group.election_timeout=[\(timeout)ms, 4s]"]
+    let spec = try SpecLoader.parse(Self.text, overrides: overrides).spec
+    #expect(spec.group.raft.readLeases?.duration == .milliseconds(duration))
+  }
 }

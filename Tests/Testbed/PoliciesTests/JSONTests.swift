@@ -15,6 +15,7 @@ struct JSONTests {
     ProposedAction(.transferLeadership(group: Sample.shard, to: NodeID(2)), because: "load"),
     ProposedAction(.addGroup(Sample.instance), because: "busy"),
     ProposedAction(.removeGroup(GroupID(7)), because: "idle"),
+    ProposedAction(.setLeaseSites([SiteID(0), SiteID(1)]), because: "reads"),
   ]
 
   static func problem(_ text: String, _ sample: Sample = Sample()) -> ActionDecodingError? {
@@ -60,7 +61,7 @@ struct JSONTests {
       Self.problem(#"[{"action":"dismis","node":3,"reason":""}]"#)?.description
         == #"action 0, action: found "dismis", expected hire | dismiss | add-voter | remove-voter | "#
         + "transfer-leadership | add-group | remove-group | add-learner | remove-learner | promote | demote | "
-        + "replace-voter; did you mean dismiss?")
+        + "replace-voter | set-lease-sites; did you mean dismiss?")
     #expect(
       Self.problem(#"[{"action":"dismiss","nod":3,"reason":""}]"#)
         == .unknownKey("nod", action: 0, expected: ["action", "node", "reason"], nearest: "node"))

@@ -61,13 +61,16 @@ package struct RunPlan {
     return settings
   }
 
+  /// The sites that request read leases at first; nil for all.
+  package var leaseSites: Set<SiteID>? { spec.group.readLeaseSites.map { Set($0.compactMap(spec.siteID)) } }
+
   package var setup: SimulationSetup {
     var setup = SimulationSetup(
       links: links, nodes: groupNodes,
       configuration: configuration, raft: spec.group.settings.effective, server: serverSettings, seed: spec.seed,
       checksEveryStep: spec.record.checks == .everyStep)
     setup.modelsSnapshots = true
-    setup.readLeaseSites = spec.group.readLeaseSites.map { $0.compactMap(spec.siteID) }
+    setup.readLeaseSites = leaseSites
     setup.congestion = spec.links.congestion
     setup.prepare(keys, groups: spec.system == .multiRaft ? spec.group.count : 1)
     setup.apply(weights, maximumInflightMessages: maximumInflightMessages)

@@ -39,7 +39,8 @@ struct ActionExecutor {
     case .addVoter(_, let at), .addLearner(_, let at), .replaceVoter(_, let at):
       bill.excess(with: [bill.newMember(at.instance, at: at.site)])
     case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
-    case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup: nil
+    case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites:
+      nil
     }
   }
 
@@ -72,6 +73,9 @@ struct ActionExecutor {
       return deployment.leadership.transfer(group, from: leader, to: node)
     case .addGroup(let type): return try deployment.groups.add(on: type, origin)
     case .removeGroup(let group): return try deployment.groups.remove(group, origin)
+    case .setLeaseSites(let sites):
+      run.world.leaseSites = sites
+      return nil
     }
   }
 
@@ -107,6 +111,8 @@ struct ActionExecutor {
     case .replaceVoter(let node, let at): return "\(name(of: node)) by \(place(at))"
     case .addGroup(let type): return type.rawValue
     case .removeGroup(let group): return run.traces.recorder.names.group(Int(group.rawValue))
+    case .setLeaseSites(let sites):
+      return sites.isEmpty ? "none" : sites.sorted().map { run.name(of: $0) }.joined(separator: " ")
     }
   }
 }

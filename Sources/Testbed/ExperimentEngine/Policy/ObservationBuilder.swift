@@ -30,6 +30,9 @@ struct ObservationBuilder {
       let (reads, writes) = meter.sites.isEmpty ? (idle, idle) : meter.sites[place]
       var site = SiteObservation(id: SiteID(UInt16(place)), name: name, reads: reads, writes: writes)
       site.zones = spec.zones(at: name).compactMap { $0 }
+      for other in spec.sites.compactMap(spec.siteID) {
+        site.roundTrips[other] = run.world.roundTrip(between: site.id, and: other)
+      }
       return site
     }
     let epochsLeft = max(0, spec.epochCount - epoch - 1)
@@ -48,6 +51,7 @@ struct ObservationBuilder {
     observation.membersServeReads = spec.clients.linearizableReads == .nearest
     observation.observersServeReads = spec.observersServeReads(at: moment)
     observation.leaderFeedsObservers = spec.system.hasFleet && spec.fleet.feed == .leader
+    if spec.group.raft.readLeases != nil { observation.leaseSites = run.world.leaseSites ?? Set(sites.map(\.id)) }
     return observation
   }
 
@@ -99,6 +103,7 @@ struct ObservationBuilder {
       seen.isDismissed = !isListed || changes.isRemoving(seen.id)
       if isListed { seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now) }
     }
+    seen.holdsLease = state == .running && instance.node.map(run.world.holdsReadLease) == true
     meter.report(instance.id, in: &seen)
     return seen
   }

@@ -49,7 +49,21 @@ extension SimulatedWorld {
     UInt64(simulation.crossZoneBytes(at: site) + (recording.transfer?.skipped.crossZoneBytes[site.slot] ?? 0))
   }
 
+  func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan {
+    simulation.network.roundTrip(between: one, and: other)
+  }
+
+  func holdsReadLease(_ node: NodeID) -> Bool { simulation.holdsReadLease(node) }
+
   // MARK: Nodes
+
+  var leaseSites: Set<SiteID>? {
+    get { simulation.leaseSites }
+    set {
+      disturb(.planned)
+      simulation.setLeaseSites(newValue)
+    }
+  }
 
   func perform(_ operation: NodeOperation, on node: NodeID) {
     switch operation {

@@ -42,9 +42,15 @@ package protocol WorldBackend: AnyObject {
   func bytes(from: SiteID, to: SiteID) -> UInt64
   /// How many of the bytes within a site went from a node in one zone to a node in another.
   func crossZoneBytes(at site: SiteID) -> UInt64
+  /// By the current link delays, without jitter and queueing.
+  func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan
+  /// Real processes report this at the end of each epoch.
+  func holdsReadLease(_ node: NodeID) -> Bool
 
   // MARK: Operations
 
+  /// The sites whose replicas, present and future, request read leases; nil for all.
+  var leaseSites: Set<SiteID>? { get set }
   /// Starts a node with an empty disk.
   func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID
   func perform(_ operation: NodeOperation, on node: NodeID)

@@ -35,7 +35,7 @@ struct SettingCheck {
     "clients.read_from": "nearest", "clients.sessions": "1", "clients.queue_limit": "1", "fleet.capacity": "1",
     "fleet.feed": "leader", "fleet.drain": "5s", "group.bounded_age": "1ms", "group.leader_home_after": "1s",
     "group.read_batch": "40ms", "group.read_index_interval": "90ms", "group.relay.reach": "group",
-    "group.relay.acknowledgements": "carried",
+    "group.relay.acknowledgements": "carried", "fleet.read_index": "quorum",
     "group.promotion_lag": "1", "links.congestion": "none", "policy.instances": "1", "policy.groups": "3",
     "spot.notice_lost": "100%", "spot.rebalance": "9s", "workload[0].keys.theta": "0.5",
   ]

@@ -2,7 +2,7 @@ import Raft
 import RaftExperiment
 import RaftNetworkModel
 
-/// Draws a short, ordinary spec from a seed. Protocol and client settings keep their defaults, as they do for most users.
+/// Draws a short, ordinary spec from a seed. Timeouts and limits keep their defaults, as they do for most users.
 package struct SpecGenerator {
   static let regions = ["us-east-1", "us-east-2", "us-west-2", "eu-west-1", "eu-central-1", "ap-northeast-1"]
   /// The policies that take the key `voters`.
@@ -26,6 +26,7 @@ package struct SpecGenerator {
     generator.drawPolicy()
     generator.drawWorkload()
     generator.drawFaults()
+    generator.drawReadPath()
     return generator.draft
   }
 
@@ -136,6 +137,13 @@ package struct SpecGenerator {
     draw("workload[0].rate", rates)
     draw("workload[0].arrival", ["constant"], 0.2)
     draw("workload[1]", rates.map { "{from: \(seconds / 2)s, rate: \($0)}" }, 0.3)
+  }
+
+  private mutating func drawReadPath() {
+    // Two clock faults of 5 % may overlap.
+    let drift = draft.settings.contains { $0.value.contains("clock:") } ? "120000ppm" : "200ppm"
+    draw("group.read_leases", ["", "", ", sites: [\(random.pick(sites))]"].map { "{drift: \(drift)\($0)}" }, 0.3)
+    if hasFleet { draw("fleet.read_index", ["quorum"], 0.1) }
   }
 
   /// Every fault that lasts also ends, so that progress can be required afterwards.

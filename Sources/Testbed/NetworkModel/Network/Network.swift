@@ -163,6 +163,11 @@ package struct Network: Sendable {
   /// A direction of a link as it is now, after all changes.
   package func link(from: SiteID, to: SiteID) -> LinkModel { models[slot(from, to)] }
 
+  /// The delays of both directions, without routes, jitter and queueing.
+  package func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan {
+    link(from: one, to: other).delay + link(from: other, to: one).delay
+  }
+
   /// The route in use at `now`, as an index of the link's routes; 0 when it has none.
   package mutating func route(from: SiteID, to: SiteID, at now: Instant) -> Int {
     let slot = slot(from, to)

@@ -1,13 +1,15 @@
 import Glibc
 import Logging
+import NIOCore
 import RaftBase
 import RaftNodeConfig
+import RaftReplica
 import RaftRuntime
 
 /// A node process under a driver. It waits for the start command, reports its events, and exits with its driver.
 ///
-/// Control commands are lines on standard input: `go` starts it, and `sample` requests a ``NodeSample``. Everything
-/// else goes through the admin protocol on the node's port.
+/// Control commands are lines on standard input: `go` starts it, `sample` requests a ``NodeSample``, and `lease on` or
+/// `lease off` sets whether it requests read leases. Everything else goes through the admin protocol on the node's port.
 package struct DrivenNode: Sendable {
   private let configuration: NodeConfiguration
   private let creates: Bool
@@ -49,7 +51,9 @@ package struct DrivenNode: Sendable {
           return DriverPipe.say(NodeReport.failed("\(error)"))
         }
       case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
-      default: log.warning("found the order \(order), expected go or sample")
+      case "lease on", "lease off":
+        if let node { node.host.loop.execute { node.host.process.setLeaseHolder(order == "lease on") } }
+      default: log.warning("found the order \(order), expected go, sample or lease")
       }
     }
   }

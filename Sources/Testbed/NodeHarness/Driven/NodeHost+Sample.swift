@@ -6,12 +6,14 @@ import RaftRuntime
 import RaftWire
 
 extension NodeHost {
+  var process: ReplicaProcess<Store> { (replica as! ReplicaHost<KeyValueService>).process }
+
   /// What the node did so far.
   var sample: NodeSample {
     let status = replica.status
     let digest: UInt64?
     var role: Role?
-    switch (replica as! ReplicaHost<KeyValueService>).process {
+    switch process {
     case .member(let server):
       digest = server.pointee.store.digest
       role = server.pointee.node.role
@@ -26,6 +28,7 @@ extension NodeHost {
           framesIn: Int(link.counters.framesIn), bytesIn: Int(link.counters.bytesIn))
       },
       processor: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
-      applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations))
+      applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations),
+      holdsLease: replica.readLease.isHeld)
   }
 }

@@ -28,6 +28,8 @@ package enum Action: Hashable, Sendable {
   case addGroup(InstanceTypeName)
   /// Move a group's keys to the others and remove it.
   case removeGroup(GroupID)
+  /// Let the replicas at these sites hold read leases, and no others.
+  case setLeaseSites(Set<SiteID>)
 
   /// The kinds of action.
   package enum Kind: String, Hashable, Sendable, CaseIterable {
@@ -55,6 +57,8 @@ package enum Action: Hashable, Sendable {
     case demote
     /// ``Action/replaceVoter(_:at:)``
     case replaceVoter = "replace-voter"
+    /// ``Action/setLeaseSites(_:)``
+    case setLeaseSites = "set-lease-sites"
   }
 
   /// Which kind it is.
@@ -72,6 +76,7 @@ package enum Action: Hashable, Sendable {
     case .transferLeadership: .transferLeadership
     case .addGroup: .addGroup
     case .removeGroup: .removeGroup
+    case .setLeaseSites: .setLeaseSites
     }
   }
 }

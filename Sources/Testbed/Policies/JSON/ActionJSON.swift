@@ -77,13 +77,15 @@ package enum ActionJSON {
       node(target)
     case .addGroup(let instance): json.string(ActionKey.instance.rawValue, instance.rawValue)
     case .removeGroup(let id): group(id)
+    case .setLeaseSites(let sites):
+      json.array(ActionKey.sites.rawValue, sites.sorted()) { $0.string(nil, observation.name(of: $1)) }
     }
   }
 }
 
 /// The keys of an action.
 enum ActionKey: String, Hashable, CaseIterable {
-  case action, role, group, node, site, instance, market, zone, reason
+  case action, role, group, node, site, sites, instance, market, zone, reason
 
   /// The keys that a kind of action takes.
   static func keys(of kind: Action.Kind) -> [ActionKey] {
@@ -96,6 +98,7 @@ enum ActionKey: String, Hashable, CaseIterable {
       case .transferLeadership: [.group, .node]
       case .addGroup: [.instance]
       case .removeGroup: [.group]
+      case .setLeaseSites: [.sites]
       }
     return [.action] + own + [.reason]
   }

@@ -51,6 +51,7 @@ struct ActionReader {
       case .transferLeadership: .transferLeadership(group: try group(), to: try node())
       case .addGroup: .addGroup(try instance())
       case .removeGroup: .removeGroup(try group())
+      case .setLeaseSites: .setLeaseSites(try sites())
       }
     return ProposedAction(action, because: try reason())
   }
@@ -107,6 +108,16 @@ struct ActionReader {
   private func instance() throws(ActionDecodingError) -> InstanceTypeName {
     let types = Set(observation.offers.map(\.placement.instance)).sorted()
     return try word(.instance, among: types.map { ($0.rawValue, $0) })
+  }
+
+  private func sites() throws(ActionDecodingError) -> Set<SiteID> {
+    let found = try value(.sites)
+    guard case .array(let names) = found else { throw bad(.sites, found, "a list of sites") }
+    var sites: Set<SiteID> = []
+    for name in names {
+      sites.insert(try Self.word(name, .sites, place, among: observation.sites.map { ($0.name, $0.id) }))
+    }
+    return sites
   }
 
   private func placement() throws(ActionDecodingError) -> Placement {

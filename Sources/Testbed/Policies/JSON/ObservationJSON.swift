@@ -11,9 +11,9 @@ package enum ObservationJSON {
       json.number("at_seconds", observation.at.seconds)
       json.number("epoch_seconds", observation.epochLength.seconds)
       json.string("system", observation.system.rawValue)
-      json.array("sites", observation.sites) { site(&$0, $1) }
+      json.array("sites", observation.sites) { site(&$0, $1, observation) }
       json.array("nodes", observation.nodes) { node(&$0, $1, observation) }
-      json.array("groups", observation.groups) { group(&$0, $1) }
+      json.array("groups", observation.groups) { group(&$0, $1, observation) }
       json.bool("group_change_pending", observation.isGroupChangePending)
       json.array("offers", observation.offers) { offer(&$0, $1, observation) }
       json.array("forecasts", observation.forecasts) { forecast(&$0, $1, observation) }
@@ -44,6 +44,8 @@ package enum ObservationJSON {
       json.bool("members_serve_reads", observation.membersServeReads)
       json.bool("observers_serve_reads", observation.observersServeReads)
       json.bool("leader_feeds_observers", observation.leaderFeedsObservers)
+      let leaseSites = observation.leaseSites?.sorted().map { JSONValue.string(observation.name(of: $0)) }
+      value(&json, "lease_sites", leaseSites.map { .array($0) } ?? .null)
     }
     return writer.bytes
   }
@@ -93,12 +95,17 @@ package enum ObservationJSON {
     }
   }
 
-  private static func site(_ json: inout JSONWriter, _ site: SiteObservation) {
+  private static func site(_ json: inout JSONWriter, _ site: SiteObservation, _ observation: Observation) {
     json.object { json in
       json.string("name", site.name)
       json.object("reads") { operations(&$0, site.reads) }
       json.object("writes") { operations(&$0, site.writes) }
       json.array("zones", site.zones) { $0.string(nil, $1) }
+      json.object("round_trips_ms") { json in
+        for (other, time) in site.roundTrips.sorted(by: <) {
+          json.number(observation.name(of: other), time.milliseconds)
+        }
+      }
     }
   }
 
@@ -144,10 +151,11 @@ package enum ObservationJSON {
       json.integer("lag_entries", node.health?.lag)
       json.number("last_contact_seconds", node.health?.lastContact.seconds)
       json.number("capacity_used_ratio", node.utilisation)
+      json.bool("holds_lease", node.holdsLease)
     }
   }
 
-  private static func group(_ json: inout JSONWriter, _ group: GroupObservation) {
+  private static func group(_ json: inout JSONWriter, _ group: GroupObservation, _ observation: Observation) {
     json.object { json in
       json.integer("id", group.id.rawValue)
       json.array("voters", group.voters) { $0.integer(nil, $1.rawValue) }
@@ -157,6 +165,9 @@ package enum ObservationJSON {
       json.array("removing", group.removing) { $0.integer(nil, $1.rawValue) }
       json.integer("failure_tolerance", group.failureTolerance)
       json.integer("state_bytes", group.stateBytes)
+      let roundTrips = observation.commitRoundTrips(of: group)
+      json.number("quorum_round_trip_ms", roundTrips?.quorum.milliseconds)
+      json.number("commit_round_trip_ms", roundTrips?.withHolders.milliseconds)
     }
   }
 

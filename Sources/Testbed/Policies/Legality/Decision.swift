@@ -40,6 +40,10 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case groupLimit = "group-limit"
   /// The next epoch would cost more than may be spent.
   case overBudget = "over-budget"
+  /// The spec has no `group.read_leases`.
+  case noReadLeases = "no-read-leases"
+  /// These are the lease sites already.
+  case unchanged
 }
 
 /// What may happen with a proposal.

@@ -33,6 +33,7 @@ extension PlannedWorld {
       guard let index = groupIndex(id) else { return .noSuchGroup }
       if isGroupChangePending || groups[index].isChangePending { return .changePending }
       return groups.count + newGroups <= 1 ? .groupLimit : nil
+    case .setLeaseSites(let sites): return leaseSites == nil ? .noReadLeases : sites == leaseSites ? .unchanged : nil
     }
   }
 
@@ -89,6 +90,7 @@ extension PlannedWorld {
       groups.removeAll { $0.id == id }
       fleet.removeAll { $0.group == id }
       isGroupChangePending = true
+    case .setLeaseSites(let sites): leaseSites = sites
     }
   }
 }

@@ -41,6 +41,7 @@ struct PlannedWorld {
   var cost: Money
   var instancesBySite: [SiteID: Int] = [:]
   var instances = 0
+  var leaseSites: Set<SiteID>?
 
   init(_ observation: Observation) {
     self.observation = observation
@@ -59,6 +60,7 @@ struct PlannedWorld {
       .subtracting(observation.groups.flatMap { $0.joining + $0.removing })
     replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces))
     isGroupChangePending = observation.isGroupChangePending
+    leaseSites = observation.leaseSites
     cost = observation.standingCost
     for node in observation.nodes where !node.isLeaving {
       instancesBySite[node.site, default: 0] += 1

@@ -77,6 +77,8 @@ package struct NodeObservation: Hashable, Sendable {
   package var replaces: NodeID?
   /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
   package var health: MemberHealth?
+  /// Whether it holds a read lease.
+  package var holdsLease = false
 
   /// Creates an observation of a node that has done nothing yet.
   package init(

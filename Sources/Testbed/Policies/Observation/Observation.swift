@@ -52,6 +52,8 @@ package struct Observation: Hashable, Sendable {
   package var observersServeReads = true
   /// Whether the leader sends the log to every observer itself.
   package var leaderFeedsObservers = false
+  /// The sites whose replicas request read leases; nil if leases are off.
+  package var leaseSites: Set<SiteID>?
 
   /// Creates an observation; nodes, groups, sites and offers are put in order.
   package init(
@@ -92,6 +94,17 @@ extension Observation {
   }
   /// The leader of a group, when it is known and its instance exists.
   package func leader(of group: GroupObservation) -> NodeObservation? { group.leader.flatMap { node($0) } }
+
+  /// The leader's round trips to its nearest quorum, and to that and all lease holders; nil without a leader or a quorum.
+  package func commitRoundTrips(of group: GroupObservation) -> (quorum: TimeSpan, withHolders: TimeSpan)? {
+    guard let leader = leader(of: group), let site = sites.first(where: { $0.id == leader.site }) else { return nil }
+    func roundTrip(to node: NodeObservation) -> TimeSpan? { node.id == leader.id ? .zero : site.roundTrips[node.site] }
+    let voters = group.voters.compactMap(node).filter { $0.state == .running && $0.health?.isHealthy != false }
+    guard let quorum = voters.compactMap(roundTrip).sorted().dropFirst(group.voters.count.majority - 1).first else {
+      return nil
+    }
+    return (quorum, nodes.filter { $0.group == group.id && $0.holdsLease }.compactMap(roundTrip).reduce(quorum, max))
+  }
 
   /// The cheapest capacity at a site, in one market when one is given; the first placement wins a tie.
   package func cheapestOffer(at site: SiteID, in market: Purchase? = nil) -> Offer? {

@@ -42,6 +42,8 @@ package struct SiteObservation: Hashable, Sendable {
   package var writes: OperationObservation
   /// Its availability zones; empty at a site without zones.
   package var zones: [String] = []
+  /// The round-trip time to each site, without jitter and queueing.
+  package var roundTrips: [SiteID: TimeSpan] = [:]
 
   /// Creates an observation.
   package init(id: SiteID, name: String, reads: OperationObservation, writes: OperationObservation) {

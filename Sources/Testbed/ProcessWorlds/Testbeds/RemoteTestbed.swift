@@ -248,6 +248,10 @@ final class RemoteTestbed: Testbed {
     }
   }
 
+  func physicalRoundTrip(between one: String, and other: String) -> TimeSpan {
+    .nanoseconds(roundTrips.first { Set([$0.key.from, $0.key.to]) == [one, other] }?.value ?? 0)
+  }
+
   /// Writes the round trips as a latency matrix that other runs can use.
   func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws {
     guard !roundTrips.isEmpty else { return }

@@ -39,6 +39,9 @@ protocol Testbed: AnyObject {
   /// Whether an endpoint's host is lost, in which case the exit of its process is not a failure.
   func isLost(_ end: NetworkEnd) -> Bool
 
+  /// The round trip between the hosts of two sites, to which emulated delays add.
+  func physicalRoundTrip(between one: String, and other: String) -> TimeSpan
+
   /// Who gives orders to a node.
   func administrator(of node: NodeID) throws -> Administrator
 
@@ -75,6 +78,8 @@ extension Testbed {
   func clock(of end: NetworkEnd) -> HostClock { HostClock() }
 
   func isLost(_ end: NetworkEnd) -> Bool { false }
+
+  func physicalRoundTrip(between one: String, and other: String) -> TimeSpan { .zero }
 
   func administeredAddress(of node: NodeID, listeningAt address: NetworkAddress) -> NetworkAddress { address }
 }

@@ -12,6 +12,18 @@ extension Simulation {
     }
   }
 
+  package func holdsReadLease(_ node: NodeID) -> Bool {
+    machines[node.slot].isUp && machines[node.slot].process.readLease(at: machines[node.slot].clock.local(now)) != nil
+  }
+
+  /// A replica that is no longer a holder releases its lease at its next turn, which a renewal or a read causes.
+  package mutating func setLeaseSites(_ sites: Set<SiteID>?) {
+    leaseSites = sites
+    for node in memberIDs + fleet where machines[node.slot].isUp {
+      machines[node.slot].process.setLeaseHolder(sites?.contains(site(of: node)) ?? true)
+    }
+  }
+
   /// Tells a member that its machine is about to go.
   package mutating func releaseReadLease(of member: NodeID) {
     guard machines[member.slot].isUp else { return }
@@ -21,7 +33,7 @@ extension Simulation {
 
   func raftSettings(at site: SiteID) -> Settings {
     var settings = setup.raft
-    if setup.readLeaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }
+    if leaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }
     return settings
   }
 

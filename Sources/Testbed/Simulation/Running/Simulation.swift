@@ -86,6 +86,8 @@ package struct Simulation: ~Copyable {
   var tcp: TCPNetwork
   let usesTCP: Bool
   let setup: SimulationSetup
+  /// The sites whose replicas request read leases; nil for all.
+  package internal(set) var leaseSites: Set<SiteID>?
   let weights: OperationWeights
   let isWeighted: Bool
   var messageCounts = MessageCounts()
@@ -155,6 +157,7 @@ package struct Simulation: ~Copyable {
 
   private init(_ setup: SimulationSetup, _ network: Network) {
     self.setup = setup
+    leaseSites = setup.readLeaseSites
     weights = setup.weights
     isWeighted = setup.weights.isWeighted
     self.network = network

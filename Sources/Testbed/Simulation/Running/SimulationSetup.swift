@@ -49,7 +49,7 @@ package struct SimulationSetup: Sendable {
   /// measure. The fuzzer encodes them, since it tests the encoding and damages it. Not together with `storage`.
   package var modelsSnapshots = false
   /// The sites whose replicas request read leases; nil for all.
-  package var readLeaseSites: [SiteID]?
+  package var readLeaseSites: Set<SiteID>?
   /// The weights of the clients' operations; see ``apply(_:maximumInflightMessages:)``.
   package private(set) var weights = OperationWeights.unweighted
   /// In a weighted run, the limit on appends in flight that an unweighted one would have.
