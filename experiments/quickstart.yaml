@@ -1,5 +1,6 @@
-# An elastic Raft group in three AWS regions. The load rises and falls, a policy scales observers out and in, a spot instance is
-# revoked, and the leader crashes. Times are compressed so that the same spec runs in a minute with real processes.
+# An elastic Raft group in two AWS regions, with clients in a third. A policy hires an observer there, and a read lease makes their
+# reads local. The load rises and falls, a spot instance is revoked, and the leader crashes. Times are compressed so that the same
+# spec runs in a minute with real processes.
 # To see what the policy gains, run it with `--set 'policy={name: none}'`.
 # `eraft validate experiments/quickstart.yaml` prints the plan; docs/spec-reference.md explains every key.
 
@@ -15,8 +16,9 @@ links:
 
 system: geo-raft             # Raft with secretaries and observers
 group:
-  voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+  voters: {us-east-1: 2, us-west-2: 1}
   leader: us-east-1          # the site of the first leader
+  read_leases: {drift: 200ppm}   # replicas serve linearizable reads locally, and writes wait for them
 resources: {preset: m5.large, egress: 4Mbps}   # a narrow NIC, which about 220 reads/s fill
 
 fleet: {instance: m5.large, market: spot}      # no observers at first: the policy adds them
@@ -28,15 +30,15 @@ policy: {name: reactive, epoch: 2s, high: 0.5, low: 0.2, patience: 2}   # thresh
 
 workload:                    # open-loop clients in all three regions
   - mix: {read: 99, update: 1}
-    trace: [[0s, 150/s], [4s, 375/s], [18s, 750/s], [42s, 375/s], [45s, 120/s]]
+    trace: [[0s, 150/s], [4s, 375/s], [22s, 750/s], [42s, 375/s], [45s, 120/s]]
     keys: {distribution: zipfian, count: 400}   # a state of 820 kB, which a half-busy NIC sends in 4 s
     value: 2KiB
     read: linearizable
 clients: {read_from: nearest}   # reads spread over the replicas at the clients' site
 
 faults:
-  - {at: 24s, revoke: observer@us-west-2, notice: 14s}   # long enough for a replacement to catch up
+  - {at: 26s, revoke: observer@us-west-2, notice: 14s}   # long enough for a replacement to catch up
   - {at: 52s, crash: leader, restart_after: 4s}
 
-slo: {read: 400ms, write: 400ms}
+slo: {read: 50ms, write: 400ms}
 record: {windows: 1s}

@@ -4,6 +4,7 @@ import Raft
 import RaftExperiment
 import RaftExperimentEngine
 import RaftTraces
+import RaftWorkload
 import Testing
 
 @testable import eraft
@@ -94,14 +95,22 @@ struct ExplainCommandTests {
     #expect(queued > 0 && explanation.partsAhead.reduce(0) { $0 + $1.length } == queued)
   }
 
-  @Test("A holder that stops keeps writes waiting, and with them the reads of their keys")
-  func stoppedHolder() throws {
-    try run([
-      "group.read_leases={drift: 200ppm}", "clients.read_from=nearest",
-      "faults=[{at: 1500ms, pause: us-east-1.2, for: 200ms}]",
+  @Test("A write that waits for a distant holder, and a read that waits there for a write")
+  func readLeases() throws {
+    let write = try slowest([
+      "sites=[us-east-1, us-west-2]", "links={}", "group.learners={us-west-2: 1}", "group.read_leases={drift: 200ppm}",
+      "clients.read_from=nearest", "workload[0].mix=ycsb-b", "workload[0].keys.count=1", "duration=10s",
     ])
-    let causes = try command("--slowest", "20").explain().map { $0.cause?.part }
-    #expect(causes.contains(.holderWait) && causes.contains(.conflictWait))
+    #expect(length(of: .holderWait, in: write) > 60_000)
+    let rows = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
+    // A moment at which a slow read is the only operation in flight.
+    let moment = try #require(
+      (2_000..<10_000).first { milliseconds in
+        let now = Instant.zero + .milliseconds(Int64(milliseconds))
+        let inFlight = rows.filter { ($0.intended...$0.intended + $0.latency).contains(now) }
+        return inFlight.count == 1 && inFlight[0].operation == .read && inFlight[0].latency > .milliseconds(10)
+      })
+    #expect(try command("--at", "\(moment)ms").explain().first?.cause?.part == .conflictWait)
   }
 
   @Test("An election, which lasts as long as elections.csv says")
