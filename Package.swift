@@ -89,6 +89,7 @@ let modules: [Target] = [
     uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],
     and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValueNode", "Base", "RaftTesting"],
     fixtures: ["Released"]),
+  module("Subprocess", in: .service, uses: ["System"], and: ["ProcessIntrinsics"], hasTests: false),
   module("UserInput", in: .service),
   module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
   module(
@@ -103,10 +104,10 @@ let modules: [Target] = [
     settings: unoptimised),
   module(
     "KeyValueNode", in: .service,
-    uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
+    uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "Subprocess", "KeyValue", "RESP"],
     and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
-  module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"], and: ["ProcessIntrinsics"]),
+  module("Base", in: .testbed, uses: ["Raft", "System", "Subprocess", "UserInput"], and: ["ProcessIntrinsics"]),
   module("StorageModel", in: .testbed, uses: ["Raft", "Storage"], hasTests: false),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
   module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),

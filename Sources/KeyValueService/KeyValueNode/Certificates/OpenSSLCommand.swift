@@ -1,5 +1,6 @@
 import Glibc
 import RaftRuntime
+import RaftSubprocess
 import RaftSystem
 
 /// The system's command `openssl`, version 1.1.1 or later.

@@ -1,5 +1,6 @@
 import Glibc
 import ProcessIntrinsics
+import RaftSystem
 
 /// How a process ended.
 package enum ProcessEnd: Hashable, Sendable, CustomStringConvertible {
