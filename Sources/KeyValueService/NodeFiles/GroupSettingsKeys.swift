@@ -96,7 +96,7 @@ package enum GroupSettingsKeys {
       Field(
         "bounded_age", .positiveDuration, \.boundedAge,
         "The maximum staleness of a read with `read: bounded`."),
-      Field("relay", relay, \.relay, fallback: "see the keys below", "Replication through secretaries."),
+      Field("relay", relay, \.relay, fallback: "see the keys below", "Replication through secretaries and followers."),
     ]
   }
 
@@ -105,6 +105,10 @@ package enum GroupSettingsKeys {
   ) {
     $0 <= GroupSettings.longestBusyPoll
   }
+
+  /// A flag that is written only if set, so that older versions read the file.
+  private static let optIn = Codec<Bool>(
+    type: Codec<Bool>.flag.type, read: Codec<Bool>.flag.read, write: { $0 ? Codec<Bool>.flag.write($0) : nil })
 
   private static let relay = Codec<RelayPlan>.section(
     {
@@ -120,6 +124,9 @@ package enum GroupSettingsKeys {
         Field(
           "acknowledgements", .words(), \.acknowledgements,
           "How followers ack relayed entries: `direct` to the leader, or `carried` by the secretary."),
+        Field(
+          "followers", optIn, \.followers, fallback: "`false`",
+          "Whether, at each site without a secretary, one follower or learner relays entries to the others."),
       ])
     }, initial: { RelayPlan() })
 

@@ -87,6 +87,7 @@ extension NodeFileFormat {
     checkMessages(configuration, reading)
     checkSite("site", configuration.site, in: configuration, reading)
     checkNodes(configuration, reading)
+    if let problem = configuration.followerRelayProblem { reading.refuse("group.relay.followers", problem) }
     if let problem = configuration.readLeaseProblem { reading.refuse("group.read_leases", problem) }
     for site in configuration.group.readLeaseSites ?? [] {
       checkSite("group.read_leases.sites", site, in: configuration, reading)

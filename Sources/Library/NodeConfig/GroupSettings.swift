@@ -36,6 +36,7 @@ package struct GroupSettings: Hashable, Sendable {
     settings.relayReach = relay.reach
     settings.relayTimeout = relay.timeout
     settings.acknowledgements = relay.acknowledgements
+    settings.followersRelay = relay.followers
     return settings
   }
 
@@ -47,15 +48,19 @@ package struct GroupSettings: Hashable, Sendable {
   }
 }
 
-/// Replication through secretaries.
+/// Replication through secretaries and followers.
 package struct RelayPlan: Hashable, Sendable {
   /// Which followers a secretary serves.
-  package var reach = Settings().relayReach
+  package var reach: Settings.RelayReach
   /// How long a secretary may be silent before the leader replicates directly.
-  package var timeout = Settings().relayTimeout
+  package var timeout: TimeSpan
   /// How followers ack relayed entries.
-  package var acknowledgements = Settings().acknowledgements
+  package var acknowledgements: Settings.AcknowledgementRoute
+  /// Whether a follower relays where there is no secretary.
+  package var followers: Bool
 
-  /// The documented defaults.
-  package init() {}
+  package init(_ settings: Settings = Settings()) {
+    (reach, timeout) = (settings.relayReach, settings.relayTimeout)
+    (acknowledgements, followers) = (settings.acknowledgements, settings.followersRelay)
+  }
 }

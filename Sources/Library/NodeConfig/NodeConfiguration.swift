@@ -156,6 +156,13 @@ extension NodeConfiguration {
       ? "found \(groupCount) groups, expected 1: groups that quiesce renew no leases" : group.raft.readLeaseProblem
   }
 
+  /// Why the node cannot run with follower relays; nil if it can.
+  package var followerRelayProblem: String? {
+    group.relay.followers && groupCount > 1
+      ? "found \(groupCount) groups, expected 1: groups with relays do not quiesce"
+      : group.settings.followerRelayProblem
+  }
+
   /// The number of a site.
   package func locality(of site: String) -> Locality { Locality(UInt16(clamping: sites.firstIndex(of: site) ?? 0)) }
 

@@ -12,6 +12,8 @@ public struct ReplicaConfiguration: Sendable {
   public var node: NodeID
   /// The node's role in its group.
   public var kind = NodeKind.member
+  /// The number of the node's site. Relays serve their own site, and replicas prefer to catch up from it.
+  public var locality = Locality(0)
   /// The addresses of the group's initial members: `10.0.0.1:7000`, or a host name and a port.
   public var members: [NodeID: String]
   /// The directory for the node's log and snapshots. Unused with ``files``, and by secretaries and observers.
@@ -134,6 +136,8 @@ extension ReplicaConfiguration {
     var result = NodeConfiguration()
     result.cluster = ReplicaConfiguration.cluster(of: group)
     result.node = node
+    result.sites = [result.site] + (0..<locality.rawValue).map { "locality-\($0 + 1)" }
+    result.site = result.sites[Int(locality.rawValue)]
     switch kind {
     case .member: result.data = directory
     case .observer: result.role = .observer
@@ -185,7 +189,8 @@ extension ReplicaConfiguration {
     guard (.zero...GroupSettings.longestBusyPoll).contains(result.group.busyPoll) else {
       throw .configuration("busyPoll: found \(result.group.busyPoll), expected 0 to \(GroupSettings.longestBusyPoll)")
     }
-    result.group.raft = settings
+    (result.group.raft, result.group.relay) = (settings, RelayPlan(settings))
+    if let problem = result.followerRelayProblem { throw .configuration("settings.followersRelay: \(problem)") }
     if let problem = result.readLeaseProblem { throw .configuration("settings.readLeases: \(problem)") }
     result.group.snapshotEvery = snapshotEvery
     result.group.keepEntries = keepEntries

@@ -58,20 +58,17 @@ extension SecretaryNode {
 
   /// One target's part of a batch: the leader's own term, round and commit index, and a run of its entries (rule R1).
   private mutating func cut(_ batch: AppendEntries, for target: RelayTarget, of leader: NodeID) {
-    guard target.next > batch.previous.index, target.next <= batch.lastIndex.next else {
+    guard let suffix = batch.suffix(from: target.next) else {
       counters.gaps += 1
       return notify(.gap(target.node), of: batch.term, to: leader)
     }
     counters.cuts += 1
     paths.recordSent(to: target.node)
-    var append = batch
-    let skipped = target.next - batch.previous.index - 1
-    if skipped > 0 {
-      append.previous = LogPosition(index: target.next.previous, term: batch.entries[skipped - 1].term)
-      append.entries = Array(batch.entries[skipped...])
-    }
     #if Mutants
+      var append = suffix
       if mutant != nil { misbehave(with: &append, for: target.node, of: leader) }
+    #else
+      let append = suffix
     #endif
     messages.append(Envelope(from: leader, to: target.node, message: .appendEntries(append), via: id))
   }

@@ -70,4 +70,19 @@ public struct CarriedResponses: Sendable, Hashable {
   public init(envelopes: [Envelope]) { self.envelopes = envelopes }
 }
 
+extension AppendEntries {
+  /// The part from an index on, with the same term, round and commit index; nil if that is neither in it nor the next one.
+  @inline(__always)
+  func suffix(from next: LogIndex) -> AppendEntries? {
+    guard next > previous.index, next <= lastIndex.next else { return nil }
+    var append = self
+    let skipped = next - previous.index - 1
+    if skipped > 0 {
+      append.previous = LogPosition(index: next.previous, term: entries[skipped - 1].term)
+      append.entries = Array(entries[skipped...])
+    }
+    return append
+  }
+}
+
 extension RelayAppend: Announcement { var wrapped: Message { .relayAppend(self) } }

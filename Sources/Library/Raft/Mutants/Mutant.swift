@@ -84,6 +84,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case relayWithholdsCommit = "relay-withholds-commit"
   case relayNeverTakenOver = "relay-never-taken-over"
   case repeatedRoundCounts = "repeated-round-counts"
+  case followerRelaysOwnCommit = "follower-relays-own-commit"
 
   // Observers.
 

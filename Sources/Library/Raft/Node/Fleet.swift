@@ -28,6 +28,7 @@ struct Fleet: Sendable {
     private var toLeader: TimeSpan?
 
     var feedsObservers: Bool { feedStart != nil }
+    var isFollower: Bool { incarnation == .follower }
 
     init(
       node: NodeID, incarnation: Incarnation, locality: Locality, capacity: Int, isRetiring: Bool, lastHeard: Instant,
@@ -123,6 +124,9 @@ struct Fleet: Sendable {
     for place in secretaries.indices {
       for slot in secretaries[place].served { holders[slot] = Int16(place) }
       secretaries[place].served.removeAll(keepingCapacity: true)
+      if secretaries[place].isFollower, !members.contains(secretaries[place].node.slot) {
+        secretaries[place].isRetiring = true
+      }
     }
     for slot in routes.indices { routes[slot] = -1 }
     for slot in members {
@@ -161,7 +165,8 @@ struct Fleet: Sendable {
 
   private func mayServe(_ place: Int, _ slot: Int, at locality: Locality?) -> Bool {
     !secretaries[place].isRetiring && secretaries[place].served.count < secretaries[place].capacity
-      && (locality == nil || secretaries[place].locality == locality) && secretaries[place].reaches(slot)
+      && (locality == nil ? !secretaries[place].isFollower : secretaries[place].locality == locality)
+      && secretaries[place].reaches(slot)
   }
 
   /// The difference within which paths count as equally long. It is doubled for the current secretary, as hysteresis

@@ -13,7 +13,7 @@ extension RaftNode {
   /// The secretaries enlisted with this leader, ordered by ID; empty if the node is not the leader.
   public var fleetAtWork: [Worker] {
     guard role == .leader else { return [] }
-    return leadership.fleet.secretaries.map {
+    return leadership.fleet.secretaries.filter { !$0.isFollower }.map {
       Worker(node: $0.node, targets: $0.served.count, isRetiring: $0.isRetiring)
     }
   }
@@ -25,6 +25,7 @@ extension RaftNode {
   }
 
   mutating func onEnlistment(_ message: Enlistment, from: NodeID) {
+    if message.incarnation == .follower { return onFollowerEnlistment(message, from: from) }
     // Members have a say of their own; a number that is both would count twice.
     guard from.slot >= progress.count || !progress[from.slot].isMember else { return }
     send(EnlistmentAnswer(term: term, leader: leader, asked: message.survey?.asked), to: from)
@@ -48,14 +49,14 @@ extension RaftNode {
     assignFleet()
   }
 
-  private mutating func hire(_ node: NodeID, _ message: Enlistment) {
+  mutating func hire(_ node: NodeID, _ message: Enlistment) {
     guard leadership.fleet.secretaries.count < settings.maximumSecretaries, !message.isRetiring else { return }
     var secretary = Fleet.KnownSecretary(
       node: node, incarnation: message.incarnation, locality: message.locality, capacity: Int(message.capacity),
       isRetiring: false, lastHeard: now, sentThrough: log.lastIndex, lastSent: now)
     secretary.recordPaths(message.survey?.paths ?? [], of: id, slots: progress.count)
     leadership.fleet.add(secretary)
-    effects.events.append(.secretaryHired(node))
+    if !secretary.isFollower { effects.events.append(.secretaryHired(node)) }
     assignFleet()
     if let place = leadership.fleet.place(of: node) { updateFeed(place, message.feed) }
     watchFleet()
@@ -122,7 +123,7 @@ extension RaftNode {
   /// Drops a secretary, and immediately sends directly what it was to relay.
   mutating func dismiss(_ place: Int) {
     let orphans = leadership.fleet[place].served
-    effects.events.append(.secretaryLost(leadership.fleet[place].node))
+    if !leadership.fleet[place].isFollower { effects.events.append(.secretaryLost(leadership.fleet[place].node)) }
     leadership.fleet.remove(at: place)
     assignFleet()
     for slot in orphans where progress[slot].relayedSince != .distantFuture {

@@ -42,6 +42,7 @@ extension RaftNode {
       (response.isStorageSlow, response.isLeaving) = (mayStorageBeSlow, isLeaving)
       response.leasePromise = leasePromise
       send(response, to: from)
+      if settings.followersRelay { enlistAsRelay(with: from) }
       if message.firstNeeded != .zero { retention = RetentionHint(first: message.firstNeeded, at: now) }
       if case .fetching = delegation { superviseFetch() }
     } else if fault == nil {

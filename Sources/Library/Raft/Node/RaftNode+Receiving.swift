@@ -91,6 +91,7 @@ extension RaftNode {
     case .readIndexRequest(let message): onReadIndexRequest(message, from: from)
     case .readIndexResponse(let message): onReadIndexResponse(message, from: from)
     case .enlistment(let message): onEnlistment(message, from: from)
+    case .relayAppend(let message): onRelayAppend(message, from: from)
     case .relayNotice(let message): onRelayNotice(message, from: from)
     case .carriedResponses(let message): onCarriedResponses(message)
     case .feedRequest(let message): onFeedRequest(message, from: from)
@@ -99,7 +100,7 @@ extension RaftNode {
     case .feedRefusal(let message): onFetchRefusal(message, from: from)
     case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
     case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break
-    case .relayAppend, .enlistmentAnswer, .quorumReadResponse: break
+    case .enlistmentAnswer, .quorumReadResponse: break
     }
   }
 }

@@ -39,6 +39,8 @@ public struct RaftNode: Sendable {
   public internal(set) var isStorageNearlyFull = false
   /// Whether the host reported that its machine is about to be shut down.
   public internal(set) var isLeaving = false
+  /// When a follower may next offer to relay.
+  var nextEnlistment = Instant(nanoseconds: .min)
   /// Counts of rare protocol events.
   public internal(set) var counters = NodeCounters()
   /// Why the node stopped permanently. A stopped node ignores all input.

@@ -55,6 +55,9 @@ public struct Settings: Sendable, Hashable {
   public var relayReach: RelayReach = .locality
   /// The route of followers' responses to relayed entries.
   public var acknowledgements: AcknowledgementRoute = .direct
+  /// Whether, in each locality without a secretary, one follower or learner relays entries to the others. All acks then go
+  /// directly to the leader.
+  public var followersRelay = false
   /// The maximum number of secretaries per leader.
   public var maximumSecretaries = 64
   /// The maximum number of observers that a member feeds.
@@ -89,4 +92,14 @@ public struct Settings: Sendable, Hashable {
 
   /// The documented defaults.
   public init() {}
+
+  /// These settings with what read leases and follower relays imply.
+  package var effective: Settings {
+    var settings = self
+    if let readLeases {
+      settings.readConfirmation = .lease(clockDriftPartsPerMillion: readLeases.clockDriftPartsPerMillion)
+    }
+    if followersRelay { settings.acknowledgements = .direct }
+    return settings
+  }
 }

@@ -38,15 +38,6 @@ extension Settings {
     }
     return nil
   }
-
-  /// These settings with the leader lease that read leases imply.
-  package var effective: Settings {
-    var settings = self
-    if let readLeases {
-      settings.readConfirmation = .lease(clockDriftPartsPerMillion: readLeases.clockDriftPartsPerMillion)
-    }
-    return settings
-  }
 }
 
 extension TimeSpan {

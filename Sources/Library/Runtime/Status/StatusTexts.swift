@@ -126,6 +126,7 @@ extension NodeHost {
       let share = reads.eligible > 0 ? "\(min(1, Double(reads.served) / Double(reads.eligible)))" : "null"
       fields += ["\"holds_lease\":\(isHeld)", "\"local_read_share\":\(share)"]
     }
+    if configuration.group.relay.followers { fields.append("\"relays\":\(ids(replica.member?.followerRelays ?? []))") }
     let connected = peers.links.filter(\.isUp).map(\.node).sorted()
     fields.append("\"connected\":\(ids(connected))")
     return "{" + fields.joined(separator: ",") + "}\n"

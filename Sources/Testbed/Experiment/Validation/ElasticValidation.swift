@@ -58,6 +58,7 @@ extension Validation {
     }
     let raft = spec.group.settings
     guard !reading.blames("group.relay"), !reading.blames("group.election_timeout") else { return }
+    if let problem = raft.followerRelayProblem { return reading.refuse("group.relay.followers", problem) }
     if spec.system.hasFleet, raft.relayTimeout * 2 >= raft.electionTimeout.lowerBound {
       reading.refuse(
         reading.gives("group.relay.timeout") ? "group.relay.timeout" : "group.election_timeout",

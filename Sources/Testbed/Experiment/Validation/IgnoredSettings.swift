@@ -25,8 +25,11 @@ extension ExperimentSpec {
         key("group.relay.reach", \.group.relay.reach),
         key("group.relay.acknowledgements", \.group.relay.acknowledgements)),
       rule(
-        "without secretaries", unless: run.hasSecretaries || needsRelayTimeout,
+        "without secretaries", unless: run.hasSecretaries || needsRelayTimeout || group.relay.followers,
         key("group.relay.timeout", \.group.relay.timeout)),
+      rule(
+        "without two members at one site", unless: run.launchesInstances || Set(nodes.map(\.site)).count < nodes.count,
+        key("group.relay.followers", \.group.relay.followers)),
       rule("without observers", unless: run.hasObservers, key("group.read_index_interval", \.group.readIndexInterval)),
       rule(
         "without linearizable or bounded reads", unless: run.sendsReads(.linearizable, .bounded),

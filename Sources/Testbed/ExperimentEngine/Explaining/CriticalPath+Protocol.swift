@@ -122,8 +122,8 @@ extension CriticalPath {
     case .appendAccepted:
       let synced = [entry, message.index].compactMap { $0 }.first { before.durable < $0 && $0 <= after.durable }
       if let synced { return explainDurability(of: synced, in: turn) }
-      followRequest(of: message, [.appendEntries], for: purpose)
-    case .appendRejected: followRequest(of: message, [.appendEntries], for: .response)
+      followRequest(of: message, [.appendEntries, .relayAppend], for: purpose)
+    case .appendRejected: followRequest(of: message, [.appendEntries, .relayAppend], for: .response)
     case .heartbeatResponse: followRequest(of: message, [.heartbeat], for: .response)
     case .preVoteResponse: followRequest(of: message, [.preVoteRequest], for: .response)
     case .voteResponse: followRequest(of: message, [.voteRequest], for: .response)
@@ -140,7 +140,7 @@ extension CriticalPath {
         $0.explainConfirmation(in: turn)
       }
       if let request { follow(request, for: .response) }
-    case .appendEntries where trace.turns[turn].role == nil:
+    case .appendEntries where trace.turns[turn].role != .leader:
       let batch = latestInput(upTo: turn) { input in
         guard input.kind == .relayAppend, let previous = input.previous, let last = input.index else { return false }
         return entry.map { previous < $0 && $0 <= last } ?? (input.round == message.round)

@@ -219,11 +219,13 @@ final class Fleet {
   }
 
   private func planDrain(of instance: FleetInstance) {
-    let lease = run.spec.group.raft.readLeases?.duration
-    guard instance.isMember ? lease != nil : instance.lifeCycle.hasJoined, let end = instance.lifeCycle.terminatesAt
+    // A member has work to hand over only as a lease holder or a relay.
+    let raft = run.spec.group.settings
+    let handover = raft.followersRelay ? raft.electionTimeout.lowerBound : raft.readLeases?.duration
+    guard instance.isMember ? handover != nil : instance.lifeCycle.hasJoined, let end = instance.lifeCycle.terminatesAt
     else { return }
     let lead =
-      instance.isMember ? lease : instance.role == .observer ? run.spec.fleet.observerDrain : run.spec.fleet.drain
+      instance.isMember ? handover : instance.role == .observer ? run.spec.fleet.observerDrain : run.spec.fleet.drain
     if let lead, end - lead > run.now { return run.schedule.add(.drain(instance.id), at: end - lead) }
     drain(instance.id)
   }

@@ -79,7 +79,7 @@ extension SimulatedWorld {
     case .pause: simulation.pause(node)
     case .resume: simulation.resume(node)
     case .notice where simulation.isFleet(node): simulation.noticeRevocation(node)
-    case .notice: simulation.releaseReadLease(of: node)
+    case .notice: simulation.drain(member: node)
     case .terminate:
       simulation.terminate(node)
       // The next node may get this ID before the engine collects.

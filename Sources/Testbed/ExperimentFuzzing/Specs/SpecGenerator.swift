@@ -26,7 +26,7 @@ package struct SpecGenerator {
     generator.drawPolicy()
     generator.drawWorkload()
     generator.drawFaults()
-    generator.drawReadPath()
+    generator.drawProtocolOptions()
     return generator.draft
   }
 
@@ -139,11 +139,12 @@ package struct SpecGenerator {
     draw("workload[1]", rates.map { "{from: \(seconds / 2)s, rate: \($0)}" }, 0.3)
   }
 
-  private mutating func drawReadPath() {
+  private mutating func drawProtocolOptions() {
     // Two clock faults of 5 % may overlap.
     let drift = draft.settings.contains { $0.value.contains("clock:") } ? "120000ppm" : "200ppm"
     draw("group.read_leases", ["", "", ", sites: [\(random.pick(sites))]"].map { "{drift: \(drift)\($0)}" }, 0.3)
     if hasFleet { draw("fleet.read_index", ["quorum"], 0.1) }
+    draw("group.relay.followers", ["true"], 0.2)
   }
 
   /// Every fault that lasts also ends, so that progress can be required afterwards.

@@ -12,6 +12,8 @@ package struct FuzzProfile: Sendable, Hashable {
   package var leases = 0.3
   /// Whether other replicas hold read leases.
   package var hasReadLeases = false
+  /// Whether followers relay.
+  package var hasFollowerRelays = false
   /// The baseline probability that links lose, duplicate or reorder messages.
   package var noise = 0.6
   /// How likely a kind of fault is part of a seed (swarm testing: what a seed leaves out makes the rest go deeper).
@@ -142,6 +144,15 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
+  /// The faults of ``elastic``, with followers that relay.
+  package static let followerRelays: FuzzProfile = {
+    var profile = FuzzProfile(
+      "follower-relays", "everything, with followers that relay wherever no secretary does",
+      elastic.weights.map { ($0.kind, $0.weight) })
+    (profile.presence, profile.hasFollowerRelays) = (elastic.presence, true)
+    return profile
+  }()
+
   /// Secretaries and observers above all.
   package static let fleet: FuzzProfile = {
     var profile = FuzzProfile(
@@ -185,7 +196,7 @@ package struct FuzzProfile: Sendable, Hashable {
 
   /// The profiles that draw a ``FuzzPlan``.
   package static let all = [
-    standard, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases,
+    standard, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases, followerRelays,
   ]
 
   /// All profiles that can be named, in the order in which they are listed.

@@ -78,6 +78,11 @@ struct PlanDrawing {
       seed: seed, setup: setup, spares: spares, fleet: [], clients: clients(sites: sites, timeout, setup),
       faults: faults(timeout, until: calm), calm: calm, clockError: clockError(raft))
     if profile.hasFleet { addFleet(to: &plan, sites: sites) }
+    if profile.hasFollowerRelays {
+      plan.setup.raft.followersRelay = true
+      // Secretaries come with the faults, and displace followers.
+      plan.fleet.removeAll { if case .secretary = $0.role { true } else { false } }
+    }
     if profile.hasFiles { addFiles(to: &plan) }
     if profile.hasReadLeases { addReadLeases(to: &plan) }
     if chance(0.5) { plan.setup.prepare(PreparedKeys(for: plan.clients.map(\.phase)), groups: 1) }

@@ -18,6 +18,7 @@ extension Mutant {
       .renewalRaisesAcked, .invalidationGapIgnored, .grantAfterRelease, .staleReleaseEndsLease, .transferIgnoresHolders,
       .grantsAfterAbortedTransfer, .footprintOmitsKeys:
       .readLeases
+    case .followerRelaysOwnCommit: .followerRelays
     default: .standard
     }
   }
@@ -75,6 +76,7 @@ extension Mutant {
     case .relayWithholdsCommit: "a secretary relays entries without their commit index"
     case .relayNeverTakenOver: "no fallback to direct replication when a secretary is silent"
     case .repeatedRoundCounts: "a repeated round resets the election timer"
+    case .followerRelaysOwnCommit: "a follower relays entries with its own commit index"
     case .feedsUncommitted: "observers receive uncommitted entries"
     case .observerReadsEarly: "an observer serves reads before their index is applied"
     case .observerReusesIndex: "an observer serves reads with an earlier read's index"

@@ -24,13 +24,6 @@ extension Simulation {
     }
   }
 
-  /// Tells a member that its machine is about to go.
-  package mutating func releaseReadLease(of member: NodeID) {
-    guard machines[member.slot].isUp else { return }
-    machines[member.slot].process.releaseReadLease()
-    if machines[member.slot].status == .running { endTurn(member.slot) }
-  }
-
   func raftSettings(at site: SiteID) -> Settings {
     var settings = setup.raft
     if leaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }

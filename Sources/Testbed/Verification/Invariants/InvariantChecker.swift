@@ -80,6 +80,8 @@ package struct InvariantChecker: Sendable {
     case .appendRejected(let rejected): sentRejections.recordRejection(node, rejected)
     case .snapshotReceived(let received):
       if received.progress == .installed { acknowledge(node, received.last, in: received.term) }
+    case .appendEntries(let cut) where envelope.via != nil:
+      return relayHonesty.check(cut, of: node, to: envelope.to, by: envelope.sender)
     case .relayAppend(let batch): relayHonesty.recordBatch(batch.append, by: node)
     default: break
     }

@@ -40,7 +40,7 @@ import Testing
         // Left out.
         "settings", "effects", "pendingConfigurations", "earlierConfigurations", "quorum", "random", "now",
         "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
-        "mutantTag", "isStorageNearlyFull", "isLeaving", "timeoutsPassed", "votes",
+        "mutantTag", "isStorageNearlyFull", "isLeaving", "nextEnlistment", "timeoutsPassed", "votes",
         // Nothing is in them without secretaries and observers.
         "localities", "feeds",
         // Nothing is in them without compaction, empty nodes and large backlogs.
