@@ -151,7 +151,7 @@ struct ListCommand: ParsableCommand {
 
   private static var mutants: String {
     var table = TextTable([.left("mutant"), .left("profile"), .left("what it does wrong")])
-    for variant in KnownBadVariant.all { table.add([variant.name, variant.profile.name, variant.summary]) }
+    for variant in FuzzMutant.all { table.add([variant.name, variant.profile.name, variant.summary]) }
     #if Mutants
       for mutant in StorageMutant.allCases { table.add([mutant.rawValue, "kill-audit", mutant.summary]) }
     #endif

@@ -85,7 +85,7 @@ struct FuzzCommandTests {
   #if Mutants
     @Test("A failing seed is told with its property, a command that repeats it, and a timeline with a legend")
     func failure() throws {
-      let variant = try #require(KnownBadVariant.named("votes-always-granted"))
+      let variant = try #require(FuzzMutant.named("votes-always-granted"))
       var campaign = FuzzCampaign(seeds: 1...200, profile: .standard, variant: variant)
       campaign.mostFailures = 1
       let outcome = FuzzPrinter(json: nil).run(campaign, for: nil)
@@ -100,8 +100,8 @@ struct FuzzCommandTests {
 
     @Test("A mutant that escapes fails the command; one that is caught does not")
     func mutants() throws {
-      let caught = try #require(KnownBadVariant.named("applies-uncommitted"))
-      let hard = try #require(KnownBadVariant.named("lease-during-transfer"))
+      let caught = try #require(FuzzMutant.named("applies-uncommitted"))
+      let hard = try #require(FuzzMutant.named("lease-during-transfer"))
       var trials = MutantTrials(variants: [caught])
       trials.starts = 2
       trials.mostSeeds = 20
@@ -117,7 +117,7 @@ struct FuzzCommandTests {
   @Test("Profiles and mutants are listed")
   func lists() {
     #expect(ListCommand.text(of: .profiles).contains("membership"))
-    #expect(KnownBadVariant.all.allSatisfy { ListCommand.text(of: .mutants).contains($0.name) })
+    #expect(FuzzMutant.all.allSatisfy { ListCommand.text(of: .mutants).contains($0.name) })
   }
 
   @Test("Progress names rate, failures and what is left")

@@ -53,7 +53,7 @@ public final class Replica<Machine: StateMachine>: Service {
     do throws(ReplicaError) {
       let node = try await start()
       // Before any request can be submitted, so that every command is counted.
-      let atStart = metrics == nil ? nil : await node.figures()
+      let atStart = metrics == nil ? nil : await node.sample()
       calls.enter(.running(node))
       let report = Task { await metrics?.follow(node, since: atStart) }
       end = await withTaskCancellationHandler {

@@ -51,31 +51,31 @@ final class ReplicaMetrics: Sendable {
   }
 
   /// Periodically reports the changes since a baseline, until the task is cancelled, and then once more.
-  func follow(_ node: RunningNode, since start: NodeFigures?) async {
+  func follow(_ node: RunningNode, since start: MetricsSample?) async {
     var last = start?.atStart
-    while let figures = await node.figures() {
-      report(figures, after: last ?? figures.atStart)
-      last = figures
+    while let sample = await node.sample() {
+      report(sample, after: last ?? sample.atStart)
+      last = sample
       if Task.isCancelled { return }
       try? await Task.sleep(for: ReplicaMetrics.interval)
     }
   }
 
-  private func report(_ figures: NodeFigures, after last: NodeFigures) {
-    let (status, before) = (figures.status, last.status)
+  private func report(_ sample: MetricsSample, after last: MetricsSample) {
+    let (status, before) = (sample.status, last.status)
     committed.increment(by: status.commitIndex - before.commitIndex)
     applied.increment(by: status.appliedIndex - before.appliedIndex)
-    logBytes.increment(by: figures.logBytes - last.logBytes)
-    leaderChanges.increment(by: figures.leaderChanges - last.leaderChanges)
+    logBytes.increment(by: sample.logBytes - last.logBytes)
+    leaderChanges.increment(by: sample.leaderChanges - last.leaderChanges)
     isLeader.record(status.part == .leader ? 1 : 0)
     // Only a leader knows the members' progress.
     behind.record(status.members.map { status.lastIndex - $0.match }.max() ?? 0)
     logEntries.record(status.lastIndex.rawValue + 1 - min(status.firstIndex.rawValue, status.lastIndex.rawValue + 1))
-    entriesForDisk.record(figures.entriesForDisk)
-    bytesToSend.record(figures.bytesToSend)
-    waitingCalls.record(figures.waitingCalls)
-    leasedReads.increment(by: figures.leasedReads - last.leasedReads)
-    leaseHolders.record(figures.leaseHolders)
+    entriesForDisk.record(sample.entriesForDisk)
+    bytesToSend.record(sample.bytesToSend)
+    waitingCalls.record(sample.waitingCalls)
+    leasedReads.increment(by: sample.leasedReads - last.leasedReads)
+    leaseHolders.record(sample.leaseHolders)
   }
 }
 
@@ -105,9 +105,9 @@ struct CallMetrics: Sendable {
   }
 }
 
-extension NodeFigures {
+extension MetricsSample {
   /// Their values when the node started, as far as known.
-  fileprivate var atStart: NodeFigures {
+  fileprivate var atStart: MetricsSample {
     var start = self
     (start.logBytes, start.leaderChanges, start.leasedReads) = (0, 0, 0)
     return start

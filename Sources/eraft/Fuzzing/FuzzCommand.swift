@@ -100,7 +100,7 @@ struct FuzzCommand: ParsableCommand {
         "--mutants chooses variants, seeds and profiles itself: leave out --mutant, --seeds, --for and --profile")
     }
     if !mutants, starts != nil || most != nil { throw ValidationError("--starts and --most require --mutants") }
-    if mutants, !experiments, KnownBadVariant.core.isEmpty {
+    if mutants, !experiments, FuzzMutant.core.isEmpty {
       throw ValidationError("this build has no mutants of the protocol: build it with the package trait Mutants")
     }
   }
@@ -154,10 +154,10 @@ struct FuzzCommand: ParsableCommand {
     return found
   }
 
-  private func chosenVariant() throws -> KnownBadVariant? {
+  private func chosenVariant() throws -> FuzzMutant? {
     guard let mutant else { return nil }
-    guard let found = KnownBadVariant.named(mutant) else {
-      throw Self.unknown("mutant", mutant, KnownBadVariant.all.map(\.name))
+    guard let found = FuzzMutant.named(mutant) else {
+      throw Self.unknown("mutant", mutant, FuzzMutant.all.map(\.name))
     }
     return found
   }

@@ -54,7 +54,7 @@ struct FuzzPrinter {
   func runMutants(starts: Int, most: Int, jobs: Int) -> CommandOutcome {
     if let problem = JSONFile.problem(writing: json) { return CommandOutcome(errors: [problem], code: .unusable) }
     let interruption = Interruption()
-    var trials = MutantTrials(variants: KnownBadVariant.all)
+    var trials = MutantTrials(variants: FuzzMutant.all)
     trials.starts = starts
     trials.mostSeeds = most
     trials.jobs = jobs

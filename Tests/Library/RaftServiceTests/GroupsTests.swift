@@ -23,9 +23,9 @@ struct GroupsTests {
   }
 
   /// Waits until all groups of a node rest.
-  private func waitForRest(of node: NodeID, in group: TestReplicas) async throws {
+  private func waitForQuiescence(of node: NodeID, in group: TestReplicas) async throws {
     var attempt = Attempt(patient)
-    while try await group[node].calls.running(&attempt).groupCounts()?.resting != Self.groups.count {
+    while try await group[node].calls.running(&attempt).groupCounts()?.quiescent != Self.groups.count {
       try await attempt.pause()
     }
   }
@@ -34,9 +34,9 @@ struct GroupsTests {
   func rest() async throws {
     let group = try TestReplicas { $0.groups = Self.groups.count + 1 }
     #expect(try await note("first", in: group) { NodeID(UInt32($0 % 3 + 1)) } == [1])
-    for node in [1, 2, 3] as [NodeID] { try await waitForRest(of: node, in: group) }
+    for node in [1, 2, 3] as [NodeID] { try await waitForQuiescence(of: node, in: group) }
     #expect(try await note("second", in: group) { NodeID(UInt32(($0 + 1) % 3 + 1)) } == [2])
-    for node in [1, 2, 3] as [NodeID] { try await waitForRest(of: node, in: group) }
+    for node in [1, 2, 3] as [NodeID] { try await waitForQuiescence(of: node, in: group) }
     // Whoever led them is gone: they wake and elect others.
     await group.stop(1)
     #expect(try await note("third", in: group) { NodeID(UInt32($0 % 2 + 2)) } == [3])

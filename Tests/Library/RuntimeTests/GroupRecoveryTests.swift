@@ -67,9 +67,9 @@ import Testing
     // The old member returns with its directory and its file.
     try FileManager.default.moveItem(atPath: data + ".kept", toPath: data)
     let lost = try await group.start(returning, .voter)
-    let greeting = try await lost.host.loop.submit { lost.host.peers.greeting(for: survivor) }.get()
+    let handshake = try await lost.host.loop.submit { lost.host.peers.hello(for: survivor) }.get()
     let host = group.nodes[survivor]!.host
-    let answer = try await host.loop.submit { host.peers.answer(to: greeting, certificate: nil) }.get()
+    let answer = try await host.loop.submit { host.peers.answer(to: handshake, certificate: nil) }.get()
     #expect(answer == .refused(.otherCluster(recovery.cluster)))
     #expect(try await group.status(of: returning).leader == nil)
     #expect(try client.ask("GET", "new") == .bulk("1"))

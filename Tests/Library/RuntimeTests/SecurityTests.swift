@@ -76,7 +76,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func bytesThatAreNoGreetingEndTheConnection() async throws {
+  @Test func bytesThatAreNoHandshakeEndTheConnection() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let address = group.nodes[NodeID(1)]!.address

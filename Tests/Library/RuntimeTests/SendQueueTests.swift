@@ -101,7 +101,7 @@ import Testing
     let host = node.host
     try await eventually("the connection is not in use") {
       // A busy machine may let the node give a call up, and make another.
-      try await onThread { try peer.greetCaller() }
+      try await onThread { try peer.acceptHandshake() }
       return try await host.loop.submit { host.peers[NodeID(2)]?.isUp == true }.get()
     }
     try await host.loop.submit {
@@ -182,8 +182,8 @@ private final class SlowPeer: @unchecked Sendable {
     close(listener)
   }
 
-  /// Takes the call of the node and answers its greeting; returns soon if there is none.
-  func greetCaller() throws {
+  /// Takes the call of the node and answers its handshake; returns soon if there is none.
+  func acceptHandshake() throws {
     var call = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
     guard poll(&call, 1, 100) == 1 else { return }
     if connection >= 0 { close(connection) }

@@ -10,7 +10,7 @@ import Testing
 
 /// Transactions between real nodes, some of which are taken for older ones, and what else clients of Redis rely on.
 @Suite(.serialized) struct TransactionTests {
-  /// Lets a node take another one for a version that knows no transactions, as a greeting would.
+  /// Lets a node take another one for a version that knows no transactions, as a handshake would.
   private func pretend(_ group: TestGroup, _ node: NodeID, takes other: NodeID, for version: ProtocolVersion)
     async throws
   {

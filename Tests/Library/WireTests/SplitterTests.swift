@@ -116,7 +116,7 @@ import Testing
     other[4] = 0xEE
     #expect(throws: WireError(offset: 4, problem: .unknownValue(.kind, found: 0xEE))) { try decode(other) }
     // A web browser that came to the wrong port.
-    var splitter = FrameSplitter(limits: .greeting)
+    var splitter = FrameSplitter(limits: .handshake)
     let error = #expect(throws: WireError.self) { try split([Array("GET / HTTP/1.1\r\n".utf8)], with: &splitter) }
     #expect(error?.description == "byte 5 of a frame: the frame has format 32, this program reads 1")
   }

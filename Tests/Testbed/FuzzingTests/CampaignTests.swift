@@ -27,7 +27,7 @@ struct CampaignTests {
 
   @Test("A campaign stops after so many failures, and lists them in order")
   func failures() throws {
-    let variant = try #require(KnownBadVariant.named("votes-always-granted"))
+    let variant = try #require(FuzzMutant.named("votes-always-granted"))
     var campaign = FuzzCampaign(seeds: 1...10_000, profile: .standard, variant: variant, jobs: 2)
     campaign.mostFailures = 5
     let report = campaign.run()
@@ -60,7 +60,7 @@ struct CampaignTests {
 
     @Test("The checkers find a variant within a few seeds", arguments: quick)
     func caught(_ name: String) throws {
-      let variant = try #require(KnownBadVariant.named(name))
+      let variant = try #require(FuzzMutant.named(name))
       var trials = MutantTrials(variants: [variant])
       trials.starts = 1
       trials.mostSeeds = 40
@@ -72,19 +72,19 @@ struct CampaignTests {
 
     @Test("Every variant of the core is on the list, with a name and words of its own")
     func list() {
-      let defects = KnownBadVariant.all.compactMap { variant -> StorageDefect? in
+      let defects = FuzzMutant.all.compactMap { variant -> StorageDefect? in
         if case .files(let defect) = variant.place { defect } else { nil }
       }
       #expect(defects.count == StorageDefect.allCases.count && Set(defects) == Set(StorageDefect.allCases))
-      #expect(KnownBadVariant.core.map(\.name) == Mutant.allCases.map(\.rawValue))
-      #expect(Set(KnownBadVariant.all.map(\.name)).count == KnownBadVariant.all.count)
-      #expect(Set(KnownBadVariant.all.map(\.summary)).count == KnownBadVariant.all.count)
+      #expect(FuzzMutant.core.map(\.name) == Mutant.allCases.map(\.rawValue))
+      #expect(Set(FuzzMutant.all.map(\.name)).count == FuzzMutant.all.count)
+      #expect(Set(FuzzMutant.all.map(\.summary)).count == FuzzMutant.all.count)
     }
 
     @Test("A variant that nothing finds has escaped")
     func escape() throws {
       // Few plans serve reads by lease, and these none.
-      let variant = try #require(KnownBadVariant.named("lease-during-transfer"))
+      let variant = try #require(FuzzMutant.named("lease-during-transfer"))
       var trials = MutantTrials(variants: [variant])
       trials.starts = 1
       trials.mostSeeds = 2
@@ -94,7 +94,7 @@ struct CampaignTests {
 
     @Test("A failing plan is made smaller and still breaks the same property")
     func minimised() throws {
-      let variant = try #require(KnownBadVariant.named("vote-not-persisted"))
+      let variant = try #require(FuzzMutant.named("vote-not-persisted"))
       let report = FuzzCampaign(seeds: 1...40, profile: .standard, variant: variant).run()
       let first = try #require(report.failures.first)
       var minimiser = Minimiser(variant: variant)
@@ -107,7 +107,7 @@ struct CampaignTests {
 
     @Test("Machines of the fleet that do not matter are left out, and one that does stays")
     func minimisedFleet() throws {
-      let variant = try #require(KnownBadVariant.named("relay-acknowledges"))
+      let variant = try #require(FuzzMutant.named("relay-acknowledges"))
       // One whose failure needs a secretary from the start, among others that it does not need.
       let seed = try #require(
         try (1...200 as ClosedRange<UInt64>).first { seed in

@@ -71,7 +71,7 @@ struct ManyGroupsTests {
 
     @Test("A failing seed is minimised and still breaks the same property")
     func minimised() throws {
-      let variant = try #require(KnownBadVariant.named(MultiGroupMutant.ignoresLostLeader.rawValue))
+      let variant = try #require(FuzzMutant.named(MultiGroupMutant.ignoresLostLeader.rawValue))
       let first = try #require(FuzzCampaign(seeds: 1...4, profile: .manyGroups, variant: variant).run().failures.first)
       var minimiser = Minimiser(variant: variant)
       let result = try #require(try minimiser.minimise(seed: first.seed, profile: .manyGroups))

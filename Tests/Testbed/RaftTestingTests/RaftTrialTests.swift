@@ -115,7 +115,7 @@ func failureThrown<Machine>(by trial: RaftTrial<Machine>, seeds: ClosedRange<UIn
     func promises(_ variant: String, _ defect: TrialFailure.Defect) async throws {
       var trial = RaftTrial(
         WordCounts(), commands: { random in [UInt8(random.next(below: 6))] }, queries: { _ in [] })
-      trial.group.variant = KnownBadVariant.named(variant)
+      trial.group.variant = FuzzMutant.named(variant)
       // A lost command may show first as a history that is not linearizable.
       var found: [TrialFailure.Defect] = []
       for seed in 1...100 as ClosedRange<UInt64> where found.last != defect {

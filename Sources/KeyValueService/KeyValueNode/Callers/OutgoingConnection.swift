@@ -81,9 +81,9 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     // The caller may have given up meanwhile.
     guard !isClosed else { return context.close(promise: nil) }
     channel = context.channel
-    var greeting = context.channel.allocator.buffer(capacity: 128)
-    greeting.writeFrame(.hello(hello))
-    send(greeting)
+    var frame = context.channel.allocator.buffer(capacity: 128)
+    frame.writeFrame(.hello(hello))
+    send(frame)
     context.eventLoop.scheduleTask(in: FrameConnection.timeout) { [weak self] in
       guard let self, !self.isReady else { return }
       self.reason = "no response to the handshake"

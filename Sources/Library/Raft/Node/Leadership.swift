@@ -13,7 +13,7 @@ struct Leadership: Sendable {
   var commitToAnnounce = false
   /// Until when the next wave may be put off, see ``Settings/writeBatchInterval``.
   var batchEnd: Instant = .zero
-  var gathering = Gathering()
+  var groupCommit = GroupCommit()
   /// How many incoming voters have a match above the commit index.
   var ahead = 0
   /// Bytes appended in this term and not committed yet.

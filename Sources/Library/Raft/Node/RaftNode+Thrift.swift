@@ -7,7 +7,7 @@ extension RaftNode {
   private var quorumTimeout: TimeSpan { settings.thriftInterval / 4 }
 
   private var mayBeThrifty: Bool {
-    mutating get { !isChangeUnderWay && leadership.fleet.isEmpty }
+    mutating get { !isChangeInProgress && leadership.fleet.isEmpty }
   }
 
   // MARK: Entries

@@ -6,7 +6,7 @@ package struct ReplicaGroupEffects<State: ReplicatedState>: Sendable {
   /// Messages to other nodes.
   package var messages: ContiguousArray<(group: GroupID, envelope: Envelope)> = []
   /// Announcements that a group has quiesced, to be sent after `messages`.
-  package var rests: ContiguousArray<(group: GroupID, to: NodeID, rest: Rest)> = []
+  package var quiescenceNotices: ContiguousArray<(group: GroupID, to: NodeID, notice: QuiescenceNotice)> = []
   /// Replies to clients.
   package var replies: ContiguousArray<RoutedReply<State>> = []
   /// Writes of the shared log, to make durable in order.
@@ -30,7 +30,7 @@ package struct ReplicaGroupEffects<State: ReplicatedState>: Sendable {
   /// Forgets everything and keeps the buffers.
   package mutating func removeAll() {
     if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
-    if !rests.isEmpty { rests.removeAll(keepingCapacity: true) }
+    if !quiescenceNotices.isEmpty { quiescenceNotices.removeAll(keepingCapacity: true) }
     if !replies.isEmpty { replies.removeAll(keepingCapacity: true) }
     if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }
     if !snapshots.isEmpty { snapshots.removeAll(keepingCapacity: true) }

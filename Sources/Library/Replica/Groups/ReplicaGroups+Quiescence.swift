@@ -2,18 +2,18 @@ import Raft
 
 /// Quiescence: an idle group has no timer and sends nothing.
 ///
-/// A leader announces it with a ``Rest``. From then on its followers rely on their connection to the leader's process instead of
+/// A leader announces it with a ``QuiescenceNotice``. From then on its followers rely on their connection to the leader's process instead of
 /// heartbeats, so every change of a connection wakes the groups that depend on it.
 extension ReplicaGroups {
   /// How long an idle leader keeps sending heartbeats.
   package static var restDelay: TimeSpan { .seconds(1) }
 
   /// Handles a leader's announcement that a hosted group has quiesced.
-  package mutating func receive(_ rest: Rest, of group: GroupID, from leader: NodeID) {
+  package mutating func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID) {
     let index = index(of: group)
-    guard !groups[index].isResting, connected.contains(leader) else { return }
+    guard !groups[index].isQuiescent, connected.contains(leader) else { return }
     // Acted on at the end of the turn, after the heartbeat that came with it.
-    groups[index].announced = (rest, leader)
+    groups[index].announced = (notice, leader)
     touch(index)
   }
 
@@ -39,8 +39,8 @@ extension ReplicaGroups {
   }
 
   mutating func wake(_ index: Int, at now: Instant, hearsLeader: Bool = true) {
-    guard groups[index].isResting else { return }
-    groups[index].isResting = false
+    guard groups[index].isQuiescent else { return }
+    groups[index].isQuiescent = false
     groups[index].server.pointee.wake(at: now, hearsLeader: hearsLeader)
     touch(index)
   }
@@ -50,12 +50,13 @@ extension ReplicaGroups {
     let server = groups[index].server
     // The announcement outlasts local input, such as a local read: the leader does not know of that and sends no heartbeats, so
     // a follower that stayed awake would campaign.
-    if let (rest, leader) = groups[index].announced, server.pointee.rests(under: leader, in: rest.term, with: rest.last)
+    if let (notice, leader) = groups[index].announced,
+      server.pointee.canQuiesce(under: leader, in: notice.term, with: notice.last)
     {
-      groups[index].isResting = true
+      groups[index].isQuiescent = true
       return true
     }
-    guard server.pointee.isAtRest || (runs(.quiescesWithLaggingMember) && server.pointee.leader == id) else {
+    guard server.pointee.canQuiesce || (runs(.quiescesWithLaggingMember) && server.pointee.leader == id) else {
       groups[index].idle = nil
       return false
     }
@@ -68,9 +69,9 @@ extension ReplicaGroups {
       server.pointee.isAcknowledged(after: idle.round, by: { connected.contains($0) }) || runs(.quiescesUnacknowledged)
     else { return false }
     groups[index].idle = nil
-    groups[index].isResting = true
-    let rest = Rest(term: server.pointee.term, last: server.pointee.lastIndex)
-    for member in server.pointee.otherMembers { effects.rests.append((group(at: index), member, rest)) }
+    groups[index].isQuiescent = true
+    let notice = QuiescenceNotice(term: server.pointee.term, last: server.pointee.lastIndex)
+    for member in server.pointee.otherMembers { effects.quiescenceNotices.append((group(at: index), member, notice)) }
     return true
   }
 }

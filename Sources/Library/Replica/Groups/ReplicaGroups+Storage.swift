@@ -60,7 +60,7 @@ extension ReplicaGroups {
       // A leader may have to transfer leadership, even a quiescent one.
       if groups[index].server.pointee.leader == id { wake(index, at: now) }
       groups[index].server.pointee.setStorageNearlyFull(!isAmple, at: now)
-      if !groups[index].isResting { touch(index) }
+      if !groups[index].isQuiescent { touch(index) }
     }
   }
 

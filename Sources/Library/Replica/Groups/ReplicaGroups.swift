@@ -16,10 +16,10 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
     /// Since when it leads and would only send heartbeats, and its last round before that.
     var idle: (since: Instant, round: Round)?
     /// Its leader's announcement, as long as nothing else has arrived for the group.
-    var announced: (rest: Rest, leader: NodeID)?
+    var announced: (notice: QuiescenceNotice, leader: NodeID)?
     /// Whether it has had input in this turn.
     var isTouched = false
-    var isResting = false
+    var isQuiescent = false
   }
 
   private struct Timer: Comparable {
@@ -75,7 +75,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   }
 
   /// How many groups there are, and how many of them are quiescent.
-  package var counts: (groups: Int, resting: Int) { (groups.count, groups.count { $0.isResting }) }
+  package var counts: (groups: Int, quiescent: Int) { (groups.count, groups.count { $0.isQuiescent }) }
 
   /// When a turn is due without input.
   package var nextDeadline: Instant { timers.min?.due ?? .distantFuture }
@@ -89,7 +89,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   }
 
   /// Whether a hosted group is quiescent.
-  package func isResting(_ group: GroupID) -> Bool { groups[index(of: group)].isResting }
+  package func isQuiescent(_ group: GroupID) -> Bool { groups[index(of: group)].isQuiescent }
 
   /// When the timer of a hosted group expires.
   package func timerDeadline(of group: GroupID) -> Instant { groups[index(of: group)].due }
@@ -111,7 +111,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   /// Handles a message for a hosted group.
   package mutating func receive(_ envelope: consuming Envelope, for group: GroupID, at now: Instant) {
     let index = index(of: group)
-    if groups[index].isResting {
+    if groups[index].isQuiescent {
       // The reply to the last heartbeat before the group quiesced.
       if case .heartbeatResponse = envelope.message { return }
       if runs(.ignoresMessages) { return }

@@ -5,7 +5,7 @@ import RaftWire
 /// Which peers may connect to this node.
 extension PeerNetwork {
   /// The handshake to send to a node.
-  func greeting(for node: NodeID) -> Hello {
+  func hello(for node: NodeID) -> Hello {
     Hello(
       versions: host.replica.peerVersions, cluster: host.configuration.cluster, receiver: node,
       sender: .node(introduction),

@@ -228,7 +228,7 @@ package final class PeerNetwork: @unchecked Sendable {
       goOnWithRival(of: link)
     case .rival(let link): if link.rival?.connection === connection { link.rival = nil }
     case .client(let slot): host.clients.addresses.remove(slot)
-    case .callersGreeting, .administrator, .closed: break
+    case .awaitingHello, .administrator, .closed: break
     }
   }
 

@@ -40,9 +40,9 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
     servers.receive(envelope, for: group, at: now)
   }
 
-  func receive(_ rest: Rest, of group: GroupID, from leader: NodeID) {
+  func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID) {
     guard servers.hosts(group) else { return host.metrics.misaddressed += 1 }
-    servers.receive(rest, of: group, from: leader)
+    servers.receive(notice, of: group, from: leader)
   }
 
   func forwardingTarget(of request: ReplicaRequest<State>, in group: GroupID) -> NodeID? {
@@ -69,9 +69,9 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
   private func sendMessages() {
     for (group, envelope) in effects.messages { host.peers.send(envelope, in: group) }
     if !effects.messages.isEmpty { host.peers.batches.forget() }
-    for (group, member, rest) in effects.rests {
+    for (group, member, notice) in effects.quiescenceNotices {
       guard let link = host.peers[member] else { continue }
-      host.peers.writeDirectly(to: link) { $0.writeFrame(.rest(rest), in: group) }
+      host.peers.writeDirectly(to: link) { $0.writeFrame(.rest(notice), in: group) }
     }
   }
 
@@ -92,7 +92,7 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
 extension RunningNode {
   /// How many groups the node has after its first one, and how many of them are quiescent; nil when the node is
   /// stopping.
-  package func groupCounts() async -> (groups: Int, resting: Int)? {
+  package func groupCounts() async -> (groups: Int, quiescent: Int)? {
     await withCheckedContinuation { done in
       if !onLoop({ done.resume(returning: self.host.replica.groupCounts) }) { done.resume(returning: nil) }
     }

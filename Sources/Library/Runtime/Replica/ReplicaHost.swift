@@ -96,14 +96,14 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   package var member: RaftNode? { process.isFleet ? nil : process.server.node }
   package var frozen: FrozenState? { process.server.frozen }
   package var awaitsAnswer: Bool { process.awaitsAnswer }
-  package var groupCounts: (groups: Int, resting: Int) { groups?.servers.counts ?? (0, 0) }
+  package var groupCounts: (groups: Int, quiescent: Int) { groups?.servers.counts ?? (0, 0) }
   package var isAdministeredByPeers: Bool { Service.isAdministeredByPeers }
   package func clientHandler() -> (any ChannelHandler)? { Service.handler(for: self) }
 
   // MARK: Inputs
 
-  package func receive(_ rest: Rest, of group: GroupID, from leader: NodeID) {
-    groups?.receive(rest, of: group, from: leader)
+  package func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID) {
+    groups?.receive(notice, of: group, from: leader)
   }
 
   package func receive(_ report: StorageReport, at now: Instant) {

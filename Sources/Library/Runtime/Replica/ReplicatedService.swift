@@ -47,7 +47,7 @@ package protocol HostedReplica: AnyObject {
   /// Whether requests cannot proceed until a disk or another node replies.
   var awaitsAnswer: Bool { get }
   /// How many groups the node has after its first one, and how many of them are quiescent.
-  var groupCounts: (groups: Int, resting: Int) { get }
+  var groupCounts: (groups: Int, quiescent: Int) { get }
   var isAdministeredByPeers: Bool { get }
   /// The versions of the protocol that the node speaks with other nodes.
   var peerVersions: ClosedRange<ProtocolVersion> { get }
@@ -57,7 +57,7 @@ package protocol HostedReplica: AnyObject {
   func execute(_ order: AdminOrder, in group: GroupID, at now: Instant) -> AdminAnswer
   /// Starts a linearizable read that reads nothing.
   func readBarrier(_ sequence: SequenceNumber, for address: ClientAddress)
-  func receive(_ rest: Rest, of group: GroupID, from leader: NodeID)
+  func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID)
   func receive(_ report: StorageReport, at now: Instant)
   func snapshotAbandoned(isDiskFull: Bool)
   func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant)

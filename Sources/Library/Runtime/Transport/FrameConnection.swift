@@ -17,7 +17,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   /// The kind of peer.
   enum Stage {
     /// No handshake has arrived yet.
-    case callersGreeting
+    case awaitingHello
     /// This node has sent its handshake to the link's peer, and waits for the reply.
     case welcome(PeerLink)
     /// A process that claims the ID of the link's peer while another one is connected; it waits for its handshake
@@ -38,8 +38,8 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
 
   private unowned let host: NodeHost
   private(set) var stage: Stage
-  private var splitter = FrameSplitter(limits: .greeting)
-  private(set) var decoder = FrameDecoder(limits: .greeting)
+  private var splitter = FrameSplitter(limits: .handshake)
+  private(set) var decoder = FrameDecoder(limits: .handshake)
   private(set) var channel: (any Channel)?
   private var timeout: Scheduled<Void>?
   /// When data last arrived.
@@ -61,7 +61,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   init(host: NodeHost, to link: PeerLink?) {
     self.host = host
     wasOpenedHere = link != nil
-    stage = link.map { .welcome($0) } ?? .callersGreeting
+    stage = link.map { .welcome($0) } ?? .awaitingHello
     outgoing = ByteBufferAllocator().buffer(capacity: 0)
     lastHeard = MonotonicClock.now
   }
@@ -76,7 +76,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     timeout = context.eventLoop.scheduleTask(in: FrameConnection.timeout) { self.giveUpWaiting() }
     if case .welcome(let link) = stage {
       guard host.storage.recordAnnouncement() else { return close() }
-      outgoing.writeFrame(.hello(host.peers.greeting(for: link.node)))
+      outgoing.writeFrame(.hello(host.peers.hello(for: link.node)))
       flush()
     }
     context.fireChannelActive()
@@ -147,7 +147,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
 
   private func giveUpWaiting() {
     switch stage {
-    case .callersGreeting, .welcome, .rival: close()
+    case .awaitingHello, .welcome, .rival: close()
     case .node, .client, .administrator, .closed: break
     }
   }
@@ -176,7 +176,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   private var peerName: String {
     switch stage {
     case .welcome(let link), .node(let link): "\(link.node)"
-    case .callersGreeting, .rival: "a caller"
+    case .awaitingHello, .rival: "a caller"
     case .client: "a client"
     case .administrator: "an administrator"
     case .closed: "nobody"
@@ -195,7 +195,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       host.metrics.clientBytes += UInt64(FrameHeader.size + frame.body.count)
       try receiveFromClient(frame)
     case .administrator: try receiveFromAdministrator(frame)
-    case .callersGreeting: try receiveHello(frame)
+    case .awaitingHello: try receiveHello(frame)
     case .welcome(let link): try receiveWelcome(frame, link)
     case .rival: refuse(frame)
     case .closed: break

@@ -49,7 +49,7 @@ package enum WireFrame<State: WireState>: Hashable, Sendable {
   /// The reply to a keepalive.
   case pong(Pong)
   /// The announcement that a group has quiesced.
-  case rest(Rest)
+  case rest(QuiescenceNotice)
   /// A Raft message.
   case message(Envelope)
   /// A client's request.

@@ -41,7 +41,7 @@ package struct FrameDecoder: Sendable {
     case .helloReply: return .helloReply(try HelloReply(from: &reader))
     case .ping: return .ping(try Ping(from: &reader))
     case .pong: return .pong(try Pong(from: &reader))
-    case .rest: return .rest(try Rest(from: &reader))
+    case .rest: return .rest(try QuiescenceNotice(from: &reader))
     case .clientRequest: return .clientRequest(try ReplicaRequest(from: &reader))
     case .shardRequest: return .shardRequest(try State.ShardInput(from: &reader))
     case .clientReply: return .clientReply(try ReplicaReply(from: &reader))

@@ -83,7 +83,7 @@ package enum FrameEncoder {
     case .helloReply(let body): body.encodedSize
     case .ping: Ping.encodedSize
     case .pong: Pong.encodedSize
-    case .rest: Rest.encodedSize
+    case .rest: QuiescenceNotice.encodedSize
     case .message(let envelope): bodySize(of: envelope)
     case .clientRequest(let body): body.wireSize
     case .shardRequest(let body): body.wireSize

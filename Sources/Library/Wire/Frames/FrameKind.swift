@@ -8,7 +8,7 @@ package enum FrameKind: UInt8, Hashable, Sendable, CaseIterable {
   case ping = 0x03
   /// Its reply: ``Pong``.
   case pong = 0x04
-  /// Announces that a group has quiesced: ``Rest``.
+  /// Announces that a group has quiesced: ``QuiescenceNotice``.
   case rest = 0x05
 
   /// A client's request.

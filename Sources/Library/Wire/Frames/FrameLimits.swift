@@ -44,5 +44,5 @@ package struct FrameLimits: Hashable, Sendable {
   }
 
   /// The limits before the handshake: nothing longer than a ``Hello``.
-  package static let greeting = FrameLimits(bodyBytes: 4_096)
+  package static let handshake = FrameLimits(bodyBytes: 4_096)
 }

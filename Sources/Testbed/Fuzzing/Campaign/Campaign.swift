@@ -12,7 +12,7 @@ package struct FuzzCampaign: Sendable {
   /// What they draw from.
   package var profile: FuzzProfile
   /// What is wrong on purpose; nil for the correct build.
-  package var variant: KnownBadVariant?
+  package var variant: FuzzMutant?
   /// How many threads work.
   package var jobs = 1
   /// After how many failures no more seeds are begun.
@@ -36,7 +36,7 @@ package struct FuzzCampaign: Sendable {
   }
 
   /// Makes a campaign.
-  package init(seeds: ClosedRange<UInt64>, profile: FuzzProfile, variant: KnownBadVariant? = nil, jobs: Int = 1) {
+  package init(seeds: ClosedRange<UInt64>, profile: FuzzProfile, variant: FuzzMutant? = nil, jobs: Int = 1) {
     self.seeds = seeds
     self.profile = profile
     self.variant = variant
@@ -72,7 +72,7 @@ package struct FuzzCampaign: Sendable {
 
   /// Runs one seed; a plan that cannot be drawn or set up is a failure like any other.
   static func runSeed(
-    _ seed: UInt64, _ profile: FuzzProfile, _ variant: KnownBadVariant?
+    _ seed: UInt64, _ profile: FuzzProfile, _ variant: FuzzMutant?
   ) -> FuzzOutcome {
     if profile == .manyGroups {
       return ManyGroupsRun(ManyGroupsPlan(seed: seed), mutant: variant?.multiGroupMutant).execute()
@@ -121,7 +121,7 @@ package struct FuzzReport: Sendable {
   /// What the seeds drew from.
   package let profile: FuzzProfile
   /// What was wrong on purpose.
-  package let variant: KnownBadVariant?
+  package let variant: FuzzMutant?
   /// How many seeds ended.
   package private(set) var seeds = 0
   /// How many simulated events took place.

@@ -8,7 +8,7 @@ import RaftSimulation
 /// ``DeltaDebugging``, then machines of the fleet are left out and noise is switched off.
 package struct Minimiser {
   /// What is wrong on purpose.
-  package var variant: KnownBadVariant?
+  package var variant: FuzzMutant?
   /// How many runs it may take.
   package var mostRuns = 400
 
@@ -33,7 +33,7 @@ package struct Minimiser {
   }
 
   /// Makes a minimiser.
-  package init(variant: KnownBadVariant? = nil) { self.variant = variant }
+  package init(variant: FuzzMutant? = nil) { self.variant = variant }
 
   /// The smallest plan found for a seed that fails; nil when the seed does not fail.
   ///

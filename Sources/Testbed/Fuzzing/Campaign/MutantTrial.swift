@@ -5,7 +5,7 @@ import Synchronization
 /// How soon the checkers find a mutant: seeds are run from several starts until one fails.
 package struct MutantTrial: Sendable {
   /// The variant.
-  package var variant: KnownBadVariant
+  package var variant: FuzzMutant
   /// For each start, what was found.
   package var starts: [Start]
 
@@ -46,7 +46,7 @@ package struct MutantTrial: Sendable {
 /// The trial of several variants, and of the correct build on the same seeds.
 package struct MutantTrials: Sendable {
   /// The variants.
-  package var variants: [KnownBadVariant]
+  package var variants: [FuzzMutant]
   /// From how many starts each is tried.
   package var starts = 5
   /// How many seeds are run from a start at most.
@@ -73,13 +73,13 @@ package struct MutantTrials: Sendable {
   }
 
   /// Trials of these variants.
-  package init(variants: [KnownBadVariant]) { self.variants = variants }
+  package init(variants: [FuzzMutant]) { self.variants = variants }
 
   /// Runs everything: `began` is called by the threads that work, with the thread's number, the seed that it begins and
   /// the variant; `progress` is told of every trial that ended; `shouldStop` is asked now and then. A trial that is
   /// stopped is left out.
   package func run(
-    began: @escaping @Sendable (_ job: Int, _ seed: UInt64, _ variant: KnownBadVariant) -> Void = { _, _, _ in },
+    began: @escaping @Sendable (_ job: Int, _ seed: UInt64, _ variant: FuzzMutant) -> Void = { _, _, _ in },
     progress: (MutantTrial) -> Void = { _ in }, shouldStop: @escaping @Sendable () -> Bool = { false }
   ) -> Result {
     var result = Result()
@@ -107,7 +107,7 @@ package struct MutantTrials: Sendable {
   private static func first(of start: Int) -> UInt64 { 1 + UInt64(start) * stride }
 
   private func trial(
-    of variant: KnownBadVariant, _ began: @escaping @Sendable (Int, UInt64, KnownBadVariant) -> Void,
+    of variant: FuzzMutant, _ began: @escaping @Sendable (Int, UInt64, FuzzMutant) -> Void,
     _ shouldStop: @escaping @Sendable () -> Bool
   ) -> MutantTrial {
     let shared = Shared(starts: starts)
@@ -144,7 +144,7 @@ package struct MutantTrials: Sendable {
   }
 
   private func search(
-    _ variant: KnownBadVariant, from first: UInt64, began: (UInt64) -> Void, _ shouldStop: () -> Bool
+    _ variant: FuzzMutant, from first: UInt64, began: (UInt64) -> Void, _ shouldStop: () -> Bool
   ) -> MutantTrial.Start {
     for count in 1...mostSeeds {
       began(first + UInt64(count - 1))

@@ -61,7 +61,7 @@ final class ManyGroupsProcess {
   var isTurnScheduled = false
   var timerDue = Instant.distantFuture
   /// The groups that were quiescent after the last turn.
-  var restingCount = 0
+  var quiescentCount = 0
   /// The events that wait for the end of a pause; nil while the process is not paused.
   var deferred: [() -> Void]?
 

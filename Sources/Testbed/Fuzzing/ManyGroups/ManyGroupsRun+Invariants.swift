@@ -59,11 +59,11 @@ extension ManyGroupsRun {
 
   /// Checks that no group of a process lacks a timer while it has work to do.
   func checkQuiescenceAndTimers(_ process: ManyGroupsProcess) {
-    var resting = 0
+    var quiescent = 0
     for group in plan.groups {
       let server = process[group]
-      if process.host.isResting(group) {
-        resting += 1
+      if process.host.isQuiescent(group) {
+        quiescent += 1
         if let reason = reasonToBeAwake(group, on: process) {
           fail(FuzzFailure.Check.quiescence, "\(group): \(process.id) is quiescent, but \(reason)")
         }
@@ -71,19 +71,19 @@ extension ManyGroupsRun {
         fail(FuzzFailure.Check.timers, "\(group): \(process.id) misses its deadline at \(server.pointee.nextDeadline)")
       }
     }
-    coverage.count(.groupsQuiesced, resting - process.restingCount)
-    coverage.count(.groupsWoken, process.restingCount - resting)
-    process.restingCount = resting
+    coverage.count(.groupsQuiesced, quiescent - process.quiescentCount)
+    coverage.count(.groupsWoken, process.quiescentCount - quiescent)
+    process.quiescentCount = quiescent
   }
 
   /// Checks that a leader that quiesces leaves no connected member without the commit index: nothing would bring it later.
-  func checkInformed(_ member: NodeID, of rest: Rest, in group: GroupID, by leader: ManyGroupsProcess) {
+  func checkInformed(_ member: NodeID, of notice: QuiescenceNotice, in group: GroupID, by leader: ManyGroupsProcess) {
     guard let connection = link(leader.id, member).connection, leader.connections[member.slot].number == connection,
-      let commit = nodes[member.slot].process?[group].pointee.node.commitIndex, commit < rest.last
+      let commit = nodes[member.slot].process?[group].pointee.node.commitIndex, commit < notice.last
     else { return }
     fail(
       FuzzFailure.Check.quiescence,
-      "\(group): \(leader.id) quiesces at \(rest.last), but \(member) has committed \(commit)")
+      "\(group): \(leader.id) quiesces at \(notice.last), but \(member) has committed \(commit)")
   }
 
   private func reasonToBeAwake(_ group: GroupID, on process: ManyGroupsProcess) -> String? {

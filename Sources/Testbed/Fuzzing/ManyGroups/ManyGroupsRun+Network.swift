@@ -33,10 +33,10 @@ extension ManyGroupsRun {
         $0.host.receive(envelope, for: group, at: self.now)
       }
     }
-    for (group, member, rest) in effects.rests {
-      record("\(sender) tells \(member) that it quiesces at \(rest.last)", in: group)
-      checkInformed(member, of: rest, in: group, by: process)
-      sendFrame(from: process, to: member) { $0.host.receive(rest, of: group, from: sender) }
+    for (group, member, notice) in effects.quiescenceNotices {
+      record("\(sender) tells \(member) that it quiesces at \(notice.last)", in: group)
+      checkInformed(member, of: notice, in: group, by: process)
+      sendFrame(from: process, to: member) { $0.host.receive(notice, of: group, from: sender) }
     }
     for addressed in effects.replies {
       let origin = NodeID(UInt32(addressed.to.rawValue))

@@ -84,7 +84,7 @@ extension ManyGroupsRun {
         if process[group].pointee.leader != leader.id { return "\(group): \(process.id) does not follow \(leader.id)" }
         if applied != last { return "\(group): \(process.id) has applied \(applied) of \(last) entries" }
         // A learner that missed the announcement stays awake, and sends nothing.
-        if configuration.isVoter(process.id), !process.host.isResting(group) {
+        if configuration.isVoter(process.id), !process.host.isQuiescent(group) {
           return "\(group): \(process.id) has not quiesced"
         }
       }

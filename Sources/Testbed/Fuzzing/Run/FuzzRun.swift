@@ -39,7 +39,7 @@ package struct FuzzRun: ~Copyable {
   ///
   /// Throws only if the plan is impossible, which is a defect of the drawing.
   package static func make(
-    _ plan: FuzzPlan, variant: KnownBadVariant? = nil, recordsTimeline: Bool = false
+    _ plan: FuzzPlan, variant: FuzzMutant? = nil, recordsTimeline: Bool = false
   ) throws -> FuzzRun {
     var setup = plan.setup
     variant?.prepare(&setup)

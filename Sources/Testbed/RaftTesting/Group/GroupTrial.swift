@@ -11,7 +11,7 @@ struct GroupTrial<Machine: StateMachine>: Sendable {
   let model: (any SequentialModel)?
   let commands: CommandSource
   /// What is wrong with the group on purpose; nothing but in tests of the checks.
-  var variant: KnownBadVariant?
+  var variant: FuzzMutant?
 
   /// How many commands and queries the clients of a site have.
   private static var operationsPerSite: Int { 60 }

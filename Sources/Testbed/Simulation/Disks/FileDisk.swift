@@ -16,7 +16,7 @@ final class FileDisk {
   private let settings: StorageSettings
   /// The log while the machine is up, and the files while it is down.
   private var log: Log?
-  private var resting: DefectiveFiles
+  private var closedFiles: DefectiveFiles
   /// The states, other than the one reported durable, that recovery may find, oldest first.
   private(set) var unreported: [DiskContents] = []
   /// Snapshots that the log has taken and that are not durable yet.
@@ -35,14 +35,14 @@ final class FileDisk {
     var files = DefectiveFiles()
     try Log.setUp(in: &files, identity: identity, bootstrap: bootstrap, settings: settings)
     files.defect = defect
-    resting = files
+    closedFiles = files
     log = try Log.open(in: &files, identity: identity, settings: settings).log
   }
 
   /// The files as they are.
   var base: MemoryFiles {
-    get { log?.files.base ?? resting.base }
-    set { if let log { log.files.base = newValue } else { resting.base = newValue } }
+    get { log?.files.base ?? closedFiles.base }
+    set { if let log { log.files.base = newValue } else { closedFiles.base = newValue } }
   }
 
   // MARK: Writing
@@ -102,7 +102,7 @@ final class FileDisk {
 
   /// The machine loses power, or only its process is killed: a draw.
   func losePower(_ random: inout RandomSource) {
-    resting = FileDisk.afterPowerLoss(log?.files ?? resting, &random)
+    closedFiles = FileDisk.afterPowerLoss(log?.files ?? closedFiles, &random)
     log = nil
     staged.removeAll()
   }
@@ -118,24 +118,24 @@ final class FileDisk {
     _ random: inout RandomSource, _ counts: inout StorageCounts
   ) throws(StorageError) -> RecoveredStorage {
     if random.nextBool(probability: 0.2) {
-      resting.base.powerFailsAt = resting.base.operations + Int(random.next(below: 6))
+      closedFiles.base.powerFailsAt = closedFiles.base.operations + Int(random.next(below: 6))
       do throws(StorageError) {
         return try open()
       } catch {
-        guard resting.base.isOff else { throw error }
+        guard closedFiles.base.isOff else { throw error }
         counts.startsInterrupted += 1
-        resting = FileDisk.afterPowerLoss(resting, &random)
+        closedFiles = FileDisk.afterPowerLoss(closedFiles, &random)
       }
     }
     return try open()
   }
 
   private func open() throws(StorageError) -> RecoveredStorage {
-    let (log, recovered) = try Log.open(in: &resting, identity: identity, settings: settings)
+    let (log, recovered) = try Log.open(in: &closedFiles, identity: identity, settings: settings)
     log.files.base.powerFailsAt = nil
     self.log = log
     // The log has them, and would copy them at its first write.
-    resting = DefectiveFiles()
+    closedFiles = DefectiveFiles()
     unreported.removeAll()
     isFlipped = false
     return recovered
@@ -145,7 +145,7 @@ final class FileDisk {
   func afterPowerLoss(
     _ survival: MemoryFiles.Survival, _ random: inout RandomSource
   ) throws(StorageError) -> RecoveredStorage {
-    let files = log?.files ?? resting
+    let files = log?.files ?? closedFiles
     var found = DefectiveFiles(files.base.afterPowerLoss(survival, &random), defect: files.defect)
     return try Log.open(in: &found, identity: identity, settings: settings).recovered
   }
@@ -179,7 +179,7 @@ final class FileDisk {
 
   /// Loses everything; the machine is down.
   func wipe() {
-    resting.base = MemoryFiles()
+    closedFiles.base = MemoryFiles()
     unreported.removeAll()
   }
 }

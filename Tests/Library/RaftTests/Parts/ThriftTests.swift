@@ -162,14 +162,14 @@ import Testing
     var leader = busyLeader { $0.writeBatchInterval = .zero }
     _ = try propose(to: &leader)
     leader.receive(accepted(1, 2))
-    let restsBefore = leader.node.isAtRest
+    let restsBefore = leader.node.canQuiesce
     #expect(leader.timeOut().appends.map(\.commit.rawValue) == [2])
     leader.receive(accepted(1, 2), from: 2)
-    let restsAfter = leader.node.isAtRest
+    let restsAfter = leader.node.canQuiesce
     #expect(!restsBefore && restsAfter)
     // All have all entries: a deadline alone keeps the group awake, since a commit index may be owed.
     leader.node.leadership.thrift.owedDeadline = leader.now + ThriftTests.interval
-    let restsWithDeadline = leader.node.isAtRest
+    let restsWithDeadline = leader.node.canQuiesce
     #expect(!restsWithDeadline)
   }
 

@@ -33,7 +33,7 @@ import Testing
   }
 
   /// Such a leader, which has just committed entry 2 after 100 µs while three more entries wait.
-  private func gatheringLeader() throws -> Solo {
+  private func groupCommitLeader() throws -> Solo {
     var leader = try busyLeader()
     for _ in 1...3 { _ = try propose(to: &leader) }
     leader.wait(.microseconds(100))
@@ -42,7 +42,7 @@ import Testing
   }
 
   @Test func theyWaitForWhoWasJustAnswered() throws {
-    var leader = try gatheringLeader()
+    var leader = try groupCommitLeader()
     #expect(try propose(to: &leader) == [4, 4])
     leader.wait(.microseconds(100))
     leader.receive(accepted(1, 6))
@@ -51,13 +51,13 @@ import Testing
   }
 
   @Test func butNoLongerThanTwiceWhatTheCommitTook() throws {
-    var leader = try gatheringLeader()
+    var leader = try groupCommitLeader()
     #expect(leader.node.nextDeadline == leader.now + .microseconds(200))
     #expect(leader.timeOut().appends.map(\.entries.count) == [3, 3])
   }
 
   @Test func aHostIsToldWhenClientsWaitForTheDeadline() throws {
-    var leader = try gatheringLeader()
+    var leader = try groupCommitLeader()
     var held = [leader.node.holdsBackRequests]
     leader.timeOut()
     held.append(leader.node.holdsBackRequests)
@@ -79,25 +79,25 @@ import Testing
   }
 
   @Test func whereOthersComeThanWereAnsweredTheLeaderSoonWaitsHardlyEver() {
-    var gathering = Gathering()
+    var groupCommit = GroupCommit()
     func tries(in commits: Int, answered: Int, waiting: Int) -> Int {
       (0..<commits).count { _ in
-        gathering.recordCommit(of: answered, waiting: waiting)
-        return gathering.awaitsMore(than: LogIndex(100), at: .zero)
+        groupCommit.recordCommit(of: answered, waiting: waiting)
+        return groupCommit.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
     #expect(tries(in: 1_000, answered: 4, waiting: 4) <= 11)
-    #expect(tries(in: 10 * Gathering.longestPause, answered: 4, waiting: 4) <= 10)
-    _ = tries(in: Gathering.longestPause, answered: 8, waiting: 0)
+    #expect(tries(in: 10 * GroupCommit.longestPause, answered: 4, waiting: 4) <= 10)
+    _ = tries(in: GroupCommit.longestPause, answered: 8, waiting: 0)
     #expect(tries(in: 100, answered: 8, waiting: 0) == 100)
   }
 
   @Test func butForACrowdWhateverCameOfItBefore() {
-    var gathering = Gathering()
+    var groupCommit = GroupCommit()
     func tries(answered: Int, waiting: Int) -> Int {
       (0..<1_000).count { _ in
-        gathering.recordCommit(of: answered, waiting: waiting)
-        return gathering.awaitsMore(than: LogIndex(100), at: .zero)
+        groupCommit.recordCommit(of: answered, waiting: waiting)
+        return groupCommit.awaitsMore(than: LogIndex(100), at: .zero)
       }
     }
     #expect(tries(answered: 15, waiting: 15) <= 11)
@@ -108,9 +108,9 @@ import Testing
 
   @Test(arguments: [(15, 0, 2), (16, 0, 3), (24, 3, 3), (24, 4, 2), (1, 15, 2), (1, 16, 3)])
   func aCrowdIsAwaitedLongerThanAFew(answered: Int, waiting: Int, milliseconds: Int64) {
-    var gathering = Gathering()
-    gathering.recordCommit(of: answered, waiting: waiting)
-    #expect(gathering.end == .zero + .milliseconds(milliseconds))
+    var groupCommit = GroupCommit()
+    groupCommit.recordCommit(of: answered, waiting: waiting)
+    #expect(groupCommit.end == .zero + .milliseconds(milliseconds))
   }
 
   @Test(arguments: [(100, 300), (700, 1_300)])
@@ -144,9 +144,9 @@ import Testing
   @Test func aCommitIndexThatFindsNoEntriesGoesAloneBeforeTheGroupRests() throws {
     var leader = try busyLeader()
     for follower in 1...2 { #expect(leader.receive(accepted(1, 2), from: follower).isEmpty) }
-    let restsBefore = leader.node.isAtRest
+    let restsBefore = leader.node.canQuiesce
     #expect(leader.wait(WriteBatchTests.interval).appends.map(\.commit.rawValue) == [2, 2])
-    let restsAfter = leader.node.isAtRest
+    let restsAfter = leader.node.canQuiesce
     #expect(!restsBefore && restsAfter)
   }
 
@@ -173,7 +173,7 @@ import Testing
   }
 }
 
-extension Gathering {
+extension GroupCommit {
   /// A commit that took a millisecond, at the start of time and with a log that ends at 100.
   fileprivate mutating func recordCommit(of answered: Int, waiting: Int) {
     recordCommit(

@@ -52,7 +52,7 @@ final class FrameCaller: Sendable {
   /// Ends the connection.
   func close() async throws { try await loop.submit { self.connection.withLock { $0 }?.close() }.get() }
 
-  /// Whether the greeting was accepted.
+  /// Whether the handshake was accepted.
   var isReady: Bool { state.withLock { $0.isReady } }
 
   /// Why the connection ended; nil while it has not.

@@ -40,7 +40,7 @@ enum GoldenFrames {
       .helloReply(.accepted(Welcome(version: ProtocolVersion(2), node: node, groupCount: 6, run: run)))
     case .ping: .ping(Ping(sentAt: Instant(nanoseconds: 0x1122)))
     case .pong: .pong(Pong(pingSentAt: Instant(nanoseconds: 0x1122), sentAt: Instant(nanoseconds: -2)))
-    case .rest: .rest(Rest(term: Term(3), last: LogIndex(0x44)))
+    case .rest: .rest(QuiescenceNotice(term: Term(3), last: LogIndex(0x44)))
     case .clientRequest:
       .clientRequest(
         ClientRequest(

@@ -22,7 +22,7 @@ struct RandomFrames {
     case .helloReply: .helloReply(helloReply())
     case .ping: .ping(Ping(sentAt: instant()))
     case .pong: .pong(Pong(pingSentAt: instant(), sentAt: instant()))
-    case .rest: .rest(Rest(term: term(), last: index()))
+    case .rest: .rest(QuiescenceNotice(term: term(), last: index()))
     case .clientRequest: .clientRequest(clientRequest())
     case .shardRequest: .shardRequest(shardRequest())
     case .clientReply: .clientReply(clientReply())

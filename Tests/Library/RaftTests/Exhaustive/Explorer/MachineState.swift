@@ -4,7 +4,7 @@
 ///
 /// Left out, and why (a test holds the list to the fields that there are):
 /// - what time decides, since the clock stands still and every span is zero: `now`, `random`, `electionTimeout`,
-///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd`, `gathering`, `thrift` and round times of a leadership,
+///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd`, `groupCommit`, `thrift` and round times of a leadership,
 ///   `lastSent`, `lastHeard` and whether it is spare of a member, `lastProgress` and the durations of writes;
 /// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `timeoutsPassed`, `handicap` of a
 ///   member, `lastSuccessor` and `nextHandover` of a leadership;

@@ -56,7 +56,7 @@ import Testing
         "fleet",
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
-        "assignedReads", "gathering", "thrift", "messageSize", "catchUps",
+        "assignedReads", "groupCommit", "thrift", "messageSize", "catchUps",
         "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor", "nextHandover",
       ])
     #expect(

@@ -6,7 +6,7 @@ import RaftRuntime
 import RaftWire
 
 /// A node's status, counters and queue lengths, for the embedding application's metrics.
-struct NodeFigures: Sendable {
+struct MetricsSample: Sendable {
   var status: NodeStatus
   /// Bytes of the entries that it wrote to its log.
   var logBytes: UInt64
@@ -23,13 +23,13 @@ struct NodeFigures: Sendable {
 }
 
 extension NodeHost {
-  private var figures: NodeFigures {
+  private var sample: MetricsSample {
     let entriesForDisk: Int = replica.member.map { $0.lastPosition.index - $0.durableIndex } ?? 0
     var waitingCalls = 0
     for case .service(let client as LocalClient) in clients.addresses.endpoints {
       waitingCalls += client.requests.count
     }
-    return NodeFigures(
+    return MetricsSample(
       status: replica.status, logBytes: metrics.logBytes, leaderChanges: metrics.leaderChanges,
       waitingCalls: waitingCalls, entriesForDisk: entriesForDisk,
       bytesToSend: peers.links.reduce(0) { $0 + $1.queuedBytes }, leasedReads: replica.readLease.reads.served,
@@ -37,14 +37,14 @@ extension NodeHost {
   }
 
   /// Replies with the node's current metrics.
-  fileprivate func answerFigures(_ done: (NodeFigures?) -> Void) { done(hasEnded ? nil : figures) }
+  fileprivate func sampleMetrics(_ done: (MetricsSample?) -> Void) { done(hasEnded ? nil : sample) }
 }
 
 extension RunningNode {
   /// The node's current metrics; nil if it has stopped.
-  func figures() async -> NodeFigures? {
+  func sample() async -> MetricsSample? {
     await withCheckedContinuation { continuation in
-      let isTaken = onLoop { self.host.answerFigures { continuation.resume(returning: $0) } }
+      let isTaken = onLoop { self.host.sampleMetrics { continuation.resume(returning: $0) } }
       if !isTaken { continuation.resume(returning: nil) }
     }
   }

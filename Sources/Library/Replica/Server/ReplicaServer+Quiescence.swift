@@ -1,18 +1,18 @@
 import Raft
 
-/// Quiescence, for hosts of many servers; see `RaftNode.isAtRest`. The queries are mutating, since a getter that is not
+/// Quiescence, for hosts of many servers; see `RaftNode.canQuiesce`. The queries are mutating, since a getter that is not
 /// inlined copies the whole server.
 extension ReplicaServer {
   /// Whether the server is the leader and is idle until the next request.
-  package var isAtRest: Bool {
+  package var canQuiesce: Bool {
     mutating get {
-      writes.count == 0 && reads.count == 0 && !isSavingSnapshot && !isRestoring && node.isAtRest
+      writes.count == 0 && reads.count == 0 && !isSavingSnapshot && !isRestoring && node.canQuiesce
     }
   }
 
   /// Whether the server follows a quiescent leader and is fully caught up.
-  package mutating func rests(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
-    reads.count == 0 && !isSavingSnapshot && !isRestoring && node.rests(under: leader, in: term, with: last)
+  package mutating func canQuiesce(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
+    reads.count == 0 && !isSavingSnapshot && !isRestoring && node.canQuiesce(under: leader, in: term, with: last)
   }
 
   /// Wakes a quiescent server, and tells it whether its leader's process is connected.

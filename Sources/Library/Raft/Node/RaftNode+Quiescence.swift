@@ -4,7 +4,7 @@
 /// Hosts query this after every turn. The accessors are mutating, because calling a getter would copy the whole node.
 extension RaftNode {
   /// Whether the node is an idle leader: all members have its whole log, and it would only send heartbeats.
-  package var isAtRest: Bool {
+  package var canQuiesce: Bool {
     mutating get {
       guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
         leadership.transfer == nil, leadership.departure == nil, leadership.fleet.isEmpty, !configuration.isJoint,
@@ -33,8 +33,8 @@ extension RaftNode {
     }
   }
 
-  /// Whether the node has all that a leader at rest has, and knows that it is committed.
-  package mutating func rests(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
+  /// Whether the node has all that a quiescent leader has, and knows that it is committed.
+  package mutating func canQuiesce(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
     fault == nil && role == .follower && self.leader == leader && self.term == term && log.lastIndex == last
       && appliedIndex == last && writes.isSettled
   }

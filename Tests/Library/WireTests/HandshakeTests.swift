@@ -5,7 +5,7 @@ import Testing
 @testable import RaftReplica
 @testable import RaftWire
 
-@Suite("Greetings") struct GreetingTests {
+@Suite("Handshakes") struct HandshakeTests {
   private let cluster = ClusterID(high: 1, low: 2)
   private let listener = NodeIntroduction(
     node: NodeID(4), incarnation: 9, role: .voter, locality: Locality(1), site: "eu-central-1")

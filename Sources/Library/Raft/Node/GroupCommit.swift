@@ -4,11 +4,11 @@
 /// leader expects as many proposals as it has just answered. The guess was right if nearly all of them are in the next
 /// commit and few follow it. After wrong guesses, as under open-loop load, the leader backs off. Under heavy load it
 /// always waits, because sharing a wave saves CPU time.
-struct Gathering: Sendable {
+struct GroupCommit: Sendable {
   /// The most commits between two tries.
   static let longestPause = 1_024
   /// This many entries cost about as much CPU time as the messages and fsyncs of their wave.
-  static let crowd = 16
+  static let largeBatch = 16
 
   /// The entry with which all that is expected is there, and until when it is waited for.
   private var last: LogIndex = .zero
@@ -21,23 +21,23 @@ struct Gathering: Sendable {
 
   /// Whether load is heavy: many entries arrived during a commit, or are in it with few behind it. Size alone is no
   /// evidence, because the wait makes commits large under any steady load.
-  private static func isCrowded(answered: Int, waiting: Int) -> Bool {
-    waiting >= crowd || (answered >= crowd && waiting <= answered / 8)
+  private static func isHeavyLoad(answered: Int, waiting: Int) -> Bool {
+    waiting >= largeBatch || (answered >= largeBatch && waiting <= answered / 8)
   }
 
   /// Records a commit, with further entries waiting up to `logEnd`. No wave waits beyond `limit`.
   mutating func recordCommit(
     of answered: Int, waiting: Int, logEnd: LogIndex, took: TimeSpan, at now: Instant, limit: Instant
   ) {
-    let isCrowded = Gathering.isCrowded(answered: answered, waiting: waiting)
-    if isCrowded {
+    let isHeavyLoad = GroupCommit.isHeavyLoad(answered: answered, waiting: waiting)
+    if isHeavyLoad {
       (pause, nextPause) = (0, 0)
     } else if expected > 0 {
       if answered >= expected - expected / 4, waiting <= expected / 4 {
         nextPause = nextPause * 3 / 4
       } else {
         pause = nextPause
-        nextPause = min(2 * nextPause + 1, Gathering.longestPause)
+        nextPause = min(2 * nextPause + 1, GroupCommit.longestPause)
       }
     }
     (expected, end) = (0, .zero)
@@ -45,7 +45,7 @@ struct Gathering: Sendable {
     guard answered + waiting > 1 else { return }
     (expected, last) = (answered + waiting, logEnd + answered)
     // Longer than the commit took, since many clients are answered one after the other.
-    end = min(now + took * (isCrowded ? 3 : 2), limit)
+    end = min(now + took * (isHeavyLoad ? 3 : 2), limit)
   }
 
   /// Whether a wave that ends at `logEnd` is to wait for more.

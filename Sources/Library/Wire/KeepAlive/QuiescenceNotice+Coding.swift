@@ -1,7 +1,7 @@
 import Raft
 import RaftReplica
 
-extension Rest {
+extension QuiescenceNotice {
   static let encodedSize = 16
 
   func write(to writer: inout WireWriter) {
@@ -10,7 +10,7 @@ extension Rest {
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(Rest.encodedSize, .fields)
+    try reader.need(QuiescenceNotice.encodedSize, .fields)
     let term = Term(reader.number(UInt64.self))
     self.init(term: term, last: LogIndex(reader.number(UInt64.self)))
   }

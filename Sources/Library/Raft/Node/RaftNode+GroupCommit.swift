@@ -11,7 +11,7 @@ extension RaftNode {
   }
 
   /// Whether the members or the leader are about to change: no message is kept back meanwhile.
-  var isChangeUnderWay: Bool {
+  var isChangeInProgress: Bool {
     mutating get { !pendingConfigurations.isEmpty || leadership.transfer != nil || leadership.departure != nil }
   }
 
@@ -19,7 +19,7 @@ extension RaftNode {
   /// entries are in flight or more are expected.
   private var endOfWait: Instant? {
     mutating get {
-      guard !isChangeUnderWay else { return nil }
+      guard !isChangeInProgress else { return nil }
       guard let first = leadership.unwritten else {
         return leadership.commitToAnnounce && !leadership.unsent ? leadership.batchEnd : nil
       }
@@ -27,13 +27,13 @@ extension RaftNode {
         leadership.uncommittedBytes < settings.maximumBytesPerMessage
       else { return nil }
       if commitIndex < first.previous { return leadership.batchEnd }
-      return leadership.gathering.awaitsMore(than: log.lastIndex, at: now) ? leadership.gathering.end : nil
+      return leadership.groupCommit.awaitsMore(than: log.lastIndex, at: now) ? leadership.groupCommit.end : nil
     }
   }
 
   /// Records a commit of `answered` entries within the batching interval.
   mutating func expectProposals(answered: Int) {
-    leadership.gathering.recordCommit(
+    leadership.groupCommit.recordCommit(
       of: answered, waiting: log.lastIndex - commitIndex, logEnd: log.lastIndex,
       took: settings.writeBatchInterval - (leadership.batchEnd - now), at: now, limit: leadership.batchEnd)
   }

@@ -5,7 +5,7 @@ import RaftStorage
 import RaftStorageModel
 
 /// A mutant that the checkers must detect: of the protocol, of a host's disk handling, or of the write-ahead log.
-package struct KnownBadVariant: Sendable, Hashable {
+package struct FuzzMutant: Sendable, Hashable {
   enum Mechanism: Sendable, Hashable {
     case core(Mutant)
     case disk(DiskDefect)
@@ -51,20 +51,20 @@ package struct KnownBadVariant: Sendable, Hashable {
   }
 
   /// All variants, in the order in which they are listed; none of the protocol where it was built without them.
-  package static let all: [KnownBadVariant] = core + disks + files + manyGroups
+  package static let all: [FuzzMutant] = core + disks + files + manyGroups
 
   /// The variants of the protocol; none where it was built without them.
-  package static var core: [KnownBadVariant] {
+  package static var core: [FuzzMutant] {
     #if Mutants
-      Mutant.allCases.map { KnownBadVariant($0) }
+      Mutant.allCases.map { FuzzMutant($0) }
     #else
       []
     #endif
   }
 
-  private static var manyGroups: [KnownBadVariant] {
+  private static var manyGroups: [FuzzMutant] {
     #if Mutants
-      MultiGroupMutant.allCases.map { KnownBadVariant(manyGroups: $0) }
+      MultiGroupMutant.allCases.map { FuzzMutant(manyGroups: $0) }
     #else
       []
     #endif
@@ -74,32 +74,32 @@ package struct KnownBadVariant: Sendable, Hashable {
   var multiGroupMutant: MultiGroupMutant? { if case .manyGroups(let mutant) = place { mutant } else { nil } }
 
   private static let disks = [
-    KnownBadVariant(.ignoresChecksums, "checksums-ignored", "damaged records are used as they are"),
-    KnownBadVariant(.dropsDamage, "damage-dropped", "a damaged record and all later ones are silently dropped"),
-    KnownBadVariant(.ignoresWriteFailures, "write-failure-ignored", "a failed fsync is reported as successful"),
-    KnownBadVariant(.reusesIdentity, "wiped-node-returns", "a node that lost its disk returns under its old identity"),
+    FuzzMutant(.ignoresChecksums, "checksums-ignored", "damaged records are used as they are"),
+    FuzzMutant(.dropsDamage, "damage-dropped", "a damaged record and all later ones are silently dropped"),
+    FuzzMutant(.ignoresWriteFailures, "write-failure-ignored", "a failed fsync is reported as successful"),
+    FuzzMutant(.reusesIdentity, "wiped-node-returns", "a node that lost its disk returns under its old identity"),
   ]
 
   private static let files = [
-    KnownBadVariant(
+    FuzzMutant(
       files: .acknowledgesBeforeSync, "storage-acknowledges-before-sync",
       "the log acknowledges writes before fsync"),
-    KnownBadVariant(
+    FuzzMutant(
       files: .neverSynchronizesDirectory, "storage-skips-directory-sync", "the directory is never fsynced"),
-    KnownBadVariant(
+    FuzzMutant(
       files: .leavesSnapshotUnsynchronized, "storage-deletes-segment-before-snapshot-is-durable",
       "log segments are deleted before the snapshot that covers them is durable"),
-    KnownBadVariant(
+    FuzzMutant(
       files: .retriesFailedSync, "storage-retries-failed-sync",
       "a failed fsync is retried and the retry is trusted"),
-    KnownBadVariant(
+    FuzzMutant(
       files: .ignoresChecksums, "storage-checksums-ignored", "damaged sectors of the log are used as they are"),
-    KnownBadVariant(
+    FuzzMutant(
       files: .truncatesAtDamage, "storage-truncates-damaged-middle", "the log is truncated at a damaged sector"),
   ]
 
   /// The variant with a name; nil when there is none.
-  package static func named(_ name: String) -> KnownBadVariant? { all.first { $0.name == name } }
+  package static func named(_ name: String) -> FuzzMutant? { all.first { $0.name == name } }
 
   func prepare(_ setup: inout SimulationSetup) {
     #if Mutants

@@ -1,0 +1,135 @@
+import Testing
+
+@testable import Raft
+
+/// Nodes that a host leaves alone while they have nothing to do.
+@Suite("Quiescence") struct QuiescenceTests {
+  /// A group whose host lets members rest as a process with many groups does.
+  private struct Host {
+    var group = TestGroup(voters: 3) { $0.readConfirmation = .lease(clockDriftPartsPerMillion: 0) }
+    var isQuiescent = [false, false, false]
+
+    /// The leader says that it rests, and those who have what it has rest, too.
+    mutating func quiesce() -> Bool {
+      guard let leader = group.leaders.first, group[leader].canQuiesce else { return false }
+      let (term, last) = (group[leader].term, group[leader].lastPosition.index)
+      isQuiescent[leader] = true
+      for slot in 0..<3 where slot != leader && group.members[slot].isUp {
+        isQuiescent[slot] = group[slot].canQuiesce(under: n(leader), in: term, with: last)
+      }
+      return true
+    }
+
+    mutating func wake(_ slot: Int, hearsLeader: Bool = true) {
+      guard isQuiescent[slot] else { return }
+      isQuiescent[slot] = false
+      group.with(slot) { $0.wake(at: $1, hearsLeader: hearsLeader) }
+    }
+
+    /// Lets time pass for those who are awake; whoever gets a message wakes.
+    mutating func run(for span: TimeSpan) {
+      let end = group.now + span
+      while true {
+        while !group.mailbox.isEmpty {
+          let envelope = group.mailbox.removeFirst()
+          let slot = envelope.to.slot
+          if isQuiescent[slot], case .heartbeatResponse = envelope.message { continue }
+          if group.members[slot].isUp { wake(slot) }
+          group.deliver(envelope)
+        }
+        let awake = (0..<3).filter { group.members[$0].isUp && !isQuiescent[$0] }
+        guard let next = awake.map({ group[$0].nextDeadline }).min(), next <= end else { break }
+        group.now = max(group.now, next)
+        for slot in awake where group[slot].nextDeadline <= group.now { group.with(slot) { $0.advance(to: $1) } }
+      }
+      group.now = end
+    }
+  }
+
+  @Test("A leader that rested for a day leads on, and serves no read by what it was promised before")
+  func longRest() throws {
+    var host = Host()
+    host.group.elect(0)
+    host.run(for: .seconds(1))
+    let canQuiesce = host.quiesce()
+    #expect(canQuiesce)
+    #expect(host.isQuiescent == [true, true, true])
+    host.run(for: .seconds(86_400))
+    #expect(host.group.delivered < 100)
+    host.wake(0)
+    host.group.with(0) { $0.requestReadIndex(ReadID(1), at: $1) }
+    #expect(host.group.members[0].reads.isEmpty, "the lease ended while the leader rested")
+    _ = try host.group.propose(0, bytes("after the rest"))
+    host.run(for: .seconds(2))
+    #expect(host.group.members[0].reads.count == 1)
+    #expect(host.group[0].role == .leader && host.group[0].term == Term(1))
+    for slot in 0..<3 { #expect(host.group.commands(slot) == [bytes("after the rest")]) }
+  }
+
+  @Test("A follower that lacks something does not rest, and has the leader go on")
+  func laggard() throws {
+    var host = Host()
+    host.group.elect(0)
+    host.run(for: .seconds(1))
+    // The last heartbeat, which said that the entry is committed, is lost.
+    host.group.isLost = { if case .heartbeat = $0.message { $0.to == n(2) } else { false } }
+    _ = try host.group.propose(0, bytes("one"))
+    host.run(for: .milliseconds(300))
+    let knows = host.group[2].commitIndex == host.group[0].lastPosition.index
+    host.group.isLost = { _ in false }
+    let canQuiesce = host.quiesce()
+    #expect(canQuiesce)
+    #expect(host.isQuiescent == [true, true, knows])
+    host.run(for: .seconds(10))
+    for slot in 0..<3 { #expect(host.group.commands(slot) == [bytes("one")]) }
+    #expect(host.group[0].term == Term(1), "nobody was elected anew")
+  }
+
+  @Test(
+    "Whatever fails and whoever rests meanwhile: one leader a term, one log, and a group that goes on",
+    arguments: 1...40)
+  func schedules(seed: Int) throws {
+    var random = RandomSource(seed: UInt64(seed))
+    var host = Host()
+    var leaders: [Term: Int] = [:]
+    for step in 0..<150 {
+      for slot in host.group.leaders {
+        #expect(leaders.updateValue(slot, forKey: host.group[slot].term) ?? slot == slot)
+      }
+      switch random.next(below: 8) {
+      case 0...2:
+        guard let leader = host.group.leaders.max(by: { host.group[$0].term < host.group[$1].term }) else {
+          break
+        }
+        host.wake(leader)
+        // A leader that was cut off may refuse.
+        _ = try? host.group.propose(leader, bytes("\(step)"))
+      case 3...4: _ = host.quiesce()
+      case 5:
+        // A process ends: those whose leader it ran learn of that by the end of their connections.
+        let slot = Int(random.next(below: 3))
+        guard host.group.members.allSatisfy(\.isUp) else { break }
+        host.group.crash(slot)
+        host.isQuiescent[slot] = false
+        for other in 0..<3 where host.group[other].leader == n(slot) { host.wake(other, hearsLeader: false) }
+      case 6:
+        for slot in 0..<3 where !host.group.members[slot].isUp { host.group.restart(slot, seed: UInt64(step)) }
+      default: break
+      }
+      host.run(for: .milliseconds(Int64(random.next(below: 4_000))))
+    }
+    for slot in 0..<3 where !host.group.members[slot].isUp { host.group.restart(slot) }
+    host.run(for: .seconds(20))
+    let leader = try #require(host.group.leaders.first)
+    host.wake(leader)
+    _ = try host.group.propose(leader, bytes("last"))
+    host.run(for: .seconds(20))
+    #expect(host.group.violations.isEmpty)
+    let log = host.group.commands(leader)
+    #expect(log.last == bytes("last"))
+    for slot in 0..<3 {
+      let own = host.group.commands(slot)
+      #expect(own.last == bytes("last") && own == Array(log.suffix(own.count)))
+    }
+  }
+}
