@@ -185,6 +185,36 @@ struct MessageReaderTests {
     }
   }
 
+  @Test func leaseMessagesHaveTheirOwnNames() throws {
+    let (term, holder, index) = (Term(3), Incarnation(2), LogIndex(9))
+    let requests = [
+      ReadIndexRequest(term: term, id: ReadID(1)),
+      ReadIndexRequest(term: term, .request(holder, sent: .zero)),
+      ReadIndexRequest(term: term, .ack(holder, covered: index)),
+      ReadIndexRequest(term: term, .release(holder, through: .zero)),
+    ]
+    let responses = [
+      ReadIndexResponse(term: term, .grant(holder, requested: .zero, span: .seconds(1), floor: index)),
+      ReadIndexResponse(term: term, .invalidation(after: LogIndex(7), through: index, Footprint())),
+      ReadIndexResponse(term: term, .recall),
+      // What an older leader responds to a lease request.
+      ReadIndexResponse(term: term, id: .lease, index: index),
+    ]
+    var connection = try Connection()
+    for message in requests.map(Message.readIndexRequest) + responses.map(Message.readIndexResponse) {
+      connection.send(Self.bytes(.message(Envelope(from: NodeID(1), to: NodeID(2), message: message))))
+    }
+    let (rows, tally) = try connection.read()
+    let names = [
+      "read-index-request", "lease-request", "invalidation-ack", "lease-release",
+      "lease-grant", "invalidation", "lease-recall", "read-index-response",
+    ]
+    #expect(rows.map(\.message) == names)
+    #expect(rows.map(\.last) == [nil, nil, index, nil, nil, index, nil, nil])
+    #expect(rows.allSatisfy { $0.term == term && $0.first == nil })
+    #expect(tally.lines.map(\.message).sorted() == names.sorted())
+  }
+
   @Test func everyTypeOfFrameHasAWord() {
     #expect(FrameKind.appendEntries.word == "append-entries")
     #expect(Set(FrameKind.allCases.map(\.word)).count == FrameKind.allCases.count)

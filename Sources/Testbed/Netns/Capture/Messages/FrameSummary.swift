@@ -4,6 +4,8 @@ import RaftWire
 
 /// What `wire.csv` tells of a frame.
 struct FrameSummary: Hashable {
+  /// The name of a lease message, which has the frame type of a ReadIndex message.
+  var leaseMessage: String?
   var term: Term?
   var round: Round?
   /// The first entry that it carries.
@@ -35,8 +37,12 @@ struct FrameSummary: Hashable {
       (term, round, last) = (message.term, message.round, message.snapshot.value.last.index)
     case .snapshotReceived(let message): (term, round, last) = (message.term, message.round, message.last)
     case .timeoutNow(let message): (term, last) = (message.term, message.last.index)
-    case .readIndexRequest(let message): term = message.term
-    case .readIndexResponse(let message): (term, commit) = (message.term, message.index)
+    case .readIndexRequest(let message):
+      term = message.term
+      if let lease = message.lease { set(fromHolder: lease) }
+    case .readIndexResponse(let message):
+      (term, commit) = (message.term, message.index)
+      if let lease = message.lease { set(fromGrantor: lease) }
     case .relayAppend(let message): set(append: message.append)
     case .relayNotice(let message): term = message.term
     case .carriedResponses(let message): set(answers: message.envelopes)
@@ -51,6 +57,22 @@ struct FrameSummary: Hashable {
     case .feedSnapshot(let message): last = message.snapshot.value.last.index
     case .quorumReadResponse(let message): (term, last) = (message.term, message.last)
     case .feedRefusal, .quorumReadRequest: break
+    }
+  }
+
+  private mutating func set(fromHolder message: HolderMessage) {
+    switch message {
+    case .request: leaseMessage = "lease-request"
+    case .ack(_, let covered): (leaseMessage, last) = ("invalidation-ack", covered)
+    case .release: leaseMessage = "lease-release"
+    }
+  }
+
+  private mutating func set(fromGrantor message: GrantorMessage) {
+    switch message {
+    case .grant: leaseMessage = "lease-grant"
+    case .invalidation(_, let through, _): (leaseMessage, last) = ("invalidation", through)
+    case .recall: leaseMessage = "lease-recall"
     }
   }
 

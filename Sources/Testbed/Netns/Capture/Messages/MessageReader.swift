@@ -113,7 +113,7 @@ struct MessageReader {
     if let frame { roles.learn(frame, group: header.group, from: from) } else { streams.undecodable += 1 }
     let summary = FrameSummary(frame)
     let size = FrameHeader.size + header.bodySize
-    let message = header.kind.word
+    let message = summary.leaseMessage ?? header.kind.word
     let line = TallyKey(role: roles.role(of: from, group: header.group), message: message)
     lines[line, default: (0, 0)].frames += 1
     lines[line, default: (0, 0)].bytes += size
