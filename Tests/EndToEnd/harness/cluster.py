@@ -6,9 +6,10 @@ import os
 import random
 import re
 import shutil
+import signal
 import socket
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, Self
 
@@ -151,6 +152,16 @@ class Cluster:
             self.nodes[node].kill()
         for node in nodes:
             self.nodes.pop(node).wait()
+
+    @contextlib.contextmanager
+    def paused(self, node: int) -> Iterator[None]:
+        """Pauses a node with SIGSTOP."""
+        self.assert_running()
+        self.nodes[node].send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.nodes[node].send_signal(signal.SIGCONT)
 
     def stop(self, *nodes: int) -> None:
         """Stops nodes gracefully, one at a time."""
