@@ -11,7 +11,7 @@ package struct TracedMessage: Sendable {
     case clients(SiteID)
   }
 
-  /// The type of a message, named as in `wire.csv`. That file lists those of read leases as ReadIndex messages.
+  /// The type of a message, named as in `wire.csv`.
   package enum Kind: String, Sendable {
     case request, reply, heartbeat, enlistment
     case preVoteRequest = "pre-vote-request"
