@@ -25,11 +25,10 @@ def commits(run: Run) -> pl.DataFrame:
     if (rows["message"] == "carried-responses").any():
         return pl.DataFrame(schema=_SCHEMA)
     rows = rows.filter(pl.col("message").is_in(["append-entries", "relay-append", "append-accepted"]))
-    secretaries = rows.filter(pl.col("message") == "relay-append")["to"].unique()
-    batches = rows.filter(
-        pl.col("last_index").is_not_null()
-        & (pl.col("message") != "append-accepted")
-        & ~pl.col("from").is_in(secretaries.implode())
+    # A follower that relays in one term may lead in another.
+    relays = rows.filter(pl.col("message") == "relay-append").select("group", "term", pl.col("to").alias("from"))
+    batches = rows.filter(pl.col("last_index").is_not_null() & (pl.col("message") != "append-accepted")).join(
+        relays.unique(), on=["group", "term", "from"], how="anti", maintain_order="left"
     )
     answers = rows.filter((pl.col("message") == "append-accepted") & pl.col("arrived_s").is_not_null())
     delays = {(row["from"], row["to"]): row["delay_ms"] for row in run.trace("links").iter_rows(named=True)}

@@ -124,8 +124,11 @@ extension ReplicaProcess {
 
   package var leasedReads: LeasedReadCounts { leased?.pointee?.counts ?? LeasedReadCounts() }
 
-  /// Releases its read lease permanently, so that no write waits when the process ends.
-  package func releaseReadLease() { leased?.pointee?.holder.pause(until: .distantFuture) }
+  /// Permanently releases its read lease and stops relaying as a follower, so that no write waits when the process ends.
+  package func leaveCommitPath() {
+    leased?.pointee?.holder.pause(until: .distantFuture)
+    if case .member(let server) = self { server.pointee.node.retireAsRelay() }
+  }
 
   /// Sets whether it requests read leases, from the end of this turn.
   package func setLeaseHolder(_ isHolder: Bool) { leased?.pointee?.holder.isEnabled = isHolder }

@@ -50,6 +50,11 @@ import Testing
     #expect(results.count { $0.longest > 400 } == (fault.hasPrefix("re") ? 0 : 1), "\(results)")
   }
 
+  @Test(arguments: 0..<4) func aRelayThatCannotSendToItsSiteIsReplaced(member: Int) throws {
+    let others = (0..<4).filter { $0 != member }.map { "us-west-2.\($0)" }.joined(separator: ", ")
+    #expect(try run("faults=[{at: 3s, partition: {from: [us-west-2.\(member)], to: [\(others)]}}]").copies < 1.1)
+  }
+
   @Test(arguments: ["group.relay.acknowledgements=carried", "group.relay.timeout=200ms", "group.relay.timeout=500ms"])
   func settingsThatCannotWorkAreRejected(override: String) {
     let error = #expect(throws: (any Error).self) { try SpecLoader.parse(Self.text, overrides: [override]) }

@@ -42,6 +42,9 @@ import Testing
       (20_147, .noSilentSetting),
     ] as [(UInt64, ExperimentProperty)])
   func seedsThatOnceFailed(seed: UInt64, property: ExperimentProperty) throws {
-    _ = try property.result(of: Trial(SpecGenerator.draft(seed: seed), mutant: nil)).get()
+    // They failed without these options.
+    let options = ["group.read_leases", "fleet.read_index", "group.relay.followers"]
+    let draft = SpecDraft(SpecGenerator.draft(seed: seed).settings.filter { !options.contains($0.key) })
+    _ = try property.result(of: Trial(draft, mutant: nil)).get()
   }
 }

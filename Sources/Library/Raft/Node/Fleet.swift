@@ -124,9 +124,10 @@ struct Fleet: Sendable {
     for place in secretaries.indices {
       for slot in secretaries[place].served { holders[slot] = Int16(place) }
       secretaries[place].served.removeAll(keepingCapacity: true)
-      if secretaries[place].isFollower, !members.contains(secretaries[place].node.slot) {
-        secretaries[place].isRetiring = true
-      }
+      guard secretaries[place].isFollower else { continue }
+      let (node, locality) = (secretaries[place].node, secretaries[place].locality)
+      let isDisplaced = secretaries.contains { !$0.isFollower && !$0.isRetiring && $0.locality == locality }
+      if isDisplaced || !members.contains(node.slot) { secretaries[place].isRetiring = true }
     }
     for slot in routes.indices { routes[slot] = -1 }
     for slot in members {

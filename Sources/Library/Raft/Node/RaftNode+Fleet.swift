@@ -156,7 +156,12 @@ extension RaftNode {
       }
     }
     for slot in peers where progress[slot].relayedSince <= now - settings.relayTimeout {
-      if isDirectPathStalled(to: slot) { progress[slot].relayedSince = now } else { takeOver(slot) }
+      if isDirectPathStalled(to: slot) {
+        progress[slot].relayedSince = now
+      } else {
+        takeOver(slot)
+        replaceFollowerRelay(of: slot)
+      }
     }
     watchFleet()
   }

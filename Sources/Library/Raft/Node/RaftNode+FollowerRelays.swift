@@ -9,35 +9,53 @@ extension RaftNode {
   @inline(never)
   mutating func enlistAsRelay(with leader: NodeID) {
     // Reads cause many more heartbeats than the leader needs offers.
-    guard now >= nextEnlistment, id.slot < localities.count, let locality = localities[id.slot] else { return }
+    guard now >= nextEnlistment else { return }
     nextEnlistment = now + settings.heartbeatInterval / 2
-    guard peers.contains(where: { $0 != leader.slot && $0 < localities.count && localities[$0] == locality }) else {
-      return
-    }
-    send(
-      Enlistment(incarnation: .follower, locality: locality, capacity: 64, isRetiring: isLeaving, feed: nil), to: leader
-    )
+    sendEnlistment(to: leader, isRetiring: isLeaving)
   }
 
-  /// Keeps at most one relay at work in a locality. One that has retired is dismissed when its enlistment expires.
+  /// Retires as a relay until the node restarts. It still forwards what arrives (rule R7).
+  package mutating func retireAsRelay() {
+    nextEnlistment = .distantFuture
+    if settings.followersRelay, fault == nil, let leader, leader != id { sendEnlistment(to: leader, isRetiring: true) }
+  }
+
+  private mutating func sendEnlistment(to leader: NodeID, isRetiring: Bool) {
+    guard id.slot < localities.count, let here = localities[id.slot],
+      peers.contains(where: { $0 != leader.slot && $0 < localities.count && localities[$0] == here })
+    else { return }
+    send(
+      Enlistment(incarnation: .follower, locality: here, capacity: 64, isRetiring: isRetiring, feed: nil), to: leader)
+  }
+
+  /// Keeps at most one relay at work in a locality.
   mutating func onFollowerEnlistment(_ message: Enlistment, from: NodeID) {
-    guard role == .leader, settings.followersRelay, from.slot < progress.count, progress[from.slot].isMember else {
+    guard role == .leader, settings.followersRelay, peers.contains(from.slot) else { return }
+    // A member that is catching up needs its link for that.
+    let isFit = !message.isRetiring && !progress[from.slot].isCatchingUp
+    if let place = leadership.fleet.place(of: from) {
+      guard !leadership.fleet[place].isRetiring else { return }
+      if isFit { leadership.fleet[place].lastHeard = now } else { retireRelay(place) }
+    } else if isFit, case .replicate = progress[from.slot].state,
+      !leadership.fleet.secretaries.contains(where: { $0.locality == message.locality && !$0.isRetiring })
+    {
+      hire(from, message)
+    }
+  }
+
+  /// Replaces the relay of a member that answers heartbeats but got no entries.
+  mutating func replaceFollowerRelay(of slot: Int) {
+    guard let place = leadership.fleet.route(of: slot), leadership.fleet[place].isFollower,
+      now < progress[slot].lastHeard + settings.electionTimeout.lowerBound
+    else {
       return
     }
-    let isNeeded = !leadership.fleet.secretaries.contains {
-      $0.locality == message.locality && $0.node != from && !$0.isRetiring
-    }
-    guard let place = leadership.fleet.place(of: from) else {
-      // A member that is catching up needs its link for that.
-      if isNeeded, case .replicate = progress[from.slot].state, !progress[from.slot].isCatchingUp {
-        hire(from, message)
-      }
-      return
-    }
-    guard !leadership.fleet[place].isRetiring else { return }
-    leadership.fleet[place].lastHeard = now
-    guard message.isRetiring || !isNeeded else { return }
-    leadership.fleet[place].isRetiring = true
+    retireRelay(place)
+  }
+
+  /// It stays listed for the relay timeout, so that another member's offer comes first.
+  private mutating func retireRelay(_ place: Int) {
+    (leadership.fleet[place].isRetiring, leadership.fleet[place].lastHeard) = (true, now)
     assignFleet()
   }
 

@@ -204,8 +204,9 @@ package final class NodeHost: @unchecked Sendable {
 
   private func waitForSuccessor(until limit: Instant, _ done: EventLoopPromise<Void>) {
     guard isHandingOver, MonotonicClock.now < limit else {
-      // Lets the messages of this turn leave.
-      loop.scheduleTask(in: .milliseconds(20)) { done.succeed() }
+      // Lets the messages of this turn leave, and a relay forward what is on its way.
+      let linger = configuration.group.relay.followers ? configuration.group.relay.timeout : .milliseconds(20)
+      loop.scheduleTask(in: .nanoseconds(linger.nanoseconds)) { done.succeed() }
       return
     }
     loop.scheduleTask(in: .milliseconds(5)) { self.waitForSuccessor(until: limit, done) }

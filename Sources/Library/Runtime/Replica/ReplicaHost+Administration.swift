@@ -18,7 +18,7 @@ extension ReplicaHost {
   }
 
   package func handOver(isStopping: Bool, at now: Instant) {
-    process.releaseReadLease()
+    process.leaveCommitPath()
     switch process {
     case .secretary(let server): server.pointee.retire(at: now)
     case .observer(let server): server.pointee.retire()

@@ -111,6 +111,10 @@ extension CriticalPath {
     guard cursor > floor, depth < Self.maximumDepth, let turn = message.sentIn else { return }
     depth += 1
     defer { depth -= 1 }
+    if let batch = batchRelayedByFollower(as: message, in: turn) {
+      wait(holdingPart, since: receipt(of: batch), at: message.from, "waits to be relayed to \(name(message.to))")
+      return follow(batch, for: purpose)
+    }
     var entry: LogIndex?
     switch purpose {
     case .commit(let index): return explainCommit(of: index, upTo: turn)
@@ -140,7 +144,7 @@ extension CriticalPath {
         $0.explainConfirmation(in: turn)
       }
       if let request { follow(request, for: .response) }
-    case .appendEntries where trace.turns[turn].role != .leader:
+    case .appendEntries where trace.turns[turn].role == nil:
       let batch = latestInput(upTo: turn) { input in
         guard input.kind == .relayAppend, let previous = input.previous, let last = input.index else { return false }
         return entry.map { previous < $0 && $0 <= last } ?? (input.round == message.round)
@@ -150,6 +154,15 @@ extension CriticalPath {
     case .appendEntries, .relayAppend, .installSnapshot, .heartbeat:
       explainLateSend(of: id, in: turn, isEntry: entry != nil)
     default: break
+    }
+  }
+
+  /// A follower relays in the turn in which the batch arrives.
+  private func batchRelayedByFollower(as message: TracedMessage, in turn: Int) -> Int? {
+    guard message.kind == .appendEntries, trace.turns[turn].role != nil else { return nil }
+    return trace.turns[turn].inputs.last {
+      let input = trace.messages[$0]
+      return input.kind == .relayAppend && input.round == message.round && input.index == message.index
     }
   }
 

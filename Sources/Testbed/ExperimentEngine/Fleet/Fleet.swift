@@ -188,7 +188,7 @@ final class Fleet {
     planDrain(of: self[id])
   }
 
-  /// Tells a secretary or observer with a notice to hand its work over, and a member to release its read lease.
+  /// Tells a node with a notice to hand its work over: for a member, its read lease and relaying.
   func drain(_ id: InstanceID) {
     guard let node = self[id].node, let end = self[id].lifeCycle.terminatesAt,
       self[id].isMember || apply(.drain, to: id)

@@ -80,8 +80,8 @@ struct PlanDrawing {
     if profile.hasFleet { addFleet(to: &plan, sites: sites) }
     if profile.hasFollowerRelays {
       plan.setup.raft.followersRelay = true
-      // Secretaries come with the faults, and displace followers.
-      plan.fleet.removeAll { if case .secretary = $0.role { true } else { false } }
+      // Two enlistments must fit into the relay timeout.
+      plan.setup.raft.heartbeatInterval = min(raft.heartbeatInterval, plan.setup.raft.relayTimeout / 2)
     }
     if profile.hasFiles { addFiles(to: &plan) }
     if profile.hasReadLeases { addReadLeases(to: &plan) }

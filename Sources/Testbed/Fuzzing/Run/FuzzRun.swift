@@ -46,7 +46,11 @@ package struct FuzzRun: ~Copyable {
     var simulation = try Simulation.make(setup)
     variant?.prepare(&simulation)
     for spare in plan.spares { _ = try simulation.addMachine(spare) }
-    for hand in plan.fleet { _ = try simulation.hire(hand.role, at: hand.site, machine: plan.setup.nodes[0].machine) }
+    for hand in plan.fleet {
+      // Secretaries displace followers as relays, so they come only with the faults.
+      if setup.raft.followersRelay, case .secretary = hand.role { continue }
+      _ = try simulation.hire(hand.role, at: hand.site, machine: plan.setup.nodes[0].machine)
+    }
     let servers = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
     for (place, site) in plan.clients.enumerated() {
       var clients = try SiteClients(

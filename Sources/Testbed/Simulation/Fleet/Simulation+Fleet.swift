@@ -71,7 +71,7 @@ extension Simulation {
   /// Makes a machine that is to go hand its work over.
   mutating func deliverRevocationNotice(_ slot: Int) {
     guard machines[slot].isLeaving else { return }
-    machines[slot].process.releaseReadLease()
+    machines[slot].process.leaveCommitPath()
     switch machines[slot].process {
     case .secretary(let server): server.pointee.retire(at: machines[slot].clock.local(now))
     case .observer(let server): server.pointee.retire()

@@ -198,9 +198,7 @@ extension Simulation {
   /// Tells a member that its machine is about to go, so that it stops holding a lease and relaying.
   package mutating func drain(member: NodeID) {
     guard machines[member.slot].isUp else { return }
-    let process = machines[member.slot].process
-    process.releaseReadLease()
-    if setup.raft.followersRelay { process.server.prepareToLeave(at: machines[member.slot].clock.local(now)) }
+    machines[member.slot].process.leaveCommitPath()
     if machines[member.slot].status == .running { endTurn(member.slot) }
   }
 }

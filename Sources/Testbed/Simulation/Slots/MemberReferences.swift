@@ -71,6 +71,7 @@ struct MemberReferences {
   private mutating func mark(_ envelope: Envelope) {
     markActive(envelope.from)
     markActive(envelope.to)
+    markActive(envelope.sender)
     switch envelope.message {
     case .appendEntries(let append): for entry in append.entries { mark(entry) }
     case .relayAppend(let batch):
