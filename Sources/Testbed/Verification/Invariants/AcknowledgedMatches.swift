@@ -32,7 +32,9 @@ struct AcknowledgedMatches {
   func check(_ node: UnsafePointer<RaftNode>) -> InvariantViolation? {
     guard node.pointee.role == .leader else { return nil }
     let (leader, term) = (node.pointee.id, node.pointee.term)
-    for member in node.pointee.configuration.members where member != leader {
+    let configuration = node.pointee.configuration
+    // `members` would build and sort a set at every step.
+    for member in configuration.voters + configuration.outgoing + configuration.learners where member != leader {
       let counted = node.pointee.matchIndex(of: member)
       let said = highest(of: member, in: term)
       guard counted > said else { continue }

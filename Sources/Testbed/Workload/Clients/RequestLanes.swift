@@ -83,7 +83,7 @@ struct RequestLanes: Sendable {
 
   @inline(never)
   private mutating func addLane(_ key: Int, waitsForLeader: Bool) {
-    while indices.count <= key { indices.append(-1) }
+    indices += repeatElement(-1, count: max(0, key + 1 - indices.count))
     let `class` = Class(rawValue: key % Self.keysPerID)
     let weight = `class` == .write ? weights.write : weights.read
     // Reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
