@@ -31,6 +31,17 @@ import Testing
     ack()
   }
 
+  @Test mutating func aLeaderGrantsOnlyAfterItsFirstCommit() {
+    leader = Solo(settings: { $0.readLeases = ReadLeaseSettings(clockDriftPartsPerMillion: 0) })
+    leader.lead()
+    promise(from: 1)
+    acquire()
+    #expect(leader.node.leaseHolders.isEmpty)
+    leader.receive(accepted(1, 1, round: 1))
+    acquire()
+    #expect(leader.node.leaseHolders == [n(9)])
+  }
+
   @Test mutating func aTransferWaitsForTheLeaseAndAnAbortedOneIsFenced() throws {
     func hasTimeoutNow(_ sent: [Envelope]) -> Bool {
       sent.contains { if case .timeoutNow = $0.message { true } else { false } }
