@@ -89,7 +89,6 @@ class Node(Record):
     healthy: bool | None
     lag_entries: int | None
     last_contact_seconds: float | None
-    holds_lease: bool = False
 
     @property
     def utilisation(self) -> float:
@@ -113,6 +112,7 @@ class Group(Record):
     removing: list[int]
     failure_tolerance: int
     state_bytes: int
+    lease_holders: list[int]
     quorum_round_trip_ms: float | None = None
     commit_round_trip_ms: float | None = None
 

@@ -115,6 +115,7 @@ clients: {read_from: nearest}
 workload:
   - {sites: [eu-central-1], mix: {read: 9, update: 1}, rate: 100/s}
   - {from: 6s, mix: {read: 1, update: 9}}
+faults: [{at: 2s, revoke: eu-central-1.0, notice: 2min}]
 """
 
 
@@ -126,7 +127,9 @@ def test_a_distant_site_holds_a_lease_only_while_it_mostly_reads(tmp_path, world
     (tmp_path / "spec.yaml").write_text(f"{LEASES}world: {world}\npolicy: {policy}")
     out = tmp_path / "run"
     subprocess.run([ERAFT, "run", tmp_path / "spec.yaml", f"--out={out}"], check=True, capture_output=True)
-    assert [action["target"] for action in table(out / "actions.csv")][-2:] == ["us-east-1 eu-central-1", "us-east-1"]
+    actions = table(out / "actions.csv")
+    assert [action["target"] for action in actions[-2:]] == ["us-east-1 eu-central-1", "us-east-1"]
+    assert float(actions[-1]["at_s"]) > 6
     seen = [Observation(json.loads(text)) for text in (out / "observations.jsonl").read_text().splitlines()]
     waits = [round(each.groups[0].commit_round_trip_ms or 0) for each in seen]
     assert (waits[0], max(waits), waits[-1]) == (0, 85, 0)

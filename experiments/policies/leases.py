@@ -14,7 +14,10 @@ class Leases(Policy):
         quorum = seen.groups[0].quorum_round_trip_ms
         if leader is None or quorum is None:
             return
-        distance = {site: site.round_trips_ms[leader.site] for site in seen.sites if seen.replicas(site)}
+        # Not `seen.replicas`: a node with a notice serves reads until shortly before its end.
+        roles = ("observer", "voter", "learner") if seen.members_serve_reads else ("observer",)
+        served = {node.site for node in seen.nodes if node.role in roles}
+        distance = {site: site.round_trips_ms[leader.site] for site in seen.sites if site.name in served}
         writes = sum(site.writes.offered_per_second for site in seen.sites)
 
         def gain(radius: float) -> float:

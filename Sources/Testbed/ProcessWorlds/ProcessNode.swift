@@ -23,8 +23,8 @@ struct ProcessNode {
   var lives: UInt64 = 0
   /// Whether its current process has caught up.
   var hasCaughtUp = false
-  /// Whether it held a read lease at its last sample.
-  var holdsLease = false
+  /// As of its last sample.
+  var leaseHolders: [NodeID] = []
   /// Whether it was told that it goes.
   var isLeaving = false
   /// Whether its machine's provider said so.

@@ -46,7 +46,7 @@ extension ProcessWorld {
       + testbed.physicalRoundTrip(between: plan.spec.sites[one.slot], and: plan.spec.sites[other.slot])
   }
 
-  func holdsReadLease(_ node: NodeID) -> Bool { nodes[node.slot].status == .running && nodes[node.slot].holdsLease }
+  func leaseHolders(of leader: NodeID) -> [NodeID] { nodes[leader.slot].leaseHolders }
 
   // MARK: Nodes
 

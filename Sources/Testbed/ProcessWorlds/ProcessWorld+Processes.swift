@@ -66,7 +66,7 @@ extension ProcessWorld {
     let child = try testbed.start(command, errors: "\(directory.path)/node-\(id.rawValue).log", for: .node(id))
     nodes[id.slot].child = child
     nodes[id.slot].status = .starting
-    (nodes[id.slot].hasCaughtUp, nodes[id.slot].holdsLease) = (false, false)
+    (nodes[id.slot].hasCaughtUp, nodes[id.slot].leaseHolders) = (false, [])
     if !node.role.isMember || !node.wasStarted { epochSamples?.recordLaunch(of: id) }
     nodes[id.slot].lives += 1
     if !waits { child.send("go") }
@@ -156,7 +156,7 @@ extension ProcessWorld {
     let id = nodes[slot].id
     switch report {
     case .sample(let sample):
-      nodes[slot].holdsLease = sample.holdsLease
+      nodes[slot].leaseHolders = sample.leaseHolders
       epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
     case .ready: handleReady(slot)
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))

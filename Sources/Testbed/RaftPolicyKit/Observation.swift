@@ -191,8 +191,6 @@ public struct Node: Decodable, Sendable {
   public var lagEntries: Int?
   /// For how long it has been silent; 0 while it replies.
   public var lastContactSeconds: Double?
-  /// Whether it holds a read lease. Nil in observations from before 0.4.0.
-  public var holdsLease: Bool?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
@@ -218,6 +216,8 @@ public struct Group: Decodable, Sendable {
   public var failureTolerance: Int
   /// The size of the state that a new node fetches.
   public var stateBytes: Int
+  /// The nodes, alive or not, whose read leases the leader waits for. Nil in observations from before 0.4.0.
+  public var leaseHolders: [Int]?
   /// The leader's round trip to its nearest quorum; nil without either.
   public var quorumRoundTripMs: Double?
   /// The same, or that to the most distant lease holder if it is longer.

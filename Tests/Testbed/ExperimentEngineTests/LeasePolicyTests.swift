@@ -24,7 +24,7 @@ import Testing
       Dictionary(uniqueKeysWithValues: (0..<3).map { ($0, [.setLeaseSites(sites[$0 + 1])]) }), sampling)
     for (epoch, holders) in sites.enumerated() {
       let observation = seen[epoch]
-      #expect(observation.leaseSites == holders && Set(observation.nodes.filter(\.holdsLease).map(\.site)) == holders)
+      #expect(observation.leaseSites == holders && Set(observation.groups[0].leaseHolders.values) == holders)
       for site in [Self.west, Self.europe] {
         #expect(try (#require(observation.sites[site.slot].reads.median) < .milliseconds(3)) == holders.contains(site))
       }
@@ -39,13 +39,19 @@ import Testing
     let seen = try run(
       [0: [.setLeaseSites([Self.europe])] + hires], "group.read_leases.sites=[us-west-2]",
       "faults=[{at: 55s, crash: eu-central-1.0, restart_after: 10s}]")
-    #expect(seen[2].nodes.filter(\.holdsLease).map(\.site) == [Self.europe, Self.europe])
+    #expect(Array(seen[2].groups[0].leaseHolders.values) == [Self.europe, Self.europe])
   }
 
   @Test(arguments: [("seed=1", "unchanged"), ("group.read_leases=none", "no-read-leases")])
   func anActionWithoutEffectSaysWhy(override: String, refusal: String) throws {
     let seen = try run([0: [.setLeaseSites([])]], override, "duration=130s")
     #expect(seen[1].outcomes.map(\.refusal) == [refusal])
+  }
+
+  @Test func aLostHolderCountsWhileWritesWaitForIt() throws {
+    let seen = try run(
+      [:], "group.read_leases.sites=[eu-central-1]", "faults=[{at: 59800ms, revoke: eu-central-1.0}]", "duration=130s")
+    #expect(seen.prefix(2).map { Array($0.groups[0].leaseHolders.values) } == [[Self.europe], []])
   }
 
   @Test func roundTripsFollowLinkFaults() throws {

@@ -15,8 +15,13 @@ struct JSONTests {
     ProposedAction(.transferLeadership(group: Sample.shard, to: NodeID(2)), because: "load"),
     ProposedAction(.addGroup(Sample.instance), because: "busy"),
     ProposedAction(.removeGroup(GroupID(7)), because: "idle"),
-    ProposedAction(.setLeaseSites([SiteID(0), SiteID(1)]), because: "reads"),
   ]
+
+  @Test(arguments: [[], [SiteID(0), SiteID(1)]] as [Set<SiteID>])
+  func leaseSitesAreReadAsTheyWereWritten(sites: Set<SiteID>) throws {
+    let (actions, seen) = ([ProposedAction(.setLeaseSites(sites), because: "reads")], Sample().observation)
+    #expect(try ActionJSON.decode(ActionJSON.encode(actions, in: seen), in: seen) == actions)
+  }
 
   static func problem(_ text: String, _ sample: Sample = Sample()) -> ActionDecodingError? {
     do {

@@ -41,6 +41,7 @@ import Testing
     let failure = try await #require(throws: TrialFailure.self) {
       try await trial(commandKeys: commandKeys, queryKeys: queryKeys).run(seeds: 1...20)
     }
-    #expect(failure.defect == .notLinearizable && failure.plan.count == 2 && failure.expected.contains("footprints"))
+    #expect(
+      failure.defect == .notLinearizable && failure.plan.count == 2 && "\(failure)".contains("a footprint omits a key"))
   }
 }

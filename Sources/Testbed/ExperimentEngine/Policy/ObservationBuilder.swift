@@ -77,6 +77,7 @@ struct ObservationBuilder {
     let healthy = nodes.count { group.voters.contains($0.id) && $0.state == .running && $0.health?.isHealthy != false }
     group.failureTolerance = max(0, healthy - group.voters.count.majority)
     group.stateBytes = monitor.stateBytes[id] ?? 0
+    for node in state.leader.map(run.world.leaseHolders) ?? [] { group.leaseHolders[node] = run.site(of: node) }
     return group
   }
 
@@ -103,7 +104,6 @@ struct ObservationBuilder {
       seen.isDismissed = !isListed || changes.isRemoving(seen.id)
       if isListed { seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now) }
     }
-    seen.holdsLease = state == .running && instance.node.map(run.world.holdsReadLease) == true
     meter.report(instance.id, in: &seen)
     return seen
   }

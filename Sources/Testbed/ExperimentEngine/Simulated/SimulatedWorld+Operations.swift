@@ -53,7 +53,7 @@ extension SimulatedWorld {
     simulation.network.roundTrip(between: one, and: other)
   }
 
-  func holdsReadLease(_ node: NodeID) -> Bool { simulation.holdsReadLease(node) }
+  func leaseHolders(of leader: NodeID) -> [NodeID] { simulation.leaseHolders(of: leader) }
 
   // MARK: Nodes
 

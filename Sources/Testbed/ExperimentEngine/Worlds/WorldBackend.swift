@@ -44,8 +44,8 @@ package protocol WorldBackend: AnyObject {
   func crossZoneBytes(at site: SiteID) -> UInt64
   /// By the current link delays, without jitter and queueing.
   func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan
-  /// Real processes report this at the end of each epoch.
-  func holdsReadLease(_ node: NodeID) -> Bool
+  /// The nodes, alive or not, whose read leases a leader waits for. Real processes report them at the end of each epoch.
+  func leaseHolders(of leader: NodeID) -> [NodeID]
 
   // MARK: Operations
 

@@ -29,6 +29,6 @@ extension NodeHost {
       },
       processor: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
       applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations),
-      holdsLease: replica.readLease.isHeld)
+      leaseHolders: replica.member?.leaseHolders ?? [])
   }
 }

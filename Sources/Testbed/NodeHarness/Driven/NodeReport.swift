@@ -56,7 +56,8 @@ package struct NodeSample: Sendable, Hashable {
   package var turns = 0
   /// Client operations that it executed.
   package var operations = 0
-  package var holdsLease = false
+  /// Empty unless it leads.
+  package var leaseHolders: [NodeID] = []
 
   /// The traffic to and from one peer.
   package struct Link: Sendable, Hashable {
@@ -122,7 +123,7 @@ extension NodeReport {
     line.number(number)
   }
 
-  private static func list(_ nodes: [NodeID]) -> String {
+  fileprivate static func list(_ nodes: [NodeID]) -> String {
     nodes.isEmpty ? "-" : nodes.map { "\($0.rawValue)" }.joined(separator: ",")
   }
 
@@ -192,20 +193,20 @@ extension NodeSample {
     line.text(digest.map { "\($0)" } ?? "-")
     line.number(turns)
     line.number(operations)
-    line.number(holdsLease ? 1 : 0)
+    line.text(NodeReport.list(leaseHolders))
     for link in links { link.write(to: &line) }
   }
 
   fileprivate init?(_ words: inout ReportWords) {
     guard let at = words.instant(), let processor = words.number(), let role = words.next(), let last = words.number(),
       let commit = words.number(), let applied = words.number(), let digest = words.next(),
-      let turns = words.number(), let operations = words.number(), let lease = words.number(),
+      let turns = words.number(), let operations = words.number(), let holders = words.nodes(),
       let links = Link.all(&words)
     else { return nil }
     self.init(
       at: at, links: links, processor: TimeSpan(nanoseconds: Int64(clamping: processor)),
       role: Role(reportWord: role), last: LogIndex(last), commit: LogIndex(commit), applied: LogIndex(applied),
-      digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations), holdsLease: lease == 1
+      digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations), leaseHolders: holders
     )
   }
 }

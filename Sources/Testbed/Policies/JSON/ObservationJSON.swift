@@ -151,7 +151,6 @@ package enum ObservationJSON {
       json.integer("lag_entries", node.health?.lag)
       json.number("last_contact_seconds", node.health?.lastContact.seconds)
       json.number("capacity_used_ratio", node.utilisation)
-      json.bool("holds_lease", node.holdsLease)
     }
   }
 
@@ -165,6 +164,7 @@ package enum ObservationJSON {
       json.array("removing", group.removing) { $0.integer(nil, $1.rawValue) }
       json.integer("failure_tolerance", group.failureTolerance)
       json.integer("state_bytes", group.stateBytes)
+      json.array("lease_holders", group.leaseHolders.keys.sorted()) { $0.integer(nil, $1.rawValue) }
       let roundTrips = observation.commitRoundTrips(of: group)
       json.number("quorum_round_trip_ms", roundTrips?.quorum.milliseconds)
       json.number("commit_round_trip_ms", roundTrips?.withHolders.milliseconds)

@@ -77,8 +77,6 @@ package struct NodeObservation: Hashable, Sendable {
   package var replaces: NodeID?
   /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
   package var health: MemberHealth?
-  /// Whether it holds a read lease.
-  package var holdsLease = false
 
   /// Creates an observation of a node that has done nothing yet.
   package init(
@@ -160,6 +158,8 @@ package struct GroupObservation: Hashable, Sendable {
   package var failureTolerance = 0
   /// The size of the state that a new node fetches.
   package var stateBytes = 0
+  /// The nodes whose read leases the leader waits for, also those whose instances are gone, and their sites.
+  package var leaseHolders: [NodeID: SiteID] = [:]
 
   /// Creates an observation.
   package init(id: GroupID, voters: [NodeID], leader: NodeID?, isChangePending: Bool = false) {

@@ -103,7 +103,7 @@ extension Observation {
     guard let quorum = voters.compactMap(roundTrip).sorted().dropFirst(group.voters.count.majority - 1).first else {
       return nil
     }
-    return (quorum, nodes.filter { $0.group == group.id && $0.holdsLease }.compactMap(roundTrip).reduce(quorum, max))
+    return (quorum, group.leaseHolders.values.compactMap { site.roundTrips[$0] }.reduce(quorum, max))
   }
 
   /// The cheapest capacity at a site, in one market when one is given; the first placement wins a tie.

@@ -38,7 +38,7 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
     return TrialFailure(
       defect: defect, machine: "\(Machine.self)", seed: seed, plan: plan,
       reduction: "\(shown.steps.count) of \(steps.count) steps", expected: shown.difference.expected,
-      found: shown.difference.found)
+      found: shown.difference.found, headline: defect == .notLinearizable ? "a footprint omits a key" : nil)
   }
 
   /// Looks at a few steps from every side.

@@ -14,6 +14,8 @@ public struct TrialFailure: Error, Hashable, Sendable, CustomStringConvertible {
   public var expected: String
   /// What was seen.
   public var found: String
+  /// More precise than ``defect``, whose cases are released.
+  var headline: String?
 
   /// The kinds of defect in a state machine, log storage or transport.
   public enum Defect: String, Hashable, Sendable, CaseIterable {
@@ -68,7 +70,7 @@ public struct TrialFailure: Error, Hashable, Sendable, CustomStringConvertible {
 
   /// A report of the defect, the plan, the expected and actual results, and how to reproduce it.
   public var description: String {
-    var lines = ["\(machine): \(defect.rawValue)", "seed \(seed), \(reduction):"]
+    var lines = ["\(machine): \(headline ?? defect.rawValue)", "seed \(seed), \(reduction):"]
     lines += plan.map { "  " + $0 }
     lines += ["expected \(expected)", "found    \(found)", "once more: run(seeds: \(seed)...\(seed))"]
     return lines.joined(separator: "\n")

@@ -12,8 +12,8 @@ extension Simulation {
     }
   }
 
-  package func holdsReadLease(_ node: NodeID) -> Bool {
-    machines[node.slot].isUp && machines[node.slot].process.readLease(at: machines[node.slot].clock.local(now)) != nil
+  package func leaseHolders(of leader: NodeID) -> [NodeID] {
+    machines[leader.slot].process.server.node.leaseHolders.filter { exists($0) }
   }
 
   /// A replica that is no longer a holder releases its lease at its next turn, which a renewal or a read causes.
