@@ -64,7 +64,7 @@ struct MetricsTests {
     #expect(metrics.values("raft_read_seconds", group: name).count == 1)
     #expect(sum("raft_read_failures_total") == 1)
     #expect(sum("raft_submit_failures_total") == 0)
-    #expect(metrics.names.count == 14)
+    #expect(metrics.names.count == 16)
   }
 
   @Test("A follower serves every acknowledged write under its read lease")
