@@ -63,6 +63,12 @@ import Testing
     #expect(remarks.map { $0.contains(topic ?? "") } == (topic == nil ? [] : [true]))
   }
 
+  @Test(arguments: [("sampling=auto", true), ("sampling=none", false), ("workload[0].sites=[us-west-2]", false)])
+  func sitesThatShareAnOverloadGetARemark(override: String, hasRemark: Bool) throws {
+    let spec = ["sampling=auto", "duration=3min", "resources={egress: 500kbps}", "clients.read_from=leader", override]
+    #expect(try run(spec).remarks.contains { $0.hasPrefix("several sites shed") } == hasRemark)
+  }
+
   @Test func aDeadReplicaDelaysOnlyItsProbes() throws {
     // A second of the site's reads until the first timeout, and a probe every two minutes.
     #expect(try misses(["faults=[{at: 100s, crash: eu-central-1.0}]"]) < 27 * 2 + 15)

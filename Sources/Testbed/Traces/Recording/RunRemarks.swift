@@ -13,7 +13,7 @@ package enum RunRemarks {
 
   /// The caveats that accompany a run's verdict, one sentence each.
   package static func on(_ summary: Summary) -> [String] {
-    operations(summary) + reads(summary) + voters(summary) + weights(summary)
+    operations(summary) + reads(summary) + voters(summary) + weights(summary) + sampledOverload(summary)
   }
 
   /// The caveats about new nodes that never served.
@@ -23,6 +23,17 @@ package enum RunRemarks {
   package static func onSampledElections(_ totals: RunTotals, voterSites: Int) -> [String] {
     guard totals.failovers > 0, voterSites > 1 else { return [] }
     return ["sampling: after a failover, a full run may be led from another site: compare several seeds"]
+  }
+
+  /// The sites' shares of an overloaded node drift more slowly than a steady window shows.
+  private static func sampledOverload(_ summary: Summary) -> [String] {
+    guard summary.sampling != nil, let total = summary.total, (total.shed ?? 0) * 100 >= total.offered,
+      Set(summary.lines.filter { $0.site != total.site && $0.shed ?? 0 > 0 }.map(\.site)).count > 1
+    else { return [] }
+    return [
+      "several sites shed load: if they overloaded one node, their shares of it, and so latency and cost, vary more "
+        + "than this sampled run's intervals say"
+    ]
   }
 
   /// A policy's last requests are often still starting at the end, but a run without its initial fleet misleads.
