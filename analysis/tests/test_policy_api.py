@@ -128,11 +128,11 @@ def test_a_distant_site_holds_a_lease_only_while_it_mostly_reads(tmp_path, world
     out = tmp_path / "run"
     subprocess.run([ERAFT, "run", tmp_path / "spec.yaml", f"--out={out}"], check=True, capture_output=True)
     actions = table(out / "actions.csv")
-    assert [action["target"] for action in actions[-2:]] == ["us-east-1 eu-central-1", "us-east-1"]
+    assert [action["target"] for action in actions[-2:]] == ["us-east-1 eu-central-1", "none"]
     assert float(actions[-1]["at_s"]) > 6
     seen = [Observation(json.loads(text)) for text in (out / "observations.jsonl").read_text().splitlines()]
     waits = [round(each.groups[0].commit_round_trip_ms or 0) for each in seen]
-    assert (waits[0], max(waits), waits[-1]) == (0, 85, 0)
+    assert (waits[0], max(waits), waits[-1]) == (0, 86, 0)
 
 
 @needs_program

@@ -65,7 +65,10 @@ import Testing
 
   @Test(arguments: [("sampling=auto", true), ("sampling=none", false), ("workload[0].sites=[us-west-2]", false)])
   func sitesThatShareAnOverloadGetARemark(override: String, hasRemark: Bool) throws {
-    let spec = ["sampling=auto", "duration=3min", "resources={egress: 500kbps}", "clients.read_from=leader", override]
+    let spec = [
+      "sampling=auto", "duration=3min", "resources={preset: m5.large, egress: 500kbps}", "clients.read_from=leader",
+      override,
+    ]
     #expect(try run(spec).remarks.contains { $0.hasPrefix("several sites shed") } == hasRemark)
   }
 
