@@ -12,7 +12,7 @@ trap 'rm -rf "$work"' EXIT
 
 # C modules are found through their module maps; the build generates those that packages lack.
 c_options=()
-for map in Sources/*/module.modulemap "$build"/*.build/module.modulemap \
+for map in Sources/*/*/module.modulemap "$build"/*.build/module.modulemap \
   "$build"/../../checkouts/*/Sources/*/include/module.modulemap; do
   c_options+=(-Xcc "-fmodule-map-file=$map" -Xcc "-I$(dirname "$map")")
 done
@@ -24,7 +24,7 @@ for module in Raft RaftCodable RaftFiles RaftTransport RaftService RaftTesting; 
   mkdir "$work/$module"
   swift symbolgraph-extract -module-name "$module" -target "$target" -I "$build/Modules" "${c_options[@]}" \
     -minimum-access-level public -skip-synthesized-members -module-cache-path "$work/cache" -output-dir "$work/$module"
-  catalog=(Sources/"$module"/*.docc)
+  catalog=(Sources/*/"$module"/*.docc)
   [[ -e ${catalog[0]} ]] || catalog=()
   docc convert "${catalog[@]}" --additional-symbol-graph-dir "$work/$module" --fallback-display-name "$module" \
     --fallback-bundle-identifier "$module" --warnings-as-errors --output-path "$work/$module.doccarchive"
