@@ -57,10 +57,14 @@ extension FuzzRun {
     let configuration = simulation.configuration(of: leader)
     for slot in 0..<simulation.machineCount where simulation.group(of: NodeID(UInt32(slot))) == group {
       let node = NodeID(UInt32(slot))
+      // A later leader may commit a change that adds the node again, which the earlier one did not have.
+      if configuration.members.contains(node), switchedOff.remove(node) != nil { restart(node) }
       guard !configuration.members.contains(node), !simulation.configuration(of: node).voters.isEmpty else { continue }
       // A leader that was removed stays until those who remain know of it: without it they may need its vote for ever.
       guard simulation.role(of: node) != .leader else { continue }
-      if simulation.crash(node) { timeline?.log("\(node), which was removed, is switched off", simulation) }
+      guard simulation.crash(node) else { continue }
+      switchedOff.insert(node)
+      timeline?.log("\(node), which was removed, is switched off", simulation)
     }
   }
 

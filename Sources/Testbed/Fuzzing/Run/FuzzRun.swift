@@ -33,6 +33,8 @@ package struct FuzzRun: ~Copyable {
   /// The number of the last write that was handed to a leader since the faults stopped, and the groups that applied one.
   var probes: UInt64 = 0
   var probedGroups: Set<GroupID> = []
+  /// The machines that were switched off after their removal.
+  var switchedOff: Set<NodeID> = []
   var timeline: ClusterLog?
 
   /// Sets a plan up. With `recordsTimeline` every event takes a line, at some cost.
