@@ -52,7 +52,7 @@ package struct SimulatedDisk {
 
   /// What waits, and what is being made durable.
   private var waiting: ContiguousArray<Request> = []
-  private var waitingBytes = 0
+  private(set) var waitingBytes = 0
   private(set) var underWay: ContiguousArray<Request> = []
   /// Whether a snapshot on files waits for the next durable write: kept here, where the path of a message may ask.
   private var isStaging = false
@@ -94,11 +94,14 @@ package struct SimulatedDisk {
     waiting.append(.snapshot(save))
   }
 
-  /// Starts to make durable all that waits, at a moment; how long it takes.
-  mutating func start(_ times: ServiceTimes, at time: Instant, savedSyncShare: Double = 0) -> TimeSpan {
+  /// Starts to make durable all that waits, at a moment; how long it takes. `sharedBytes` is the size of a group commit
+  /// that includes other replicas' writes.
+  mutating func start(_ times: ServiceTimes, at time: Instant, savedSyncShare: Double = 0, sharedBytes: Int? = nil)
+    -> TimeSpan
+  {
     swap(&waiting, &underWay)
     isIdle = false
-    let span = times.disk(bytes: waitingBytes) + extraDelay
+    let span = times.disk(bytes: sharedBytes ?? waitingBytes) + extraDelay
     waitingBytes = 0
     booked = booked + span + savedSyncs(by: time)
     self.savedSyncShare = savedSyncShare

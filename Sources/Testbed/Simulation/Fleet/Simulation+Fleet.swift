@@ -49,7 +49,7 @@ extension Simulation {
     fleet.first { id in
       let vacant = machines + id.slot
       return vacant.pointee.status == .down && vacant.pointee.site == site && vacant.pointee.model == machine
-        && !inUse.contains(id)
+        && !inUse.contains(id) && !crashedFleet.contains(id)
     }
   }
 
@@ -82,11 +82,31 @@ extension Simulation {
   /// Ends a machine of the fleet at once, and all that it holds.
   @discardableResult
   package mutating func dismiss(_ node: NodeID) -> Bool {
+    crashedFleet.remove(node)
     guard isFleet(node), crash(node) else { return false }
     retireFleetCounters(node.slot)
     forgetSkippedWrites(missedBy: node)
     refreshFleet()
     return true
+  }
+
+  /// A secretary or observer loses all that it holds, but keeps its machine.
+  package mutating func crashFleetNode(_ node: NodeID) {
+    if machines[node.slot].isUp, dismiss(node) { crashedFleet.insert(node) }
+  }
+
+  /// Starts a crashed secretary or observer again, without any state.
+  package mutating func restartFleetNode(_ node: NodeID) {
+    guard crashedFleet.remove(node) != nil, let role = fleetRole(node) else { return }
+    let machine = machines + node.slot
+    let (wasLeaving, bytesInAtLaunch) = (machine.pointee.isLeaving, machine.pointee.bytesInAtLaunch)
+    machine.pointee.process.deallocate()
+    machine.pointee.process = process(
+      role, node, machine.pointee.site, machine.pointee.model, UInt64(machine.pointee.incarnation) + 1)
+    start(node.slot)
+    // An interrupted first transfer counts towards the bytes that the node needed to get ready.
+    if let bytesInAtLaunch { machine.pointee.bytesInAtLaunch = bytesInAtLaunch }
+    if wasLeaving { noticeRevocation(node) }
   }
 
   /// Where a machine of the fleet is in its life.

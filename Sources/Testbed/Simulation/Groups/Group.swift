@@ -13,6 +13,9 @@ struct Group: Sendable {
   var isRemoved = false
   /// The sizes and states of its snapshots; nil when they are encoded.
   var snapshots: SnapshotModel?
+  /// In a weighted run. It caches commands by log position, so groups cannot share it.
+  var bundles: BundleModel<Store.Input>?
+  var messageCounts = MessageCounts()
   var commits = RecentCommits()
   var skipped = SkippedWrites()
 }

@@ -4,7 +4,7 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// Several Raft groups in one simulation. Each is complete, with machines of its own: a node belongs to one group, and
+/// Several Raft groups in one simulation. A node belongs to one group, and
 /// numbers are given to nodes as they are added, whichever group they join. The first group is there from the start.
 extension Simulation {
   /// The group of a member, or the group that a node of the fleet serves.
@@ -30,6 +30,12 @@ extension Simulation {
   /// - Returns: The group's number.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints, or a ``SimulationLimit``.
   package mutating func addGroup(_ nodes: [SimulationSetup.Node], ledFrom site: SiteID) throws -> GroupID {
+    let (group, voters) = try addLeaderlessGroup(nodes)
+    campaign(voters.first { machines[$0.slot].site == site } ?? voters[0])
+    return group
+  }
+
+  mutating func addLeaderlessGroup(_ nodes: [SimulationSetup.Node]) throws -> (group: GroupID, voters: [NodeID]) {
     precondition(!nodes.isEmpty, "a group needs a voter")
     guard groups.count <= Int(UInt16.max) else { throw SimulationLimit.groups }
     let group = GroupID(UInt16(groups.count))
@@ -38,8 +44,7 @@ extension Simulation {
     let voters = slots.nextIDs(nodes.count, in: group, slotCount: machineCount)
     for node in nodes { _ = try addMachine(node, configuration: Configuration(voters: voters), to: group) }
     for slot in clients.indices { introduce(group, toClients: slot) }
-    campaign(voters.first { machines[$0.slot].site == site } ?? voters[0])
-    return group
+    return (group, voters)
   }
 
   /// Lets a member that knows no leader campaign at once; false when it does not run.

@@ -24,6 +24,14 @@ struct Machine {
   let group: GroupID
   let site: SiteID
   var endpoint: EndpointID
+  /// The slot whose inbox, CPU and network card this server uses: its own, or that of the first replica of a shared machine.
+  var host: Int
+  /// Whether other replicas run on the same machine.
+  var isShared = false
+  /// On a shared machine: whether the current turn has given this server an input.
+  var hasTurnInput = false
+  /// In the host's slot: the slots of all replicas of a shared machine, its own first.
+  var replicas: ContiguousArray<Int> = []
   let times: ServiceTimes
   let model: MachineModel
   /// Whose storage the machine's disk is to be, and with which configuration it was set up.
@@ -104,6 +112,7 @@ struct Machine {
   ) {
     card = NetworkCard(burst: burst, egress: model.egress)
     id = identity.node
+    host = identity.node.slot
     self.group = group
     self.identity = identity
     self.bootstrap = bootstrap
@@ -155,7 +164,7 @@ struct Machine {
     done.until = now
     done.cpuBusy = done.cpuBusy - max(.zero, cpuFree - now)
     done.diskBusy = disk.busy(by: now)
-    card.leaveOut(whatLeavesAfter: now, of: &done, from: site)
+    card.leaveOut(whatLeavesAfter: now, of: &done, sender: id.slot, at: site)
     if card.isFluid {
       done.cpuSlack = turns.slack(by: now)
       done.cpuBusy = turns.work.busy(by: now) + done.cpuSlack

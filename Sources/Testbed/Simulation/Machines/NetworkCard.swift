@@ -18,6 +18,8 @@ struct NetworkCard {
   struct QueuedMessage: Sendable {
     var event: SimulatedEvent
     var target: EndpointID
+    /// The slot of the server that sends it.
+    var sender: UInt16
     var bytes: Int
     /// See ``Simulation/sendingTag``.
     var traceTag = -1
@@ -33,6 +35,7 @@ struct NetworkCard {
     /// The size of the message that it completes, if any.
     var bytes: UInt32
     var site: SiteID
+    var sender: UInt16
   }
 
   /// When the last message that was given to the network has left.
@@ -148,10 +151,12 @@ struct NetworkCard {
 
   /// Takes what leaves after a moment out of what was counted for a machine at a site, and adds the time for which the card
   /// has worked on the message that is leaving.
-  func leaveOut(whatLeavesAfter now: Instant, of counters: inout MachineCounters, from site: SiteID) {
+  func leaveOut(whatLeavesAfter now: Instant, of counters: inout MachineCounters, sender: Int, at site: SiteID) {
     for departure in departures.reversed() {
       let ahead = departure.at - now
       guard ahead > .zero else { break }
+      counters.egressBusy = counters.egressBusy - min(ahead, TimeSpan(nanoseconds: Int64(departure.span)))
+      guard Int(departure.sender) == sender else { continue }
       if departure.bytes > 0 { counters.messagesOut -= 1 }
       counters.bytesOut -= Int(departure.bytes)
       if departure.site == site {
@@ -159,7 +164,6 @@ struct NetworkCard {
       } else {
         counters.wanBytesOut -= Int(departure.bytes)
       }
-      counters.egressBusy = counters.egressBusy - min(ahead, TimeSpan(nanoseconds: Int64(departure.span)))
     }
     if isSending { counters.egressBusy = counters.egressBusy + max(.zero, now - sendingSince) }
   }

@@ -105,7 +105,8 @@ extension Simulation {
     }
     if isFleet(node) { deliverRevocationNotice(slot) } else { tellRoom(slot) }
     reviewLeader(of: machines[slot].group, after: .pause)
-    serve(slot)
+    // The inbox of a shared machine has messages for all its replicas, so it waits for the last.
+    if !host(of: slot).pointee.replicas.contains(where: { machines[$0].status == .paused }) { serve(slot) }
     return true
   }
 

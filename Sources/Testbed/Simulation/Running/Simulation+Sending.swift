@@ -9,12 +9,14 @@ extension Simulation {
   mutating func send(
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, weight: Int = 1, ready: Instant
   ) {
-    let machine = machines + slot
+    let machine = host(of: slot)
     if isTracing { traceSend(event, slot, bytes, ready: ready) }
     let span = cardTime(slot, bytes: bytes)
     let departure = machine.pointee.card.departure(ready: ready, span: span, weight: weight)
     if machine.pointee.card.isSending || departure.nanoseconds - now.nanoseconds > machine.pointee.card.horizon {
-      wait(NetworkCard.QueuedMessage(event: event, target: target, bytes: bytes), slot, ready: ready)
+      wait(
+        NetworkCard.QueuedMessage(event: event, target: target, sender: UInt16(slot), bytes: bytes),
+        machine.pointee.host, ready: ready)
     } else {
       machine.pointee.card.addWork(ready: ready, span: span)
       leave(event, slot, to: target, bytes, span, at: departure)
@@ -64,7 +66,7 @@ extension Simulation {
       return occupyCard(slot, for: span, until: departure, completing: 0, to: machines[slot].site)
     }
     if isTracing { sendingTag = message.traceTag }
-    leave(message.event, slot, to: message.target, message.bytes, span, at: departure)
+    leave(message.event, Int(message.sender), to: message.target, message.bytes, span, at: departure)
   }
 
   /// Books the card for a part, which may complete a message of `bytes`.
@@ -72,13 +74,14 @@ extension Simulation {
   private mutating func occupyCard(
     _ slot: Int, for span: Int64, until departure: Instant, completing bytes: Int, to site: SiteID
   ) {
-    let machine = machines + slot
+    let machine = host(of: slot)
     machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
     machine.pointee.card.free = departure
     guard departure > now else { return }
     machine.pointee.card.recordDeparture(
       NetworkCard.Departure(
-        at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: site),
+        at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: site,
+        sender: UInt16(truncatingIfNeeded: slot)),
       at: now)
   }
 
@@ -168,8 +171,10 @@ extension Simulation {
 
   // MARK: Looking
 
-  /// What a machine has done since the start.
-  package func counters(_ node: NodeID) -> MachineCounters { machines[node.slot].counters(at: now) }
+  /// What a machine has done since the start. On a shared machine the busy times are those of all its replicas together.
+  package func counters(_ node: NodeID) -> MachineCounters {
+    machines[node.slot].host == node.slot ? machines[node.slot].counters(at: now) : guestCounters(node.slot)
+  }
 
   /// How many bytes the machines and clients of a site have sent to another, or within their own: what is billed.
   package func bytesSent(from: SiteID, to: SiteID) -> Int {

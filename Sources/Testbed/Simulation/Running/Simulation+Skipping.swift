@@ -147,7 +147,7 @@ extension Simulation {
 
   /// The entries that wait at a paused node would carry it across the skip for free.
   private mutating func dropInbox(of node: NodeID) {
-    while let arrival = machines[node.slot].inbox.popFirst() { _ = queue.remove(Int(arrival.place)) }
+    while let arrival = host(of: node.slot).pointee.inbox.popFirst() { _ = queue.remove(Int(arrival.place)) }
   }
 
   private func insertedKeyCount(of group: GroupID) -> Int {

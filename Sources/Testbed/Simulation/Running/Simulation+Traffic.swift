@@ -12,21 +12,21 @@ extension Simulation {
   /// Puts something that lies in the queue's slab in front of a machine's CPU.
   @inline(__always)
   mutating func arrive(_ place: Int, _ bytes: UInt32, at slot: Int) {
-    let machine = machines + slot
-    machine.pointee.counters.messagesIn += 1
-    machine.pointee.counters.bytesIn += Int(bytes)
+    let machine = host(of: slot)
+    machines[slot].counters.messagesIn += 1
+    machines[slot].counters.bytesIn += Int(bytes)
     let count = isWeighted ? countArrival(place, Int(bytes), at: slot) : 1
     // Nothing stands in its way: it is a turn of its own.
     if machine.pointee.times.hasInstantCPU, !isWeighted, machine.pointee.cpuFree <= now, machine.pointee.inbox.isEmpty,
-      !machine.pointee.isTurnScheduled, machine.pointee.status == .running, !machine.pointee.hasDiskNews
+      !machine.pointee.isTurnScheduled, machines[slot].status == .running, !machines[slot].hasDiskNews
     {
-      dispatchArrival(place, slot, waited: .zero, at: machine.pointee.clock.local(now))
+      dispatchArrival(place, slot, waited: .zero, at: machines[slot].clock.local(now))
       endTurn(slot)
       return
     }
     if machine.pointee.inbox.isEmpty { machine.pointee.inboxLoad = 0 }
     guard machine.pointee.inboxLoad < Simulation.inboxLimit else {
-      machine.pointee.counters.overflowed += count
+      machines[slot].counters.overflowed += count
       if isTracing { traceArrival(place, loss: .inboxFull) }
       _ = queue.remove(place)
       return
@@ -60,7 +60,7 @@ extension Simulation {
       let address = ClientAddress(clients: from, weight: isWeighted ? Int(bytes) / MessageSizes.bytes(request) : 1)
       if let limit = setup.server.maximumQueueing {
         var delay = waited
-        let backlog = machines[slot].card.replyBytes
+        let backlog = host(of: slot).pointee.card.replyBytes
         if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(cardTime(slot, bytes: backlog)) }
         if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
       }
@@ -110,6 +110,7 @@ extension Simulation {
   /// Starts a durable write when the disk is idle and something waits.
   mutating func startDisk(_ slot: Int, at time: Instant) {
     let machine = machines + slot
+    if machine.pointee.isShared { return startSharedDisk(machine.pointee.host, at: time) }
     guard machine.pointee.disk.hasWork, machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled,
       !machine.pointee.disk.hasFailed
     else { return }
@@ -117,7 +118,8 @@ extension Simulation {
       machine.pointee.isDoomed = true
       return
     }
-    let span = machine.pointee.disk.start(machine.pointee.times, at: time, savedSyncShare: messageCounts.savedSyncShare)
+    let span = machine.pointee.disk.start(
+      machine.pointee.times, at: time, savedSyncShare: isWeighted ? messageCounts(of: slot).savedSyncShare : 0)
     if isTracing { traceSyncStart(slot, at: time) }
     if span == .zero && time <= now {
       endDurableWrite(slot)
@@ -130,14 +132,14 @@ extension Simulation {
 
   /// A durable write has ended.
   mutating func completeDisk(_ slot: Int) {
-    endDurableWrite(slot)
+    if machines[slot].isShared { endSharedWrite(slot) } else { endDurableWrite(slot) }
     startDisk(slot, at: now)
     if crashIfDoomed(slot) { return }
     if !machines[slot].isTurnScheduled { serve(slot) }
   }
 
   @inline(__always)
-  private mutating func endDurableWrite(_ slot: Int) {
+  mutating func endDurableWrite(_ slot: Int) {
     let machine = machines + slot
     if isTracing { traceSyncEnd(slot) }
     if machine.pointee.disk.isArmed { return endArmedWrite(slot) }

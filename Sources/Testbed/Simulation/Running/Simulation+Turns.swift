@@ -13,6 +13,7 @@ import RaftNetworkModel
 extension Simulation {
   /// Lets a machine begin its next turn; carried out at once when that takes no time.
   mutating func serve(_ slot: Int) {
+    let slot = machines[slot].host
     let machine = machines + slot
     while machine.pointee.status == .running, !machine.pointee.isTurnScheduled {
       let end = isWeighted ? beginWeightedTurn(slot) : beginTurn(slot)
@@ -23,7 +24,7 @@ extension Simulation {
         return
       }
       runTurn(slot)
-      if !machine.pointee.hasWork { return }
+      if !hasWork(slot) { return }
     }
   }
 
@@ -50,10 +51,16 @@ extension Simulation {
   mutating func endScheduledTurn(_ slot: Int) {
     machines[slot].isTurnScheduled = false
     runTurn(slot)
-    if machines[slot].hasWork { serve(slot) }
+    if hasWork(slot) { serve(slot) }
+  }
+
+  @inline(__always)
+  private func hasWork(_ slot: Int) -> Bool {
+    machines[slot].hasWork || machines[slot].isShared && hasSharedDiskNews(slot)
   }
 
   private mutating func runTurn(_ slot: Int) {
+    if machines[slot].isShared { return runSharedTurn(slot) }
     let machine = machines + slot
     let local = machine.pointee.clock.local(now)
     if machine.pointee.hasDiskNews, !tellDiskNews(slot) { return }
@@ -68,7 +75,7 @@ extension Simulation {
   }
 
   /// Tells a server what its disk did since its last turn; false when the machine crashed over it.
-  private mutating func tellDiskNews(_ slot: Int) -> Bool {
+  mutating func tellDiskNews(_ slot: Int) -> Bool {
     let machine = machines + slot
     let local = machine.pointee.clock.local(now)
     if machine.pointee.durable > machine.pointee.reported {
@@ -95,7 +102,7 @@ extension Simulation {
   /// resources allow, and sets the timer.
   mutating func endTurn(_ slot: Int) {
     if hasUnannouncedFleet { refreshFleet() }
-    let machine = machines + slot
+    let (machine, host) = (machines + slot, host(of: slot))
     let local = machine.pointee.clock.local(now)
     if machine.pointee.process.deadline <= local {
       if isTracing { traceTimeout(slot) }
@@ -103,21 +110,21 @@ extension Simulation {
     }
     if machine.pointee.process.isTransferringState {
       machine.pointee.process.setEgressStatus(
-        EgressStatus(isBusy: machine.pointee.card.isBusy(at: now), bytesSent: machine.pointee.counters.bytesOut))
+        EgressStatus(isBusy: host.pointee.card.isBusy(at: now), bytesSent: cardBytes(slot)))
     }
     machine.pointee.process.endTurn(at: local)
     emit(slot)
     if crashIfDoomed(slot) { return }
     // A disk that takes no time completes within the turn, and what follows from that belongs to it.
-    while machine.pointee.hasDiskNews, !machine.pointee.isTurnScheduled, machine.pointee.status == .running,
-      machine.pointee.cpuFree <= now
+    while machine.pointee.hasDiskNews, !host.pointee.isTurnScheduled, machine.pointee.status == .running,
+      host.pointee.cpuFree <= now
     {
       guard tellDiskNews(slot) else { return }
       machine.pointee.process.server.endTurn(at: local)
       emit(slot)
       if crashIfDoomed(slot) { return }
     }
-    if machine.pointee.hasDiskNews, !machine.pointee.isTurnScheduled { serve(slot) }
+    if machine.pointee.hasDiskNews, !host.pointee.isTurnScheduled { serve(slot) }
     fingerprintState(of: slot)
     if isWeighted { planTransferPoll(slot) }
     armTimer(slot)
@@ -126,11 +133,11 @@ extension Simulation {
   /// Carries out what a server wants. Messages are taken from the end of a list that was turned round: so they are moved, and
   /// not copied.
   private mutating func emit(_ slot: Int) {
-    let machine = machines + slot
+    let (machine, host) = (machines + slot, host(of: slot))
     observe(slot)
     if isTracing { traceTurn(slot) }
     if isWeighted { return emitWeighted(slot) }
-    let began = max(now, machine.pointee.cpuFree)
+    let began = max(now, host.pointee.cpuFree)
     var ready = began
     if machine.pointee.process.effects.operations > 0 {
       let count = machine.pointee.process.effects.operations + machine.pointee.process.effects.additionalKeys
@@ -163,8 +170,8 @@ extension Simulation {
       let message = SimulatedEvent.reply(consume reply, from: machine.pointee.id, to: target)
       send(message, slot, to: clientEndpoints[Int(target)], bytes, ready: ready)
     }
-    machine.pointee.counters.cpuBusy = machine.pointee.counters.cpuBusy + (ready - began)
-    machine.pointee.cpuFree = ready
+    host.pointee.counters.cpuBusy = host.pointee.counters.cpuBusy + (ready - began)
+    host.pointee.cpuFree = ready
     effects.pointee.removeAll()
   }
 

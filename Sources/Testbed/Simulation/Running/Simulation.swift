@@ -90,7 +90,6 @@ package struct Simulation: ~Copyable {
   package internal(set) var leaseSites: Set<SiteID>?
   let weights: OperationWeights
   let isWeighted: Bool
-  var messageCounts = MessageCounts()
   var machines: UnsafeMutablePointer<Machine>
   /// How many bytes machines have sent, or are about to, by the ordered pair of their sites.
   var transferred: ContiguousArray<Int>
@@ -107,6 +106,8 @@ package struct Simulation: ~Copyable {
   var fleetCount = 0
   /// Whether fleet nodes have started since the last broadcast. The next turn makes one for all, since each takes quadratic time.
   var hasUnannouncedFleet = false
+  /// Secretaries and observers that are down but keep their slots, since they may restart.
+  var crashedFleet: Set<NodeID> = []
   private var machineCapacity: Int
   /// Whether a violation was seen.
   var isHalted = false

@@ -22,6 +22,7 @@ extension Simulation {
     var settings = setup.server
     settings.state.prepared = setup.prepared.indices.contains(group.slot) ? setup.prepared[group.slot] : nil
     settings.snapshotModel = groups[group.slot].snapshots
+    settings.bundles = groups[group.slot].bundles
     return settings
   }
 

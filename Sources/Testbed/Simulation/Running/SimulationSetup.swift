@@ -14,6 +14,8 @@ package struct SimulationSetup: Sendable {
     package var site: SiteID
     /// Its machine.
     package var machine: MachineModel
+    /// The member of an earlier group whose machine it shares; nil for a machine of its own.
+    package var host: NodeID?
     /// Makes a node.
     package init(site: SiteID, machine: MachineModel) {
       self.site = site
@@ -76,12 +78,11 @@ package struct SimulationSetup: Sendable {
     self.checksEveryStep = checksEveryStep
   }
 
-  /// Prepares a single group for weighted clients: settings that count entries now count bundles.
+  /// Prepares for weighted clients: settings that count entries now count bundles.
   package mutating func apply(_ weights: OperationWeights, maximumInflightMessages: Int) {
     guard weights.isWeighted else { return }
     self.weights = weights
     unweightedInflightMessages = exchange(&raft.maximumInflightMessages, with: maximumInflightMessages)
-    server.bundles = BundleModel(readWeight: weights.read, writeWeight: weights.write)
     server.snapshotEvery = weights.entries(forWrites: server.snapshotEvery)
     server.keepEntries = weights.entries(forWrites: server.keepEntries)
     raft.maximumEntriesPerMessage = weights.entries(forWrites: raft.maximumEntriesPerMessage)

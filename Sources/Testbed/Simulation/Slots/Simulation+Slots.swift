@@ -20,9 +20,14 @@ extension Simulation {
     guard id < Simulation.firstFleetNode else { throw SimulationLimit.members }
     let slot = id.slot
     let incarnation = slot < machineCount ? machines[slot].incarnation + 1 : 1
-    let endpoint = try endpoints.take(at: node.site) ?? network.addEndpoint(at: node.site)
+    let endpoint =
+      try node.host.map { machines[$0.slot].endpoint } ?? endpoints.take(at: node.site)
+      ?? network.addEndpoint(at: node.site)
     let bootstrap = configuration ?? Configuration(voters: [])
     if setup.modelsSnapshots, groups[group.slot].snapshots == nil { groups[group.slot].snapshots = SnapshotModel() }
+    if isWeighted, groups[group.slot].bundles == nil {
+      groups[group.slot].bundles = BundleModel(readWeight: weights.read, writeWeight: weights.write)
+    }
     let initial = configuration.flatMap { initialSnapshot(of: group, $0) }
     var state = DurableState(bootstrap: bootstrap)
     if let initial { state.snapshot = initial.description }
@@ -42,6 +47,7 @@ extension Simulation {
     machine.launch = (now, configuration == nil ? highestCommitIndex(of: group) : .zero)
     if let initial { machine.disk.contents.store(.snapshot(initial)) }
     install(machine)
+    if let host = node.host { share(host.slot, with: slot) }
     for place in clients.indices { clients[place].setSite(of: id, to: node.site) }
     armTimer(slot)
     placeMembers()

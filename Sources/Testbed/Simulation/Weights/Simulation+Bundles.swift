@@ -22,7 +22,7 @@ extension Simulation {
     switch queue.payload(place).pointee {
     case .request(let request, _, _, _, _):
       count = bytes / MessageSizes.bytes(request)
-      machine.pointee.turns.tally.wakeUps += count
+      host(of: slot).pointee.turns.tally.wakeUps += count
       if !request.operation.isRead {
         machine.pointee.turns.tally.writes += count
       } else if request.consistency == .linearizable {
@@ -36,9 +36,9 @@ extension Simulation {
       }
       // The responses of one round arrive together.
       if case .readIndexResponse = envelope.message {
-        machine.pointee.turns.tally.wakeUps += 1
+        host(of: slot).pointee.turns.tally.wakeUps += 1
       } else {
-        machine.pointee.turns.tally.wakeUps += count
+        host(of: slot).pointee.turns.tally.wakeUps += count
       }
     default: break
     }
@@ -72,19 +72,19 @@ extension Simulation {
   /// A state transfer sends in turns that find the card idle. Separate operations would cause such a turn half a cycle after
   /// the card drains; with only the turns of bundles, the transfer would leave spare capacity unused.
   mutating func planTransferPoll(_ slot: Int) {
-    let machine = machines + slot
+    let (machine, host) = (machines + slot, host(of: slot))
     machine.pointee.transferPoll = .distantFuture
-    guard machine.pointee.process.isTransferringState, machine.pointee.card.isBusy(at: now),
-      !machine.pointee.card.isSending
+    guard machine.pointee.process.isTransferringState, host.pointee.card.isBusy(at: now),
+      !host.pointee.card.isSending
     else { return }
     // A weighted turn looks at the card before its fixed cost, and not after it.
-    let wait = max(0, Int64(machine.pointee.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
-    machine.pointee.transferPoll = machine.pointee.card.drainedAt + .nanoseconds(wait)
+    let wait = max(0, Int64(host.pointee.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
+    machine.pointee.transferPoll = host.pointee.card.drainedAt + .nanoseconds(wait)
   }
 
   /// Returns when the CPU is free again.
   private mutating func chargeCPU(_ slot: Int, latency: Int64, work: Int64) -> Instant {
-    let machine = machines + slot
+    let machine = host(of: slot)
     machine.pointee.turns.tally.variableCPU += work
     machine.pointee.turns.addWork(.nanoseconds(work), at: now)
     machine.pointee.cpuFree = max(
@@ -112,7 +112,7 @@ extension Simulation {
   private mutating func chargeOperations(_ slot: Int) -> Instant {
     let effects = machines[slot].process.effectsPointer
     let (executed, keys) = (effects.pointee.operations, effects.pointee.additionalKeys)
-    guard executed > 0 else { return max(now, machines[slot].cpuFree) }
+    guard executed > 0 else { return max(now, host(of: slot).pointee.cpuFree) }
     var operations = executed * weights.write + keys * weights.read
     for index in effects.pointee.replies.indices {
       switch effects.pointee.replies[index].reply.outcome {

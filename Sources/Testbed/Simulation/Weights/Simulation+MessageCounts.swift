@@ -27,15 +27,18 @@ extension Simulation {
     }
   }
 
+  @inline(__always)
+  func messageCounts(of slot: Int) -> MessageCounts { groups[machines[slot].group.slot].messageCounts }
+
   /// How many messages one stands for, rounded at random so that the mean is right.
   mutating func drawCount(of message: Message, from slot: Int, to target: Int) -> Int {
     let mean: Double =
       switch message {
       case .readIndexRequest(let request) where request.lease == nil: machines[slot].turns.requestsPerMessage
       case .readIndexResponse(let response) where response.lease == nil: machines[target].turns.requestsPerMessage
-      case .heartbeat, .heartbeatResponse: messageCounts.perHeartbeat
-      case .appendEntries, .appendAccepted, .relayAppend, .carriedResponses: messageCounts.perAppend
-      case .feedEntries(let feed) where !feed.entries.isEmpty: messageCounts.perFeed
+      case .heartbeat, .heartbeatResponse: messageCounts(of: slot).perHeartbeat
+      case .appendEntries, .appendAccepted, .relayAppend, .carriedResponses: messageCounts(of: slot).perAppend
+      case .feedEntries(let feed) where !feed.entries.isEmpty: messageCounts(of: slot).perFeed
       default: 1
       }
     return mean > 1 ? Int(mean + random.nextUnit()) : 1
@@ -45,17 +48,26 @@ extension Simulation {
   mutating func estimateMessageCounts(_ slot: Int) {
     let machine = machines + slot
     let (tally, seconds) = machine.pointee.turns.estimate(perTurn: .nanoseconds(machine.pointee.times.perTurn), at: now)
+    estimateMessageCounts(slot, tally, seconds: seconds)
+    for guest in machine.pointee.replicas.dropFirst() where machines[guest].status == .running {
+      estimateMessageCounts(guest, exchange(&machines[guest].turns.tally, with: TurnModel.Tally()), seconds: seconds)
+    }
+  }
+
+  /// The inputs in `tally` are one server's; the turns are its machine's.
+  private mutating func estimateMessageCounts(_ slot: Int, _ tally: TurnModel.Tally, seconds: Double) {
+    let machine = machines + slot
     let hasLease = machine.pointee.process.readLease(at: machine.pointee.clock.local(now)) != nil
     let reads = hasLease ? 0 : Double(tally.reads) / seconds
-    var requests = machine.pointee.turns.turnRate(with: reads)
+    var requests = host(of: slot).pointee.turns.turnRate(with: reads)
     if machine.pointee.process.isFleet {
       // An observer asks again after its interval, or earlier if the last request was answered.
       let interval = setup.server.readIndexInterval.seconds
-      let confirmation = setup.raft.readConfirmation == .round ? messageCounts.roundTrip : 0
+      let confirmation = setup.raft.readConfirmation == .round ? messageCounts(of: slot).roundTrip : 0
       let response = (leader.map { roundTrip(slot, $0.slot) } ?? interval) + confirmation
       requests = min(requests, TurnModel.batchRate(of: reads, atLeast: min(interval, response)))
       machine.pointee.turns.requestsPeriodically = weights.read > 1 && response >= interval && reads * interval > 1
-    } else if leader == machine.pointee.id {
+    } else if leader(of: machine.pointee.group) == machine.pointee.id {
       estimateLeaderCounts(slot, tally, seconds: seconds)
     }
     machine.pointee.turns.requestsPerMessage =
@@ -64,10 +76,10 @@ extension Simulation {
 
   private mutating func estimateLeaderCounts(_ slot: Int, _ tally: TurnModel.Tally, seconds: Double) {
     func ratio(_ rate: Double, to simulated: Int) -> Double { simulated > 0 ? rate * seconds / Double(simulated) : 1 }
-    let (turns, raft) = (machines[slot].turns, setup.raft)
+    let (turns, raft) = (host(of: slot).pointee.turns, setup.raft)
     let peers = configuration(of: machines[slot].id).members.filter { $0.slot != slot }
     var counts = MessageCounts()
-    defer { messageCounts = counts }
+    defer { groups[machines[slot].group.slot].messageCounts = counts }
     counts.roundTrip = peers.reduce(0) { $0 + roundTrip(slot, $1.slot) / Double(peers.count) }
     if raft.readConfirmation == .round {
       let reads = Double(tally.reads + tally.forwardedReads) / seconds

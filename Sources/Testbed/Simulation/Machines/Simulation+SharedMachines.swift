@@ -1,0 +1,113 @@
+import DequeModule
+import Raft
+import RaftKeyValue
+import RaftNetworkModel
+
+/// Replicas of several groups on one machine: one event loop, one network card, one endpoint and one log with group commit.
+///
+/// The slot of the first replica, the host, holds what is shared; the others are its guests. Whoever injects a fault has to
+/// apply it to all of them at one instant. Disks of files and crash points are not supported.
+extension Simulation {
+  /// Divides the key space at the start, over the first group and `others`, whose nodes may have hosts.
+  package mutating func split(adding others: [[SimulationSetup.Node]], leaders: [NodeID]) throws {
+    for nodes in others { _ = try addLeaderlessGroup(nodes) }
+    // Only now, since each new replica resets its machine's connections.
+    for leader in leaders { campaign(leader) }
+    if !others.isEmpty { setRouter(KeyRouter(groups: groupIDs, version: router.version.next)) }
+  }
+
+  mutating func share(_ host: Int, with guest: Int) {
+    precondition(setup.storage == nil && machines[host].host == host, "slot \(host) cannot be shared")
+    machines[host].replicas += machines[host].isShared ? [guest] : [host, guest]
+    (machines[host].isShared, machines[guest].isShared, machines[guest].host) = (true, true, host)
+  }
+
+  @inline(__always)
+  func host(of slot: Int) -> UnsafeMutablePointer<Machine> { machines + machines[slot].host }
+
+  // MARK: CPU
+
+  /// Hands out the inputs of a turn, and ends the turn of each replica that has something to do.
+  @inline(never)
+  mutating func runSharedTurn(_ host: Int) {
+    let machine = machines + host
+    for slot in machine.pointee.replicas where machines[slot].status == .running && machines[slot].hasDiskNews {
+      machines[slot].hasTurnInput = tellDiskNews(slot)
+    }
+    for _ in 0..<exchange(&machine.pointee.turnSize, with: 0) {
+      guard let arrival = machine.pointee.inbox.popFirst() else { break }
+      machine.pointee.inboxLoad -= Int(arrival.count)
+      let place = Int(arrival.place)
+      guard let slot = queue.payload(place).pointee.arrival?.receiver.slot, machines[slot].status == .running else {
+        _ = queue.remove(place)
+        continue
+      }
+      machines[slot].hasTurnInput = true
+      dispatchArrival(
+        place, slot, waited: now - max(arrival.since, machine.pointee.resumedAt), at: machines[slot].clock.local(now))
+    }
+    for slot in machine.pointee.replicas where machines[slot].status == .running {
+      let hasTimerFired = machines[slot].timerArmed == .distantFuture
+      // A state transfer uses every turn that finds the card idle.
+      if exchange(&machines[slot].hasTurnInput, with: false) || hasTimerFired
+        || machines[slot].process.isTransferringState
+      {
+        endTurn(slot)
+      }
+    }
+  }
+
+  @inline(never)
+  func hasSharedDiskNews(_ host: Int) -> Bool {
+    for slot in machines[host].replicas where machines[slot].status == .running && machines[slot].hasDiskNews {
+      return true
+    }
+    return false
+  }
+
+  // MARK: Disk
+
+  /// Makes what waits at any replica durable with one fsync. The host's disk always takes part, so it has the busy time.
+  @inline(never)
+  mutating func startSharedDisk(_ host: Int, at time: Instant) {
+    let machine = machines + host
+    guard machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled else { return }
+    var (bytes, hasWork, idleShare) = (0, false, 1.0)
+    for slot in machine.pointee.replicas {
+      bytes += machines[slot].disk.waitingBytes
+      hasWork = hasWork || machines[slot].disk.hasWork
+      if isWeighted { idleShare *= 1 - messageCounts(of: slot).savedSyncShare }
+    }
+    guard hasWork else { return }
+    var span = TimeSpan.zero
+    let times = machine.pointee.times
+    for slot in machine.pointee.replicas where slot == host || machines[slot].disk.hasWork {
+      span = max(span, machines[slot].disk.start(times, at: time, savedSyncShare: 1 - idleShare, sharedBytes: bytes))
+      if isTracing { traceSyncStart(slot, at: time) }
+    }
+    queue.schedule(at: time + span, .disk(host, incarnation: machine.pointee.incarnation))
+  }
+
+  @inline(never)
+  mutating func endSharedWrite(_ host: Int) {
+    for slot in machines[host].replicas where !machines[slot].disk.isIdle { endDurableWrite(slot) }
+  }
+
+  // MARK: Counters
+
+  /// What all servers have sent over the network card that a server uses.
+  func cardBytes(_ slot: Int) -> Int {
+    guard machines[slot].isShared else { return machines[slot].counters.bytesOut }
+    return host(of: slot).pointee.replicas.reduce(0) { $0 + machines[$1].counters.bytesOut }
+  }
+
+  /// A guest's own messages and bytes, with the busy times of its machine.
+  func guestCounters(_ slot: Int) -> MachineCounters {
+    var own = machines[slot].counters
+    host(of: slot).pointee.card.leaveOut(whatLeavesAfter: now, of: &own, sender: slot, at: machines[slot].site)
+    let shared = host(of: slot).pointee.counters(at: now)
+    (own.until, own.cpuBusy, own.cpuSlack) = (now, shared.cpuBusy, shared.cpuSlack)
+    (own.egressBusy, own.diskBusy) = (shared.egressBusy, shared.diskBusy)
+    return own
+  }
+}
