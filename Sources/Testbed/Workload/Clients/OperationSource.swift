@@ -80,6 +80,22 @@ struct OperationSource: Sendable {
     return Choice(phase: phase, kind: kind, position: position - position % weights.write)
   }
 
+  /// The same for a bundle of one group, which must have a share of such operations. The group uses its first key in each
+  /// block of k keys per group.
+  mutating func chooseBundle(
+    phase: Int, isRead: Bool, weights: OperationWeights, in group: GroupID, of router: KeyRouter
+  ) -> Choice {
+    precondition(router.groups.contains(group), "the routing lacks \(group)")
+    var choice: Choice
+    repeat {
+      choice = chooseBundle(phase: phase, isRead: isRead, weights: .unweighted)
+    } while router.group(of: key(of: choice)) != group
+    guard weights.write > 1 else { return choice }
+    choice.position -= choice.position % (weights.write * router.groups.count)
+    while router.group(of: key(of: choice)) != group { choice.position += 1 }
+    return choice
+  }
+
   /// The first key of an operation.
   @inline(__always)
   func key(of choice: Choice) -> Key {

@@ -6,10 +6,7 @@ extension SiteClients {
   /// An operation of an open loop arrives: it starts, or waits for a session or for its lane.
   mutating func arrive(at now: Instant) {
     guard let phase else { return }
-    let choice =
-      weights.isWeighted
-      ? source.chooseBundle(phase: phase, isRead: bundles?.isRead == true, weights: weights)
-      : source.choose(phase: phase)
+    let choice = weights.isWeighted ? chooseBundle(phase: phase) : source.choose(phase: phase)
     let waiting = ArrivalQueues.Waiting(intended: nextArrival, choice: choice)
     drawNextArrival(after: waiting.intended)
     let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
@@ -26,6 +23,14 @@ extension SiteClients {
       // Only a queue that was already full sheds, or light bundles would fit where heavy ones do not.
       recordShed(queues.remove(index, newest: true), at: now)
     }
+  }
+
+  private mutating func chooseBundle(phase: Int) -> OperationSource.Choice {
+    let isRead = bundles?.isRead == true
+    guard let group = rotation?.next(phase: phase, isRead: isRead) else {
+      return source.chooseBundle(phase: phase, isRead: isRead, weights: weights)
+    }
+    return source.chooseBundle(phase: phase, isRead: isRead, weights: weights, in: group, of: routes.router)
   }
 
   /// The queue in which an operation waits.

@@ -87,11 +87,12 @@ extension SiteClients {
     return false
   }
 
-  /// Takes the reply to a probe that was sent for a bundle. Weighted runs have one group.
+  /// Takes the reply to a probe that was sent for a bundle.
   mutating func receiveProbeReply(from node: NodeID, at now: Instant) {
-    guard replicas[0].awaitsProbe(of: node, at: now) else { return }
-    replicas[0].recordResponse(of: node)
-    routes[.first].recordResponse(of: node)
+    for group in routes.known where replicas[Int(group.rawValue)].awaitsProbe(of: node, at: now) {
+      replicas[Int(group.rawValue)].recordResponse(of: node)
+      routes[group].recordResponse(of: node)
+    }
   }
 
   /// Time is skipped only while the silent replicas stay silent, so their backoff keeps growing.

@@ -105,6 +105,8 @@ package struct SiteClients: Sendable {
   var arrivals = ArrivalClock(.poisson(rate: 0), phaseStart: .zero, place: SitePlace(index: 0, of: 1))
   /// Takes the place of `arrivals` in a weighted run.
   var bundles: BundleArrivals?
+  /// In a weighted run with several groups.
+  var rotation: GroupRotation?
   var nextArrival = Instant.distantFuture
   /// The operations in flight, with their weights.
   var busyCount = 0
@@ -119,11 +121,13 @@ package struct SiteClients: Sendable {
   ///   - stop: When to begin nothing new, since the start; nil for never.
   ///   - settings: How to ask, wait and retry.
   ///   - weights: How many operations each one stands for; only for open loops.
+  ///   - shares: By phase, if weighted operations go to several groups; those must not change.
   ///   - random: The site's own stream of random numbers.
   /// - Throws: What makes no sense, as a ``LoadError``.
   package init(
     site: SiteID, place: SitePlace, servers: [NodeID], phases: [LoadPhase], stop: TimeSpan?,
-    settings: ClientSettings = ClientSettings(), weights: OperationWeights = .unweighted, random: RandomSource
+    settings: ClientSettings = ClientSettings(), weights: OperationWeights = .unweighted, shares: [GroupShares] = [],
+    random: RandomSource
   ) throws(LoadError) {
     guard !servers.isEmpty else { throw .noServers }
     guard place.index >= 0, place.index < place.count else { throw .badPlace }
@@ -150,6 +154,7 @@ package struct SiteClients: Sendable {
     arrivalRandom = random.split()
     pauseRandom = random.split()
     source = OperationSource(phases, place: place, longestScan: settings.longestScan, random: random.split())
+    rotation = GroupRotation(shares, random: &random)
     slots = ContiguousArray(repeating: ClientSlot(), count: sessions)
     deadlines = DeadlineHeap(slots: sessions)
   }
