@@ -89,7 +89,7 @@ package struct DerivedFilesCheck {
         try CostCheck.check(path: $0, traffic: path(.traffic), nodes: nodes, prices: try prices(), facts)
       },
       check(.instances, from: [.membership, .traffic, .cost]) {
-        try InstanceCheck(membership: path(.membership))
+        try InstanceCheck(membership: path(.membership), guests: facts.guests)
           .check(path: $0, cost: facts.billing == nil ? nil : path(.cost))
         if !facts.isReal { try InstanceTrafficCheck.check(path: $0, traffic: path(.traffic), facts) }
       },

@@ -61,17 +61,22 @@ extension Validation {
     switch target {
     case .node(let site, let number):
       guard !reading.blames("group.voters"), !reading.blames("group.learners") else { return }
-      let nodes = spec.nodes.map(\.name)
+      let nodes = MachineLayout(spec)?.names ?? spec.nodes.map(\.name)
       guard !nodes.contains("\(site).\(number)") else { return }
       let near = ProblemPhrases.suggestion(for: target.description, among: nodes)
       let shown = nodes.prefix(10).joined(separator: ", ") + (nodes.count > 10 ? ", …" : "")
       reading.refuse(key, "found the node \(target), expected one of \(shown)\(near)")
     case .site(let name):
-      guard !spec.sites.contains(name) else { return }
-      let near = ProblemPhrases.suggestion(for: name, among: spec.sites + Target.roles.dropLast())
+      let matches = spec.zones(named: name)
+      guard !spec.sites.contains(name), matches.count != 1 else { return }
+      guard matches.isEmpty else {
+        return reading.refuse(key, "found the zone \(name) at several sites, expected a unique name")
+      }
+      let places = spec.sites + spec.sites.flatMap(spec.zones(at:)).compactMap { $0 }
+      let near = ProblemPhrases.suggestion(for: name, among: places + Target.roles.dropLast())
       reading.refuse(
         key,
-        "found the site \(name), expected one of \(spec.sites.joined(separator: ", ")), or leader, follower, learner, "
+        "found the site \(name), expected one of \(places.joined(separator: ", ")), or leader, follower, learner, "
           + "any\(near)")
     case .follower(let site), .any(let site): if let site { requireSite(site, key) }
     case .learner(let site):

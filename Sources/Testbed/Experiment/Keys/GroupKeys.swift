@@ -13,15 +13,19 @@ enum GroupKeys {
       "How many voters each site has. Nodes are named by site and number: `us-east-1.0`, `us-east-1.1`."),
     Field(
       "count", .integer(1...64), \.count,
-      "How many groups there are at the start, each with these voters on machines of its own; more than one with "
+      "How many groups there are at the start, each with these voters; more than one with "
         + "`system: multi-raft`."),
+    Field(
+      "machines", siteCounts.optional(), \.machines, fallback: "one for each replica",
+      "With `system: multi-raft`, how many [machines the replicas at each site share](shared-machines.md). Simulated only."
+    ),
     Field("learners", siteCounts, \.learners, "How many learners (members without a vote) each site has."),
     Field(
       "market", .words(), \.market,
       "How the instances of voters and learners are bought. A member whose spot instance is revoked loses its disk."),
     Field(
       "leader", Codec<String>.siteName.optional(), \.leader, fallback: "the winner of the first election",
-      "The site of the first leader."),
+      "The site of the first leader; with `system: multi-raft`, the home of all groups (simulated only)."),
   ]
 
   private static let leaderHomeAfter = Field<GroupPlan>(

@@ -10,9 +10,11 @@ package struct GroupPlan: Hashable, Sendable {
   package var voters: [SiteCount] = []
   /// How many learners each site has, in the order of the spec.
   package var learners: [SiteCount] = []
+  /// In Multi-Raft, how many machines the replicas at each site share; see ``MachineLayout``.
+  package var machines: [SiteCount]?
   /// How the members' instances are bought.
   package var market = Purchase.onDemand
-  /// The site of the first leader; nil leaves it to the election.
+  /// The site of the first leader, or the home of all groups; nil leaves it to the election.
   package var leader: String?
   /// In Multi-Raft, how long a leader at another site waits before it transfers leadership home; nil means never.
   package var leaderHomeAfter: TimeSpan? = .seconds(5)

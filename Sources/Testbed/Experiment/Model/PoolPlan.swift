@@ -47,10 +47,20 @@ extension ExperimentSpec {
     switch zones[site] ?? .count(1) {
     case .named(let names): return names
     case .count(1): return [nil]
-    case .count(let count):
-      let separator = Provider(region: site) != .gcp && site.last?.isNumber == true ? "" : "-"
-      return "abcdefghijklmnopqrstuvwxyz".prefix(count).map { "\(site)\(separator)\($0)" }
+    case .count(let count): return Self.zoneNames(at: site, count: count)
     }
+  }
+
+  /// The zones that a fault's target may mean. A site's only zone answers to the name that the first of several would have.
+  package func zones(named name: String) -> [(site: String, zone: String?)] {
+    sites.flatMap { site in
+      zones(at: site).filter { $0 ?? Self.zoneNames(at: site, count: 1)[0] == name }.map { (site, $0) }
+    }
+  }
+
+  private static func zoneNames(at site: String, count: Int) -> [String] {
+    let separator = Provider(region: site) != .gcp && site.last?.isNumber == true ? "" : "-"
+    return "abcdefghijklmnopqrstuvwxyz".prefix(count).map { "\(site)\(separator)\($0)" }
   }
 
   /// All pools, by site and zone. Each zone has the fleet's type, the types of `spot.pools`, and the members' type.

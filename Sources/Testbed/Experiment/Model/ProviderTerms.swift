@@ -38,13 +38,17 @@ extension ExperimentSpec {
   }
 
   /// The size of each voter's and learner's volume; nil if disks are not billed.
-  package var diskGibibytes: Int? {
+  package var diskGibibytes: Int? { diskGibibytes(replicas: 1) }
+
+  /// The same for a machine that holds several replicas.
+  package func diskGibibytes(replicas: Int) -> Int? {
     let bytes: Double
     switch costs?.disk {
     case nil: return nil
     case .bytes(let size): bytes = Double(size)
     // A snapshot, the one that replaces it, and as much again for the log.
-    case .auto: bytes = min(max(10 * 0x1p30, 3 * stateBytes / Double(group.count)), Double(DiskPlan.largest))
+    case .auto:
+      bytes = min(max(10 * 0x1p30, 3 * stateBytes * Double(replicas) / Double(group.count)), Double(DiskPlan.largest))
     }
     return Int((bytes / 0x1p30).rounded(.up))
   }

@@ -2,7 +2,7 @@
 package enum Target: Hashable, Sendable, CustomStringConvertible {
   /// One node: the `number`-th of a site, from 0, as in `us-east-1.0`.
   case node(site: String, number: Int)
-  /// All nodes of a site.
+  /// The nodes of a site, or of a zone if no site has the name.
   case site(String)
   /// The leader of the moment.
   case leader

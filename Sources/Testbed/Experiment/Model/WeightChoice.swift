@@ -37,6 +37,10 @@ package struct WeightChoice {
   private var roundTrips: [TimeSpan] = []
   private var machines: [MachineModel] = []
   private var resolution = TimeSpan.zero
+  /// By phase; empty with one group.
+  private var shares: [GroupShares] = []
+  /// How many of a site's bundles may reach a shared machine ahead of their mean rate, when its groups are next in turn.
+  private var burst = 1.0
 
   package init(_ spec: ExperimentSpec, links table: LinkTable) {
     self.spec = spec
@@ -59,6 +63,13 @@ package struct WeightChoice {
         obstacles = ["no operation is weighted, because \(obstacle)"]
       }
       return
+    }
+    if spec.group.count > 1 {
+      shares = GroupShares.estimate(for: spec.workload.map(\.load), groups: spec.group.count, samples: 1 << 12)
+      // With r of g groups that is r (1 - r / g), and it may lead any number of those that it holds.
+      let groups = Double(spec.group.count)
+      let held = min(Double(MachineLayout(spec)?.mostReplicas ?? 1), groups / 2)
+      burst = max(1, held * (1 - held / groups))
     }
     let (read, write) = (choose(isRead: true), choose(isRead: false))
     weights = OperationWeights(read: read, write: write, resolution: resolution)
@@ -87,7 +98,10 @@ package struct WeightChoice {
     if resolution == .zero { return "neither an SLO nor a delay gives a scale for the resolution" }
     if spec.workload.contains(where: \.isClosedLoop) { return "the clients of a closed loop wait for each reply" }
     if spec.clients.serverAvoidance < Self.longestGap { return "clients.avoid_silent would end between two bundles" }
-    if spec.system == .multiRaft { return "a bundle's keys would belong to different groups" }
+    if spec.system == .multiRaft, RunFeatures(spec).policyChoosesPools {
+      return "the policy may move keys between groups"
+    }
+    if spec.group.count > 1, uses(.scan, .insert) { return "scans and inserts cannot be bundled by group" }
     if links.contains(where: { $0.loss > 0 || $0.ordering == .unordered }) {
       return "loss and reordering affect single messages"
     }
@@ -107,7 +121,8 @@ package struct WeightChoice {
 
   private mutating func choose(isRead: Bool) -> Int {
     let phases = spec.workload.filter { $0.load.mix.fraction(ofReads: isRead) > 0 }
-    guard let rate = phases.flatMap({ rates(of: $0, isRead: isRead).joined() }).min() else { return 1 }
+    guard let siteRate = phases.flatMap({ rates(of: $0, isRead: isRead).joined() }).min() else { return 1 }
+    let rate = siteRate * (groupShares(isRead: isRead).min() ?? 1)
     // TCP keeps a window of twice what a round trip carries, and a bundle that exceeds it waits for another round trip.
     let gap = roundTrips.filter { $0 > resolution / 2 }.reduce(Self.longestGap) { min($0, $1 + $1 / 2) }
     let slots = Double(min(spec.clients.openLoopSessions, spec.clients.queueLimit))
@@ -149,9 +164,16 @@ package struct WeightChoice {
     spec.workload.map { rates(of: $0, isRead: isRead).reduce(0) { $0 + ($1.max() ?? 0) } }.max() ?? 0
   }
 
+  private func groupShares(isRead: Bool) -> [Double] {
+    shares.flatMap { isRead ? $0.reads : $0.writes }.filter { $0 > 0 }
+  }
+
+  /// Of the busiest group.
+  private var peakWriteRate: Double { peakRate(isRead: false) * (groupShares(isRead: false).max() ?? 1) }
+
   /// At the peak rate, without weights: the writes of one turn share an append.
   private var appendsPerWrite: Double {
-    let perTurn = peakRate(isRead: false) * spec.machine(of: spec.memberType).cpuPerTurn.seconds
+    let perTurn = peakWriteRate * spec.machine(of: spec.memberType).cpuPerTurn.seconds
     return 1 / (perTurn + exponential(-perTurn))
   }
 
@@ -191,7 +213,7 @@ package struct WeightChoice {
     }
     // A full window makes appends bunch up and adds up to a round trip, which bundles do not reproduce.
     let writesPerWindow = Double(raft.maximumInflightMessages) / appendsPerWrite
-    let writesInFlight = peakRate(isRead: false) * ((roundTrips.max() ?? .zero) + sync).seconds * 1.25
+    let writesInFlight = peakWriteRate * ((roundTrips.max() ?? .zero) + sync).seconds * 1.25
     if writesInFlight > writesPerWindow {
       let needed = Int((writesInFlight * appendsPerWrite).rounded(.up))
       return [Limit(weight: 1, reason: "their appends may fill group.max_inflight unless it is at least \(needed)")]
@@ -206,7 +228,8 @@ package struct WeightChoice {
     return serviceLimits(
       bytes: bytes, keys: 1, copies: max(1, spec.nodes.count - 1 + feeds), streams: streams,
       isVariable: valueBytes.count > 1 || uses(.readModifyWrite)) + [
-        Limit(weight: resolution.seconds / 2 / disk.seconds, reason: "a bundle would take too long on the disk"),
+        Limit(
+          weight: resolution.seconds / 2 / burst / disk.seconds, reason: "a bundle would take too long on the disk"),
         Limit(weight: min(entries, batch), reason: "the group's batches, windows or snapshot intervals are small"),
       ]
   }
@@ -223,7 +246,7 @@ package struct WeightChoice {
     let link = links.compactMap(\.bandwidth).min()?.time(forBytes: wireBytes).seconds ?? 0
     let queue = Double(links.map(\.queueLimit).min() ?? .max) / Double(wireBytes)
     // The bundles of all sites may coincide. Bundles of varying size also queue behind each other.
-    let budget = resolution.seconds * 0.75 / Double(streams) / (isVariable ? 4 : 1)
+    let budget = resolution.seconds * 0.75 / Double(streams) / burst / (isVariable ? 4 : 1)
     return [
       Limit(weight: budget / service, reason: "a bundle would take too long on a CPU or a NIC"),
       Limit(weight: budget / Self.hops / link, reason: "a bundle would take too long on a link"),

@@ -41,8 +41,10 @@ struct SystemComparison {
     if system != .multiRaft, systems.contains(.multiRaft) {
       let count = entries.first { $0.key == "group" }?.value.entries?.first { $0.key == "count" }
       if count?.value.text != "1" { remove(["count"], from: "group", onlyFor: "multi-raft") }
+      remove(["machines"], from: "group", onlyFor: "multi-raft")
     }
-    if system == .multiRaft { remove(["leader"], from: "group", onlyFor: "systems with one group") }
+    let sharesMachines = entries.first { $0.key == "group" }?.value.entries?.contains { $0.key == "machines" } == true
+    if system == .multiRaft, !sharesMachines { remove(["leader"], from: "group", onlyFor: "systems with one group") }
     var run = SpecNode(content: .mapping(entries), place: root.place)
     if !system.hasFleet, !entries.contains(where: { $0.key == "costs" }) {
       let costs = SpecNode.Entry(

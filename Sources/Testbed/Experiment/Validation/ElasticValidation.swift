@@ -11,6 +11,7 @@ extension Validation {
   func checkElastic() {
     checkMembers()
     checkGroups()
+    checkSharedMachines()
     checkFleet()
     checkPools()
     checkPolicy()

@@ -37,7 +37,8 @@ extension ExperimentSpec {
         key("group.read_index_interval", \.group.readIndexInterval)),
       rule("without bounded reads", unless: run.sendsReads(.bounded), key("group.bounded_age", \.group.boundedAge)),
       rule(
-        "without system: multi-raft and several sites", unless: system == .multiRaft && sites.count > 1,
+        "without system: multi-raft and several sites",
+        unless: system == .multiRaft && (sites.count > 1 || group.machines != nil),
         key("group.leader_home_after", \.group.leaderHomeAfter)),
       rule(
         "with snapshot_every: never", unless: group.snapshotEvery != nil, key("group.keep_entries", \.group.keepEntries)
@@ -157,7 +158,9 @@ extension ExperimentSpec {
         "with one site and one zone",
         unless: sites.count > 1 || sites.contains { zones(at: $0).count > 1 || !hasTransferPrices(at: $0) },
         key("costs.transfer") { $0.costs?.transfer ?? true }),
-      rule("without costs or revocations: zones add no latency", unless: run.distinguishesPools, key("zones", \.zones)),
+      rule(
+        "without costs or revocations: zones add no latency", unless: run.distinguishesPools || run.dependsOnZones,
+        key("zones", \.zones)),
       rule(
         "without costs or revocations", unless: run.distinguishesPools || run.launchesInstances,
         key("group.market", \.group.market)),

@@ -27,8 +27,10 @@ extension Validation {
 
   private func checkFirstLeader() {
     guard let site = spec.group.leader, requireSite(site, "group.leader") else { return }
-    if spec.system == .multiRaft {
-      reading.refuse("group.leader", "found it with system: multi-raft, whose groups are led from the sites in turn")
+    if spec.system == .multiRaft, spec.world.isReal {
+      reading.refuse(
+        "group.leader",
+        "found it with system: multi-raft and real processes, whose groups are led from the sites in turn")
     } else if !spec.group.voters.contains(where: { $0.site == site && $0.count > 0 }), !reading.blames("group.voters") {
       reading.refuse("group.leader", "found \(site), expected a site that has a voter")
     }

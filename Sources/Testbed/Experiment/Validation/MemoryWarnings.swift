@@ -6,7 +6,9 @@ extension ExperimentSpec {
   /// One warning for each instance type that may have to hold a replica and is too small for it. The simulator does not model
   /// memory, so it would report results and a bill for machines that could not run.
   var memoryWarnings: [SpecWarning] {
-    let (run, state) = (RunFeatures(self), stateBytes / Double(group.count))
+    let replicas = MachineLayout(self)?.mostReplicas ?? 1
+    let owner = replicas > 1 ? "a shared machine" : "a replica"
+    let (run, state) = (RunFeatures(self), stateBytes * Double(replicas) / Double(group.count))
     var hosts = [(key: "resources", type: memberType)]
     // Secretaries hold no state.
     if run.hasObservers { hosts.append(listedTypes[0]) }
@@ -18,7 +20,7 @@ extension ExperimentSpec {
       }
       return SpecWarning(
         key: key,
-        message: "a replica's state of about \(Int(min(state / 0x1p20, 1e18).rounded(.up)))MiB exceeds the "
+        message: "\(owner)'s state of about \(Int(min(state / 0x1p20, 1e18).rounded(.up)))MiB exceeds the "
           + "\(SizeText.format(memory)) of memory of \(baseType(of: type)), and the run assumes that it fits")
     }
   }

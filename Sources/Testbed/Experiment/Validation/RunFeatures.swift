@@ -119,6 +119,12 @@ struct RunFeatures {
     usesPrices || policyLaunches || usesSpot && (spec.spot.capacity != nil || !spec.spot.pools.isEmpty)
   }
 
+  /// Whether zones decide where replicas are, or which nodes a fault hits.
+  var dependsOnZones: Bool {
+    spec.group.machines != nil
+      || spec.faults.flatMap(\.fault.targets).contains { $0.site.map { !spec.sites.contains($0) } ?? false }
+  }
+
   /// Whether a market, a fault or a real provider may terminate an instance.
   var losesInstances: Bool {
     marketsRevoke || spec.world == .remote || spec.faults.contains { $0.fault.kind == .revoke }
@@ -139,5 +145,12 @@ struct RunFeatures {
     // Keys that move between groups are read, too.
     spec.system == .multiRaft && policyChoosesPools && consistencies.contains(.linearizable)
       || spec.workload.contains { $0.load.mix.sendsReads && consistencies.contains($0.load.consistency) }
+  }
+}
+
+extension Fault {
+  fileprivate var targets: [Target] {
+    let value = arguments.values[kind.name]
+    return (value as? Target).map { [$0] } ?? (value as? PartitionPlan)?.parts.flatMap { $0 } ?? []
   }
 }

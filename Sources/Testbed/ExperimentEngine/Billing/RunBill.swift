@@ -33,8 +33,9 @@ package struct RunBill {
 
   /// Secretaries and observers persist nothing.
   private var diskRows: [CostRow] {
-    guard let size = plan.spec.diskGibibytes else { return [] }
-    return items.filter { $0.role != .secretary && $0.role != .observer }.map { item in
+    let (single, replicas) = (plan.spec.diskGibibytes, plan.layout?.replicaCounts ?? [:])
+    return items.filter { $0.role != .secretary && $0.role != .observer }.compactMap { item in
+      guard let size = replicas[item.name].flatMap(plan.spec.diskGibibytes(replicas:)) ?? single else { return nil }
       let life = item.charge.life
       let site = plan.spec.sites[life.market.site.slot]
       let (billed, cost) = plan.spec.provider(at: site).profile.disk.charge(gibibytes: size, for: life.length)

@@ -198,9 +198,12 @@ package final class ExperimentRun {
   private func handle(_ event: Fleet.Event, of instance: FleetInstance) {
     policy?.handle(event, of: instance)
     switch event {
-    case .noticed: if instance.isMember, instance.node != nil { deployment.leadership.evacuate(instance.group) }
+    case .noticed:
+      for node in fleet.nodes(on: instance) where instance.isMember {
+        deployment.leadership.evacuate(context.group(of: node) ?? instance.group)
+      }
     case .ended(let cause):
-      if let node = instance.node { context.faults.forget(node) }
+      for node in fleet.nodes(on: instance) { context.faults.forget(node) }
       if instance.isMember { deployment.members.instanceEnded(instance, isRevoked: cause != nil) }
     case .rejected, .started, .ready, .rebalanceRecommended: break
     }

@@ -19,7 +19,14 @@ struct FaultInjection: FaultInjector {
   func apply(
     _ operation: NodeOperation, to target: Target, where matches: (ProcessStatus) -> Bool, undo: NodeOperation?
   ) {
-    for node in resolve(target, where: { matches($1) && deployment.fleet.instance(of: $0) != nil }) {
+    let hitsFleet =
+      switch operation {
+      case .crash, .restart: true
+      default: false
+      }
+    for node in resolve(
+      target, includingFleet: hitsFleet, where: { matches($1) && deployment.fleet.instance(of: $0) != nil })
+    {
       run.faults.markInjected()
       let name = run.name(of: node)
       run.world.perform(operation, on: node)
@@ -37,7 +44,7 @@ struct FaultInjection: FaultInjector {
   }
 
   func revoke(_ target: Target, notice: TimeSpan) {
-    for node in resolve(target, where: { $1.isUp }) {
+    for node in resolve(target, where: { $1.isUp }) where run.plan.host(of: node) == node {
       run.faults.markInjected()
       guard let id = deployment.fleet.instance(of: node)?.id else { continue }
       record("\(target)", run.name(of: node), .injected, notice > .zero ? "with notice" : "without notice")
@@ -118,8 +125,10 @@ struct FaultInjection: FaultInjector {
   }
 
   /// The nodes of a target; records the fault as skipped if there are none.
-  private func resolve(_ target: Target, where matches: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
-    let nodes = targets.resolve(target, where: matches)
+  private func resolve(_ target: Target, includingFleet: Bool = false, where matches: (NodeID, ProcessStatus) -> Bool)
+    -> [NodeID]
+  {
+    let nodes = targets.resolveMachines(target, includingFleet: includingFleet, where: matches)
     if nodes.isEmpty { record("\(target)", nil, .skipped, "nothing to do it to") }
     return nodes
   }

@@ -1,5 +1,6 @@
 import Raft
 import RaftBase
+import RaftCloud
 import RaftExperiment
 import RaftNetworkModel
 import RaftTraces
@@ -22,9 +23,7 @@ final class TargetResolver {
     switch target {
     case .node(let site, let number):
       return fit.filter { run.name(of: $0) == "\(site).\(number)" }
-    case .site(let name):
-      guard let site = run.spec.siteID(of: name) else { return [] }
-      return fit.filter { run.site(of: $0) == site }
+    case .site(let name): return fit.filter { isNode($0, in: name) }
     case .leader:
       return run.leader(of: .first).map { fit.contains($0) ? [$0] : [] } ?? []
     case .follower(let site):
@@ -37,6 +36,22 @@ final class TargetResolver {
     case .secretary(let site): return draw(workers(.secretary, where: isFit), at: site)
     case .observer(let site): return draw(workers(.observer, where: isFit), at: site)
     }
+  }
+
+  /// The same, and all that share their machines. With `includingFleet` a site or zone includes its secretaries and observers.
+  func resolveMachines(_ target: Target, includingFleet: Bool, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID]
+  {
+    var nodes = Set(resolve(target, where: isFit).flatMap(run.plan.nodes(onMachineOf:)))
+    if includingFleet, case .site(let name) = target {
+      nodes.formUnion(deployment.fleet.live.compactMap(\.node).filter { isNode($0, in: name) })
+    }
+    return nodes.sorted().filter { isFit($0, run.status(of: $0)) }
+  }
+
+  private func isNode(_ node: NodeID, in siteOrZone: String) -> Bool {
+    if let site = run.spec.siteID(of: siteOrZone) { return run.site(of: node) == site }
+    guard let pool = deployment.fleet.instance(of: node)?.pool else { return false }
+    return run.spec.zones(named: siteOrZone).contains { $0.site == run.name(of: pool.site) && $0.zone == pool.zone }
   }
 
   /// The nodes of a role of the fleet that work and are not about to go.
@@ -53,8 +68,9 @@ final class TargetResolver {
 
   /// The places on the network that a target stands for, and their names: a site with its clients, or nodes.
   func party(_ target: Target) -> (places: [NetworkLocation], names: [String]) {
-    if case .site(let name) = target { return (run.spec.siteID(of: name).map { [.site($0)] } ?? [], [name]) }
-    let nodes = resolve(target, where: { _, _ in true })
-    return (nodes.map { .endpoint(run.world.state(of: $0).endpoint) }, nodes.map { run.name(of: $0) })
+    if case .site(let name) = target, let site = run.spec.siteID(of: name) { return ([.site(site)], [name]) }
+    let nodes = resolveMachines(target, includingFleet: true, where: { _, _ in true })
+    let hosts = nodes.filter { run.plan.host(of: $0) == $0 }
+    return (hosts.map { .endpoint(run.world.state(of: $0).endpoint) }, nodes.map { run.name(of: $0) })
   }
 }

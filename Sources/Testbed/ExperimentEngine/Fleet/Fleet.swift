@@ -44,8 +44,12 @@ final class Fleet {
   subscript(id: InstanceID) -> FleetInstance { instances[id.slot] }
 
   func instance(of node: NodeID) -> FleetInstance? {
-    liveIDs.last { instances[$0.slot].node == node }.map { self[$0] }
+    let host = run.plan.host(of: node)
+    return liveIDs.last { instances[$0.slot].node == host }.map { self[$0] }
   }
+
+  /// The nodes that run on an instance: several if replicas share it.
+  func nodes(on instance: FleetInstance) -> [NodeID] { instance.node.map(run.plan.nodes(onMachineOf:)) ?? [] }
 
   /// Whether a node has an instance, and no notice.
   func isStaying(_ node: NodeID) -> Bool { instance(of: node).map { $0.lifeCycle.noticedAt == nil } ?? false }
@@ -107,9 +111,12 @@ final class Fleet {
   /// Puts the members that exist at the start on running instances.
   func provisionInitialMembers() throws {
     let initial = run.world.groups.flatMap { group in group.configuration.members.map { (node: $0, group: group) } }
-    for (node, (group, configuration)) in initial.sorted(by: { $0.node < $1.node }) {
+    for (node, (group, configuration)) in initial.sorted(by: { $0.node < $1.node })
+    where run.plan.host(of: node) == node {
       let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
-      let placement = Placement(site: run.site(of: node), instance: run.plan.memberType, market: run.spec.group.market)
+      let placement = Placement(
+        site: run.site(of: node), zone: run.plan.layout?.machine(of: node).zone, instance: run.plan.memberType,
+        market: run.spec.group.market)
       let id = try request(role, at: placement, in: group, Origin(decidedBy: "spec", reason: "the spec's group"))
       if let refusal = feed.markets.provision(id) {
         throw RunRefusal(
@@ -190,10 +197,10 @@ final class Fleet {
 
   /// Tells a node with a notice to hand its work over: for a member, its read lease and relaying.
   func drain(_ id: InstanceID) {
-    guard let node = self[id].node, let end = self[id].lifeCycle.terminatesAt,
+    guard self[id].node != nil, let end = self[id].lifeCycle.terminatesAt,
       self[id].isMember || apply(.drain, to: id)
     else { return }
-    run.world.perform(.notice(timeLeft: max(.zero, end - run.now)), on: node)
+    for node in nodes(on: self[id]) { run.world.perform(.notice(timeLeft: max(.zero, end - run.now)), on: node) }
   }
 
   /// Drains a secretary or observer, and releases it after a grace period. A request without a node is withdrawn, and a
@@ -236,7 +243,7 @@ final class Fleet {
     guard apply(.ended, to: id) else { return }
     liveIDs.removeAll { $0 == id }
     records.recordEnd(of: instance, cause: cause, among: live, in: markets)
-    if let node = instance.node { run.world.perform(.terminate, on: node) }
+    for node in nodes(on: instance) { run.world.perform(.terminate, on: node) }
     run.fail(.isLaunched(id), reason)
     run.fail(.hasJoined(id), reason)
     run.complete(.isOver(id), at: run.now)

@@ -85,7 +85,9 @@ struct FleetRecords {
     return switch run.status(of: node) {
     case .running where instance.lifeCycle.caughtUpAt == nil: "catching up"
     case .running where instance.isMember && run.group(of: node) == nil: "removed"
-    case .running where instance.isMember: run.leader(of: instance.group) == node ? "leading" : "following"
+    case .running where instance.isMember:
+      run.plan.nodes(onMachineOf: node).contains { run.group(of: $0).flatMap(run.leader) == $0 }
+        ? "leading" : "following"
     case .running where instance.lifeCycle.phase == .draining: isSecretary ? "retiring" : "draining"
     case .running: isSecretary ? "relaying" : "serving reads"
     case .paused: "standing still"

@@ -9,6 +9,8 @@ final class Leadership {
   private let fleet: Fleet
   /// The site that each group of a Multi-Raft run is led from.
   private var homes: [GroupID: SiteID] = [:]
+  /// On shared machines: the replica there that is to lead, so that leaders stay spread over the machines.
+  private var preferred: [GroupID: NodeID] = [:]
   /// Groups whose leadership is about to be transferred home.
   private var returning: Set<GroupID> = []
   /// The voter that is to be the first leader, until it has led.
@@ -25,7 +27,8 @@ final class Leadership {
   /// Spreads the leaders of groups over the sites.
   @discardableResult
   func assignHome(to group: GroupID) -> SiteID {
-    let home = run.plan.homes[group.place % run.plan.homes.count]
+    preferred[group] = run.plan.layout?.leaders[group.place]
+    let home = preferred[group].map(run.site) ?? run.plan.homes[group.place % run.plan.homes.count]
     homes[group] = home
     return home
   }
@@ -35,6 +38,7 @@ final class Leadership {
     let effect = ActionLog.Effect.leads(node, by: run.now + run.plan.transferTimeout)
     run.world.send(.transferLeadership(to: node, effect: effect), to: leader)
     if homes[group] != nil { homes[group] = run.site(of: node) }
+    if preferred[group] != nil { preferred[group] = node }
     return effect
   }
 
@@ -63,8 +67,12 @@ final class Leadership {
       returning.remove(group)
       return
     }
-    let target = candidates(in: group).first { run.site(of: $0) == homes[group] }
-    if let leader = run.leader(of: group), let target { send(from: leader, to: target) }
+    if let leader = run.leader(of: group) {
+      let voters = candidates(in: group).filter { run.site(of: $0) == homes[group] }
+      let target =
+        voters.first { $0 == preferred[group] } ?? (run.site(of: leader) == homes[group] ? nil : voters.first)
+      if let target { send(from: leader, to: target) }
+    }
     run.schedule.add(.bringHome(group), at: run.now + delay)
   }
 
@@ -85,6 +93,7 @@ final class Leadership {
   }
 
   private func isAway(_ group: GroupID) -> Bool {
+    if let node = preferred[group] { return run.leader(of: group) != node }
     guard let home = homes[group] else { return false }
     return run.leader(of: group).map(run.site) != home
   }

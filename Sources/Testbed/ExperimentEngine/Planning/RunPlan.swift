@@ -19,11 +19,14 @@ package struct RunPlan {
   package let keys: PreparedKeys
   /// How many operations each simulated one stands for.
   package let weights: OperationWeights
+  /// Nil unless replicas share machines.
+  package let layout: MachineLayout?
   private let maximumInflightMessages: Int
 
   package init(_ spec: ExperimentSpec) throws {
     self.spec = spec
     nodes = spec.nodes
+    layout = MachineLayout(spec)
     links = try spec.laidLinks.table(sites: spec.sites)
     delays = try spec.rankingMatrix.delays(sites: spec.sites)
     keys = PreparedKeys(for: spec.workload.map(\.load))
@@ -85,14 +88,33 @@ package struct RunPlan {
     initialNodes.map { SimulationSetup.Node(site: $0.site, machine: machine(of: type)) }
   }
 
-  /// The sites that groups are led from, in turn.
-  package var homes: [SiteID] {
-    spec.group.voters.filter { $0.count > 0 }.compactMap { spec.siteID(of: $0.site) }
+  /// The voters of a group on shared machines.
+  func sharedNodes(ofGroup group: Int) -> [SimulationSetup.Node] {
+    var nodes = groupNodes
+    for index in nodes.indices {
+      let id = NodeID(UInt32(group * nodes.count + index))
+      if host(of: id) != id { nodes[index].host = host(of: id) }
+    }
+    return nodes
   }
 
-  /// The voter that `group.leader` makes the first leader.
+  /// All nodes on a node's machine, itself included.
+  func nodes(onMachineOf node: NodeID) -> [NodeID] { layout?.machine(of: node).replicas ?? [node] }
+
+  /// The first node on a node's machine, to which the instance belongs.
+  func host(of node: NodeID) -> NodeID { layout?.machine(of: node).replicas[0] ?? node }
+
+  /// The sites that groups are led from, in turn.
+  package var homes: [SiteID] {
+    spec.group.voters.filter { $0.count > 0 && $0.site == spec.group.leader ?? $0.site }.compactMap {
+      spec.siteID(of: $0.site)
+    }
+  }
+
+  /// The voter that `group.leader` makes the first leader, unless all groups start with a leader at home.
   package var firstLeader: NodePlan? {
-    nodes.first { $0.origin == .voter && spec.sites[$0.site.slot] == spec.group.leader }
+    guard spec.group.count == 1, layout == nil else { return nil }
+    return nodes.first { $0.origin == .voter && spec.sites[$0.site.slot] == spec.group.leader }
   }
 
   /// How observers take their feed.
@@ -122,13 +144,15 @@ package struct RunPlan {
   /// The clients of all sites that have any.
   package func clients() throws -> [SiteClients] {
     let busy = spec.busySites
+    let isSharded = weights.isWeighted && spec.group.count > 1
+    let shares = isSharded ? GroupShares.estimate(for: spec.workload.map(\.load), groups: spec.group.count) : []
     return try busy.enumerated().map { rank, site in
       let here = SiteID(UInt16(site))
       let phases = spec.workload.map { $0.load(at: spec.sites[site], outOf: busy.count) }
       return try SiteClients(
         site: here, place: SitePlace(index: rank, of: busy.count),
         servers: servers(nearest: here, among: initialNodes.map(\.id), at: { nodes[$0.slot].site }), phases: phases,
-        stop: spec.duration, settings: spec.clients, weights: weights,
+        stop: spec.duration, settings: spec.clients, weights: weights, shares: shares,
         random: RandomSource(seed: spec.seed, stream: 0xC11E << 16 | UInt64(site)))
     }
   }

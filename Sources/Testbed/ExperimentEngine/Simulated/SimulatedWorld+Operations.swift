@@ -74,6 +74,8 @@ extension SimulatedWorld {
     }
     switch operation {
     case .setZone(let zone, let count): simulation.place(node, inZone: zone, of: count)
+    case .crash where simulation.isFleet(node): simulation.crashFleetNode(node)
+    case .restart where simulation.isFleet(node): simulation.restartFleetNode(node)
     case .crash: simulation.crash(node)
     case .restart: simulation.restart(node)
     case .pause: simulation.pause(node)

@@ -48,7 +48,9 @@ final class SimulatedWorld: WorldBackend {
     var simulation = try Simulation.make(plan.setup)
     simulation.trace = trace
     simulation.setTracing(true)
-    if spec.system == .multiRaft {
+    if let layout = plan.layout {
+      try simulation.split(adding: (1..<spec.group.count).map(plan.sharedNodes), leaders: layout.leaders)
+    } else if spec.system == .multiRaft {
       try simulation.split(intoGroups: spec.group.count, nodes: plan.groupNodes, ledFrom: plan.homes)
     }
     if let leader = plan.firstLeader { simulation.campaign(leader.id) }

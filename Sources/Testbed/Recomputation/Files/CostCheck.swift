@@ -32,7 +32,7 @@ enum CostCheck {
     }
     try disks.finish(rows)
     try sent.finish(rows)
-    if let missing = nodes.first(where: { !billed.contains($0) }) {
+    if let missing = nodes.first(where: { !billed.contains($0) && !facts.guests.contains($0) }) {
       throw Difference(
         file: rows.file, line: rows.line, column: "item", found: "the end of the file",
         expected: "an instance for \(missing)", source: "membership.csv")

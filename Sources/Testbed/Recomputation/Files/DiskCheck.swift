@@ -19,7 +19,7 @@ struct DiskCheck {
 
   /// Checks the row of a disk.
   mutating func check(_ rows: FieldReader) throws {
-    guard let disk = due.popFirst(), let size = billing.diskGibibytes else {
+    guard let disk = due.popFirst(), let size = billing.sharedDiskGibibytes[disk.item] ?? billing.diskGibibytes else {
       throw try rows.difference("kind", expected: "no further disk", by: Self.source)
     }
     for (column, text) in [("item", disk.item), ("site", disk.site), ("detail", "\(size)GiB")] {

@@ -11,10 +11,12 @@ struct InstanceCheck {
   /// The secretaries and observers that `membership.csv` has at its end.
   private var hired: Set<String> = []
 
-  init(membership: String) throws {
+  /// `guests` have no instance of their own.
+  init(membership: String, guests: Set<String>) throws {
     let rows = try FieldReader(path: membership)
     while try rows.next() {
       let node = try rows.text("node")
+      if guests.contains(node) { continue }
       if try rows.text("change") == "initial" { initialMembers.insert(node) }
       if try rows.text("change") == "hire" { hired.insert(node) } else { hired.remove(node) }
       if !initialMembers.contains(node), arrivals[node] == nil {

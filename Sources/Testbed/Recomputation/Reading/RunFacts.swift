@@ -50,6 +50,8 @@ struct RunFacts {
     var hasProfiles: Bool
     /// The size of a member's volume; nil if the spec bills none.
     var diskGibibytes: Int?
+    /// The sizes for shared machines, by name.
+    var sharedDiskGibibytes: [String: Int] = [:]
   }
 
   /// Whether the run is of format 3 or later, whose rows have weights and whose outages end with the load.
@@ -61,6 +63,8 @@ struct RunFacts {
   /// For how many operations a simulated one stands.
   var readWeight: Int64 = 1
   var writeWeight: Int64 = 1
+  /// The replicas that run on the instance of another one.
+  var guests: Set<String> = []
 
   /// How long nothing must succeed to be an outage.
   let outageThreshold: Int64 = 1_000_000
@@ -97,6 +101,10 @@ extension RunFacts {
         isByHour: costs.billing == .perHour, billsTransfer: costs.transfer, provider: costs.provider?.rawValue,
         zones: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, spec.zones(at: $0).map { $0 ?? "" }) }),
         hasProfiles: manifest.format >= .fourth, diskGibibytes: spec.diskGibibytes)
+    }
+    if let layout = MachineLayout(spec) {
+      guests = Set(layout.names).subtracting(layout.replicaCounts.keys)
+      billing?.sharedDiskGibibytes = layout.replicaCounts.compactMapValues(spec.diskGibibytes(replicas:))
     }
     isReal = spec.world.isReal
     policy = spec.policy.choice.name
