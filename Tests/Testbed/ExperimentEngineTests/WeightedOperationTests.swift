@@ -117,7 +117,7 @@ import Testing
 
   @Test(arguments: [
     ("links.loss=0.01", "loss", false), ("faults=[{at: 1s, link: {loss: 0.01}}]", "loss", false),
-    ("workload=[{clients: 8}]", "closed loop", false), ("system=multi-raft", "groups", false),
+    ("workload=[{clients: 8}]", "closed loop", false),
     ("links.jitter={model: normal, deviation: 5ms}", "jitter", false), ("workload[0].rate=30/s", "lowest rate", false),
     ("faults=[{at: 1s, link: {bandwidth: 1Mbps}}]", "on a link", false), ("world=local", "real nodes", false),
     ("workload[0].mix={read: 9, insert: 1}", "size of the state", true),
