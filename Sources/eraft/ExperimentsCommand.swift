@@ -66,7 +66,7 @@ struct PaperExperiment {
     PaperExperiment("E21", "ack routes", "two prototypes, without figures"),
     PaperExperiment("E22", "an early prototype's benchmark", "its code, without figures"),
     PaperExperiment("E23", "election and membership change", "eraft's README, two recordings"),
-    PaperExperiment("E24", "ablation at equal cost", "nothing", shares: "E11"),
+    PaperExperiment("E24", "what each ingredient saves", "nothing", shares: "E9"),
     PaperExperiment("E25", "the cheapest design, by workload and network", "nothing"),
   ]
 

@@ -49,7 +49,7 @@ extension Render {
       )
     }
     if spec.costs != nil { lines.append("cost         \(number(Double(totals.cost) / 1e9, decimals: 4)) USD") }
-    if spec.system.hasFleet || spec.group.market == .spot || totals.revocations > 0 {
+    if spec.system.hasFleet || spec.group.usesSpot || totals.revocations > 0 {
       lines.append("revocations  \(count(totals.revocations))")
     }
     return lines

@@ -24,6 +24,9 @@ enum GroupKeys {
       "market", .words(), \.market,
       "How the instances of voters and learners are bought. A member whose spot instance is revoked loses its disk."),
     Field(
+      "learner_market", Codec<Purchase>.words().optional(), \.learnerMarket, fallback: "`group.market`",
+      "How the instances of `group.learners` are bought, and those of their successors under the policy `static`."),
+    Field(
       "leader", Codec<String>.siteName.optional(), \.leader, fallback: "the winner of the first election",
       "The site of the first leader; with `system: multi-raft`, the home of all groups (simulated only)."),
   ]

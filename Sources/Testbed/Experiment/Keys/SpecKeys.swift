@@ -52,6 +52,10 @@ enum SpecKeys {
           "For long runs: simulates every transient and a window of each steady state, and estimates the whole run. "
             + "`auto` chooses the windows itself, and also weights operations (see `resolution`)."),
         Field(
+          "max_simulated", Codec<TimeSpan>.positiveDuration.optional(), \.maximumSimulated, fallback: "unlimited",
+          "A sampled run fails once it has simulated this much time. It bounds runs that never become steady, such as "
+            + "one whose follower keeps falling behind."),
+        Field(
           "resolution", RunKeys.resolution.optional(), \.resolution,
           fallback: "`none`, or `auto` with `sampling: auto`",
           "For high rates in the simulator: one simulated operation stands for as many as add at most this error to "

@@ -38,6 +38,8 @@ package struct ExperimentSpec: Hashable, Sendable {
   package var costs: CostPlan?
   /// How steady states are fast-forwarded; nil simulates all of the run.
   package var sampling: Sampling?
+  /// How much time a sampled run may simulate.
+  package var maximumSimulated: TimeSpan?
   /// The latency error that weighted operations may add; nil if the spec leaves it to ``effectiveResolution``.
   package var resolution: Resolution?
   /// The group's members and settings.

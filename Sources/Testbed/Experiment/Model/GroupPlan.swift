@@ -14,6 +14,8 @@ package struct GroupPlan: Hashable, Sendable {
   package var machines: [SiteCount]?
   /// How the members' instances are bought.
   package var market = Purchase.onDemand
+  /// The market of the initial learners; nil for `market`.
+  package var learnerMarket: Purchase?
   /// The site of the first leader, or the home of all groups; nil leaves it to the election.
   package var leader: String?
   /// In Multi-Raft, how long a leader at another site waits before it transfers leadership home; nil means never.
@@ -22,6 +24,9 @@ package struct GroupPlan: Hashable, Sendable {
   package var shared = GroupSettings()
 
   package init() {}
+
+  /// Whether any initial member is on a spot instance.
+  package var usesSpot: Bool { market == .spot || learnerMarket == .spot && learners.contains { $0.count > 0 } }
 
   package var settings: Settings { shared.settings }
 

@@ -30,6 +30,9 @@ extension ExperimentSpec {
       rule(
         "without two members at one site", unless: run.launchesInstances || Set(nodes.map(\.site)).count < nodes.count,
         key("group.relay.followers", \.group.relay.followers)),
+      rule(
+        "without group.learners", unless: group.learners.contains { $0.count > 0 },
+        key("group.learner_market", \.group.learnerMarket)),
       rule("without observers", unless: run.hasObservers, key("group.read_index_interval", \.group.readIndexInterval)),
       rule(
         "without linearizable or bounded reads", unless: run.sendsReads(.linearizable, .bounded),
@@ -125,6 +128,7 @@ extension ExperimentSpec {
         "without a policy, a fleet, a budget or sampling",
         unless: hasPolicy || system.hasFleet || !budget.isUnlimited || sampling != nil,
         key("policy.epoch", \.policy.epoch)),
+      rule("without sampling", unless: sampling != nil, key("max_simulated", \.maximumSimulated)),
       rule("without a policy", unless: hasPolicy, key("policy.record", \.policy.isRecorded)),
       rule(
         "without a policy that adds nodes", unless: run.policyLaunches || run.policyPlans,
@@ -163,7 +167,7 @@ extension ExperimentSpec {
         key("zones", \.zones)),
       rule(
         "without costs or revocations", unless: run.distinguishesPools || run.launchesInstances,
-        key("group.market", \.group.market)),
+        key("group.market", \.group.market), key("group.learner_market", \.group.learnerMarket)),
     ]
       + instanceTypes.enumerated().flatMap { index, type in
         func matches(_ pool: PoolPlan) -> Bool { baseType(of: pool.id.type) == type.name }

@@ -65,7 +65,7 @@ extension Validation {
   }
 
   private func isEstimated(_ pool: PoolPlan) -> Bool {
-    let isOnSpot = pool.isListed || spec.group.market == .spot
+    let isOnSpot = pool.isListed || spec.group.usesSpot
     return spec.priceSource(of: pool, .onDemand) == .estimate || isOnSpot && spec.spotSource(of: pool) == .estimate
   }
 }

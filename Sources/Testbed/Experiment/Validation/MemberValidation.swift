@@ -9,6 +9,7 @@ extension Validation {
   func checkMembers() {
     checkFirstLeader()
     var spotKeys = spec.group.market == .spot ? ["group.market"] : []
+    if spec.group.learnerMarket == .spot { spotKeys.append("group.learner_market") }
     let startUp = spec.spot.startUp.pending + spec.spot.startUp.boot
     for (position, timed) in spec.faults.enumerated() {
       guard let member = timed.fault.addedMember else { continue }

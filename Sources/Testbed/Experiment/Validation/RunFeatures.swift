@@ -38,7 +38,7 @@ struct RunFeatures {
   /// Whether the policy may depend on the spot offers of all pools.
   private var policyConsidersSpot: Bool {
     guard policyPlans else { return false }
-    let startsOnSpot = spec.group.market == .spot || !spec.fleet.isEmpty && spec.fleet.purchase == .spot
+    let startsOnSpot = spec.group.usesSpot || !spec.fleet.isEmpty && spec.fleet.purchase == .spot
     if exposesObservations || startsOnSpot || addsSpotMember || spec.policy.voters == .spot { return true }
     // Before it has a node, a policy estimates capacity from the NIC of the cheapest offer in either market.
     let comparesNICs = Set(spec.pools.map { spec.machine(of: $0.id.type).egress }).count > 1
@@ -103,7 +103,7 @@ struct RunFeatures {
   var spotPools: [PoolPlan] {
     if policyConsidersSpot { return spec.pools }
     let fleet = spec.fleet.purchase == .spot ? spec.fleet.secretaries + spec.fleet.observers : []
-    let members = spec.group.market == .spot || addsSpotMember ? Set(spec.nodes.map(\.site)) : []
+    let members = spec.group.usesSpot || addsSpotMember ? Set(spec.nodes.map(\.site)) : []
     return spec.pools.filter { pool in
       pool.id.type == spec.memberType && members.contains(pool.id.site)
         || pool.id.type == spec.fleet.instance && fleet.contains { $0.site == pool.site && $0.count > 0 }

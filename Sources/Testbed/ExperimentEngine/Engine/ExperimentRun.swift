@@ -66,6 +66,7 @@ package final class ExperimentRun {
     try world.start(isInterrupted: isInterrupted, progress: progress, launchFleet: deployment.requestFirstFleet)
     while now < loadEnd || world.progress.hasOperationsInFlight {
       if isInterrupted(), isAtPresent { return try finish(isComplete: false) }
+      try checkSimulatedTime()
       let deadlines = [nextEpochEnd, loadEnd].filter { $0 > now }
       try world.advance(to: (deadlines + [context.schedule.next, fleet.nextEvent]).min()!) { range in
         try epochs.flatMap { try LookAhead(deployment: deployment, epochs: $0, policy: policy).nextCut(in: range) }
@@ -116,6 +117,15 @@ package final class ExperimentRun {
   }
 
   /// Why the intervals of a sampled run may not cover the full run.
+  private func checkSimulatedTime() throws {
+    guard let limit = plan.spec.maximumSimulated, plan.spec.sampling != nil, isAtPresent,
+      traces.clock.simulated(now) - Instant.zero > limit
+    else { return }
+    _ = try finish(isComplete: false)
+    throw RunRefusal(
+      "max_simulated: stopped at \(Int((now - Instant.zero).seconds)) s, because too little of the run was steady")
+  }
+
   private var samplingRemarks: [String] {
     guard traces.clock.isSampled else { return [] }
     return RunRemarks.onSampledElections(

@@ -114,13 +114,15 @@ final class Fleet {
     for (node, (group, configuration)) in initial.sorted(by: { $0.node < $1.node })
     where run.plan.host(of: node) == node {
       let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
+      let own = role == .learner ? run.spec.group.learnerMarket : nil
       let placement = Placement(
         site: run.site(of: node), zone: run.plan.layout?.machine(of: node).zone, instance: run.plan.memberType,
-        market: run.spec.group.market)
+        market: own ?? run.spec.group.market)
       let id = try request(role, at: placement, in: group, Origin(decidedBy: "spec", reason: "the spec's group"))
       if let refusal = feed.markets.provision(id) {
         throw RunRefusal(
-          "group.market: found no spot capacity for \(run.name(of: node)) at the start (\(refusal.rawValue)), expected a "
+          "group.\(own == nil ? "market" : "learner_market"): found no spot capacity for "
+            + "\(run.name(of: node)) at the start (\(refusal.rawValue)), expected a "
             + "pool that has capacity at 0s, or on-demand")
       }
       attach(node, to: id, by: .provisioned(node, as: role))

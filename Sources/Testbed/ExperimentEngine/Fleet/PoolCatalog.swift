@@ -18,7 +18,7 @@ enum PoolCatalog {
 
   /// The pools with spot offers. The members' type has none unless the spec asks for it, so that a fleet does not drift there.
   static func spotPools(_ spec: ExperimentSpec) -> Set<MarketID> {
-    let includesMemberType = !spec.system.hasFleet || spec.group.market == .spot
+    let includesMemberType = !spec.system.hasFleet || spec.group.usesSpot
     return Set(spec.pools.filter { $0.isListed || includesMemberType }.map(\.id))
   }
 }

@@ -32,7 +32,9 @@ enum PolicyFactory {
     case .shipped(.fixed(var settings)):
       settings.fleet = fleetInstances(spec, market)
       settings.learners = spec.nodes.filter { $0.origin == .learner }.map {
-        Placement(site: $0.site, instance: InstanceTypeName(spec.resources.name), market: spec.group.market)
+        Placement(
+          site: $0.site, instance: InstanceTypeName(spec.resources.name),
+          market: spec.group.learnerMarket ?? spec.group.market)
       }
       return managed(StaticPolicy(settings), fallsBackByDefault: false)
     case .shipped(.reactive(var settings)):
