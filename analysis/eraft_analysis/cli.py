@@ -1,5 +1,5 @@
 """The command line: `plot RUN_OR_SWEEP...`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `sequence RUN_DIR`,
-`wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `evaluate`, `sweep DIR`.
+`wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `evaluate`, `design SPEC`, `sweep DIR`.
 
 Exit code 2: the input cannot be used.
 """
@@ -13,6 +13,7 @@ from pathlib import Path
 
 # Each command imports what it needs: together all that takes longer to load than most figures to draw.
 from eraft_analysis import plotting, theme
+from eraft_analysis.design import options as design_options
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import command as evaluation
 from eraft_analysis.plotting import plot
@@ -106,6 +107,12 @@ def _reproduce(options: argparse.Namespace) -> int:
     return reproduce(options.directory, ids, options.formats, _warn, runner, options.world, options.check)
 
 
+def _design(options: argparse.Namespace) -> int:
+    from eraft_analysis.design.command import design
+
+    return design(options)
+
+
 def _sweep(options: argparse.Namespace) -> None:
     from eraft_analysis.sweep import draw_sweep
 
@@ -190,6 +197,7 @@ def _parser() -> argparse.ArgumentParser:
         running.add_argument(flag, action="store_true")
     _add_formats(reproducing)
     evaluation.add_arguments(add("evaluate", evaluation.evaluate, "score policies; see `eraft evaluate --help`"))
+    design_options.add_arguments(add("design", _design, "find the cheapest design; see `eraft design --help`"))
     sweeping = add("sweep", _sweep, "draw one column of a sweep's table against another")
     sweeping.add_argument("directory", metavar="DIR", type=Path, help="the sweep's directory")
     for name, what in (

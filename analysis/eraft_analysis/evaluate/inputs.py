@@ -38,6 +38,11 @@ class InputFile:
 def with_inputs(spec: Mapping[str, Any], directory: Path) -> dict[str, Any]:
     """The spec with the input files below a directory in place of their paths."""
     texts = {f"inputs/{path.name}": path.read_text(encoding="utf-8") for path in directory.glob("inputs/*.csv")}
+    return with_texts(spec, texts)
+
+
+def with_texts(spec: Mapping[str, Any], texts: Mapping[str, str]) -> dict[str, Any]:
+    """The spec with these input files in place of their paths."""
     files = {path: InputFile(path, text) for path, text in texts.items()}
 
     def replaced(value: Any) -> Any:
@@ -52,13 +57,19 @@ def with_inputs(spec: Mapping[str, Any], directory: Path) -> dict[str, Any]:
 
 def write_spec(spec: Mapping[str, Any], path: Path) -> None:
     """Write a spec, and its input files next to it."""
+    path.write_text(json.dumps(write_inputs(spec, path.parent), ensure_ascii=False), encoding="utf-8")
+
+
+def write_inputs(spec: Mapping[str, Any], directory: Path) -> dict[str, Any]:
+    """Write a spec's input files below a directory; returns the spec with their paths."""
     texts = {}
 
     def name(file: InputFile) -> str:
         texts[file.path] = file.text
         return file.path
 
-    path.write_text(json.dumps(spec, ensure_ascii=False, default=name), encoding="utf-8")
+    plain = json.loads(json.dumps(spec, default=name))
     for relative, text in texts.items():
-        (path.parent / relative).parent.mkdir(exist_ok=True)
-        (path.parent / relative).write_text(text, encoding="utf-8")
+        (directory / relative).parent.mkdir(exist_ok=True)
+        (directory / relative).write_text(text, encoding="utf-8")
+    return plain

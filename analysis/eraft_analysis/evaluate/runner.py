@@ -6,8 +6,6 @@ import hashlib
 import json
 import os
 import shutil
-import signal
-import subprocess
 import sys
 import time
 from collections.abc import Mapping, Sequence
@@ -23,12 +21,12 @@ from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.inputs import write_spec
 from eraft_analysis.evaluate.measures import Result, measure, table
 from eraft_analysis.evaluate.suite import Spec
+from eraft_analysis.program import run_to_end
 
 #: Results by scenario and policy, in the order of the seeds.
 Results = dict[tuple[str, str], list[Result]]
 
 _HERE = Path(__file__).parent
-_PROGRESS_SECONDS = 10
 
 
 def default_cache() -> Path:
@@ -125,34 +123,16 @@ class Runner:
         return [measure(directory / row["run"], row) for row in rows]
 
     def _execute(self, arguments: Sequence[str], log: Path, directory: Path, count: int) -> None:
-        """Run the program to its end; raises KeyboardInterrupt after it has saved its work, on SIGINT or SIGTERM."""
-        interrupted = []
-
-        def interrupt(number: int, _: object) -> None:
-            interrupted.append(number)
-            # Ctrl-C reaches the child by itself, and a second signal would end it before it has saved its work.
-            if number == signal.SIGTERM:
-                child.terminate()
-
         began = time.time()
+
+        def progress() -> None:
+            if not self.slurm:
+                done = sum(_modified(path) >= began for path in directory.glob("[0-9]*"))
+                print(f"  {done} of {count} after {time.time() - began:.0f} s", file=sys.stderr)
+
         with log.open("w") as file:
             # With Slurm the program shows its own progress, and may ask a question.
-            errors = None if self.slurm else file
-            child = subprocess.Popen([self.program, *arguments], stdout=file, stderr=errors, env=self._environment())
-        before = {number: signal.signal(number, interrupt) for number in (signal.SIGINT, signal.SIGTERM)}
-        try:
-            while child.returncode is None:
-                try:
-                    child.wait(_PROGRESS_SECONDS)
-                except subprocess.TimeoutExpired:
-                    if not self.slurm:
-                        done = sum(_modified(path) >= began for path in directory.glob("[0-9]*"))
-                        print(f"  {done} of {count} after {time.time() - began:.0f} s", file=sys.stderr)
-        finally:
-            for number, handler in before.items():
-                signal.signal(number, handler)
-        if interrupted:
-            raise KeyboardInterrupt
+            run_to_end([self.program, *arguments], file, None if self.slurm else file, progress, self._environment())
 
     def _environment(self) -> dict[str, str]:
         """Lets any Python import `eraft_policy`, but not the analysis's packages, which suit only one version."""

@@ -1,0 +1,1 @@
+"""`eraft design`: the search for the cheapest design. docs/design.md describes the method."""

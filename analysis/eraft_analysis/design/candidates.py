@@ -1,0 +1,86 @@
+"""Lists a family's designs in the order of their estimated cost, by uniform-cost search over the flow model."""
+
+from __future__ import annotations
+
+import heapq
+from collections.abc import Iterator
+from functools import cache, partial
+from itertools import count
+
+from eraft_analysis.design.design import MULTI_RAFT, Design
+from eraft_analysis.design.estimate import Estimate
+from eraft_analysis.design.space import Space, survives
+
+#: Bounds the time spent on a family that cannot carry the load.
+_MOST_GROWN = 4000
+
+
+class Candidates:
+    """The designs worth simulating."""
+
+    def __init__(self, space: Space) -> None:
+        """Estimate the smallest designs."""
+        self.space = space
+        self.estimate = cache(partial(Estimate, space.question))
+        self._smallest = [self.estimate(design) for design in dict.fromkeys(space.smallest())]
+        self._rejected: dict[Design, Estimate] = {}
+
+    def cheapest(self, utilisation: float, latency: float = 1) -> Iterator[Design]:
+        """Those within a utilisation and a share of the SLO. Each is grown only until it fits."""
+        order = count()
+        queue = [
+            (each.cost, each.latency[0], next(order), each) for each in self._smallest if each.latency[0] <= latency
+        ]
+        heapq.heapify(queue)
+        seen = {each.design for each in self._smallest}
+        while queue:
+            estimate = heapq.heappop(queue)[-1]
+            if self.space.contains(estimate.design):
+                if estimate.utilisation <= utilisation and estimate.limit[0] <= 1 and estimate.latency[0] <= latency:
+                    yield estimate.design
+                    continue
+                self._rejected[estimate.design] = estimate
+            if len(seen) < len(self._smallest) + _MOST_GROWN:
+                for each in map(self.estimate, self._remedies(estimate, utilisation)):
+                    if each.design not in seen:
+                        seen.add(each.design)
+                        heapq.heappush(queue, (each.cost, each.latency[0], next(order), each))
+
+    def faster(self, utilisation: float) -> Iterator[Design]:
+        """The model's frontier: each design is the cheapest that is a tenth faster than the one before."""
+        latency = 1.0
+        while latency and (design := next(self.cheapest(utilisation, latency), None)):
+            yield design
+            latency = 0.9 * self.estimate(design).latency[0]
+
+    def closest(self) -> Design | None:
+        """The design that misses by the least, for a family of which none fits."""
+        least = min((each.latency[0] for each in self._smallest), default=0)
+        if least > 1:
+            next(self.cheapest(0.9, 1.02 * least), None)
+        found = min(
+            self._rejected.values(),
+            key=lambda each: (round(max(1, each.limit[0]) * max(0.9, each.utilisation), 2), each.cost),
+            default=None,
+        )
+        return found.design if found else None
+
+    def _remedies(self, estimate: Estimate, utilisation: float) -> Iterator[Design]:
+        space, design = self.space, estimate.design
+        used, node, flows = estimate.bottleneck
+        is_hopeless = estimate.credit_use > utilisation or (estimate.storage[0] > 1 and space.family != MULTI_RAFT)
+        if not survives(space.question, design.voters):
+            yield from space.with_more_voters(design)
+        elif estimate.storage[0] > 1 and not is_hopeless:
+            yield from space.grown(design, [estimate.storage[2]])
+        elif used > utilisation and not is_hopeless:
+            # If the log alone is too much, only sending fewer copies helps.
+            is_log = flows.utilisation(node._replace(reads=0)) > utilisation and space.family != MULTI_RAFT
+            for each in space.grown(design, [node.site] if design.hosts else space.sites):
+                if is_log and each.secretaries == design.secretaries:
+                    continue
+                # Groups divide unevenly, so one more machine may help only together with the next.
+                if space.family == MULTI_RAFT or self.estimate(each).utilisation_of(node) < used:
+                    yield each
+        if design.family != space.family and design.non_voters < 2:
+            yield from space.grown(design, space.sites)

@@ -1,0 +1,121 @@
+"""`design`: searches every family, and writes the specs, the table and the report."""
+
+from __future__ import annotations
+
+import argparse
+import subprocess
+import sys
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from eraft_analysis.cells import csv_text
+from eraft_analysis.design import report, specs, tables
+from eraft_analysis.design.design import FAMILIES
+from eraft_analysis.design.question import Goal, Question
+from eraft_analysis.design.runner import Runner
+from eraft_analysis.design.search import Answer, cheapest, closest, search
+from eraft_analysis.design.space import survives
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate.inputs import write_inputs
+from eraft_analysis.evaluate.suite import duration
+
+_RESULTS = (
+    *("best.yaml", "closest.yaml", "designs.csv", "report.html"),
+    *(f"best-{family}.yaml" for family in FAMILIES),
+    *(f"{figure}.{ending}" for figure in ("frontier", "bills") for ending in ("svg", "png")),
+)
+#: In a shorter run, start-up and minimum charges would decide.
+_LEAST_SECONDS = 600
+
+
+def design(options: argparse.Namespace) -> int:
+    """Run the command; returns the exit code."""
+    question = _question(options)
+    out = options.out or Path("runs", f"design-{question.resolved['name']}")
+    try:
+        _clear(out, options.spec)
+        runner = Runner(options.eraft, out, options.jobs, options.slurm, options.sbatch, options.fresh)
+        print(*tables.assumptions(question), "", sep="\n", flush=True)
+        answers = runner.complete(search(question))
+        _write(question, answers, out)
+        remarks = _remarks(options.eraft, answers, out)
+        remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
+        report.write(question, answers, remarks, out)
+    except KeyboardInterrupt:
+        print("\ninterrupted; repeat the command to resume", file=sys.stderr)
+        return 130
+    except OSError as error:
+        raise AnalysisError(f"{error.filename or out}: {error.strerror}") from error
+    rows = tables.families(answers)
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    for family, *numbers, _ in rows:
+        print(family.ljust(widths[0]), *map(str.rjust, numbers, widths[1:]), sep="  ")
+    print("", *(f"{row[0]:{widths[0]}}  {row[-1]}" for row in rows[1:]), "", sep="\n")
+    print(*tables.conclusion(question, answers), *(f"remark: {remark}" for remark in remarks), "", sep="\n")
+    print(*(out / name for name in _RESULTS[:4] if (out / name).exists()), sep="\n")
+    return 0 if cheapest(answers) and not runner.violations else 1
+
+
+def _question(options: argparse.Namespace) -> Question:
+    for name, least, most in (("percentile", 50, 100), ("effort", 1, 100), ("seeds", 1, 100), ("jobs", 1, 100_000)):
+        if (value := getattr(options, name)) is not None and not least <= value <= most:
+            raise AnalysisError(f"--{name}: found {value:g}, expected {least} to {most}")
+    if options.sbatch and not options.slurm:
+        raise AnalysisError("--sbatch needs --slurm")
+    goal = Goal(options.survive, options.percentile, options.leases, options.effort)
+    question = Question.read(options.eraft, options.spec, options.set, goal)
+    resolved, voters = question.resolved, question.pinned("group.voters")
+    if "sweep" in question.spec:
+        raise AnalysisError(f"{options.spec}: sweep: found a sweep, expected one question; vary it with --set")
+    if duration(resolved["duration"]) < _LEAST_SECONDS:
+        raise AnalysisError(f"{options.spec}: duration: found {resolved['duration']}, expected at least 10min")
+    if voters and not survives(question, tuple(voters.get(site, 0) for site in question.sites)):
+        raise AnalysisError(
+            f"{options.spec}: group.voters: the loss of one {goal.survive} can leave no quorum; change or omit the key"
+        )
+    domains = {"site": len(question.sites), "zone": sum(map(len, question.zones))}.get(goal.survive, 3)
+    if domains < 3:
+        raise AnalysisError(
+            f"{options.spec}: {goal.survive}s: found {domains}, expected at least 3 to survive the loss of one"
+        )
+    for warning in question.warnings:
+        print(warning, file=sys.stderr)
+    return replace(question, goal=replace(goal, seeds=tuple(range(resolved["seed"], resolved["seed"] + options.seeds))))
+
+
+def _clear(out: Path, spec: Path) -> None:
+    """If this search fails, the results of an earlier one must not pass for its own."""
+    earlier = [out / name for name in _RESULTS if (out / name).exists()]
+    for path in earlier:
+        if path.samefile(spec) or not (out / "search" / "outcomes").is_dir():
+            raise AnalysisError(f"{path} would be overwritten; choose another --out")
+    for path in earlier:
+        path.unlink()
+
+
+def _write(question: Question, answers: Sequence[Answer], out: Path) -> None:
+    chosen = {f"best-{answer.family}": answer.best for answer in answers}
+    chosen |= {"best": best} if (best := cheapest(answers)) else {"closest": closest(answers)}
+    for name, trial in chosen.items():
+        if trial is not None:
+            spec = write_inputs(specs.whole(question, trial.design, question.goal.seeds[0]), out)
+            (out / f"{name}.yaml").write_text(
+                f"# {trial.design.describe(question.sites)}\n{tables.as_yaml(spec)}", encoding="utf-8"
+            )
+    if records := [tables.record(trial) for trial in tables.ranked(answers)]:
+        (out / "designs.csv").write_text(
+            csv_text([list(records[0]), *(list(each.values()) for each in records)]), encoding="utf-8"
+        )
+
+
+def _remarks(program: str, answers: Sequence[Answer], out: Path) -> list[str]:
+    """The warnings on the best spec, such as a pinned key without effect, and the caveats on its runs."""
+    if (best := cheapest(answers)) is None:
+        return []
+    checked = subprocess.run(
+        [program, "validate", "--", str(out / "best.yaml")], capture_output=True, text=True, check=False
+    )
+    return list(
+        dict.fromkeys([*checked.stderr.splitlines(), *(remark for each in best.outcomes for remark in each.remarks)])
+    )

@@ -1,0 +1,196 @@
+"""Runs the specs that a search asks for through `eraft sweep`, and caches each outcome by binary and spec."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import shutil
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+from pathlib import Path
+
+from eraft_analysis.design import outcome
+from eraft_analysis.design.outcome import Outcome
+from eraft_analysis.design.question import value_of
+from eraft_analysis.design.tasks import T, Task
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate.inputs import write_spec
+from eraft_analysis.evaluate.measures import table
+from eraft_analysis.evaluate.suite import Spec, call
+from eraft_analysis.program import PROGRESS_SECONDS, run_to_end
+
+#: Well below the 1 MiB that a spec may have.
+_SWEEP_BYTES = 200_000
+
+
+class Runner:
+    """Owns the directory `search` below the output."""
+
+    def __init__(
+        self,
+        program: str,
+        out: Path,
+        jobs: int | None = None,
+        slurm: bool = False,
+        sbatch: Sequence[str] = (),
+        fresh: bool = False,
+    ) -> None:
+        """With `fresh`, discard earlier runs."""
+        self._program, self._out, self._slurm = program, out, slurm
+        self._directory = out / "search"
+        self._options = (
+            [f"--jobs={jobs}"] * (jobs is not None) + ["--slurm"] * slurm + [f"--sbatch={each}" for each in sbatch]
+        )
+        self._version = hashlib.sha256(
+            Path(shutil.which(program) or program).read_bytes() + Path(outcome.__file__).read_bytes()
+        )
+        self._began = self._told = time.monotonic()
+        self._runs = 0
+        self._warned: set[str] = set()
+        #: The runs that broke a safety check.
+        self.violations: set[Path] = set()
+        for name in ("outcomes", "runs", "sweeps"):
+            if fresh:
+                shutil.rmtree(self._directory / name, ignore_errors=True)
+            (self._directory / name).mkdir(parents=True, exist_ok=True)
+
+    def complete(self, task: Task[T]) -> T:
+        """Drive a task to its end."""
+        try:
+            specs = next(task)
+            while True:
+                specs = task.send(self._outcomes(specs))
+        except StopIteration as stop:
+            return stop.value
+
+    def _outcomes(self, specs: Sequence[Spec]) -> list[Outcome]:
+        keys = [self._key(spec) for spec in specs]
+        for batch in _batches(
+            {key: spec for key, spec in zip(keys, specs, strict=True) if not self._file(key).exists()}
+        ):
+            self._sweep(batch)
+        found = [Outcome(**json.loads(self._file(key).read_bytes())) for key in keys]
+        self.violations |= {self._out / each.run for each in found if each.is_violation}
+        return found
+
+    def _key(self, spec: Spec) -> str:
+        digest = self._version.copy()
+        digest.update(_text(spec).encode())
+        for word in map(Path, value_of(spec, "policy.command") or []):
+            digest.update(word.read_bytes() if word.is_file() else b"")
+        return digest.hexdigest()[:16]
+
+    def _file(self, key: str) -> Path:
+        return self._directory / "outcomes" / f"{key}.json"
+
+    def _store(self, key: str, found: Outcome) -> None:
+        partial = self._file(key).with_suffix(".partial")
+        partial.write_text(json.dumps(asdict(found)), encoding="utf-8")
+        partial.replace(self._file(key))
+
+    def _sweep(self, specs: dict[str, Spec]) -> None:
+        # Named by its content, so that an interrupted sweep is resumed.
+        folder = self._directory.absolute() / "sweeps" / hashlib.sha256("".join(specs).encode()).hexdigest()[:16]
+        source, runs, log = folder / "sweep.yaml", folder / "runs", folder / "log"
+        folder.mkdir(exist_ok=True)
+        write_spec({"name": "search", "sweep": {"spec": specs}}, source)
+        with log.open("w") as file:
+            # With Slurm the program shows its own progress, and may ask a question.
+            command = [self._program, "sweep", str(source), f"--out={runs}", *self._options]
+            run_to_end(command, file, None if self._slurm else file, lambda: self._tell(specs, folder))
+        self._tell(specs, folder)
+        rows = table(runs / "sweep.csv") if (runs / "sweep.csv").exists() else []
+        printed = log.read_text(encoding="utf-8", errors="replace")
+        if not rows and len(valid := self._valid(specs, folder)) < len(specs):
+            shutil.rmtree(folder)
+            return self._sweep(valid) if valid else None
+        if len(rows) < len(specs):
+            raise AnalysisError("\n".join([f"not every run could be made; see {log}", *printed.splitlines()[-3:]]))
+        for (key, spec), row in zip(specs.items(), rows, strict=True):
+            self._store(
+                key,
+                _refusal(row, printed, log)
+                if row["verdict"] == "error"
+                else self._collect(key, spec, runs / row["run"]),
+            )
+        self._runs += len(specs)
+        return shutil.rmtree(folder)
+
+    def _collect(self, key: str, spec: Spec, run: Path) -> Outcome:
+        found = outcome.measure(run)
+        if _is_probe(spec) and not found.is_violation:
+            return found
+        kept = self._directory / "runs" / key
+        shutil.rmtree(kept, ignore_errors=True)
+        return replace(found, run=str(run.rename(kept).relative_to(self._out)))
+
+    def _valid(self, specs: dict[str, Spec], folder: Path) -> dict[str, Spec]:
+        """Record the designs that a pinned key contradicts, since one invalid spec stops a whole sweep."""
+        valid, path = {}, folder / "design.yaml"
+        for key, spec in specs.items():
+            write_spec(spec, path)
+            try:
+                call(self._program, "validate", str(path))
+                valid[key] = spec
+            except AnalysisError as error:
+                self._store(
+                    key,
+                    Outcome(re.sub(rf"{re.escape(str(path))}[:\d]* ", "", str(error).partition("\n")[0]) or "invalid"),
+                )
+        return valid
+
+    def _tell(self, specs: dict[str, Spec], folder: Path) -> None:
+        if self._slurm or time.monotonic() - self._told < PROGRESS_SECONDS:
+            return
+        self._told = time.monotonic()
+        for reason in re.findall(
+            r"warning: resolution: (.*?)(?: \(run .*)?$", (folder / "log").read_text("utf-8", "replace"), re.MULTILINE
+        ):
+            if reason not in self._warned:
+                self._warned.add(reason)
+                print(f"warning: some runs are slow: {reason}", file=sys.stderr)
+        done, probes = len(list(folder.glob("runs/[0-9]*"))), sum(map(_is_probe, specs.values()))
+        print(
+            f"{self._told - self._began:4.0f} s: {self._runs + done} runs; {done} of {len(specs)} in this step "
+            f"({probes} at the peak, {len(specs) - probes} over the whole curve)",
+            file=sys.stderr,
+        )
+
+
+def _is_probe(spec: Spec) -> bool:
+    return "sampling" not in spec
+
+
+def _text(spec: Spec) -> str:
+    return json.dumps(spec, sort_keys=True, default=lambda file: file.path)
+
+
+def _refusal(row: dict[str, str], printed: str, log: Path) -> Outcome:
+    """A run that its design prevented. Other errors, such as a full disk, must not count against the design."""
+    found = re.search(rf"{re.escape(row['run'])}: (.*)", printed)
+    reason = found[1] if found else row["remarks"]
+    if not reason.startswith(("max_simulated:", "group.")):
+        raise AnalysisError(f"a run failed: {reason}; see {log}")
+    return Outcome(reason)
+
+
+def _batches(specs: dict[str, Spec]) -> Iterator[dict[str, Spec]]:
+    """Long runs come first, so that probes fill the cores at the end."""
+    # A sweep that compares systems drops `group.leader` from Multi-Raft on machines of its own.
+    apart = [
+        key
+        for key, spec in specs.items()
+        if spec["system"] == "multi-raft" and {"leader", "machines"} & set(spec["group"]) == {"leader"}
+    ]
+    for keys in (apart, [key for key in specs if key not in apart]):
+        batch, size = {}, 0
+        for key in sorted(keys, key=lambda key: _is_probe(specs[key])):
+            batch[key], size = specs[key], size + len(_text(specs[key]))
+            if size > _SWEEP_BYTES:
+                yield batch
+                batch, size = {}, 0
+        if batch:
+            yield batch

@@ -1,0 +1,195 @@
+"""The search of one family. It runs in rounds, and a round never depends on how many follow it."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import chain, islice, takewhile, zip_longest
+
+from eraft_analysis.design.candidates import Candidates
+from eraft_analysis.design.design import FAMILIES, Design, Scaling
+from eraft_analysis.design.question import Question
+from eraft_analysis.design.space import COUNT_KEYS, Space
+from eraft_analysis.design.tasks import Task, together
+from eraft_analysis.design.trial import SATURATED, Trial
+
+#: The effort of a round: batches of probes, their size, designs that are taken further, and policies for each.
+BATCHES, BATCH_SIZE, FINALISTS, POLICIES = 3, 6, 3, 2
+#: The model may err either way, so designs are sized for each of these utilisations.
+_UTILISATIONS = (1.1, SATURATED, 0.85, 0.7, 0.5)
+#: A saving of less than this share is not worth a run, or a more elaborate family.
+TIE = 0.01
+_SCALINGS = [
+    Scaling(name, target)
+    for targets in ((0.85, 0.7), (0.95, 0.55))
+    for name in ("target-tracking", "risk-aware")
+    for target in targets
+]
+
+
+@dataclass(frozen=True)
+class Answer:
+    """The result for one family."""
+
+    family: str
+    trials: list[Trial]
+    #: Why it has no trials.
+    excuse: str = ""
+
+    @property
+    def best(self) -> Trial | None:
+        """The cheapest confirmed design."""
+        return min((trial for trial in self.trials if trial.is_confirmed), key=lambda trial: trial.cost, default=None)
+
+
+def cheapest(answers: Iterable[Answer]) -> Trial | None:
+    """The best design of the simplest family among those that tie for the lowest cost."""
+    found = sorted(
+        filter(None, (answer.best for answer in answers)), key=lambda trial: FAMILIES.index(trial.design.family)
+    )
+    return next((trial for trial in found if trial.cost <= (1 + TIE) * min(each.cost for each in found)), None)
+
+
+def closest(answers: Iterable[Answer]) -> Trial | None:
+    """The failed design that misses the hard limits by the least, and then the SLO."""
+
+    def distance(trial: Trial) -> tuple[float, ...]:
+        slowness = max((trial.p99_ms(kind) or 0) / 1000 / limit for kind, limit in trial.question.slo.items())
+        return (
+            not trial.bills,
+            round(max(1, trial.estimate.limit[0]), 2),
+            -round(trial.within_slo, 3),
+            round(slowness, 1),
+            trial.cost,
+        )
+
+    return min((trial for answer in answers for trial in answer.trials if trial.problem), key=distance, default=None)
+
+
+def search(question: Question, families: Sequence[str] = FAMILIES) -> Task[list[Answer]]:
+    """Search each family with the same effort."""
+    return together(_search(Space(question, family)) for family in families)
+
+
+def _search(space: Space) -> Task[Answer]:
+    if space.conflict:
+        return Answer(space.family, [], f"ruled out by {space.conflict}")
+    family = FamilySearch(space)
+    for number in range(1, space.question.goal.effort + 1):
+        yield from family.screen(number)
+        yield from family.finish(number)
+    return Answer(space.family, list(family.trials.values()), "" if family.trials else "the spec allows no such design")
+
+
+class FamilySearch:
+    """Screens designs with probes, and takes the cheapest through the longer tests."""
+
+    def __init__(self, space: Space) -> None:
+        """Nothing is tried yet."""
+        self.trials: dict[Design, Trial] = {}
+        self._space, self._question = space, space.question
+        self._candidates = Candidates(space)
+        self._estimate = self._candidates.estimate
+        #: The projected cost of each design that passed its probe.
+        self._probed: dict[Design, float] = {}
+
+    def screen(self, number: int) -> Task[None]:
+        """Probe the model's choices, and then whatever may beat the best so far."""
+        sized = [design for used in _UTILISATIONS[1:] for design in islice(self._candidates.cheapest(used), 1)]
+        first = [*sized, *islice(self._candidates.faster(_UTILISATIONS[2]), 1 + 2 * number)]
+        yield from self._probe(first or filter(None, [self._candidates.closest()]))
+        for _ in range(BATCHES - 1):
+            yield from self._probe(islice(self._untried(self._challengers()), BATCH_SIZE))
+
+    def finish(self, number: int) -> Task[None]:
+        """Confirm the cheapest design that passed its probe. After a failure, try one with more room."""
+        failed: list[Design] = []
+        for _ in range(FINALISTS):
+            passing = self._passing()
+            safer = (design for design in passing if all(self._is_safer(design, other) for other in failed))
+            if (design := next(chain(safer, passing), None)) is None:
+                return
+            fixed = self.trials[design]
+            yield from fixed.run_curve()
+            scaled = [] if fixed.problem else [self._trial(each) for each in self._scaled(design)[: POLICIES * number]]
+            yield from together(trial.run_curve() for trial in scaled)
+            for trial in sorted([fixed, *scaled], key=lambda trial: trial.cost):
+                yield from trial.confirm()
+                if trial.is_confirmed:
+                    return
+            failed.append(design)
+            if self._space.is_market_open and any(outcome.revocations for outcome in fixed.outcomes):
+                yield from self._probe([replace(design, market="on-demand")])
+
+    def _trial(self, design: Design) -> Trial:
+        if design not in self.trials:
+            self.trials[design] = Trial(self._question, design)
+        return self.trials[design]
+
+    def _probe(self, designs: Iterable[Design]) -> Task[None]:
+        trials = [self._trial(design) for design in list(self._untried(designs))]
+        yield from together(trial.probe() for trial in trials)
+        self._probed |= {trial.design: trial.cost for trial in trials if not trial.problem}
+
+    def _untried(self, designs: Iterable[Design]) -> Iterator[Design]:
+        seen = set(self.trials)
+        for design in designs:
+            if design not in seen:
+                seen.add(design)
+                yield design
+
+    def _passing(self) -> list[Design]:
+        """The designs that have failed no test, cheapest first."""
+        return sorted(
+            (design for design in self._probed if not self.trials[design].problem), key=self._probed.__getitem__
+        )
+
+    def _challengers(self) -> Iterator[Design]:
+        """In turn, a neighbour of the best design and the model's next choice at each utilisation."""
+        passing = self._passing()
+        nearest = closest([Answer(self._space.family, list(self.trials.values()))])
+        centres = passing[:1] or ([replace(nearest.design, scaling=None)] if nearest else [])
+        # The model omits protocol messages, so its cost is a lower bound.
+        bound = (1 - TIE / 2) * self._probed[passing[0]] if passing else math.inf
+        around = [self._estimate(design) for centre in centres for design in self._space.neighbours(centre)]
+        around = [
+            each for each in around if each.cost < bound and each.limit[0] <= 1 and each.utilisation <= _UTILISATIONS[0]
+        ]
+        around.sort(
+            key=lambda each: (
+                each.utilisation > SATURATED,
+                each.cost if passing else each.latency[0] + each.utilisation,
+            )
+        )
+        lists = [
+            takewhile(lambda design: self._estimate(design).cost < bound, self._candidates.cheapest(used))
+            for used in _UTILISATIONS
+        ]
+        return filter(
+            None, chain.from_iterable(zip_longest(*map(self._untried, [[each.design for each in around], *lists])))
+        )
+
+    def _is_safer(self, design: Design, failed: Design) -> bool:
+        ours, theirs = self._estimate(design), self._estimate(failed)
+        return (
+            ours.utilisation < 0.95 * theirs.utilisation
+            or ours.latency[0] < 0.9 * theirs.latency[0]
+            or (design.market, failed.market) == ("on-demand", "spot")
+        )
+
+    def _scaled(self, design: Design) -> list[Design]:
+        """The design under each policy, unless its learners and observers cost next to nothing."""
+        question, none = self._question, (0,) * len(design.voters)
+        keys = ("policy.name", *(COUNT_KEYS[role] for role in ("learners", "secretaries", "observers")))
+        if question.goal.is_steady or not question.load.varies or any(question.pinned(key) is not None for key in keys):
+            return []
+        full, bare = self._estimate(design), self._estimate(replace(design, learners=none, observers=none))
+        if max(full.cost - bare.cost, full.rent["learners"] + full.rent["observers"]) < TIE * full.cost:
+            return []
+        scalings = (
+            _SCALINGS
+            if design.market == "spot"
+            else dict.fromkeys(replace(each, name="on-demand") for each in _SCALINGS)
+        )
+        return [replace(design, scaling=scaling) for scaling in scalings]

@@ -1,0 +1,263 @@
+"""The designs of one family that a spec allows, and the steps between them."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import combinations_with_replacement, permutations, product
+from typing import Any
+
+from eraft_analysis.design.design import (
+    GEO_RAFT,
+    LEADER_LEASE,
+    LEARNERS,
+    MULTI_RAFT,
+    NO_LEASE,
+    RAFT,
+    READ_LEASES,
+    RELAYS,
+    Counts,
+    Design,
+)
+from eraft_analysis.design.question import Machine, Question
+
+#: The spec's key for each of a design's counts.
+COUNT_KEYS = {
+    "voters": "group.voters",
+    "learners": "group.learners",
+    "hosts": "group.machines",
+    "secretaries": "fleet.secretaries",
+    "observers": "fleet.observers",
+}
+#: What each family adds to its voters.
+_ROLES = {
+    RAFT: (),
+    LEARNERS: ("learners",),
+    RELAYS: ("learners",),
+    GEO_RAFT: ("observers", "secretaries"),
+    MULTI_RAFT: ("hosts",),
+}
+MOST_VOTERS, MOST_PER_SITE, MOST_GROUPS = 15, 16, 16
+
+
+def system_of(family: str) -> str:
+    """The spec's `system` for a family."""
+    return family if family in (GEO_RAFT, MULTI_RAFT) else RAFT
+
+
+def survives(question: Question, voters: Counts) -> bool:
+    """Whether a quorum is left after any failure of the goal's kind. Voters are spread evenly over zones."""
+    in_zone = max(math.ceil(count / len(zones)) for count, zones in zip(voters, question.zones, strict=True))
+    return 2 * {"node": 1, "zone": in_zone, "site": max(voters)}[question.goal.survive] < sum(voters)
+
+
+class Space:
+    """No design that it makes changes a pinned key, but some belong to a simpler family or do not survive."""
+
+    def __init__(self, question: Question, family: str) -> None:
+        """Work out what is open."""
+        self.question, self.family = question, family
+        self.sites = range(len(question.sites))
+        pinned = question.pinned
+        self._pins = {
+            role: tuple(counts.get(site, 0) for site in question.sites)
+            for role, key in COUNT_KEYS.items()
+            if (counts := pinned(key)) is not None
+        }
+        # Shared machines are fixed and on demand.
+        is_fixed = pinned("policy.name") in (None, "none") and pinned("group.market") != "spot" and not pinned("budget")
+        self._shares_machines = family == MULTI_RAFT and question.goal.shares_machines and is_fixed
+        #: The counts that the search may change.
+        self.roles = [
+            role
+            for role in (*_ROLES[family], "voters")
+            if role not in self._pins and (role != "hosts" or self._shares_machines)
+        ]
+        self.is_market_open = pinned("fleet.market" if family == GEO_RAFT else "group.learner_market") is None
+        self._choices = self._list_choices()
+
+    @property
+    def conflict(self) -> str | None:
+        """A pinned key that rules the family out."""
+        pinned, family = self.question.pinned, self.family
+        policy, has = pinned("policy.name"), {role: any(counts) for role, counts in self._pins.items()}
+        conflicts = {
+            "system": pinned("system") not in (None, system_of(family), "bw-raft" if family == GEO_RAFT else None),
+            "group.count": pinned("group.count") is not None and (pinned("group.count") > 1) != (family == MULTI_RAFT),
+            "group.machines": "hosts" in has and family != MULTI_RAFT,
+            "group.learners": has.get("learners") == {RAFT: True, MULTI_RAFT: True, LEARNERS: False}.get(family, ""),
+            "group.relay.followers": pinned("group.relay.followers") is False and family == RELAYS,
+            "fleet": any(map(has.get, _ROLES[GEO_RAFT]))
+            if family != GEO_RAFT
+            else all(has.get(role) is False for role in _ROLES[GEO_RAFT]),
+            "policy.name": family != MULTI_RAFT
+            if policy == MULTI_RAFT
+            else policy not in (None, "none", "static", "follow-load", "external") and family in (RAFT, MULTI_RAFT),
+        }
+        return next((key for key, applies in conflicts.items() if applies), None)
+
+    def contains(self, design: Design) -> bool:
+        """Whether a design of this space is a possible answer."""
+        return design.family == self.family and survives(self.question, design.voters)
+
+    def smallest(self) -> Iterator[Design]:
+        """Every combination of choices, with three voters and the nodes that may save their price in transfer."""
+        triples = combinations_with_replacement(self.sites, 3)
+        placements = (
+            [self._pins["voters"]]
+            if "voters" in self._pins
+            else [tuple(map(each.count, self.sites)) for each in triples]
+        )
+        counts: dict[str, Any] = {
+            role: self._pins.get(role, (0,) * len(self.sites)) for role in ("learners", "secretaries", "observers")
+        }
+        # A slower or equal type at a higher price would only repeat the search.
+        choices = self._choices | {name: self._undominated(name) for name in ("machine", "fleet_machine")}
+        for voters, *values in product(placements, *choices.values()):
+            bare = self._completed(Design(voters=voters, **counts, **dict(zip(choices, values, strict=True))))
+            if bare is not None and survives(self.question, voters):
+                for design in dict.fromkeys((bare, self._near_clients(bare))):
+                    yield from (design, self._with_secretaries(design))
+
+    def grown(self, design: Design, sites: Sequence[int]) -> Iterator[Design]:
+        """With one more node at one of these sites, or one more group. Voters are the last resort."""
+        roles = [role for role in self.roles if role != "voters"] or self.roles
+        if self.family == MULTI_RAFT and design.hosts is None:
+            yield from self._regrouped(design, [design.groups + 1])
+        else:
+            yield from filter(None, (self._changed(design, role, {site: 1}) for role, site in product(roles, sites)))
+
+    def with_more_voters(self, design: Design) -> Iterator[Design]:
+        """With one more voter, but not at the site that has the most."""
+        sites = [site for site in self.sites if design.voters[site] < max(design.voters)]
+        yield from filter(None, (self._changed(design, "voters", {site: 1}) for site in sites))
+
+    def neighbours(self, design: Design) -> Iterator[Design]:
+        """The possible answers that differ in one choice, in one or two nodes, or in where one node is."""
+        steps = [{site: step} for site in self.sites for step in (-1, 1)]
+        steps += [
+            {a: first, b: second}
+            for a, b in permutations(self.sites, 2)
+            for first, second in ((-1, 1), (-1, -1), (1, 1))
+        ]
+        found = [self._changed(design, role, step) for role, step in product(self.roles, steps)]
+        found += [
+            self._completed(replace(design, **{name: value}))
+            for name, values in self._choices.items()
+            for value in values
+        ]
+        if self.family == MULTI_RAFT:
+            found += self._regrouped(design, [design.groups - 1, design.groups + 1])
+        return (each for each in dict.fromkeys(found) if each is not None and each != design and self.contains(each))
+
+    def _list_choices(self) -> dict[str, list[Any]]:
+        question, pinned = self.question, self.question.pinned
+        machines = fleet = [each["name"] for each in pinned("instance_types") or []] or list(question.machines)
+        # `costs.on_demand` would give every type the same price.
+        if pinned("resources") is not None or pinned("costs.on_demand") not in (None, "catalog"):
+            machines = fleet = list(question.machines)[:1]
+        leases = [NO_LEASE, LEADER_LEASE, READ_LEASES] if question.goal.leases else [NO_LEASE]
+        if (confirmation := pinned("group.read_confirmation")) is not None:
+            leases = [NO_LEASE] if confirmation == "round" else [LEADER_LEASE, *leases[2:]]
+        if (read_leases := pinned("group.read_leases")) is not None:
+            leases = [lease for lease in leases if lease != READ_LEASES] if read_leases == "none" else [READ_LEASES]
+        leaders = (
+            [*self.sites, None] if self._shares_machines else [None] if self.family == MULTI_RAFT else [*self.sites]
+        )
+        return {
+            "machine": machines,
+            "fleet_machine": machines[:1]
+            if self.family != GEO_RAFT
+            else [pinned("fleet.instance")]
+            if pinned("fleet.instance")
+            else fleet,
+            "leader": [question.sites.index(pinned("group.leader"))] if pinned("group.leader") else leaders,
+            "read_from": [pinned("clients.read_from")] if pinned("clients.read_from") else ["leader", "nearest"],
+            "lease": leases,
+            "relays": [self.family == RELAYS or pinned("group.relay.followers") is True],
+            "market": [pinned("fleet.market" if self.family == GEO_RAFT else "group.learner_market") or "spot"],
+        }
+
+    def _undominated(self, choice: str) -> list[str]:
+        def merits(machine: Machine) -> tuple[float, ...]:
+            prices = (
+                machine.spot if choice == "fleet_machine" and self._choices["market"] == ["spot"] else machine.on_demand
+            )
+            costs = (
+                sum(prices),
+                machine.cpu_per_turn,
+                machine.cpu_per_message,
+                machine.cpu_per_kib,
+                machine.cpu_per_operation,
+            )
+            return (
+                machine.egress,
+                machine.disk_throughput,
+                min(machine.memory, self.question.state_bytes),
+                *(-cost for cost in costs),
+            )
+
+        found = {name: merits(self.question.machines[name]) for name in self._choices[choice]}
+        return [
+            name
+            for name, ours in found.items()
+            if not any(
+                theirs != ours and all(a >= b for a, b in zip(theirs, ours, strict=True)) for theirs in found.values()
+            )
+        ]
+
+    def _near_clients(self, design: Design) -> Design:
+        role = next((role for role in self.roles if role in ("learners", "observers")), "voters")
+        reading = (site for site in self.sites if any(level.reads[site] for level in self.question.load.peaks))
+        return self._changed(design, role, {site: 1 for site in reading if not design.members[site]}) or design
+
+    def _with_secretaries(self, design: Design) -> Design:
+        remote = {site: 1 for site in self.sites if site != design.leader and design.members[site] > 1}
+        return self._changed(design, "secretaries", remote) or design
+
+    def _changed(self, design: Design, role: str, steps: dict[int, int]) -> Design | None:
+        if role not in self.roles:
+            return None
+        counts: Any = tuple(count + steps.get(site, 0) for site, count in enumerate(getattr(design, role)))
+        if min(counts) < 0 or max(counts) > MOST_PER_SITE or (role == "voters" and not 3 <= sum(counts) <= MOST_VOTERS):
+            return None
+        return self._completed(replace(design, **{role: counts}))
+
+    def _regrouped(self, design: Design, counts: Sequence[int]) -> list[Design]:
+        is_open = self.question.pinned("group.count") is None
+        designs = [replace(design, groups=count) for count in counts if is_open and 2 <= count <= MOST_GROUPS]
+        return [each for each in designs if _has_room(each)]
+
+    def _completed(self, design: Design) -> Design | None:
+        """With the values that follow from the others; None if they contradict each other."""
+        if design.leader is not None and not design.voters[design.leader]:
+            return None
+        if self.family != MULTI_RAFT:
+            return design
+        groups = self.question.pinned("group.count")
+        if not self._shares_machines:
+            return replace(design, groups=groups or max(2, design.groups))
+        pairs = zip(design.voters, design.hosts or design.voters, strict=True)
+        hosts = self._pins.get("hosts") or tuple(max(voters, hosts) if voters else 0 for voters, hosts in pairs)
+        counts = [groups] if groups else range(2, min(MOST_GROUPS, 2 * sum(hosts)) + 1)
+        return min(
+            filter(_has_room, (replace(design, hosts=hosts, groups=count) for count in counts)),
+            key=_imbalance,
+            default=None,
+        )
+
+
+def _has_room(design: Design) -> bool:
+    return all(
+        voters <= hosts <= voters * design.groups
+        for voters, hosts in zip(design.voters, design.voter_machines, strict=True)
+    )
+
+
+def _imbalance(design: Design) -> float:
+    """By how much the fullest machines exceed the mean, in replicas and in leaders."""
+    hosts = design.voter_machines
+    means = [design.groups * voters / count for voters, count in zip(design.voters, hosts, strict=True) if count]
+    means.append(design.groups / (sum(hosts) if design.leader is None else hosts[design.leader]))
+    return sum(math.ceil(mean) / mean for mean in means)

@@ -1,0 +1,155 @@
+"""The specs that test a design: at its peak, in a failure, and over the whole load curve."""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+from eraft_analysis.design.design import GEO_RAFT, LEADER_LEASE, READ_LEASES, Design
+from eraft_analysis.design.load import Level, base_units
+from eraft_analysis.design.question import Question, value_of, with_values
+from eraft_analysis.design.space import COUNT_KEYS, system_of
+from eraft_analysis.evaluate.suite import Spec, duration
+
+#: Assumed unless the spec has its own, because spot instances that are never revoked would be a free gain.
+REVOCATION = {"model": "exponential", "mean": "24h"}
+_DRIFT = "200ppm"
+#: A probe's state, which its observers fetch before the load starts.
+_PROBE_KEYS, _PROBE_BYTES = 10_000, 32e6
+#: For TCP's slow start and its backlog.
+_SETTLING_SECONDS = 4
+
+
+def whole(question: Question, design: Design, seed: int) -> Spec:
+    """The question's own run with this design; `best.yaml` is one of these."""
+    seconds = duration(question.resolved["duration"])
+    defaults: dict[str, Any] = {
+        "name": question.resolved["name"],
+        "duration": question.resolved["duration"],
+        "warmup": f"{min(seconds / 10, 1800):.0f}s",
+        "sampling": "auto",
+        "resolution": "auto",
+        **_settings(question, design),
+        "record.latency": "none",
+        "record.history": False,
+        "record.windows": f"{max(1, seconds / 144):.0f}s",
+    }
+    if question.pinned("sampling") != "none":
+        defaults["max_simulated"] = f"{_most_simulated(question, design) / 60:.0f}min"
+    if design.family == GEO_RAFT:
+        defaults["fleet.market"] = design.market
+    if any(design.learners):
+        defaults["group.learner_market"] = design.market
+    if (design.non_voters and design.market == "spot") or question.pinned("group.market") == "spot":
+        defaults |= {"spot.revocation": REVOCATION, "policy.name": "static", "policy.epoch": "15s"}
+        if design.scaling is None and question.pinned("policy.name") is None:
+            defaults["policy.fallback"] = True
+    if design.scaling is not None:
+        defaults |= {
+            "policy.name": design.scaling.name,
+            "policy.epoch": "15s",
+            "policy.params.target": design.scaling.target,
+        }
+        if any(design.secretaries):
+            # Otherwise the policy dismisses secretaries that save transfer but relieve no machine.
+            defaults["policy.params.fan_out"] = 2
+    return with_values(_filled(question, defaults), {"seed": seed})
+
+
+def probe(
+    question: Question, design: Design, level: Level, seed: int, crash: str | None = None, stretch: int = 1
+) -> Spec:
+    """A few seconds of steady state with all nodes ready, or those that follow the recovery from a crash."""
+    resolved = question.resolved
+    phase = resolved["workload"][level.phase]
+    value, timeout = base_units(phase["value"]), duration(resolved["group"]["election_timeout"][1])
+    keys = min(phase["keys"]["count"], _PROBE_KEYS, math.ceil(_PROBE_BYTES / max(1, value)))
+    start = math.ceil(5 + 3 * timeout + 2 * sum(design.observers) * keys * value / _slowest_path(question, design))
+    warmup = start + (_SETTLING_SECONDS if crash is None else 1 + recovery_seconds(question))
+    length = stretch * min(60, max(3, math.ceil(3000 / sum(level.rates))))
+    rates = {site: f"{rate:.3f}/s" for site, rate in zip(question.sites, level.rates, strict=True) if rate}
+    idle = {name: phase[name] for name in ("mix", "value", "read")} | {
+        "keys": phase["keys"] | {"count": keys},
+        "rate": "0/s",
+    }
+    removed = ("sampling", "max_simulated", "policy", "budget", "group.market", "group.learner_market", "fleet.market")
+    values = dict.fromkeys(removed) | {
+        "name": "probe",
+        "seed": seed,
+        "system": system_of(design.family),
+        "duration": f"{warmup + length}s",
+        "warmup": f"{warmup}s",
+        "spot": {"start_up": "0s"},
+        "workload": [idle, {"from": f"{start}s", "rate": rates}],
+        "faults": [] if crash is None else [{"at": f"{start + 1}s", "crash": crash}],
+        "record": {"latency": "none", "history": False},
+    }
+    return with_values(_filled(question, {"resolution": "auto", **_settings(question, design)}), values)
+
+
+def recovery_seconds(question: Question) -> int:
+    """How long after a crash reads and writes must succeed again."""
+    timeouts = (question.resolved["group"]["election_timeout"][1], question.resolved["clients"]["timeout"])
+    return math.ceil(5 * max(map(duration, timeouts)))
+
+
+def crashes(question: Question, design: Design) -> list[str]:
+    """The targets of the failures to inject: each site or zone with a voter, or one voter of each site."""
+    used = [(site, count) for site, count in enumerate(design.voter_machines) if count]
+    if question.goal.survive == "zone":
+        return [zone for site, count in used for zone in question.zones[site][:count]]
+    if question.goal.survive == "site":
+        return [question.sites[site] for site, _ in used]
+    return ["leader" if site == design.leader else f"{question.sites[site]}.0" for site, _ in used]
+
+
+def _filled(question: Question, defaults: dict[str, Any]) -> Spec:
+    return with_values(
+        question.spec,
+        {key: value for key, value in defaults.items() if value_of(question.spec, key) is None} | {"sweep": None},
+    )
+
+
+def _settings(question: Question, design: Design) -> dict[str, Any]:
+    found: dict[str, Any] = {"system": system_of(design.family), "resources": design.machine}
+    for role, key in COUNT_KEYS.items():
+        if any(counts := getattr(design, role) or ()):
+            found[key] = {site: count for site, count in zip(question.sites, counts, strict=True) if count}
+    # A window that can fill adds latency, and prevents weighted writes.
+    in_flight = (
+        1.5 * max(sum(level.writes) for level in question.load.peaks) * (max(map(max, question.round_trips)) + 0.002)
+    )
+    return found | {
+        "group.leader": None if design.leader is None else question.sites[design.leader],
+        "group.count": design.groups if design.groups > 1 else None,
+        "group.relay.followers": design.relays or None,
+        "group.read_confirmation": {"lease": _DRIFT} if design.lease == LEADER_LEASE else None,
+        "group.read_leases": {"drift": _DRIFT} if design.lease == READ_LEASES else None,
+        "group.max_inflight": 2 ** math.ceil(math.log2(in_flight)) if in_flight > 256 else None,
+        "fleet.instance": _fleet_type(question, design) if design.family == GEO_RAFT else None,
+        "clients.read_from": design.read_from,
+        "costs.transfer": True,
+    }
+
+
+def _fleet_type(question: Question, design: Design) -> str | None:
+    """A mapping in `resources` has the prices of its preset. Some presets cannot be a fleet's type."""
+    name = value_of(question.spec, "resources.preset") if design.fleet_machine == "custom" else design.fleet_machine
+    return None if name in ("ideal", "measured", "m5.xlarge") else name
+
+
+def _slowest_path(question: Question, design: Design) -> float:
+    """In bytes per second."""
+    cards = (
+        question.machines[name].egress for name in (design.machine, design.fleet_machine)[: 1 + any(design.observers)]
+    )
+    return min(*cards, *(link.bandwidth for row in question.links for link in row))
+
+
+def _most_simulated(question: Question, design: Design) -> float:
+    """Several times what a healthy run simulates: its windows, its changes of load, and its state transfers."""
+    days = max(1, duration(question.resolved["duration"]) / 86400)
+    transfer = 20 + 8 * question.state_bytes / _slowest_path(question, design)
+    replaced = design.non_voters + (sum(design.voter_machines) if question.pinned("group.market") == "spot" else 0)
+    launches = 4 * replaced + len(question.resolved["faults"])
+    return 2e6 / question.load.mean_rate + 15 * question.load.changes + days * (600 + launches * transfer)

@@ -1,0 +1,146 @@
+"""The tests of one design, and the rules that judge them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from statistics import fmean
+
+from eraft_analysis.design import specs
+from eraft_analysis.design.design import Design
+from eraft_analysis.design.estimate import Estimate, Flows
+from eraft_analysis.design.outcome import ITEMS, Outcome
+from eraft_analysis.design.question import Question
+from eraft_analysis.design.tasks import Task
+
+PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation"
+#: A few seconds do not show the queue that builds behind a busier NIC.
+SATURATED = 0.95
+
+
+class Trial:
+    """What is known of a design. Each test replaces the results of the one before."""
+
+    def __init__(self, question: Question, design: Design) -> None:
+        """Start with the model's estimate."""
+        self.question, self.design = question, design
+        self.estimate = Estimate(question, design)
+        #: The last test, and why the design failed it.
+        self.stage = self.problem = ""
+        #: By seed.
+        self.outcomes: list[Outcome] = []
+        self.bills: list[dict[str, float]] = []
+        #: By the target of the crash.
+        self.failures: dict[str, Outcome] = {}
+        self._peak = self.estimate.bottleneck[2].level
+
+    @property
+    def is_confirmed(self) -> bool:
+        """Whether it passed every test."""
+        return self.stage == CONFIRMATION and not self.problem
+
+    @property
+    def bill(self) -> dict[str, float]:
+        """USD per day by item; empty without a complete run."""
+        return {item: fmean(bill[item] for bill in self.bills) for item in ITEMS} if self.bills else {}
+
+    @property
+    def cost(self) -> float:
+        """USD per day."""
+        return sum(self.bill.values()) if self.bills else self.estimate.cost
+
+    @property
+    def within_slo(self) -> float:
+        """The lowest share of any seed, site and kind of operation."""
+        return min(outcome.worst()[0] for outcome in self.outcomes)
+
+    def p99_ms(self, kind: str) -> float | None:
+        """Of a `read` or `write`, at the slowest site and seed."""
+        return max(filter(None, (outcome.p99_ms(kind) for outcome in self.outcomes)), default=None)
+
+    def probe(self) -> Task[None]:
+        """Test the moment of the load that is hardest for this design."""
+        yield from self._run_steady(PROBE, [self.question.goal.search_seed], stretch=1)
+        ratio, limit = self.estimate.limit
+        self.problem = limit if ratio > 1 else self.problem
+
+    def run_curve(self) -> Task[None]:
+        """Test the whole load curve, with the seed of the search."""
+        if self.stage in ("", PROBE) and not self.question.goal.is_steady:
+            yield from self._run_whole(CURVE, [self.question.goal.search_seed])
+
+    def confirm(self) -> Task[None]:
+        """Inject the failures, and then repeat the test with fresh seeds."""
+        if self.problem or self.is_confirmed:
+            return
+        question, goal = self.question, self.question.goal
+        targets = specs.crashes(question, self.design)
+        outcomes = yield [
+            specs.probe(question, self.design, self._peak, goal.search_seed, target) for target in targets
+        ]
+        self.stage, self.failures = FAILURE, dict(zip(targets, outcomes, strict=True))
+        self.problem = _first(map(_outage, targets, outcomes))
+        if not self.problem:
+            yield from (
+                self._run_steady(CONFIRMATION, goal.seeds, stretch=2)
+                if goal.is_steady
+                else self._run_whole(CONFIRMATION, goal.seeds)
+            )
+
+    def _run_whole(self, stage: str, seeds: Iterable[int]) -> Task[None]:
+        self.outcomes = yield [specs.whole(self.question, self.design, seed) for seed in seeds]
+        self.bills = [outcome.bill for outcome in self.outcomes if not outcome.error]
+        self.stage, self.problem = stage, _first(self._miss(each) or self._credits(each, 1) for each in self.outcomes)
+
+    def _run_steady(self, stage: str, seeds: Iterable[int], stretch: int) -> Task[None]:
+        self.outcomes = yield [
+            specs.probe(self.question, self.design, self._peak, seed, stretch=stretch) for seed in seeds
+        ]
+        self.bills = [self._projected(outcome) for outcome in self.outcomes if not outcome.error]
+        mean = self.question.load.mean_rate / sum(self._peak.rates)
+        self.stage, self.problem = (
+            stage,
+            _first(_saturation(each) or self._miss(each) or self._credits(each, mean) for each in self.outcomes),
+        )
+
+    def _projected(self, outcome: Outcome) -> dict[str, float]:
+        """A probe's bill for the whole curve: the model scales its transfer from the actual arrivals."""
+        peak, sites = self._peak, self.question.sites
+        writes = tuple(outcome.rate(site, "write") for site in sites)
+        # A read-modify-write is counted as a write, but also reads.
+        reading = (sum(peak.reads) + sum(peak.writes) - sum(peak.rates)) / (sum(peak.writes) or 1)
+        reads = tuple(outcome.rate(site, "read") + reading * rate for site, rate in zip(sites, writes, strict=True))
+        expected = Flows(self.question, self.design, replace(peak, reads=reads, writes=writes)).usd_per_day
+        factor = self.estimate.transfer / expected if expected else 1
+        return self.estimate.rent | {item: factor * cost for item, cost in outcome.steady_transfer.items()}
+
+    def _miss(self, outcome: Outcome) -> str:
+        share, what = outcome.worst()
+        return outcome.error or (
+            f"only {100 * share:.5g} % of the {what} are within the SLO"
+            if 100 * share < self.question.goal.percentile
+            else ""
+        )
+
+    def _credits(self, outcome: Outcome, factor: float) -> str:
+        baselines = self.question.cpu_baselines.items()
+        return _first(
+            f"{name} would run out of CPU credits"
+            for name, most in baselines
+            if factor * outcome.cpu.get(name, 0) > most
+        )
+
+
+def _saturation(outcome: Outcome) -> str:
+    return f"the peak saturates the NIC of {outcome.nic[1]}" if outcome.nic[0] > SATURATED else ""
+
+
+def _outage(target: str, outcome: Outcome) -> str:
+    if outcome.error or not outcome.injected_faults:
+        return outcome.error or f"the crash of {target} could not be injected"
+    share, what = outcome.worst("ok")
+    return "" if share else f"no {what} succeed after the crash of {target}"
+
+
+def _first(problems: Iterable[str]) -> str:
+    return next(filter(None, problems), "")
