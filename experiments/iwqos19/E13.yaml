@@ -1,6 +1,6 @@
 # E13, the most nodes with which the SLO is met at 500 operations per second. The reference set-up is in docs/reproduction.md. Raft grows
-# by learners (fair) or by voters (paper). geo-raft grows by observers, with a secretary per 30 nodes: a NIC carries 39 copies of this log.
-# The state is one key, so that start-up does not dominate the run.
+# by learners, with or without follower relays (fair), or by voters (paper). geo-raft grows by observers, with a secretary per 30 nodes:
+# a NIC carries 39 copies of this log. The state is one key, so that start-up does not dominate the run.
 name: E13
 duration: 11s
 warmup: 8s
@@ -27,6 +27,11 @@ sweep:
     learners-35: {group.learners: {us-east-1: 10, us-west-2: 10, eu-central-1: 10}}
     learners-47: {group.learners: {us-east-1: 14, us-west-2: 14, eu-central-1: 14}}
     learners-65: {group.learners: {us-east-1: 20, us-west-2: 20, eu-central-1: 20}}
+    relays-35: {group.relay.followers: true, group.learners: {us-east-1: 10, us-west-2: 10, eu-central-1: 10}}
+    relays-65: {group.relay.followers: true, group.learners: {us-east-1: 20, us-west-2: 20, eu-central-1: 20}}
+    relays-95: {group.relay.followers: true, group.learners: {us-east-1: 30, us-west-2: 30, eu-central-1: 30}}
+    relays-125: {group.relay.followers: true, group.learners: {us-east-1: 40, us-west-2: 40, eu-central-1: 40}}
+    relays-185: {group.relay.followers: true, group.learners: {us-east-1: 60, us-west-2: 60, eu-central-1: 60}}
     raft-paper-5: {group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, clients.read_from: leader}
     raft-paper-11: {group.voters: {us-east-1: 4, us-west-2: 4, eu-central-1: 3}, clients.read_from: leader}
     raft-paper-17: {group.voters: {us-east-1: 6, us-west-2: 6, eu-central-1: 5}, clients.read_from: leader}

@@ -1,34 +1,19 @@
-# E25, the cheapest design that meets the SLO at 500 operations per second: by write share and value size, and by voters per site
-# and bandwidth between sites. The reference set-up is in docs/reproduction.md. Every design has one size, and the state is 100 keys.
+# E25, the map. `eraft reproduce` searches each family's cheapest design for every cell; `eraft sweep` runs only these voters.
+# The cells `leases-*` have clients in two more regions, and every family may use leases there. The reference set-up is in
+# docs/reproduction.md.
 name: E25
-duration: 14s
-warmup: 11s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
-group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: us-east-1}
+group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}
 resources: t3.micro
-fleet: {instance: t3.micro}
-spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 7d}, start_up: 0s}
+spot: {price: {model: constant, usd_per_hour: 0.00104}}
 costs: {transfer: true}
-clients: {read_from: nearest, deadline: 2s}
+clients: {deadline: 2s}
 slo: {read: 400ms, write: 400ms}
 record: {latency: none, history: false}
 workload:
-  - {mix: ycsb-b, rate: 10/s, value: 8KiB, keys: {distribution: uniform, count: 100}}
-  - {from: 9s, rate: 500/s}
+  - {mix: ycsb-b, rate: 500/s, value: 8KiB, keys: {distribution: uniform, count: 1000}}
 sweep:
-  design:
-    raft: {clients.read_from: leader}
-    follower-reads: {}
-    learners:
-      faults:
-        - {at: 2s, add: us-east-1, as: learner, market: spot}
-        - {at: 4s, add: us-west-2, as: learner, market: spot}
-        - {at: 6s, add: eu-central-1, as: learner, market: spot}
-    secretaries: {system: geo-raft, fleet.secretaries: {us-west-2: 1, eu-central-1: 1}}
-    observers: {system: geo-raft, fleet.observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
-    geo-raft: {system: geo-raft, fleet.secretaries: {us-west-2: 1, eu-central-1: 1}, fleet.observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
-    multi-raft: {system: multi-raft, group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, count: 3}}
   cell:
     writes-5-128B: {"workload[0].mix": {read: 95, update: 5}, "workload[0].value": 128B}
     writes-5-1KiB: {"workload[0].mix": {read: 95, update: 5}, "workload[0].value": 1KiB}
@@ -51,4 +36,12 @@ sweep:
     replicas-5-3Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 3Mbps}
     replicas-5-10Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 10Mbps}
     replicas-5-100Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 100Mbps}
-  seed: 1..5
+    leases-1-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 10ms, "workload[0].mix": {read: 99, update: 1}}
+    leases-1-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 100ms, "workload[0].mix": {read: 99, update: 1}}
+    leases-1-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 200ms, "workload[0].mix": {read: 99, update: 1}}
+    leases-5-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 10ms, "workload[0].mix": {read: 95, update: 5}}
+    leases-5-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 100ms, "workload[0].mix": {read: 95, update: 5}}
+    leases-5-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 200ms, "workload[0].mix": {read: 95, update: 5}}
+    leases-20-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 10ms, "workload[0].mix": {read: 80, update: 20}}
+    leases-20-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 100ms, "workload[0].mix": {read: 80, update: 20}}
+    leases-20-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 200ms, "workload[0].mix": {read: 80, update: 20}}

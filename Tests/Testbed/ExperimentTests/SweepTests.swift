@@ -139,8 +139,10 @@ struct SweepTests {
     for name in names.sorted() {
       let sweep = try #require(try SpecLoader.loadSweep(path: folder.appendingPathComponent(name).path), "\(name)")
       #expect(sweep.runs[0].spec.name + ".yaml" == name)
-      #expect(Set(sweep.runs.map(\.spec.seed)).count >= 3, "\(name)")
-      #expect(sweep.warnings.isEmpty, "\(name): \(sweep.warnings)")
+      // The search supplies the seeds and the spot instances of these.
+      let isSearched = ["E9.yaml", "E11.yaml", "E25.yaml"].contains(name)
+      #expect(isSearched || Set(sweep.runs.map(\.spec.seed)).count >= 3, "\(name)")
+      #expect(sweep.warnings.allSatisfy { isSearched && $0.key.hasPrefix("spot.") }, "\(name): \(sweep.warnings)")
     }
   }
 }

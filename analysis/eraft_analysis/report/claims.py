@@ -40,6 +40,11 @@ class Claim:
         return _TONES.get(self.kind, "unsure")
 
     @property
+    def range(self) -> str:
+        """The results under other assumptions, if it has any."""
+        return self.cells.get("remarks", "").partition("; range: ")[2].partition("; ")[0]
+
+    @property
     def interval(self) -> str:
         """The confidence interval in parentheses, if there is one."""
         low, high = self.cells.get("low"), self.cells.get("high")
@@ -105,6 +110,12 @@ class ClaimsSection:
         for claim in self.claims:
             tables.setdefault(SOURCES.get(claim.cells.get("source", ""), "Claims"), []).append(claim)
         return [(title, claims) for title, claims in tables.items() if claims]
+
+    @property
+    def specs(self) -> list[tuple[str, str]]:
+        """The text of each spec that was run, by id."""
+        paths = [(each.id, self.directory / f"{each.id}{reference.SPEC_ENDING}") for each in EXPERIMENTS]
+        return [(name, path.read_text(encoding="utf-8-sig", errors="replace")) for name, path in paths if path.exists()]
 
     @cached_property
     def figures(self) -> list[tuple[str, str, bool]]:

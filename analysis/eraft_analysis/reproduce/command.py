@@ -5,18 +5,21 @@ from __future__ import annotations
 import sys
 from collections.abc import Sequence
 from dataclasses import astuple
+from functools import partial
 from pathlib import Path
 
 from eraft_analysis import theme
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.load import Warn
 from eraft_analysis.report.command import report as write_page
-from eraft_analysis.reproduce import controls, report
+from eraft_analysis.reproduce import controls, report, searches
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
 from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
+
+_SEARCHES = {experiment.id: experiment.search for experiment in EXPERIMENTS if experiment.search}
 
 
 def reproduce(
@@ -40,7 +43,7 @@ def reproduce(
         raise AnalysisError("--world local cannot be combined with --check, --full, --slurm or --jobs")
     chosen = [experiment for experiment in EXPERIMENTS if not ids or experiment.id in ids]
     try:
-        failures = [] if runner is None else _run(runner, chosen, directory, world)
+        failures = [] if runner is None else _run(runner, chosen, directory, world, warn)
         if not directory.is_dir():
             raise AnalysisError(f"{directory}: there is no such directory")
         table, found = _evaluate(directory, chosen, formats, warn)
@@ -66,13 +69,28 @@ def _sweeps(experiments: Sequence[Experiment]) -> list[str]:
     return list(dict.fromkeys(experiment.sweep for experiment in ordered))
 
 
-def _run(runner: Runner, experiments: Sequence[Experiment], directory: Path, world: str) -> list[str]:
-    names, run = _sweeps(experiments), runner.local if world == LOCAL else runner.sweep
+def _run(runner: Runner, experiments: Sequence[Experiment], directory: Path, world: str, warn: Warn) -> list[str]:
+    names, run = _sweeps(experiments), runner.local if world == LOCAL else partial(_simulate, runner, warn)
     if world == LOCAL:
         names, directory = [name for name in names if name in LOCAL_RUNS], directory / LOCAL
         if not names:
             raise AnalysisError(f"only the sweeps {', '.join(LOCAL_RUNS)} run with real processes")
     return [f"runs of {name}; see {directory / name}.log" for name in names if not run(name, directory)]
+
+
+def _simulate(runner: Runner, warn: Warn, name: str, out: Path, **how: bool) -> bool:
+    return (
+        runner.search(name, _SEARCHES[name], out, warn, **how) if name in _SEARCHES else runner.sweep(name, out, **how)
+    )
+
+
+def _results(directory: Path, warn: Warn) -> Results | None:
+    if directory.name not in _SEARCHES:
+        return Results.read(directory, warn)
+    results = Results.read(directory, warn, searches.FILE, searches.COLUMNS)
+    if results is None and (directory / "sweep.csv").exists():
+        warn(f"{directory} has a sweep, which is not judged: `eraft reproduce {directory.name}` searches the designs")
+    return results
 
 
 def _evaluate(
@@ -82,7 +100,7 @@ def _evaluate(
     found: list[controls.Control] = []
     with theme.applied():
         for experiment in EXPERIMENTS:
-            results = Results.read(directory / experiment.sweep, warn)
+            results = _results(directory / experiment.sweep, warn)
             judged = rows(experiment, results, Results.planned(directory / LOCAL / experiment.sweep))
             table += judged
             if results is None:
@@ -115,9 +133,9 @@ def _repeat(
     for how, doubled in (("other seeds", False), ("a doubled window", True)):
         out = directory / ("doubled-window" if doubled else "other-seeds")
         for name in _sweeps(experiments):
-            if not runner.sweep(name, out, other_seeds=not doubled, doubled=doubled):
+            if not _simulate(runner, warn, name, out, other_seeds=not doubled, doubled=doubled):
                 failures.append(f"runs of {name}; see {out / name}.log")
-        again = [row for each in experiments for row in rows(each, Results.read(out / each.sweep, warn))]
+        again = [row for each in experiments for row in rows(each, _results(out / each.sweep, warn))]
         _write(out / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, again)]))
         changed = controls.changes(before, again, how)
         print(f"With {how}, {len(changed)} of {len(before)} verdicts change.")

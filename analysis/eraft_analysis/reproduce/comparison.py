@@ -8,7 +8,7 @@ from statistics import fmean
 
 from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.statistics import Interval, interval
-from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, number, within
+from eraft_analysis.reproduce.verdicts import Finding, NoDesignError, NotComparableError, number, within
 
 #: One system's result for each seed.
 Measure = Callable[[Results], dict[str, float]]
@@ -52,6 +52,10 @@ class Comparison:
     unit: str
     #: Says why the runs understate the treatment, if they do: then they cannot refute the claim.
     handicap: Callable[[Results], str | None] | None = None
+    #: Raft without secretaries or observers. If it gets most of the advantage too, they do not explain it.
+    control: Measure | None = None
+    #: The same comparison under other assumptions, by name.
+    cases: Callable[[Results], dict[str, Comparison]] | None = None
 
     def __call__(self, results: Results) -> Finding:
         """Decide the claim."""
@@ -60,7 +64,27 @@ class Comparison:
         if found.why is not None and self.handicap is not None and (why := self.handicap(results)):
             raise NotComparableError(f"the result is a lower bound: {why}", found.ours)
         note = f"{number(fmean(ours.values()))} against the baseline's {number(fmean(theirs.values()))} {self.unit}"
-        return replace(found, note=note)
+        if (plain := self._control_effect(results)) is not None:
+            note += f"; Raft without secretaries or observers gets {number(plain)}"
+            if found.why is None and plain > (self.effect(1, 1) + found.ours.mean) / 2:
+                found = replace(found, why=f"the number holds, but Raft without the paper's roles gets {number(plain)}")
+        return replace(found, note=note + self._range(results))
+
+    def _control_effect(self, results: Results) -> float | None:
+        try:
+            return self._paired(self.control(results), self.baseline(results)).mean if self.control else None
+        except NoDesignError:
+            return None
+
+    def _range(self, results: Results) -> str:
+        found, missing = [], ""
+        for name, comparison in self.cases(results).items() if self.cases else ():
+            try:
+                found.append((comparison.measure(results).mean, name))
+            except NotComparableError as reason:
+                missing += f"; {name}: {reason}"
+        ends = [f"{number(value)} ({name})" for value, name in (min(found), max(found))] if len(found) > 1 else []
+        return (f"; range: {' to '.join(ends)}" if ends else "") + missing
 
     def measure(self, results: Results) -> Interval:
         """The effect, without a verdict."""
@@ -83,8 +107,8 @@ class Comparison:
             values = list(found.values())
             return dict(zip(found, values[1:] + values[:1], strict=True))
 
-        return replace(self, treatment=rotated, handicap=None)
+        return replace(self, treatment=rotated, handicap=None, control=None)
 
     def swapped(self) -> Comparison:
         """The two systems with each other's labels."""
-        return replace(self, treatment=self.baseline, baseline=self.treatment, handicap=None)
+        return replace(self, treatment=self.baseline, baseline=self.treatment, handicap=None, control=None)

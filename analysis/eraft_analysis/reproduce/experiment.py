@@ -7,9 +7,11 @@ from dataclasses import dataclass, replace
 
 from matplotlib.figure import Figure
 
+from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.remarks import remarks
 from eraft_analysis.reproduce.results import Results
+from eraft_analysis.reproduce.searches import Record, Source
 from eraft_analysis.reproduce.verdicts import SEEDS, Finding, NotComparableError, number, spread
 
 #: All systems have the same machines, prices, read path and consistency.
@@ -64,6 +66,8 @@ class Experiment:
     headline: Headline | None = None
     #: The numbers behind the figure, header first.
     table: Callable[[Results], list[list[str]]] | None = None
+    #: Produces the results in place of a sweep.
+    search: Callable[[Source], Task[list[Record]]] | None = None
 
     @property
     def sweep(self) -> str:

@@ -104,9 +104,11 @@ class Results:
         self.rows = list(rows)
 
     @classmethod
-    def read(cls, directory: Path, warn: Warn) -> Results | None:
+    def read(
+        cls, directory: Path, warn: Warn, table: str = "sweep.csv", columns: Sequence[str] = COLUMNS
+    ) -> Results | None:
         """Read a sweep's table; None when there is none, or none of its runs was complete."""
-        path = directory / "sweep.csv"
+        path = directory / table
         try:
             data = path.read_bytes()
             # People look at this table in a spreadsheet, and save it there.
@@ -115,15 +117,15 @@ class Results:
             with io.StringIO(data.decode(), newline="") as file:
                 reader = csv.DictReader(file, strict=True)
                 header = reader.fieldnames or []
-                for name in COLUMNS:
+                for name in columns:
                     if name not in header:
                         raise AnalysisError(f"{path}: line 1: the column {name} is missing from the header")
                 rows = []
                 for cells in reader:
                     if None in cells or None in cells.values():
                         raise AnalysisError(f"{path}: line {reader.line_num}: not as many fields as the header names")
-                    # Tables are escaped since they have this column.
-                    if "within_slo_ratio" in header:
+                    # Sweeps are escaped since they have this column.
+                    if "within_slo_ratio" in header or columns is not COLUMNS:
                         cells = {unescaped(name): unescaped(text) for name, text in cells.items()}
                     rows.append(RunRow(directory, cells))
         except FileNotFoundError:

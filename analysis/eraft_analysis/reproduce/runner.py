@@ -5,18 +5,22 @@ from __future__ import annotations
 import hashlib
 import re
 import shutil
-import signal
-import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
 import yaml
 
+from eraft_analysis.cells import csv_text
+from eraft_analysis.design.runner import Runner as SearchRunner
+from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.load import Warn
 from eraft_analysis.manifest import seconds
+from eraft_analysis.program import run_to_end
+from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
 
 #: The runs whose groups fit on one machine as real processes, and a duration that is long enough for real time.
@@ -44,9 +48,7 @@ class Runner:
 
     def sweep(self, name: str, out: Path, other_seeds: bool = False, doubled: bool = False) -> bool:
         """Run one sweep; returns whether all its runs passed."""
-        count = 2 * SEEDS if self.full else SEEDS
-        first = count + 1 if other_seeds else 1
-        options = [f"--set=sweep.seed={list(range(first, first + count))}"] if other_seeds or self.full else []
+        options = [f"--set=sweep.seed={list(self._seeds(other_seeds))}"] if other_seeds or self.full else []
         options += [f"--set={self._doubled(name)}"] if doubled else []
         options += [f"--jobs={self.jobs}"] if self.jobs is not None else []
         options += [flag for flag, is_set in (("--fresh", self.fresh), ("--slurm", self.slurm)) if is_set]
@@ -60,7 +62,39 @@ class Runner:
         print(f": {time.monotonic() - began:.0f} s", flush=True)
         if code == 2 and not (out / name / "sweep.csv").exists():
             raise AnalysisError(f"{name} was not run: {log.read_text().strip()}")
+        self._keep_spec(name, out)
         return code == 0
+
+    def search(
+        self,
+        name: str,
+        task: Callable[[searches.Source], Task[list[searches.Record]]],
+        out: Path,
+        warn: Warn,
+        other_seeds: bool = False,
+        doubled: bool = False,
+    ) -> bool:
+        """Run one experiment's searches, with doubled effort if asked; returns whether no run broke a check."""
+        source = searches.Source(
+            self.program, Path(self._spec(name)), self._seeds(other_seeds), 2 if doubled else 1, warn
+        )
+        print(f"== {out / name}", flush=True)
+        table = out / name / searches.FILE
+        table.unlink(missing_ok=True)
+        runner = SearchRunner(self.program, out / name, self.jobs, self.slurm, fresh=self.fresh)
+        rows = [[record.get(column) for column in searches.COLUMNS] for record in runner.complete(task(source))]
+        table.write_text(csv_text([searches.COLUMNS, *rows]), encoding="utf-8")
+        (out / f"{name}.log").write_text("".join(f"{run} broke a safety check\n" for run in sorted(runner.violations)))
+        self._keep_spec(name, out)
+        return not runner.violations
+
+    def _seeds(self, others: bool) -> tuple[int, ...]:
+        count = 2 * SEEDS if self.full else SEEDS
+        return tuple(seed + count * others for seed in range(1, count + 1))
+
+    def _keep_spec(self, name: str, out: Path) -> None:
+        """The report shows the spec that was run, which need not be the bundled one."""
+        shutil.copyfile(self._spec(name), out / f"{name}{reference.SPEC_ENDING}")
 
     def local(self, name: str, out: Path) -> bool:
         """Run a sweep's small groups with real processes, one at a time; returns whether all passed."""
@@ -104,25 +138,4 @@ class Runner:
         )
 
     def _run(self, arguments: Sequence[str], log: IO[str] | None) -> int:
-        """Run the program to its end; raises KeyboardInterrupt after it has saved its work, on SIGINT or SIGTERM."""
-        try:
-            child = subprocess.Popen([self.program, *arguments], stdout=log, stderr=log)
-        except OSError as error:
-            raise AnalysisError(f"cannot start {self.program}: {error.strerror}") from error
-        received = []
-
-        def interrupt(number: int, _: object) -> None:
-            received.append(number)
-            # Ctrl-C reaches the child by itself, and a second signal would end it before it has saved its work.
-            if number == signal.SIGTERM:
-                child.terminate()
-
-        before = {number: signal.signal(number, interrupt) for number in (signal.SIGINT, signal.SIGTERM)}
-        try:
-            code = child.wait()
-        finally:
-            for number, handler in before.items():
-                signal.signal(number, handler)
-        if received:
-            raise KeyboardInterrupt
-        return code
+        return run_to_end([self.program, *arguments], log, log)

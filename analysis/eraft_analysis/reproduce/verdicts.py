@@ -37,6 +37,10 @@ class NotComparableError(Exception):
         self.ours = ours
 
 
+class NoDesignError(NotComparableError):
+    """The search ran, and found no design that meets the SLO."""
+
+
 @dataclass(frozen=True)
 class Finding:
     """What the runs say of a claim; `why` is None when they support it."""

@@ -1,96 +1,100 @@
-"""E9: the cost of a day, with each load level billed at a system's cheapest configuration that meets the SLO."""
+"""E9: the bill of a simulated day, for each family's cheapest design."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
-from matplotlib.figure import Figure
-
-from eraft_analysis import frame
-from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.capacity import INSTANCES_ONLY, REFERENCE, Prices, cheapest, designs
-from eraft_analysis.reproduce.comparison import Comparison, Measure, per_seed, saving
+from eraft_analysis.design.design import FAMILIES, GEO_RAFT, MULTI_RAFT, RAFT, RELAYS
+from eraft_analysis.design.tasks import Task
+from eraft_analysis.reproduce import panels, searches
+from eraft_analysis.reproduce.comparison import Comparison, Measure, saving
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
-from eraft_analysis.reproduce.reference import DAY
+from eraft_analysis.reproduce.panels import Panel
 from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.statistics import Interval
-from eraft_analysis.reproduce.verdicts import HELPS, claimed, number
+from eraft_analysis.reproduce.searches import (
+    ANY_VOTERS,
+    EQUAL,
+    GEO,
+    LEADER_READS,
+    MULTI,
+    PLAIN,
+    STALE_READS,
+    Record,
+    Source,
+    Variant,
+)
+from eraft_analysis.reproduce.verdicts import HELPS, claimed
 
 _PUBLISHED = 84.5
-#: The configurations of geo-raft and of Multi-Raft. Without a fleet, or with one group, both are plain Raft.
-_SYSTEMS = {
-    FAIR: (("follower-reads", "secretaries", "geo-raft"), ("follower-reads", "multi-raft")),
-    PAPER: (("follower-reads-paper", "secretaries-paper", "geo-raft-paper"), ("raft", "multi-raft-paper")),
-}
+ABLATIONS = (
+    *searches.ABLATIONS,
+    Variant("no scaling", (GEO_RAFT,), {"policy.name": "static", "policy.fallback": True}),
+)
 
 
-def _day(names: Sequence[str], prices: Prices = REFERENCE, day: Mapping[int, int] = DAY) -> Measure:
-    def cost(rows: Results) -> float:
-        return sum(hours * cheapest(rows.where(rate=str(rate)), prices) for rate, hours in day.items())
+def _search(source: Source) -> Task[list[Record]]:
+    reference, *others = source.cases
+    tasks = [
+        searches.costs(source, reference, variant)
+        for variant in (EQUAL, ANY_VOTERS, STALE_READS, LEADER_READS, *ABLATIONS)
+    ]
+    rivals = replace(EQUAL, families=(RAFT, RELAYS, GEO_RAFT, MULTI_RAFT))
+    return searches.joined(tasks + [searches.costs(source, case, rivals, seeds=source.seeds[:1]) for case in others])
 
-    return lambda results: per_seed(designs(results, names), cost)
+
+def cost(variant: Variant, families: Sequence[str], case: str | None = None) -> Measure:
+    """The lowest bill among some families."""
+    return searches.best_of("usd_per_day", min, variant.name, families, case)
 
 
-def _saving(mode: str, prices: Prices = REFERENCE, day: Mapping[int, int] = DAY) -> Comparison:
-    ours, multi = (_day(names, prices, day) for names in _SYSTEMS[mode])
+def saves(ours: Measure, theirs: Measure, ratio: float = HELPS[0]) -> Comparison:
+    """That one bill is lower than another by at least a ratio."""
+    return Comparison(ours, theirs, saving, (saving(1, ratio), 100), "USD per day")
+
+
+def _headline(ours: Variant, theirs: Variant, case: str | None = None) -> Comparison:
     least, _ = claimed(100 / (100 - _PUBLISHED))
-    return Comparison(ours, multi, saving, (saving(1, least), 100), "USD per day")
+    return replace(saves(cost(ours, GEO, case), cost(theirs, MULTI, case), least), control=cost(EQUAL, PLAIN, case))
 
 
-def _over_raft(voters: str, names: Sequence[str]) -> Claim:
-    comparison = Comparison(_day(_SYSTEMS[FAIR][0]), _day(names), saving, (saving(1, HELPS[0]), 100), "USD per day")
-    return Claim(f"saving over the best Raft with {voters}, %", "≥ 4.8", comparison)
+def _over_plain(variant: Variant, case: str | None = None) -> Comparison:
+    return saves(cost(variant, GEO, case), cost(variant, PLAIN, case))
 
 
-_CURVES = [
-    (mode, prices, f"{mode}, {label}")
-    for mode in _SYSTEMS
-    for prices, label in ((REFERENCE, "whole bill"), (INSTANCES_ONLY, "instances only"))
-]
+def _range(results: Results) -> dict[str, Comparison]:
+    return {case: _headline(EQUAL, EQUAL, case) for case in results.values("case")}
 
 
-def _draw(results: Results) -> Figure:
-    made, (left, right) = canvas.figure("E9: saving over Multi-Raft", results, columns=2)
-    handles = []
-    for position, (mode, prices, label) in enumerate(_CURVES):
-
-        def by_load(rate: float, mode: str = mode, prices: Prices = prices) -> Interval:
-            return _saving(mode, prices, {int(rate): 24}).measure(results)
-
-        def by_price(ratio: float, mode: str = mode, prices: Prices = prices) -> Interval:
-            return _saving(mode, replace(prices, spot_ratio=ratio)).measure(results)
-
-        handles.append(canvas.curve(left, list(DAY), by_load, label, position))
-        canvas.curve(right, (0.1, 0.3, 0.5, 0.75, 1), by_price, label, position)
-    for axes, label in ((left, "Constant load (operations/s)"), (right, "Spot price / on-demand price")):
-        line = canvas.bound(axes, _PUBLISHED, "published")
-        axes.set(xlabel=label, ylabel="Saving (%)", ylim=(min(axes.get_ylim()[0], 0), 100))
-    frame.legend(made, [*handles, line])
-    return made
+def _panels(results: Results) -> list[Panel]:
+    bills = {family: cost(EQUAL, [family]) for family in FAMILIES}
+    return [
+        Panel(
+            "USD per day",
+            bills | {f"{family}, any voters": cost(ANY_VOTERS, [family]) for family in ANY_VOTERS.families},
+        ),
+        Panel("geo-raft's saving over Multi-Raft (%)", _range(results)),
+        Panel(
+            "geo-raft's saving over one group without its roles (%)",
+            {case: _over_plain(EQUAL, case) for case in results.values("case")},
+        ),
+    ]
 
 
-def _table(results: Results) -> list[list[str]]:
-    lines = [["bill", "saving_percent", "low", "high"]]
-    for mode, prices, label in _CURVES:
-        found = _saving(mode, prices).measure(results)
-        lines.append([label, *map(number, (found.mean, found.low, found.high))])
-    return lines
-
-
+_TEXT = "saving over Multi-Raft, %"
 EXPERIMENT = Experiment(
     id="E9",
     title="Cost",
     claims=(
-        *(Claim("saving over Multi-Raft, %", f"{_PUBLISHED}", _saving(mode), mode, ABSTRACT) for mode in _SYSTEMS),
-        _over_raft("the same voters", ("follower-reads", "learners", "larger-machines")),
-        _over_raft("fewer or other voters", ("local-quorum", "three-voters")),
+        Claim(_TEXT, f"{_PUBLISHED}", replace(_headline(EQUAL, EQUAL), cases=_range), FAIR, ABSTRACT),
+        Claim(_TEXT, f"{_PUBLISHED}", _headline(STALE_READS, LEADER_READS), PAPER, ABSTRACT),
+        Claim("saving over the best Raft with the same voters, %", "≥ 4.8", _over_plain(EQUAL)),
+        Claim("saving over the best Raft, with any voters for both, %", "≥ 4.8", _over_plain(ANY_VOTERS)),
     ),
-    draw=_draw,
+    search=_search,
+    draw=lambda results: panels.draw("E9: the cost of a day", _panels(results), results),
+    table=lambda results: panels.table(_panels(results), results),
     headline=Headline(
-        "84.5 % lower cost",
-        "One day at 500 to 2,500 operations/s, with data transfer. Every system has an ideal autoscaler. "
-        "The figure of E9 shows other loads, other spot prices, and instances alone.",
+        "84.5 % lower cost", "The whole bill of each system's cheapest design, with revocations and state transfer."
     ),
-    table=_table,
 )

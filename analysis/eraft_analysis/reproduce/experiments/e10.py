@@ -28,7 +28,14 @@ def _step(row: RunRow) -> float:
 
 
 def _steps(ours: str, baseline: str, ratio: float) -> Comparison:
-    return Comparison(mean_of(_step, design=ours), mean_of(_step, design=baseline), reduction, claimed(ratio), "nodes")
+    return Comparison(
+        mean_of(_step, design=ours),
+        mean_of(_step, design=baseline),
+        reduction,
+        claimed(ratio),
+        "nodes",
+        control=mean_of(_step, design="learners"),
+    )
 
 
 def _draw(results: Results) -> Figure:
@@ -53,7 +60,7 @@ EXPERIMENT = Experiment(
     draw=_draw,
     headline=Headline(
         "5 to 7 times smaller scaling steps",
-        "The ratio follows from the group size: Multi-Raft adds five voters on machines of their own, and geo-raft "
+        "The ratio follows from the group size: Multi-Raft adds a group on machines of their own, and geo-raft "
         "adds single nodes. Raft can also add single nodes, as learners.",
     ),
 )

@@ -1,68 +1,103 @@
-"""E11: goodput at equal cost, and how the ratio depends on the SLO and the budget."""
+"""E11: goodput at equal cost. At each rate, each family gets its cheapest design."""
 
 from __future__ import annotations
 
-from matplotlib.figure import Figure
+from collections.abc import Sequence
+from dataclasses import replace
 
-from eraft_analysis import frame
-from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.capacity import goodput
-from eraft_analysis.reproduce.comparison import Comparison, gain
+from eraft_analysis.design.design import FAMILIES, GEO_RAFT
+from eraft_analysis.design.tasks import Task, together
+from eraft_analysis.reproduce import goodput, panels, searches
+from eraft_analysis.reproduce.comparison import Comparison, Measure, gain
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
-from eraft_analysis.reproduce.reference import BUDGET_USD_PER_HOUR, SLO_MS
+from eraft_analysis.reproduce.panels import Panel
 from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.statistics import Interval
+from eraft_analysis.reproduce.searches import (
+    ABLATIONS,
+    EQUAL,
+    GEO,
+    LEADER_READS,
+    MULTI,
+    PLAIN,
+    STALE_READS,
+    Record,
+    Source,
+    Variant,
+)
 from eraft_analysis.reproduce.verdicts import claimed
 
 _PUBLISHED = 9
-GEO_RAFT = {FAIR: ("follower-reads", "secretaries", "observers", "geo-raft"), PAPER: ("geo-raft-paper",)}
-#: The abstracts do not name the baseline of this claim. Multi-Raft with one group is plain Raft.
-_BASELINES = {
-    ("Multi-Raft", FAIR): ("follower-reads", "multi-raft"),
-    ("Multi-Raft", PAPER): ("raft", "multi-raft-paper"),
-    ("Raft", FAIR): ("raft", "follower-reads", "learners"),
-    ("Raft", PAPER): ("raft",),
-}
-BUDGETS = (0.1, 0.15, 0.2, 0.25, 0.35, 0.5, 0.7, 1)
+#: The budget, as a multiple of the on-demand price of the spec's voters.
+_BUDGET = 5
+_OTHER_BUDGETS = {"half the budget": _BUDGET / 2, "twice the budget": 2 * _BUDGET}
+_SIDES = {FAIR: (EQUAL, EQUAL), PAPER: (STALE_READS, LEADER_READS)}
 
 
-def _ratio(baseline: str, mode: str, slo_ms: float = SLO_MS, budget: float = BUDGET_USD_PER_HOUR) -> Comparison:
-    ours, theirs = (goodput(names, slo_ms, budget) for names in (GEO_RAFT[mode], _BASELINES[baseline, mode]))
-    return Comparison(ours, theirs, gain, claimed(_PUBLISHED), "operations/s")
+def _search(source: Source) -> Task[list[Record]]:
+    reference, *others = source.cases
+    once, rivals = replace(source, seeds=source.seeds[:1]), replace(EQUAL, families=tuple(dict.fromkeys(GEO + MULTI)))
+    tasks = [
+        _goodputs(source, reference, reference, variant) for variant in (EQUAL, STALE_READS, LEADER_READS, *ABLATIONS)
+    ]
+    tasks += [_goodputs(once, case, case, rivals) for case in others]
+    return searches.joined(tasks + [_goodputs(once, label, reference, rivals) for label in _OTHER_BUDGETS])
 
 
-def _draw(results: Results) -> Figure:
-    made, (left, right) = canvas.figure("E11: goodput at equal cost", results, columns=2)
-    handles = []
-    for number, (baseline, mode) in enumerate(_BASELINES):
-
-        def by_slo(slo_ms: float, baseline: str = baseline, mode: str = mode) -> Interval:
-            return _ratio(baseline, mode, slo_ms=slo_ms).measure(results)
-
-        def by_budget(budget: float, baseline: str = baseline, mode: str = mode) -> Interval:
-            return _ratio(baseline, mode, budget=budget).measure(results)
-
-        label = f"over {baseline}, {mode}"
-        handles.append(canvas.curve(left, (200, 250, 300, 400, 600, 1000), by_slo, label, number))
-        canvas.curve(right, BUDGETS, by_budget, label, number)
-    for axes, label in ((left, "SLO (ms)"), (right, "Budget (USD/h)")):
-        line = canvas.bound(axes, _PUBLISHED, "published")
-        axes.set(xlabel=label, ylabel="geo-raft's goodput / baseline's", ylim=(0, 1.05 * axes.get_ylim()[1]))
-    frame.legend(made, [*handles, line])
-    return made
+def _goodputs(source: Source, label: str, case: str, variant: Variant) -> Task[list[Record]]:
+    question = source.question(case, variant, is_steady=True)
+    prices = zip(question.sites, next(iter(question.machines.values())).on_demand, strict=True)
+    voters = 24 * sum(question.resolved["group"]["voters"].get(site, 0) * price for site, price in prices)
+    budget, rows = _OTHER_BUDGETS.get(label, _BUDGET) * voters, []
+    for rate, answer in (yield from together(goodput.highest(question, family, budget) for family in variant.families)):
+        for index, row in enumerate(searches.records(label, variant.name, question, answer)):
+            rows.append(
+                row | {"goodput_per_s": answer.best and goodput.affordable(rate, answer.best.bills[index], budget)}
+            )
+    return rows
 
 
+def _goodput(variant: Variant, families: Sequence[str], case: str | None = None) -> Measure:
+    return searches.best_of("goodput_per_s", max, variant.name, families, case)
+
+
+def _ratio(mode: str, baseline: Sequence[str], case: str | None = None) -> Comparison:
+    ours, theirs = _SIDES[mode]
+    return Comparison(
+        _goodput(ours, GEO, case),
+        _goodput(theirs, baseline, case),
+        gain,
+        claimed(_PUBLISHED),
+        "operations/s",
+        control=_goodput(EQUAL, PLAIN, case),
+    )
+
+
+def _range(results: Results) -> dict[str, Comparison]:
+    return {case: _ratio(FAIR, MULTI, case) for case in results.values("case")}
+
+
+def _panels(results: Results) -> list[Panel]:
+    bars = {family: _goodput(EQUAL, [family]) for family in FAMILIES}
+    bars |= {f"geo-raft, {variant.name}": _goodput(variant, [GEO_RAFT]) for variant in (STALE_READS, *ABLATIONS)}
+    bars |= {f"{family}, mode paper": _goodput(LEADER_READS, [family]) for family in MULTI}
+    return [Panel("Goodput (operations/s)", bars), Panel("geo-raft's goodput / Multi-Raft's", _range(results))]
+
+
+_TEXT = "goodput at equal cost, geo-raft / "
 EXPERIMENT = Experiment(
     id="E11",
     title="Goodput",
-    claims=tuple(
-        Claim(f"goodput at equal cost, geo-raft / {baseline}", "9", _ratio(baseline, mode), mode, ABSTRACT)
-        for baseline, mode in _BASELINES
+    # The abstracts do not name the baseline of this claim.
+    claims=(
+        Claim(f"{_TEXT}Multi-Raft", "9", replace(_ratio(FAIR, MULTI), cases=_range), FAIR, ABSTRACT),
+        Claim(f"{_TEXT}Multi-Raft", "9", _ratio(PAPER, MULTI), PAPER, ABSTRACT),
+        *(Claim(f"{_TEXT}Raft", "9", _ratio(mode, PLAIN), mode, ABSTRACT) for mode in _SIDES),
     ),
-    draw=_draw,
+    search=_search,
+    draw=lambda results: panels.draw("E11: goodput at equal cost", _panels(results), results),
+    table=lambda results: panels.table(_panels(results), results),
     headline=Headline(
         "9 times the goodput",
-        "The highest offered rate with a p95 of at most 400 ms, for 0.25 USD/h including data transfer. "
-        "The figure of E11 shows other SLOs and budgets.",
+        "The highest steady rate within the SLO, for a whole bill of five times the voters' price.",
     ),
 )

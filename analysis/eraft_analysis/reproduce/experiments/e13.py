@@ -2,21 +2,36 @@
 
 from __future__ import annotations
 
+import math
 from functools import partial
 
 import polars as pl
 from matplotlib.figure import Figure
 
 from eraft_analysis import frame
+from eraft_analysis.design.question import value_of
+from eraft_analysis.manifest import seconds
 from eraft_analysis.reproduce import canvas
-from eraft_analysis.reproduce.capacity import meets_slo
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain, per_seed
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
-from eraft_analysis.reproduce.results import Results
+from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
 
-_SYSTEMS = {FAIR: ("geo-raft", "learners"), PAPER: ("geo-raft-paper", "raft-paper")}
+_RAFT = ("learners", "relays")
+_SYSTEMS = {FAIR: ("geo-raft", _RAFT), PAPER: ("geo-raft-paper", ("raft-paper",))}
+#: The share of operations that must succeed, since only they have a latency.
+_SERVED = 0.99
+
+
+def meets_slo(row: RunRow) -> bool:
+    """Whether nearly all operations succeeded, and the p95 of reads and that of writes are within the spec's SLO."""
+    limits = {
+        f"{kind}_p95_ms": 1000 * (seconds(value_of(dict(row.spec), f"slo.{kind}")) or math.inf)
+        for kind in ("read", "write")
+    }
+    is_served = row.number("ok") >= _SERVED * row.positive("operations")
+    return is_served and all(row[name] != "" and row.number(name) <= limit for name, limit in limits.items())
 
 
 def _largest(rows: Results) -> float:
@@ -29,8 +44,14 @@ def _largest(rows: Results) -> float:
     return most
 
 
-def _nodes(system: str) -> Measure:
-    return lambda results: per_seed(results.split("cluster", "system", "nodes").where(system=system), _largest)
+def _nodes(*systems: str) -> Measure:
+    def measure(results: Results) -> dict[str, float]:
+        rows = [row for row in results.split("cluster", "system", "nodes") if row["system"] in systems]
+        if not rows:
+            raise NotComparableError(f"no run with system={systems[0]}")
+        return per_seed(Results(results.directory, rows), _largest)
+
+    return measure
 
 
 def _handicap(system: str, results: Results) -> str | None:
@@ -59,7 +80,7 @@ def _draw(results: Results) -> Figure:
         handles.append(canvas.points(left, xs, [rows.mean("within_slo_ratio") for rows in groups], system, number))
         egress = [interval([row.number("leader_egress_bytes_per_s") * 8e-6 for row in rows]) for rows in groups]
         canvas.points(right, xs, egress, system, number)
-    for axes, label in ((left, "Share of operations within 400 ms"), (right, "Leader egress (Mbps)")):
+    for axes, label in ((left, "Share of operations within the SLO"), (right, "Leader egress (Mbps)")):
         canvas.log_axis(axes.xaxis, (5, 20, 100, 500, 2000))
         axes.set(xlabel="Nodes", ylabel=label, ylim=(0, None))
     frame.legend(made, handles)
@@ -73,7 +94,9 @@ EXPERIMENT = Experiment(
         Claim(
             "most nodes within the SLO, geo-raft / Raft",
             "50",
-            Comparison(_nodes(ours), _nodes(raft), gain, claimed(50), "nodes", partial(_handicap, ours)),
+            Comparison(
+                _nodes(ours), _nodes(*raft), gain, claimed(50), "nodes", partial(_handicap, ours), _nodes(*_RAFT)
+            ),
             mode,
             ABSTRACT,
         )
@@ -82,7 +105,7 @@ EXPERIMENT = Experiment(
     draw=_draw,
     headline=Headline(
         "50 times as many nodes",
-        "BW-Raft's claim, at 500 operations/s. Raft grows by learners (fair) or voters (paper), geo-raft by observers "
-        "and secretaries. From 250 nodes on, each size tried is twice the one before.",
+        "BW-Raft's claim. Raft grows by learners and follower relays (fair) or by voters (paper), geo-raft by "
+        "observers and secretaries. Each limit is known only to the next size tried.",
     ),
 )

@@ -1,77 +1,88 @@
-"""E25: a map of the cheapest design that meets the SLO."""
+"""E25: a map of the cheapest family that meets the SLO."""
 
 from __future__ import annotations
-
-from statistics import fmean
 
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.patches import Rectangle
 
 from eraft_analysis import frame, theme
-from eraft_analysis.reproduce.capacity import REFERENCE, bill, meets_slo
-from eraft_analysis.reproduce.comparison import per_seed
+from eraft_analysis.design.design import FAMILIES, GEO_RAFT
+from eraft_analysis.design.search import TIE
+from eraft_analysis.design.tasks import Task
+from eraft_analysis.reproduce import searches
 from eraft_analysis.reproduce.experiment import Experiment
 from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.verdicts import number
+from eraft_analysis.reproduce.searches import EQUAL, Record, Source
+from eraft_analysis.reproduce.verdicts import NotComparableError, number
 
-#: The designs, simplest first. A design wins only if it is more than 2 % cheaper than every simpler one.
-_DESIGNS = ("raft", "follower-reads", "learners", "secretaries", "observers", "geo-raft", "multi-raft")
-_TIE = 1.02
+#: A cell is named PANEL-ROW-COLUMN. Each panel has a title, and labels for its rows and columns.
+_PANELS = {
+    "writes": ("Workload", "Writes (%)", "Value size"),
+    "replicas": ("Network", "Voters per site", "Bandwidth between sites"),
+    "leases": ("Clients without voters; leases allowed", "Writes (%)", "Read SLO"),
+}
+
+
+def _search(source: Source) -> Task[list[Record]]:
+    return searches.joined(
+        [searches.costs(source, cell, EQUAL, is_steady=True, leases=cell.startswith("leases")) for cell in source.cases]
+    )
 
 
 def costs(results: Results, cell: str) -> dict[str, float]:
-    """The mean cost in USD per day of each design that meets the SLO with every seed."""
-    found = {}
-    for design in _DESIGNS:
-        rows = results.where(cell=cell, design=design)
-        if all(per_seed(rows, lambda run: meets_slo(run.rows[0])).values()):
-            found[design] = 24 * fmean(REFERENCE.total(bill(row)) for row in rows)
-    return found
+    """The mean cost in USD per day of each family that has a confirmed design, simplest first."""
+    rows = {family: results.where(case=cell, family=family) for family in FAMILIES}
+    return {family: each.mean("usd_per_day").mean for family, each in rows.items() if each.rows[0]["usd_per_day"]}
 
 
 def winner(found: dict[str, float]) -> str | None:
-    """The simplest design among the cheapest; None if no design meets the SLO."""
-    return next((design for design, cost in found.items() if cost <= _TIE * min(found.values())), None)
+    """The simplest family among the cheapest; None if none meets the SLO."""
+    return next((family for family, cost in found.items() if cost <= (1 + TIE) * min(found.values())), None)
 
 
-def _panel(axes: Axes, results: Results, prefix: str) -> None:
-    cells = [cell.split("-")[1:] for cell in results.values("cell") if cell.startswith(prefix)]
-    ys, xs = (list(dict.fromkeys(cell[part] for cell in cells)) for part in (0, 1))
-    for y, x in cells:
-        found = costs(results, f"{prefix}-{y}-{x}")
-        best, text, colour = winner(found), "none meets\nthe SLO", "#E3E3E3"
-        if best is not None:
-            plain = [found[design] for design in _DESIGNS[:3] if design in found]
-            versus = f"Raft ${min(plain):.2f}" if plain else "Raft fails"
-            text = f"{best}\n${found[best]:.2f}" + ("" if best in _DESIGNS[:3] else f"\n({versus})")
-            colour = theme.colour(_DESIGNS.index(best))
-        column, line = xs.index(x), ys.index(y)
-        axes.add_patch(Rectangle((column - 0.48, line - 0.48), 0.96, 0.96, facecolor=colour, alpha=0.3))
-        axes.text(column, line, text, ha="center", va="center", fontsize=6.5, parse_math=False)
+def _label(found: dict[str, float]) -> str:
+    """The winner, and what geo-raft costs instead; or the runner-up, if geo-raft wins."""
+    if (best := winner(found)) is None:
+        return "none meets\nthe SLO"
+    other = GEO_RAFT if best != GEO_RAFT else winner({name: cost for name, cost in found.items() if name != best})
+    margin = f"{round(100 * (found[other] / found[best] - 1)):+} %" if other in found else "none"
+    return f"{best} ${found[best]:.2f}\n({other or 'others'}: {margin})"
+
+
+def _panel(axes: Axes, results: Results, name: str, cells: list[list[str]]) -> None:
+    ys, xs = (list(dict.fromkeys(cell[part] for cell in cells)) for part in (1, 2))
+    for cell in cells:
+        found, column, line = costs(results, "-".join(cell)), xs.index(cell[2]), ys.index(cell[1])
+        colour = "#C0C0C0" if (best := winner(found)) is None else theme.colour(FAMILIES.index(best))
+        axes.add_patch(Rectangle((column - 0.48, line - 0.47), 0.96, 0.94, facecolor=colour, alpha=0.3))
+        axes.text(column, line, _label(found), ha="center", va="center", fontsize=6.5, parse_math=False)
+    title, rows, columns = _PANELS[name]
+    frame.panel_title(axes, title)
     axes.set_xticks(range(len(xs)), xs)
     axes.set_yticks(range(len(ys)), ys)
-    axes.set(xlim=(-0.5, len(xs) - 0.5), ylim=(-0.5, len(ys) - 0.5))
+    axes.set(xlim=(-0.5, len(xs) - 0.5), ylim=(-0.5, len(ys) - 0.5), xlabel=columns, ylabel=rows)
     axes.grid(visible=False)
 
 
 def _draw(results: Results) -> Figure:
-    label = f"500 operations/s, {len(results.values('seed'))} seeds, USD per day"
-    made = frame.titled("E25: the cheapest design that meets the SLO", label, height=2.9)
-    left, right = made.subplots(1, 2, width_ratios=(4, 3))
-    _panel(left, results, "writes")
-    _panel(right, results, "replicas")
-    left.set(xlabel="Value size", ylabel="Writes (%)")
-    right.set(xlabel="Bandwidth between sites", ylabel="Voters per site")
+    cells = [cell.split("-", 2) for cell in results.values("case")]
+    if any(len(cell) < 3 or cell[0] not in _PANELS for cell in cells):
+        raise NotComparableError(f"expected cells named PANEL-ROW-COLUMN, with the panels {', '.join(_PANELS)}")
+    first, *others = dict.fromkeys(cell[0] for cell in cells)
+    label = f"USD per day, {len(results.values('seed'))} seeds"
+    made = frame.titled("E25: the cheapest family that meets the SLO", label, height=4.2 if others else 2.3)
+    for name, axes in made.subplot_mosaic([[first] * len(others), others] if others else [[first]]).items():
+        _panel(axes, results, name, [cell for cell in cells if cell[0] == name])
     return made
 
 
 def _table(results: Results) -> list[list[str]]:
-    lines = [["usd_per_day", "cheapest", *_DESIGNS]]
-    for cell in results.values("cell"):
+    lines = [["usd_per_day", "cheapest", *FAMILIES]]
+    for cell in results.values("case"):
         found = costs(results, cell)
-        lines.append([cell, winner(found) or "", *(number(found.get(design)) for design in _DESIGNS)])
+        lines.append([cell, winner(found) or "", *(number(found.get(family)) for family in FAMILIES)])
     return lines
 
 
-EXPERIMENT = Experiment(id="E25", title="Where each design wins", claims=(), draw=_draw, table=_table)
+EXPERIMENT = Experiment(id="E25", title="Where each family wins", claims=(), search=_search, draw=_draw, table=_table)
