@@ -149,7 +149,8 @@ class Runner:
         for reason in re.findall(
             r"warning: resolution: (.*?)(?: \(run .*)?$", (folder / "log").read_text("utf-8", "replace"), re.MULTILINE
         ):
-            if reason not in self._warned:
+            # A light load needs no weights.
+            if reason not in self._warned and "lowest rate" not in reason:
                 self._warned.add(reason)
                 print(f"warning: some runs are slow: {reason}", file=sys.stderr)
         done, probes = len(list(folder.glob("runs/[0-9]*"))), sum(map(_is_probe, specs.values()))

@@ -28,7 +28,7 @@ def whole(question: Question, design: Design, seed: int) -> Spec:
         "duration": question.resolved["duration"],
         "warmup": f"{min(seconds / 10, 1800):.0f}s",
         "sampling": "auto",
-        "resolution": "auto",
+        "resolution": None if question.pinned("sampling") in (None, "auto") else "auto",
         **_settings(question, design),
         "record.latency": "none",
         "record.history": False,
@@ -67,10 +67,10 @@ def probe(
     start = math.ceil(5 + 3 * timeout + 2 * sum(design.observers) * keys * value / _slowest_path(question, design))
     warmup = start + (_SETTLING_SECONDS if crash is None else 1 + recovery_seconds(question))
     length = stretch * min(60, max(3, math.ceil(3000 / sum(level.rates))))
-    rates = {site: f"{rate:.3f}/s" for site, rate in zip(question.sites, level.rates, strict=True) if rate}
-    idle = {name: phase[name] for name in ("mix", "value", "read")} | {
+    rates = zip(question.sites, level.rates, strict=True)
+    load = {name: phase[name] for name in ("mix", "value", "read")} | {
         "keys": phase["keys"] | {"count": keys},
-        "rate": "0/s",
+        "trace": {site: [["0s", "0/s"], [f"{start}s", f"{rate:.3f}/s"]] for site, rate in rates if rate},
     }
     removed = ("sampling", "max_simulated", "policy", "budget", "group.market", "group.learner_market", "fleet.market")
     values = dict.fromkeys(removed) | {
@@ -80,7 +80,7 @@ def probe(
         "duration": f"{warmup + length}s",
         "warmup": f"{warmup}s",
         "spot": {"start_up": "0s"},
-        "workload": [idle, {"from": f"{start}s", "rate": rates}],
+        "workload": [load],
         "faults": [] if crash is None else [{"at": f"{start + 1}s", "crash": crash}],
         "record": {"latency": "none", "history": False},
     }
