@@ -106,7 +106,7 @@ def check_figure(experiment: Experiment, results: Results) -> None:
         FigureCanvasAgg(figure).draw()
         assert experiment.id in words(figure)
         assert "seeds" in words(figure)
-        assert figure.axes[0].get_ylabel()
+        assert figure.axes[0].get_ylabel() or (experiment.table and figure.axes[0].get_xlabel())
         assert overlaps(figure) == []
         assert cut_off(figure) == []
 

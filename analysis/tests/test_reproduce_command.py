@@ -130,14 +130,14 @@ def running(path: Path, code: int = 0) -> list[str]:
 
 
 def test_a_shared_sweep_is_run_once_and_headlines_first(tmp_path: Path) -> None:
-    assert main([*running(tmp_path), "--jobs=3", "--fresh", "--", str(tmp_path), "E4", "E3", "E24"]) == 0
+    assert main([*running(tmp_path), "--jobs=3", "--fresh", "--", str(tmp_path), "E4", "E3", "E8"]) == 0
     assert (tmp_path / "calls").read_text().splitlines() == [
-        f"sweep {SPECS}/{name}.yaml --out={tmp_path}/{name} --jobs=3 --fresh" for name in ("E3", "E11")
+        f"sweep {SPECS}/{name}.yaml --out={tmp_path}/{name} --jobs=3 --fresh" for name in ("E3", "E7")
     ]
     (tmp_path / "calls").unlink()
-    assert main([*running(tmp_path), "--full", "--", str(tmp_path), "E1", "E9"]) == 0
+    assert main([*running(tmp_path), "--full", "--", str(tmp_path), "E1", "E10"]) == 0
     first, _ = (tmp_path / "calls").read_text().splitlines()
-    assert first.endswith("E9 --set=sweep.seed=[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]")
+    assert first.endswith("E10 --set=sweep.seed=[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]")
 
 
 def test_failures_have_exit_codes(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

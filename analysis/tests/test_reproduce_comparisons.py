@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -10,14 +11,17 @@ import pytest
 import yaml
 from sweeps import SEEDS, Sweep, check_figure, judged
 
-from eraft_analysis.reproduce import published, reference
-from eraft_analysis.reproduce.capacity import INSTANCES_ONLY, Bill, bill, goodput
+from eraft_analysis.design.design import FAMILIES
+from eraft_analysis.design.question import value_of
+from eraft_analysis.reproduce import published
 from eraft_analysis.reproduce.comparison import Comparison
 from eraft_analysis.reproduce.controls import controls
 from eraft_analysis.reproduce.experiment import OURS
-from eraft_analysis.reproduce.experiments import EXPERIMENTS, e25
-from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.verdicts import NotComparableError, kind
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e09, e25
+from eraft_analysis.reproduce.goodput import affordable
+from eraft_analysis.reproduce.results import Results, RunRow
+from eraft_analysis.reproduce.searches import ANY_VOTERS, EQUAL, LEADER_READS, STALE_READS
+from eraft_analysis.reproduce.verdicts import kind
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
@@ -32,37 +36,28 @@ def axis(name: str, key: str) -> list[str]:
     return [str(case) for case in spec(name)["sweep"][key]]
 
 
-def steady(
-    sweep: Sweep, axes: Mapping[str, str], is_fast: bool, instances: float, transfer: float = 0, **cells: Any
-) -> None:
-    """A run with this hourly bill: 10 s after a warm-up of 5 s, in which three times as much was transferred."""
-    cost = [
-        {"kind": "instance", "market": "on-demand", "billed_s": 60, "cost_usd": f"{instances / 60:.12f}"},
-        {"kind": "transfer", "cost_usd": f"{4 * transfer / 360:.12f}"},
-    ]
-    traces = {"cost": cost, "traffic": [{"start_s": 0, "wan_bytes_out": 300}, {"start_s": 5, "wan_bytes_out": 100}]}
-    cells = {"operations": 9, "read_p95_ms": 100, "write_p95_ms": 300 if is_fast else 1500, **cells}
-    sweep.add(axes, {}, traces, {"summary": {"warmup_s": 5}}, **cells)
+def answered(path: Path, column: str, value: Callable[..., float | None], cases=("reference", "other")) -> Results:
+    variants = [each.name for each in (EQUAL, ANY_VOTERS, STALE_READS, LEADER_READS, *e09.ABLATIONS)]
+    rows = []
+    for case, variant, family, seed in product(cases, variants, FAMILIES, SEEDS):
+        cells = {"case": case, "variant": variant, "family": family, "seed": seed, "verdict": "pass", "remarks": ""}
+        rows.append(RunRow(path, cells | {column: str(value(case, variant, family) or "")}))
+    return Results(path, rows)
 
 
-def costing(path: Path) -> Results:
-    sweep = Sweep(path)
-    for design in axis("E9", "design"):
-        for rate in axis("E9", "rate"):
-            for seed in SEEDS:
-                cost = 0.155 if design.startswith("geo") else 1
-                steady(sweep, {"design": design, "rate": rate, "seed": seed}, True, cost)
-    return sweep.write()
+def costing(path: Path, **costs: float | None) -> Results:
+    def cost(case, variant, family):
+        return (
+            (0.5 if case == "other" or variant == "no secretaries" else 0.155)
+            if family == "geo-raft"
+            else costs.get(family, 1)
+        )
+
+    return answered(path, "usd_per_day", cost)
 
 
 def serving(path: Path) -> Results:
-    sweep = Sweep(path)
-    for design in axis("E11", "design"):
-        for rate in (250, 2250, 5000):
-            for seed in SEEDS:
-                is_fast = rate <= (2250 if design.startswith("geo") else 250)
-                steady(sweep, {"design": design, "rate": str(rate), "seed": seed}, is_fast, 0.05)
-    return sweep.write()
+    return answered(path, "goodput_per_s", lambda case, variant, family: 2250 if family == "geo-raft" else 250)
 
 
 def growing(path: Path) -> Results:
@@ -75,7 +70,9 @@ def growing(path: Path) -> Results:
     return sweep.write()
 
 
-def scaling(path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, largest: int = 2000) -> Results:
+def scaling(
+    path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, largest: int = 2000, slo: str = "400ms"
+) -> Results:
     sweep = Sweep(path)
     for cluster in axis("E13", "cluster"):
         if (nodes := int(cluster.rpartition("-")[2])) > largest:
@@ -85,7 +82,11 @@ def scaling(path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, l
         cells = {"operations": 9, "read_p95_ms": 100 if is_fast else 900, "write_p95_ms": 100, "within_slo_ratio": 1}
         for seed in SEEDS:
             sweep.add(
-                {"cluster": cluster, "seed": seed}, {}, {"traffic": traffic}, leader_egress_bytes_per_s=9, **cells
+                {"cluster": cluster, "seed": seed},
+                {"slo": {"read": slo}},
+                {"traffic": traffic},
+                leader_egress_bytes_per_s=9,
+                **cells,
             )
     return sweep.write()
 
@@ -169,36 +170,29 @@ def test_every_published_claim_of_a_difference_has_a_placebo() -> None:
     assert [name for name, claim in claims if not isinstance(claim.judge, Comparison)] == ["E1", "E1", "E2", "E12"]
 
 
-def test_the_ablation_credits_only_the_design_that_is_better(tmp_path: Path) -> None:
-    results = serving(tmp_path)
-    assert [row.verdict == "reproduced" for row in judged(BY_ID["E24"], results)] == [
-        *[False] * 4, True, False, True, True,
-    ]  # fmt: skip
+def test_the_ablation_credits_only_the_ingredient_that_saves(tmp_path: Path) -> None:
+    results = costing(tmp_path)
+    passed = [row.claim.text for row in judged(BY_ID["E24"], results) if row.verdict == "reproduced"]
+    assert passed == ["saving over geo-raft with no secretaries, %"]
     check_figure(BY_ID["E24"], results)
 
 
-def test_goodput_is_limited_by_the_slo_and_by_the_budget(tmp_path: Path) -> None:
-    sweep = Sweep(tmp_path)
-    for rate in (1000, 2000, 3000, 4000):
-        # At 4,000/s the operations that succeed are fast, but one of nine fails.
-        axes = {"design": "learners-2", "rate": str(rate), "seed": "1"}
-        steady(sweep, axes, rate != 3000, 0.1, rate / 10_000, ok=8 if rate == 4000 else 9)
-    results = sweep.write()
-    assert bill(results.rows[0]) == Bill(pytest.approx(0.1), 0, pytest.approx(0.1))
-    for options, expected in (
-        ({"budget": 0.05}, 0),
-        ({"budget": 0.15}, 500),
-        ({"budget": 0.25}, 1500),
-        ({"budget": 9}, 2000),
-        ({"budget": 0.15, "prices": INSTANCES_ONLY}, 2000),
-        ({"budget": 9, "slo_ms": 2000}, 3000),
-    ):
-        assert goodput(["learners"], **options)(results) == {"1": pytest.approx(expected)}
-    with pytest.raises(NotComparableError, match="served the highest rate tried"):
-        goodput(["learners"], budget=9)(Results(tmp_path, results.rows[:2]))
-    results.rows[0].cells["verdict"] = "fail"
-    with pytest.raises(NotComparableError, match="1 runs failed"):
-        goodput(["learners"])(results)
+def test_a_number_that_plain_raft_reaches_too_is_not_reproduced(tmp_path: Path) -> None:
+    def verdict(**costs):
+        return judged(BY_ID["E9"], costing(tmp_path, **costs))[0].verdict
+
+    assert verdict(learners=0.17) == "not reproduced: the number holds, but Raft without the paper's roles gets 83"
+    assert verdict(learners=0.6) == verdict(raft=None, learners=None, relays=None) == "reproduced"
+
+
+def test_a_headline_has_its_range(tmp_path: Path) -> None:
+    assert judged(BY_ID["E9"], costing(tmp_path))[0].remarks.endswith("range: 50 (other) to 84.5 (reference)")
+
+
+@pytest.mark.parametrize(("budget", "expected"), [(0.5, 0), (1.5, 500), (3, 2000), (9, 2000)])
+def test_goodput_is_limited_by_the_rate_served_and_by_the_budget(budget: float, expected: float) -> None:
+    bill = {"voters": 0.9, "disks": 0.1, "transfer between sites": 1.5, "transfer between zones": 0.5}
+    assert affordable(2000, bill, budget) == pytest.approx(expected)
 
 
 @pytest.mark.parametrize(
@@ -207,6 +201,8 @@ def test_goodput_is_limited_by_the_slo_and_by_the_budget(tmp_path: Path) -> None
         ({"most": 125}, "not reproduced"),
         ({"most": 125, "least_busy": 0}, "not comparable"),
         ({"most": 500, "raft": 23, "largest": 500}, "not comparable"),
+        # The spec's own SLO, which no size meets.
+        ({"slo": "20ms"}, "not comparable"),
     ],
 )
 def test_a_lower_bound_on_the_nodes_refutes_nothing(changes: dict[str, int], expected: str, tmp_path: Path) -> None:
@@ -214,41 +210,29 @@ def test_a_lower_bound_on_the_nodes_refutes_nothing(changes: dict[str, int], exp
 
 
 def test_the_map_names_the_simplest_of_the_cheapest_that_meet_the_slo(tmp_path: Path) -> None:
-    sweep = Sweep(tmp_path)
-    for cell in ("writes-5-1KiB", "writes-50-1KiB", "replicas-3-3Mbps"):
-        for design in axis("E25", "design"):
-            for seed in SEEDS:
-                is_fast = cell != "writes-50-1KiB" and (design, seed) != ("raft", "3")
-                cost = {"raft": 0.5, "secretaries": 0.99 if "writes" in cell else 0.9}.get(design, 1)
-                steady(sweep, {"design": design, "cell": cell, "seed": seed}, is_fast, cost)
-    results = sweep.write()
-    winners = [e25.winner(e25.costs(results, cell)) for cell in results.values("cell")]
-    assert winners == ["follower-reads", None, "secretaries"]
+    cells = {
+        "writes-5-1KiB": {"relays": 1, "geo-raft": 0.995, "multi-raft": 2},
+        "writes-50-1KiB": {},
+        "replicas-3-3Mbps": {"raft": 1, "geo-raft": 0.9},
+        "leases-5-10ms": {"geo-raft": 1},
+    }
+    results = answered(tmp_path, "usd_per_day", lambda cell, _, family: cells[cell].get(family), cells)
+    assert [e25.winner(e25.costs(results, cell)) for cell in cells] == ["relays", None, "geo-raft", "geo-raft"]
     check_figure(BY_ID["E25"], results)
 
 
-@pytest.mark.parametrize("name", ["E7", "E9", "E10", "E12", "E13", "E14", "E25"])
+@pytest.mark.parametrize("name", ["E7", "E10", "E11", "E12", "E14", "E25"])
 def test_the_specs_share_the_reference_set_up(name: str) -> None:
-    ours, base = spec(name), spec("E11")
-    for key in ("sites", "links", "group", "resources", "costs", "clients", "slo"):
-        assert ours[key] == base[key]
-    assert all(ours["spot"][key] == base["spot"][key] for key in ("price", "revocation"))
+    ours, base = spec(name), spec("E13")
+    keys = ["sites", "links", "group.voters", "resources", "costs", "clients.deadline", "slo", "spot.price"]
+    for key in keys + ([] if BY_ID[name].search else ["group", "clients", "spot.revocation"]):
+        assert value_of(ours, key) == value_of(base, key)
     assert name == "E12" or all(ours["workload"][0][key] == base["workload"][0][key] for key in ("mix", "value"))
 
 
-def test_the_rules_and_the_manual_describe_that_set_up() -> None:
-    base = spec("E11")
-    assert base["slo"] == dict.fromkeys(("read", "write"), f"{reference.SLO_MS:g}ms")
-    assert base["spot"]["price"]["usd_per_hour"] == pytest.approx(reference.SPOT_PRICE_RATIO * 0.0104)
-    assert list(spec("E9")["sweep"]["rate"]) == list(reference.DAY)
-    assert sum(reference.DAY.values()) == 24
-    manual = (SPECS.parents[1] / "docs" / "reproduction.md").read_text(encoding="utf-8")
-    assert all(f"| {' | '.join(parameter)} |" in manual for parameter in reference.PARAMETERS)
-
-
-def test_the_hourly_bill_has_disks_and_requests(tmp_path: Path) -> None:
-    sweep = Sweep(tmp_path)
-    cost = [{"kind": "disk", "billed_s": 60, "cost_usd": 0.5}, {"kind": "transfer", "cost_usd": 1}]
-    traffic = [{"start_s": 0, "wan_bytes_out": 300}, {"start_s": 5, "wan_bytes_out": 100, "wan_request_bytes": 200}]
-    sweep.add({"design": "raft"}, {}, {"cost": cost, "traffic": traffic}, {"summary": {"warmup_s": 5}})
-    assert bill(sweep.write().rows[0]) == Bill(0, 0, 180, 30)
+def test_the_day_has_the_same_sites_voters_slo_and_spot_discount() -> None:
+    day, base = spec("E9"), spec("E13")
+    assert all(value_of(day, key) == value_of(base, key) for key in ("sites", "group.voters", "slo"))
+    assert [value_of(each, "spot.price.usd_per_hour") for each in (day, base)] == pytest.approx(
+        [0.096 / 10, 0.0104 / 10]
+    )

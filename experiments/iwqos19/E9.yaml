@@ -4,7 +4,7 @@
 name: E9
 duration: 24h
 sampling: {epoch: 3h, window: 3s}
-resolution: auto
+resolution: 20ms
 sites: [us-east-1, us-west-2, eu-central-1]
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, max_inflight: 1024}
 resources: m5.large

@@ -48,6 +48,8 @@ class Load:
     means: tuple[tuple[Level, float], ...]
     #: In each phase, the busiest moment of each site and of all together.
     peaks: tuple[Level, ...]
+    #: Evenly spaced moments of each phase, with their shares of the run.
+    samples: tuple[tuple[Level, float], ...]
     #: How often any rate changes.
     changes: int
 
@@ -63,15 +65,17 @@ class Load:
 
     def scaled(self, factor: float) -> Load:
         """With every rate multiplied."""
-        means = tuple((level.scaled(factor), share) for level, share in self.means)
-        return Load(means, tuple(level.scaled(factor) for level in self.peaks), self.changes)
+        means, samples = (
+            tuple((level.scaled(factor), share) for level, share in each) for each in (self.means, self.samples)
+        )
+        return Load(means, tuple(level.scaled(factor) for level in self.peaks), samples, self.changes)
 
     @staticmethod
     def of(spec: Spec, mixes: Sequence[Mapping[str, float]]) -> Load:
         """The load of a resolved spec."""
         end = duration(spec["duration"])
         starts = [min(end, duration(phase["from"])) for phase in spec["workload"]]
-        means, peaks, changes = [], [], -1
+        means, peaks, samples, changes = [], [], [], -1
         for index, length in enumerate(np.diff([*starts, end]).tolist()):
             if length <= 0:
                 continue
@@ -79,11 +83,19 @@ class Load:
             changes += len({at for each in steps for at, _ in each if at < length})
             rates = np.array([_binned(each, length) for each in steps])
             means.append((_level(spec, index, mixes[index], rates.mean(axis=1)), length / end))
+            # 47 intervals do not fall in step with days.
+            spaced = np.linspace(0, rates.shape[1] - 1, 48).astype(int)
+            samples += [(_level(spec, index, mixes[index], rates[:, at]), length / end / len(spaced)) for at in spaced]
             total = rates.sum(axis=0)
             # Of a site's equally busy moments, the one with the most load elsewhere.
             moments = {int(np.lexsort((total, row))[-1]) for row in (*rates, total) if row.any()}
             peaks += [_level(spec, index, mixes[index], rates[:, moment]) for moment in sorted(moments)]
-        return Load(tuple(means), tuple(peak for peak in peaks if not any(_exceeds(p, peak) for p in peaks)), changes)
+        return Load(
+            tuple(means),
+            tuple(peak for peak in peaks if not any(_exceeds(p, peak) for p in peaks)),
+            tuple(samples),
+            changes,
+        )
 
 
 def site_steps(phase: Mapping[str, Any], site: str) -> list[tuple[float, float]]:

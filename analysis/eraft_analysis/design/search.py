@@ -8,9 +8,10 @@ from dataclasses import dataclass, replace
 from itertools import chain, islice, takewhile, zip_longest
 
 from eraft_analysis.design.candidates import Candidates
-from eraft_analysis.design.design import FAMILIES, Design, Scaling
+from eraft_analysis.design.design import FAMILIES, Design
 from eraft_analysis.design.question import Question
-from eraft_analysis.design.space import COUNT_KEYS, Space
+from eraft_analysis.design.scaling import scaled_designs
+from eraft_analysis.design.space import Space
 from eraft_analysis.design.tasks import Task, together
 from eraft_analysis.design.trial import SATURATED, Trial
 
@@ -20,12 +21,6 @@ BATCHES, BATCH_SIZE, FINALISTS, POLICIES = 3, 6, 3, 2
 _UTILISATIONS = (1.1, SATURATED, 0.85, 0.7, 0.5)
 #: A saving of less than this share is not worth a run, or a more elaborate family.
 TIE = 0.01
-_SCALINGS = [
-    Scaling(name, target)
-    for targets in ((0.85, 0.7), (0.95, 0.55))
-    for name in ("target-tracking", "risk-aware")
-    for target in targets
-]
 
 
 @dataclass(frozen=True)
@@ -107,13 +102,19 @@ class FamilySearch:
         failed: list[Design] = []
         for _ in range(FINALISTS):
             passing = self._passing()
-            safer = (design for design in passing if all(self._is_safer(design, other) for other in failed))
-            if (design := next(chain(safer, passing), None)) is None:
+            safer = [design for design in passing if all(self._is_safer(design, other) for other in failed)]
+            if not passing:
                 return
+            design = self._roomiest(safer or passing)
             fixed = self.trials[design]
             yield from fixed.run_curve()
-            scaled = [] if fixed.problem else [self._trial(each) for each in self._scaled(design)[: POLICIES * number]]
-            yield from together(trial.run_curve() for trial in scaled)
+            scaled: list[Trial] = []
+            for each in [] if fixed.problem else scaled_designs(fixed.estimate, TIE)[: POLICIES * number]:
+                scaled.append(self._trial(each))
+                yield from scaled[-1].run_curve()
+                # The second policy of the first round is only a safer one.
+                if number == 1 and not scaled[-1].problem:
+                    break
             for trial in sorted([fixed, *scaled], key=lambda trial: trial.cost):
                 yield from trial.confirm()
                 if trial.is_confirmed:
@@ -170,6 +171,11 @@ class FamilySearch:
             None, chain.from_iterable(zip_longest(*map(self._untried, [[each.design for each in around], *lists])))
         )
 
+    def _roomiest(self, designs: Sequence[Design]) -> Design:
+        """Probes cannot tell the cheapest designs apart, so take the one that is furthest from its limits."""
+        tied = (design for design in designs if self._probed[design] <= (1 + TIE / 2) * self._probed[designs[0]])
+        return min(tied, key=lambda design: self._estimate(design).latency[0] + self._estimate(design).utilisation)
+
     def _is_safer(self, design: Design, failed: Design) -> bool:
         ours, theirs = self._estimate(design), self._estimate(failed)
         return (
@@ -177,19 +183,3 @@ class FamilySearch:
             or ours.latency[0] < 0.9 * theirs.latency[0]
             or (design.market, failed.market) == ("on-demand", "spot")
         )
-
-    def _scaled(self, design: Design) -> list[Design]:
-        """The design under each policy, unless its learners and observers cost next to nothing."""
-        question, none = self._question, (0,) * len(design.voters)
-        keys = ("policy.name", *(COUNT_KEYS[role] for role in ("learners", "secretaries", "observers")))
-        if question.goal.is_steady or not question.load.varies or any(question.pinned(key) is not None for key in keys):
-            return []
-        full, bare = self._estimate(design), self._estimate(replace(design, learners=none, observers=none))
-        if max(full.cost - bare.cost, full.rent["learners"] + full.rent["observers"]) < TIE * full.cost:
-            return []
-        scalings = (
-            _SCALINGS
-            if design.market == "spot"
-            else dict.fromkeys(replace(each, name="on-demand") for each in _SCALINGS)
-        )
-        return [replace(design, scaling=scaling) for scaling in scalings]

@@ -151,5 +151,5 @@ def _most_simulated(question: Question, design: Design) -> float:
     days = max(1, duration(question.resolved["duration"]) / 86400)
     transfer = 20 + 8 * question.state_bytes / _slowest_path(question, design)
     replaced = design.non_voters + (sum(design.voter_machines) if question.pinned("group.market") == "spot" else 0)
-    launches = 4 * replaced + len(question.resolved["faults"])
+    launches = 3 * replaced + len(question.resolved["faults"])
     return 2e6 / question.load.mean_rate + 15 * question.load.changes + days * (600 + launches * transfer)

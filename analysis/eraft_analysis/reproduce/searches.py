@@ -57,7 +57,7 @@ class Variant:
 
 
 EQUAL = Variant("equal terms", FAMILIES)
-ANY_VOTERS = Variant("any voters", (*PLAIN, GEO_RAFT), frees_voters=True)
+ANY_VOTERS = Variant("any voters", FAMILIES, frees_voters=True)
 #: The two sides of mode `paper`.
 STALE_READS = Variant("stale reads", GEO, {"workload[0].read": "local"})
 LEADER_READS = Variant("leader reads, own machines", MULTI, {"clients.read_from": "leader"}, shares_machines=False)

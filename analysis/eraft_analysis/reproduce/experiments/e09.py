@@ -31,13 +31,14 @@ ABLATIONS = (
     *searches.ABLATIONS,
     Variant("no scaling", (GEO_RAFT,), {"policy.name": "static", "policy.fallback": True}),
 )
+_RELAYING = Variant("follower relays", (MULTI_RAFT,), {"group.relay.followers": True})
 
 
 def _search(source: Source) -> Task[list[Record]]:
     reference, *others = source.cases
     tasks = [
         searches.costs(source, reference, variant)
-        for variant in (EQUAL, ANY_VOTERS, STALE_READS, LEADER_READS, *ABLATIONS)
+        for variant in (EQUAL, _RELAYING, ANY_VOTERS, STALE_READS, LEADER_READS, *ABLATIONS)
     ]
     rivals = replace(EQUAL, families=(RAFT, RELAYS, GEO_RAFT, MULTI_RAFT))
     return searches.joined(tasks + [searches.costs(source, case, rivals, seeds=source.seeds[:1]) for case in others])
@@ -68,6 +69,7 @@ def _range(results: Results) -> dict[str, Comparison]:
 
 def _panels(results: Results) -> list[Panel]:
     bills = {family: cost(EQUAL, [family]) for family in FAMILIES}
+    bills[f"{MULTI_RAFT}, {_RELAYING.name}"] = cost(_RELAYING, [MULTI_RAFT])
     return [
         Panel(
             "USD per day",

@@ -1,0 +1,126 @@
+"""The question, the flow model and the space of designs."""
+
+from itertools import islice
+
+import pytest
+from benchmark import ERAFT, needs_program
+from designs import LOAD, SITES, asked, design
+
+from eraft_analysis.design import specs
+from eraft_analysis.design.candidates import Candidates
+from eraft_analysis.design.design import FAMILIES
+from eraft_analysis.design.estimate import Estimate
+from eraft_analysis.design.question import Goal
+from eraft_analysis.design.runner import Runner
+from eraft_analysis.design.scaling import scaled_designs
+from eraft_analysis.design.space import Space, survives
+from eraft_analysis.design.trial import Trial
+
+pytestmark = needs_program
+
+
+def test_a_trace_gives_the_duration_the_mean_and_the_peak(tmp_path):
+    (tmp_path / "load.csv").write_text("time_s;rate_per_s\r\n0;30\r\n600;90\r\n1200;60\r\n", encoding="utf-16")
+    question = asked(tmp_path, workload=[{"trace": "load.csv", "scale": 2}])
+    assert question.resolved["duration"] == "1800s"
+    assert question.load.mean_rate == pytest.approx(120)
+    assert [level.rates for level in question.load.peaks] == [(60, 60, 60)]
+
+
+def test_each_site_has_its_peak(tmp_path):
+    phases = [
+        {"rate": {SITES[0]: "10/s"}},
+        {"from": "6h", "rate": "3/s", "sites": SITES[:1]},
+        {"from": "12h", "rate": {SITES[1]: "600/min"}},
+    ]
+    load = asked(tmp_path, workload=phases).load
+    assert [level.rates for level in load.peaks] == [(10, 0, 0), (0, 10, 0)]
+    assert load.mean_rate == pytest.approx(8.25)
+
+
+@pytest.mark.parametrize(
+    ("voters", "survived"),
+    [
+        ((1, 1, 0), ""),
+        ((3, 0, 0), "node"),
+        ((2, 1, 0), "node zone"),
+        ((2, 1, 1), "node zone"),
+        ((2, 2, 1), "node zone site"),
+    ],
+)
+def test_survival_needs_a_majority(tmp_path, voters, survived):
+    assert [
+        kind for kind in ("node", "zone", "site") if survives(asked(tmp_path, Goal(kind), zones=2), voters)
+    ] == survived.split()
+
+
+@pytest.mark.parametrize(
+    ("changes", "copies"),
+    [
+        ({}, 3),
+        ({"relays": True}, 2),
+        ({"secretaries": (0, 1, 0), "observers": (0, 0, 1)}, 2),
+        ({"learners": (0, 0, 1)}, 4),
+        ({"groups": 4, "hosts": (4, 2, 1)}, 3),
+    ],
+)
+def test_arithmetic_the_model_a_probe_and_a_whole_run_agree_on_the_bill(tmp_path, changes, copies):
+    load = {
+        "mix": {"update": 1},
+        "rate": {SITES[0]: "60/s"},
+        "arrival": "constant",
+        "value": "16KiB",
+        "keys": {"count": 100},
+    }
+    keys = {"duration": "10h", "sampling": {"epoch": "5h"}, "spot": {"revocation": {"model": "none"}}}
+    trial = Trial(asked(tmp_path, Goal(), workload=[load], **keys), design(voters=(2, 2, 1), **changes))
+    expected = pytest.approx(copies * 60 * 16384 * 86400 / 2**30 * 0.02, rel=0.04)
+    assert trial.estimate.transfer == expected
+    for test in (trial.probe, trial.run_curve):
+        Runner(str(ERAFT), tmp_path).complete(test())
+        assert trial.bill["transfer between sites"] == expected
+    assert trial.stage == "curve"
+    assert {item: trial.bill[item] for item in trial.estimate.rent} == pytest.approx(trial.estimate.rent, rel=0.01)
+
+
+@pytest.mark.parametrize("lease", ["none", "leader lease", "read leases"])
+@pytest.mark.parametrize("read_from", ["leader", "nearest"])
+def test_the_latency_bound_is_below_the_measured_latency_and_near_it(tmp_path, lease, read_from):
+    question = asked(tmp_path, workload=[{"mix": "ycsb-c", "rate": "900/s"}])
+    trial = Trial(question, design(voters=(2, 2, 1), lease=lease, read_from=read_from))
+    Runner(str(ERAFT), tmp_path).complete(trial.probe())
+    assert 0 <= trial.p99_ms("read") - 995 * trial.estimate.latency[0] < 5
+
+
+def test_no_candidate_changes_a_pinned_key(tmp_path):
+    group = {"voters": dict(zip(SITES, (2, 2, 1), strict=True)), "leader": SITES[1]}
+    question = asked(tmp_path, group=group, clients={"read_from": "nearest"}, workload=[LOAD | {"rate": "100/s"}])
+    for family in FAMILIES:
+        space = Space(question, family)
+        found = list(islice(Candidates(space).cheapest(0.9), 5))
+        found += space.neighbours(found[0])
+        assert {(x.family, x.voters, x.leader, x.machine, x.read_from, x.lease) for x in found} == {
+            (family, (2, 2, 1), 1, "t3.micro", "nearest", "none")
+        }
+
+
+def test_machines_need_the_memory_and_the_cpu_credits(tmp_path):
+    def machine(rate, keys):
+        question = asked(tmp_path, resources=None, workload=[{"rate": rate, "value": "1KiB", "keys": {"count": keys}}])
+        return next(Candidates(Space(question, "raft")).cheapest(0.9)).machine
+
+    found = [machine("10/s", keys) for keys in (10, 2_000_000, 6_000_000)] + [machine("9000/s", 10)]
+    assert found == ["t3.micro", "t3.medium", "m5.large", "c5.large"]
+
+
+def test_a_policy_is_tried_only_where_it_can_save(tmp_path):
+    def policies(amplitude):
+        load = LOAD | {"mix": "ycsb-c", "rate": "1500/s", "diurnal": {"amplitude": amplitude}}
+        question = asked(tmp_path, Goal(), workload=[load])
+        fixed = next(Candidates(Space(question, "geo-raft")).cheapest(0.95))
+        return [
+            specs.whole(question, each, 1)["policy"]["name"] for each in scaled_designs(Estimate(question, fixed), 0.01)
+        ]
+
+    assert policies(0.9)[0] == "target-tracking"
+    assert policies(0.01) == []

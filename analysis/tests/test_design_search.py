@@ -1,0 +1,186 @@
+"""`design`, and the experiments that use it, with the real program."""
+
+import subprocess
+from dataclasses import replace
+from itertools import product
+
+import pytest
+from benchmark import ERAFT, needs_program
+from designs import LOAD, SITES, asked, design, enumerated, written
+
+from eraft_analysis.cli import main
+from eraft_analysis.design.question import Goal
+from eraft_analysis.design.runner import Runner
+from eraft_analysis.design.search import search
+from eraft_analysis.design.trial import Trial
+from eraft_analysis.evaluate.measures import table
+from eraft_analysis.reproduce.goodput import highest
+
+pytestmark = needs_program
+THREE = {"voters": dict.fromkeys(SITES, 1)}
+LIGHT = {"workload": [{"rate": "300/s", "keys": {"count": 20}}], "duration": "1h", "sampling": {"window": "2s"}}
+
+
+@pytest.fixture
+def complete(tmp_path):
+    return Runner(str(ERAFT), tmp_path).complete
+
+
+def run(spec, *options):
+    return main(["design", f"--eraft={ERAFT}", f"--out={spec.parent / 'out'}", "--seeds=1", *options, str(spec)])
+
+
+@pytest.mark.parametrize(("family", "role"), [("learners", "learners"), ("geo-raft", "observers")])
+def test_the_search_finds_the_optimum_of_an_enumeration(tmp_path, complete, family, role):
+    question = asked(tmp_path, group=THREE | {"leader": SITES[0]})
+    passing = complete(enumerated(question, **{role: list(product(range(3), repeat=3))}))
+    assert 0 < len(passing) < 20
+    (answer,) = complete(search(question, [family]))
+    found = Trial(question, answer.best.design)
+    complete(found.probe())
+    assert found.cost <= 1.02 * min(trial.cost for trial in passing)
+
+
+def test_more_effort_repeats_the_smaller_search_first(tmp_path, complete):
+    question = asked(tmp_path)
+    (small,), (large,) = (
+        complete(search(replace(question, goal=replace(question.goal, effort=effort)), ["geo-raft"]))
+        for effort in (1, 2)
+    )
+    assert [trial.design for trial in small.trials] == [trial.design for trial in large.trials[: len(small.trials)]]
+    assert len(large.trials) > len(small.trials)
+    assert large.best.cost <= small.best.cost
+
+
+@pytest.mark.parametrize(
+    ("failure", "good", "bad"),
+    [("node", (3, 0, 0), (2, 0, 0)), ("zone", (2, 1, 0), (3, 0, 0)), ("site", (1, 1, 1), (1, 2, 0))],
+)
+def test_the_injected_failure_rejects_a_design_without_a_quorum(tmp_path, complete, failure, good, bad):
+    question = asked(tmp_path, Goal(failure, seeds=(1,)), zones=2, **LIGHT)
+    trials = [Trial(question, design(voters=voters)) for voters in (good, bad)]
+    for trial in trials:
+        complete(trial.confirm())
+    assert trials[0].is_confirmed
+    assert "succeed after the crash of" in trials[1].problem
+
+
+def test_revocations_reject_a_design_that_passes_its_probe(tmp_path, complete):
+    spot = {"revocation": {"model": "exponential", "mean": "20min"}, "notice": "none", "start_up": "10min"}
+    keys = LIGHT | {
+        "workload": [{"rate": {SITES[2]: "100/s"}, "read": "local", "keys": {"count": 20}}],
+        "duration": "3h",
+    }
+    question = asked(
+        tmp_path, Goal(seeds=(1,)), group={"voters": {SITES[0]: 3}}, spot=spot, slo={"read": "10ms"}, **keys
+    )
+    (answer,) = complete(search(question, ["learners"]))
+    (rejected,) = (
+        trial
+        for trial in answer.trials
+        if trial.design == design(voters=(3, 0, 0), learners=(0, 0, 1), read_from=answer.best.design.read_from)
+    )
+    assert (rejected.stage, bool(rejected.problem)) == ("curve", True)
+    ended = {
+        (row["role"], row["market"], row["ended_by"])
+        for row in table(tmp_path / rejected.outcomes[0].run / "cost.csv")
+        if row["role"]
+    }
+    assert ended - {("learner", "spot", "end-of-run")} == {
+        ("voter", "on-demand", "end-of-run"),
+        ("learner", "spot", "provider"),
+    }
+    assert answer.best.design.market == "on-demand"
+
+
+def test_a_run_that_simulates_too_much_is_stopped(tmp_path, complete):
+    trial = Trial(asked(tmp_path, Goal(), max_simulated="3s", **LIGHT), design())
+    complete(trial.run_curve())
+    assert trial.problem.startswith("max_simulated: stopped at 3 s")
+    assert not trial.bill
+
+
+def test_best_yaml_runs_elsewhere_and_costs_what_the_table_says(tmp_path):
+    (tmp_path / "load.csv").write_text("time_s,rate_per_s\n" + "".join(f"{30 * n},{300 + n % 2}\n" for n in range(120)))
+    spec = written(tmp_path, **LIGHT | {"workload": [{"trace": "load.csv"}]}, system="raft", group=THREE)
+    assert run(spec) == 0
+    outcomes = {path: path.stat().st_mtime_ns for path in tmp_path.glob("out/search/outcomes/*")}
+    first = (tmp_path / "out" / "designs.csv").read_bytes()
+    assert run(spec) == 0
+    assert outcomes == {path: path.stat().st_mtime_ns for path in tmp_path.glob("out/search/outcomes/*")}
+    assert first == (tmp_path / "out" / "designs.csv").read_bytes()
+    (tmp_path / "load.csv").unlink()
+    subprocess.run(
+        [ERAFT, "run", tmp_path / "out" / "best.yaml", f"--out={tmp_path / 'run'}"], check=True, capture_output=True
+    )
+    best = table(tmp_path / "out" / "designs.csv")[0]
+    assert float(best["usd_per_day"]) == pytest.approx(
+        24 * sum(float(row["cost_usd"]) for row in table(tmp_path / "run" / "cost.csv"))
+    )
+    assert "ruled out by system" in (tmp_path / "out" / "report.html").read_text()
+
+    assert run(written(tmp_path, **LIGHT, slo={"write": "20ms"}), "--survive=site") == 1
+    assert [path.name for path in tmp_path.glob("out/*.yaml")] == ["closest.yaml"]
+    assert "a write from eu-central-1 needs 159 ms of round trips" in (tmp_path / "out" / "report.html").read_text()
+
+
+@pytest.mark.parametrize(
+    ("keys", "message"),
+    [
+        ({"slo": None}, "slo: found no limit"),
+        ({"workload": [{"clients": 4}]}, "workload[0].clients: found a closed loop"),
+        ({"resorces": "m5.large"}, "question.yaml:1:"),
+        ({"duration": "10s"}, "expected at least 10min"),
+        ({"sweep": {"seed": [1, 2]}}, "found a sweep"),
+        ({"sites": SITES[:2]}, "sites: found 2, expected at least 3"),
+        ({"group": {"voters": {SITES[0]: 3}}}, "can leave no quorum"),
+    ],
+)
+def test_bad_questions_are_refused(tmp_path, capsys, keys, message):
+    assert run(written(tmp_path, **keys), "--survive=site") == 2
+    assert message in capsys.readouterr().err
+    assert not (tmp_path / "out").exists()
+
+
+def test_other_files_are_not_overwritten(tmp_path):
+    (tmp_path / "out").mkdir()
+    (tmp_path / "out" / "report.html").write_text("mine")
+    assert run(written(tmp_path)) == 2
+    assert (tmp_path / "out" / "report.html").read_text() == "mine"
+
+
+def test_goodput_without_a_budget_is_what_the_nics_carry(tmp_path, complete):
+    question = asked(tmp_path, group=THREE, workload=[LOAD | {"mix": "ycsb-c"}])
+    rate, _ = complete(highest(question, "raft", 1000))
+    assert 0.8 < rate * 65536 * 8 / (3 * 64e6) < 0.95
+
+
+def test_the_map_uses_and_reports_the_spec_that_it_ran(tmp_path):
+    cells = {"writes-5-loose": {}, "writes-5-tight": {"slo.write": "20ms"}}
+    written(
+        tmp_path,
+        "E25.yaml",
+        workload=[{"rate": "900/s"}],
+        resources="m5.large",
+        group=THREE | {"learners": {}},
+        system="raft",
+        sweep={"cell": cells},
+    )
+    assert (
+        main(
+            [
+                "reproduce",
+                f"--eraft={ERAFT}",
+                f"--specs={tmp_path}",
+                "--formats=svg",
+                "--",
+                str(tmp_path / "out"),
+                "E25",
+            ]
+        )
+        == 0
+    )
+    assert [row["cheapest"] for row in table(tmp_path / "out" / "E25.csv")] == ["raft", ""]
+    page = (tmp_path / "out" / "report.html").read_text()
+    assert "m5.large" in page
+    assert "t3.micro" not in page
