@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 import subprocess
 import sys
 from collections.abc import Sequence
@@ -113,9 +114,9 @@ def _remarks(program: str, answers: Sequence[Answer], out: Path) -> list[str]:
     """The warnings on the best spec, such as a pinned key without effect, and the caveats on its runs."""
     if (best := cheapest(answers)) is None:
         return []
+    # Seeds repeat a remark with other numbers.
+    caveats = {re.sub(r"\d+", "", remark): remark for outcome in reversed(best.outcomes) for remark in outcome.remarks}
     checked = subprocess.run(
         [program, "validate", "--", str(out / "best.yaml")], capture_output=True, text=True, check=False
     )
-    return list(
-        dict.fromkeys([*checked.stderr.splitlines(), *(remark for each in best.outcomes for remark in each.remarks)])
-    )
+    return [*checked.stderr.splitlines(), *caveats.values()]

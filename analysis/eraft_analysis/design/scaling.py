@@ -28,10 +28,10 @@ def scaled_designs(fixed: Estimate, least_saving: float) -> list[Design]:
     found = []
     for name, share in _POLICIES:
         target = round(share * _highest_target(fixed), 2)
-        cost = sum(
-            weight * Estimate(question, _resized(fixed, level, target)).cost for level, weight in question.load.samples
-        )
-        if cost < (1 - least_saving) * fixed.cost:
+        sizes = [(_resized(fixed, level, target), weight) for level, weight in question.load.samples]
+        cost = sum(weight * Estimate(question, each).cost for each, weight in sizes)
+        # If the policy never needs the family's nodes, it only arrives at a simpler family.
+        if cost < (1 - least_saving) * fixed.cost and any(each.family == design.family for each, _ in sizes):
             found.append(replace(design, scaling=Scaling(name if design.market == "spot" else "on-demand", target)))
     return list(dict.fromkeys(found))
 

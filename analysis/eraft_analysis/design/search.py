@@ -173,8 +173,14 @@ class FamilySearch:
 
     def _roomiest(self, designs: Sequence[Design]) -> Design:
         """Probes cannot tell the cheapest designs apart, so take the one that is furthest from its limits."""
-        tied = (design for design in designs if self._probed[design] <= (1 + TIE / 2) * self._probed[designs[0]])
-        return min(tied, key=lambda design: self._estimate(design).latency[0] + self._estimate(design).utilisation)
+        first = self._estimate(designs[0])
+        near = (
+            self._estimate(design)
+            for design in designs
+            if self._probed[design] <= (1 + TIE) * self._probed[first.design]
+        )
+        tied = (each for each in near if each.cost <= (1 + TIE / 2) * first.cost)
+        return min(tied, key=lambda each: each.latency[0] + each.utilisation).design
 
     def _is_safer(self, design: Design, failed: Design) -> bool:
         ours, theirs = self._estimate(design), self._estimate(failed)

@@ -28,7 +28,9 @@ def whole(question: Question, design: Design, seed: int) -> Spec:
         "duration": question.resolved["duration"],
         "warmup": f"{min(seconds / 10, 1800):.0f}s",
         "sampling": "auto",
-        "resolution": None if question.pinned("sampling") in (None, "auto") else "auto",
+        "resolution": None
+        if question.pinned("sampling") in (None, "auto") or question.load.mean_rate < 1000
+        else "auto",
         **_settings(question, design),
         "record.latency": "none",
         "record.history": False,

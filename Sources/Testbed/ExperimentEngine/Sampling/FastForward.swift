@@ -37,6 +37,8 @@ struct FastForward {
 
   /// An observer tries a saturated source again after 30 s.
   private static let remoteFeedPatience = TimeSpan.seconds(35)
+  /// After a saturated observer, it avoids all observers for 5 minutes.
+  private static let duplicateFeedPatience = TimeSpan.seconds(305)
 
   var detector = SteadyStateDetector()
 
@@ -170,6 +172,9 @@ struct FastForward {
       patience = max(patience, plan.spec.group.raft.electionTimeout.upperBound * 10)
     }
     if plan.spec.fleet.feed != .leader, simulation.hasRemoteFeed { patience = max(patience, Self.remoteFeedPatience) }
+    if plan.spec.fleet.feed != .leader, simulation.hasDuplicateFeed {
+      patience = max(patience, Self.duplicateFeedPatience)
+    }
     detector.closeBatch(
       at: simulation.now, backlog: simulation.clientBacklog, patience: patience,
       utilisations: usage.utilisations(since: usageAtBatchStart, in: simulation.network))

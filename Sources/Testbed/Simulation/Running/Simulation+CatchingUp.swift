@@ -48,6 +48,19 @@ extension Simulation {
     return false
   }
 
+  /// Whether two observers at a site without members are fed from other sites, although one could feed the other.
+  package var hasDuplicateFeed: Bool {
+    var fedSites: Set<SiteID> = []
+    for node in fleet where machines[node.slot].status == .running && !possibleSources(of: node).isEmpty {
+      guard case .observer(let server) = machines[node.slot].process, let source = server.pointee.node.source,
+        site(of: source) != site(of: node),
+        !possibleSources(of: node).contains(where: { site(of: $0) == site(of: node) })
+      else { continue }
+      if !fedSites.insert(site(of: node)).inserted { return true }
+    }
+    return false
+  }
+
   /// The running members that a running observer reaches.
   func possibleSources(of observer: NodeID) -> [NodeID] {
     guard machines[observer.slot].status == .running else { return [] }
