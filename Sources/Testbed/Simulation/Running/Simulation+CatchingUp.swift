@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
