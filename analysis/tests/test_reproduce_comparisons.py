@@ -37,7 +37,9 @@ def axis(name: str, key: str) -> list[str]:
 
 
 def answered(path: Path, column: str, value: Callable[..., float | None], cases=("reference", "other")) -> Results:
-    variants = [each.name for each in (EQUAL, ANY_VOTERS, STALE_READS, LEADER_READS, *e09.ABLATIONS)]
+    variants = [each.name for each in (EQUAL, ANY_VOTERS, STALE_READS, LEADER_READS, *e09.ABLATIONS)] + [
+        "follower relays"
+    ]
     rows = []
     for case, variant, family, seed in product(cases, variants, FAMILIES, SEEDS):
         cells = {"case": case, "variant": variant, "family": family, "seed": seed, "verdict": "pass", "remarks": ""}

@@ -18,4 +18,3 @@ sweep:
     m5.large: {resources: m5.large, spot.price.usd_per_hour: 0.0096, links.jitter: none}
     value-1KiB: {"workload[0].value": 1KiB, links.jitter: none}
     value-32KiB: {"workload[0].value": 32KiB}
-    state-800MB: {"workload[0].keys.count": 100000}

@@ -82,5 +82,5 @@ class Candidates:
                 # Groups divide unevenly, so one more machine may help only together with the next.
                 if space.family == MULTI_RAFT or self.estimate(each).utilisation_of(node) < used:
                     yield each
-        if design.family != space.family and design.non_voters < 2:
+        if design.family != space.family and max(design.learners) < 2:
             yield from space.grown(design, space.sites)

@@ -80,6 +80,11 @@ def _question(options: argparse.Namespace) -> Question:
         raise AnalysisError(
             f"{options.spec}: {goal.survive}s: found {domains}, expected at least 3 to survive the loss of one"
         )
+    has_one_price = len({tuple(machine.spot) for machine in question.machines.values()}) == 1 < len(question.machines)
+    if has_one_price and question.pinned("spot.price") and question.pinned("resources") is None:
+        raise AnalysisError(
+            f"{options.spec}: spot.price: would apply to every instance type; set resources to its type"
+        )
     for warning in question.warnings:
         print(warning, file=sys.stderr)
     return replace(question, goal=replace(goal, seeds=tuple(range(resolved["seed"], resolved["seed"] + options.seeds))))

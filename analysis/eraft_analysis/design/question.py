@@ -23,7 +23,7 @@ _FILES = {"workload": "trace", "links.matrix": "", "policy.command": ""} | {
     f"spot.{name}": "file" for name in ("price", "revocation", "pools")
 }
 #: The share of one core that a burstable type sustains: two vCPUs at the baselines of the EC2 user guide.
-_CPU_BASELINES = {"t3.micro": 0.2, "t3.medium": 0.4}
+CPU_BASELINES = {"t3.micro": 0.2, "t3.medium": 0.4}
 
 
 @dataclass(frozen=True)
@@ -138,9 +138,8 @@ class Question:
 
     @cached_property
     def cpu_baselines(self) -> dict[str, float]:
-        """The mean CPU ratio allowed on burstable types that are not pinned, since their credits are not billed."""
-        pinned = (self.pinned("resources"), self.pinned("fleet.instance"))
-        return {name: ratio for name, ratio in _CPU_BASELINES.items() if name not in pinned}
+        """The mean CPU ratio allowed on burstable types, unless `resources` is pinned: credits are not billed."""
+        return CPU_BASELINES if self.pinned("resources") is None else {}
 
     def pinned(self, key: str) -> Any:
         """The value of a dotted key in its canonical form; None if the spec leaves it open."""

@@ -13,7 +13,7 @@ from eraft_analysis.design.question import Question
 from eraft_analysis.design.scaling import scaled_designs
 from eraft_analysis.design.space import Space
 from eraft_analysis.design.tasks import Task, together
-from eraft_analysis.design.trial import SATURATED, Trial
+from eraft_analysis.design.trial import PROBE, SATURATED, Trial
 
 #: The effort of a round: batches of probes, their size, designs that are taken further, and policies for each.
 BATCHES, BATCH_SIZE, FINALISTS, POLICIES = 3, 6, 3, 2
@@ -74,7 +74,7 @@ def _search(space: Space) -> Task[Answer]:
     for number in range(1, space.question.goal.effort + 1):
         yield from family.screen(number)
         yield from family.finish(number)
-    return Answer(space.family, list(family.trials.values()), "" if family.trials else "the spec allows no such design")
+    return family.answer
 
 
 class FamilySearch:
@@ -98,30 +98,48 @@ class FamilySearch:
             yield from self._probe(islice(self._untried(self._challengers()), BATCH_SIZE))
 
     def finish(self, number: int) -> Task[None]:
-        """Confirm the cheapest design that passed its probe. After a failure, try one with more room."""
-        failed: list[Design] = []
+        """Confirm one more design that may be the cheapest. After a failure, try one with more room."""
+        if best := self.answer.best:
+            yield from self._confirm(replace(best.design, scaling=None), number)
+        bound = (1 - TIE / 2) * self.trials[replace(best.design, scaling=None)].cost if best else math.inf
         for _ in range(FINALISTS):
-            passing = self._passing()
-            safer = [design for design in passing if all(self._is_safer(design, other) for other in failed)]
-            if not passing:
+            waiting = [
+                each for each in self._passing() if self.trials[each].stage == PROBE and self._probed[each] < bound
+            ]
+            if not waiting:
                 return
-            design = self._roomiest(safer or passing)
-            fixed = self.trials[design]
-            yield from fixed.run_curve()
-            scaled: list[Trial] = []
-            for each in [] if fixed.problem else scaled_designs(fixed.estimate, TIE)[: POLICIES * number]:
-                scaled.append(self._trial(each))
-                yield from scaled[-1].run_curve()
-                # The second policy of the first round is only a safer one.
-                if number == 1 and not scaled[-1].problem:
-                    break
-            for trial in sorted([fixed, *scaled], key=lambda trial: trial.cost):
-                yield from trial.confirm()
-                if trial.is_confirmed:
-                    return
-            failed.append(design)
-            if self._space.is_market_open and any(outcome.revocations for outcome in fixed.outcomes):
+            failed = [each for each in self._probed if self.trials[each].problem]
+            design = self._roomiest(
+                [each for each in waiting if all(self._is_safer(each, other) for other in failed)] or waiting
+            )
+            is_confirmed = yield from self._confirm(design, number)
+            if self._space.is_market_open and any(outcome.revocations for outcome in self.trials[design].outcomes):
                 yield from self._probe([replace(design, market="on-demand")])
+            if is_confirmed:
+                return
+
+    @property
+    def answer(self) -> Answer:
+        """So far."""
+        return Answer(
+            self._space.family, list(self.trials.values()), "" if self.trials else "the spec allows no such design"
+        )
+
+    def _confirm(self, design: Design, number: int) -> Task[bool]:
+        """Run the curve with and without policies, and confirm the cheapest that passes."""
+        trials = [fixed := self.trials[design]]
+        yield from fixed.run_curve()
+        for each in [] if fixed.problem else scaled_designs(fixed.estimate, TIE)[: POLICIES * number]:
+            trials.append(self._trial(each))
+            yield from trials[-1].run_curve()
+            # The first round stops at a policy that passes.
+            if number == 1 and not trials[-1].problem:
+                break
+        for trial in sorted(trials, key=lambda trial: trial.cost):
+            yield from trial.confirm()
+            if trial.is_confirmed:
+                return True
+        return False
 
     def _trial(self, design: Design) -> Trial:
         if design not in self.trials:
@@ -149,7 +167,7 @@ class FamilySearch:
     def _challengers(self) -> Iterator[Design]:
         """In turn, a neighbour of the best design and the model's next choice at each utilisation."""
         passing = self._passing()
-        nearest = closest([Answer(self._space.family, list(self.trials.values()))])
+        nearest = closest([self.answer])
         centres = passing[:1] or ([replace(nearest.design, scaling=None)] if nearest else [])
         # The model omits protocol messages, so its cost is a lower bound.
         bound = (1 - TIE / 2) * self._probed[passing[0]] if passing else math.inf

@@ -52,6 +52,13 @@ def survives(question: Question, voters: Counts) -> bool:
     return 2 * {"node": 1, "zone": in_zone, "site": max(voters)}[question.goal.survive] < sum(voters)
 
 
+def shares_machines(question: Question) -> bool:
+    """Whether Multi-Raft can: shared machines are fixed and on demand."""
+    pinned = question.pinned
+    is_fixed = pinned("policy.name") in (None, "none") and pinned("group.market") != "spot" and not pinned("budget")
+    return question.goal.shares_machines and is_fixed
+
+
 class Space:
     """No design that it makes changes a pinned key, but some belong to a simpler family or do not survive."""
 
@@ -65,9 +72,7 @@ class Space:
             for role, key in COUNT_KEYS.items()
             if (counts := pinned(key)) is not None
         }
-        # Shared machines are fixed and on demand.
-        is_fixed = pinned("policy.name") in (None, "none") and pinned("group.market") != "spot" and not pinned("budget")
-        self._shares_machines = family == MULTI_RAFT and question.goal.shares_machines and is_fixed
+        self._shares_machines = family == MULTI_RAFT and shares_machines(question)
         #: The counts that the search may change.
         self.roles = [
             role
@@ -86,7 +91,9 @@ class Space:
             "system": pinned("system") not in (None, system_of(family), "bw-raft" if family == GEO_RAFT else None),
             "group.count": pinned("group.count") is not None and (pinned("group.count") > 1) != (family == MULTI_RAFT),
             "group.machines": "hosts" in has and family != MULTI_RAFT,
-            "group.learners": has.get("learners") == {RAFT: True, MULTI_RAFT: True, LEARNERS: False}.get(family, ""),
+            "group.learners": "learners" not in _ROLES[family]
+            if has.get("learners")
+            else "learners" in has and family == LEARNERS,
             "group.relay.followers": pinned("group.relay.followers") is False and family == RELAYS,
             "fleet": any(map(has.get, _ROLES[GEO_RAFT]))
             if family != GEO_RAFT

@@ -10,8 +10,9 @@ import yaml
 from eraft_analysis.design import specs
 from eraft_analysis.design.design import GEO_RAFT, by_site
 from eraft_analysis.design.outcome import ITEMS
-from eraft_analysis.design.question import Question
+from eraft_analysis.design.question import CPU_BASELINES, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
+from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.reproduce.statistics import interval
 
@@ -115,6 +116,10 @@ def assumptions(question: Question) -> list[str]:
         lines.append(
             f"Assumed: spot instances are revoked after {specs.REVOCATION['mean']} on average (spot.revocation)."
         )
+    if question.pinned("resources") in list(CPU_BASELINES):
+        lines.append(f"Assumed: {resolved['resources']} never runs out of CPU credits (resources).")
+    if not shares_machines(question):
+        lines.append("Multi-Raft's groups have machines of their own, because of the policy, budget or spot voters.")
     if goal.survive == "zone" and question.pinned("zones") is None:
         lines.append("Assumed: each site has one zone (zones).")
     return lines

@@ -139,7 +139,9 @@ def _outage(target: str, outcome: Outcome) -> str:
     if outcome.error or not outcome.injected_faults:
         return outcome.error or f"the crash of {target} could not be injected"
     share, what = outcome.worst("ok")
-    return "" if share else f"no {what} succeed after the crash of {target}"
+    if not share:
+        return f"no {what} succeed after the crash of {target}"
+    return f"a group is unavailable after the crash of {target}" if outcome.unavailable > outcome.seconds / 2 else ""
 
 
 def _first(problems: Iterable[str]) -> str:

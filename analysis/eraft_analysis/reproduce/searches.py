@@ -28,6 +28,7 @@ COLUMNS = (
     "family",
     "seed",
     "usd_per_day",
+    "offered_per_s",
     "goodput_per_s",
     "design",
     "tried",
@@ -59,7 +60,7 @@ class Variant:
 EQUAL = Variant("equal terms", FAMILIES)
 ANY_VOTERS = Variant("any voters", FAMILIES, frees_voters=True)
 #: The two sides of mode `paper`.
-STALE_READS = Variant("stale reads", GEO, {"workload[0].read": "local"})
+STALE_READS = Variant("stale reads", (*PLAIN, GEO_RAFT), {"workload[0].read": "local"})
 LEADER_READS = Variant("leader reads, own machines", MULTI, {"clients.read_from": "leader"}, shares_machines=False)
 #: geo-raft without each of its ingredients.
 ABLATIONS = (

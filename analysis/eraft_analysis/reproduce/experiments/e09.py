@@ -56,7 +56,7 @@ def saves(ours: Measure, theirs: Measure, ratio: float = HELPS[0]) -> Comparison
 
 def _headline(ours: Variant, theirs: Variant, case: str | None = None) -> Comparison:
     least, _ = claimed(100 / (100 - _PUBLISHED))
-    return replace(saves(cost(ours, GEO, case), cost(theirs, MULTI, case), least), control=cost(EQUAL, PLAIN, case))
+    return replace(saves(cost(ours, GEO, case), cost(theirs, MULTI, case), least), control=cost(ours, PLAIN, case))
 
 
 def _over_plain(variant: Variant, case: str | None = None) -> Comparison:
@@ -90,6 +90,9 @@ EXPERIMENT = Experiment(
     claims=(
         Claim(_TEXT, f"{_PUBLISHED}", replace(_headline(EQUAL, EQUAL), cases=_range), FAIR, ABSTRACT),
         Claim(_TEXT, f"{_PUBLISHED}", _headline(STALE_READS, LEADER_READS), PAPER, ABSTRACT),
+        Claim(
+            "saving over Multi-Raft with follower relays, %", "≥ 4.8", saves(cost(EQUAL, GEO), cost(_RELAYING, MULTI))
+        ),
         Claim("saving over the best Raft with the same voters, %", "≥ 4.8", _over_plain(EQUAL)),
         Claim("saving over the best Raft, with any voters for both, %", "≥ 4.8", _over_plain(ANY_VOTERS)),
     ),
@@ -97,6 +100,8 @@ EXPERIMENT = Experiment(
     draw=lambda results: panels.draw("E9: the cost of a day", _panels(results), results),
     table=lambda results: panels.table(_panels(results), results),
     headline=Headline(
-        "84.5 % lower cost", "The whole bill of each system's cheapest design, with revocations and state transfer."
+        "84.5 % lower cost",
+        "The whole bill of each system's cheapest design, with revocations and state transfer. "
+        "Multi-Raft has no follower relays here; the figure of E9 also shows it with them.",
     ),
 )

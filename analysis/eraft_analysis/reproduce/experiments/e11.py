@@ -51,7 +51,11 @@ def _goodputs(source: Source, label: str, case: str, variant: Variant) -> Task[l
     for rate, answer in (yield from together(goodput.highest(question, family, budget) for family in variant.families)):
         for index, row in enumerate(searches.records(label, variant.name, question, answer)):
             rows.append(
-                row | {"goodput_per_s": answer.best and goodput.affordable(rate, answer.best.bills[index], budget)}
+                row
+                | {
+                    "offered_per_s": rate,
+                    "goodput_per_s": answer.best and goodput.affordable(rate, answer.best.bills[index], budget),
+                }
             )
     return rows
 
@@ -68,7 +72,7 @@ def _ratio(mode: str, baseline: Sequence[str], case: str | None = None) -> Compa
         gain,
         claimed(_PUBLISHED),
         "operations/s",
-        control=_goodput(EQUAL, PLAIN, case),
+        control=_goodput(ours, PLAIN, case),
     )
 
 

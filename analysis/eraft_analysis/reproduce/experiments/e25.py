@@ -70,7 +70,7 @@ def _draw(results: Results) -> Figure:
     if any(len(cell) < 3 or cell[0] not in _PANELS for cell in cells):
         raise NotComparableError(f"expected cells named PANEL-ROW-COLUMN, with the panels {', '.join(_PANELS)}")
     first, *others = dict.fromkeys(cell[0] for cell in cells)
-    label = f"USD per day, {len(results.values('seed'))} seeds"
+    label = f"steady state, USD per day, {len(results.values('seed'))} seeds"
     made = frame.titled("E25: the cheapest family that meets the SLO", label, height=4.2 if others else 2.3)
     for name, axes in made.subplot_mosaic([[first] * len(others), others] if others else [[first]]).items():
         _panel(axes, results, name, [cell for cell in cells if cell[0] == name])
