@@ -121,4 +121,29 @@ import Testing
     }
     #expect(results[0] == results[1])
   }
+
+  /// The second observer finds the first saturated, and takes a remote feed for five minutes.
+  @Test func aDuplicateFeedIsNoSteadyState() throws {
+    let text = """
+      name: feeds
+      seed: 0
+      duration: 4h
+      warmup: 30min
+      sampling: auto
+      system: geo-raft
+      sites: [us-east-1, us-west-2, eu-central-1]
+      group: {voters: {us-east-1: 2, eu-central-1: 1}, leader: us-east-1}
+      fleet: {observers: {us-west-2: 2}}
+      clients: {read_from: nearest}
+      workload:
+        - {mix: {read: 99, update: 1}, rate: {us-west-2: 25000/s}, value: 4KiB, keys: {count: 250000}}
+      slo: {read: 400ms, write: 400ms}
+      record: {latency: none, history: false, windows: 10min}
+      """
+    let outcome = try ExperimentRun(SpecLoader.parse(text).spec, directory: "\(scratch.path)/\(UUID())").run()
+    let late = try rows(TrafficRow.self, outcome).filter { $0.start.seconds >= 3_600 && $0.node == "us-east-1.1" }
+    let bytes = late.reduce(0.0) { $0 + Double($1.counters.wanBytesOut) }
+    let copies = bytes / late.reduce(0.0) { $0 + $1.end.seconds - $1.start.seconds } / (250 * 4_096)
+    #expect((0.9...1.2).contains(copies))
+  }
 }

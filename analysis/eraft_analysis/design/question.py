@@ -137,6 +137,11 @@ class Question:
         return {kind: duration(limit) or math.inf for kind, limit in self.resolved["slo"].items()}
 
     @cached_property
+    def intervals(self) -> dict[str, float]:
+        """The group's settings that batch reads, in seconds."""
+        return {key: duration(self.resolved["group"][key]) for key in ("read_batch", "read_index_interval")}
+
+    @cached_property
     def cpu_baselines(self) -> dict[str, float]:
         """The mean CPU ratio allowed on burstable types, unless `resources` is pinned: credits are not billed."""
         return CPU_BASELINES if self.pinned("resources") is None else {}

@@ -169,7 +169,7 @@ class FamilySearch:
         passing = self._passing()
         nearest = closest([self.answer])
         centres = passing[:1] or ([replace(nearest.design, scaling=None)] if nearest else [])
-        # The model omits protocol messages, so its cost is a lower bound.
+        # The model omits some protocol messages, so its cost is a lower bound.
         bound = (1 - TIE / 2) * self._probed[passing[0]] if passing else math.inf
         around = [self._estimate(design) for centre in centres for design in self._space.neighbours(centre)]
         around = [

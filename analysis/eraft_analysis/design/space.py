@@ -217,7 +217,9 @@ class Space:
     def _near_clients(self, design: Design) -> Design:
         role = next((role for role in self.roles if role in ("learners", "observers")), "voters")
         reading = (site for site in self.sites if any(level.reads[site] for level in self.question.load.peaks))
-        return self._changed(design, role, {site: 1 for site in reading if not design.members[site]}) or design
+        needs_observers = role == "observers" and design.read_from == "leader"
+        far = (site for site in reading if (site != design.leader if needs_observers else not design.members[site]))
+        return self._changed(design, role, dict.fromkeys(far, 1)) or design
 
     def _with_secretaries(self, design: Design) -> Design:
         remote = {site: 1 for site in self.sites if site != design.leader and design.members[site] > 1}

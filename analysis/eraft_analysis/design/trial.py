@@ -8,7 +8,8 @@ from statistics import fmean
 
 from eraft_analysis.design import specs
 from eraft_analysis.design.design import Design
-from eraft_analysis.design.estimate import Estimate, Flows
+from eraft_analysis.design.estimate import Estimate
+from eraft_analysis.design.flows import Flows
 from eraft_analysis.design.outcome import ITEMS, Outcome
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.tasks import Task

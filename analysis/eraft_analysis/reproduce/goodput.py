@@ -29,24 +29,28 @@ def affordable(rate: float, bill: dict[str, float], budget: float) -> float:
 def highest(question: Question, family: str, budget: float) -> Task[tuple[float, Answer]]:
     """Search outwards from the flow model's guess, and bisect. Returns the best answer with its rate."""
     low, high = _POWERS.start - 1, _POWERS.stop
-    power, stride = (
-        min(
-            _POWERS[-1],
-            _POWERS.start
-            + bisect_left(_POWERS, True, key=lambda each: _least_cost(_at(question, each), family) > budget),
-        ),
-        1,
-    )
+    within = bisect_left(_POWERS, True, key=lambda each: _least_cost(_at(question, each), family) > budget)
+    power, stride = _POWERS[max(0, within - 1)], 1
     found = []
     while high - low > 1:
         rate = _STEP**power
         (answer,) = yield from search(_at(question, power), [family])
         served = affordable(rate, answer.best.bill, budget) if answer.best else 0
-        found.append((served, rate, answer))
+        # Protocol messages are not linear in the rate, so only a nearby rate tells what the budget buys.
+        is_near = served >= rate / _STEP**2
+        found.append(
+            (
+                served * is_near,
+                rate,
+                answer if is_near else replace(answer, trials=[], excuse="none is within the budget and the SLO"),
+            )
+        )
         if served == rate:
             low, power = power, power + stride
+        elif is_near:
+            break
         else:
-            low, high, power = max(low, math.floor(math.log(served or 1, _STEP))), power, power - stride
+            high, power = power, math.ceil(math.log(served, _STEP)) if served else power - stride
         power, stride = power if low < power < high else (low + high) // 2, 2 * stride
     return max(found, key=lambda each: each[0])[1:]
 

@@ -1,0 +1,207 @@
+"""The flow model: where the requests and the log of a constant load go, and what they use."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from functools import cached_property
+from typing import NamedTuple
+
+from eraft_analysis.design.design import NO_LEASE, READ_LEASES, Design
+from eraft_analysis.design.load import Level
+from eraft_analysis.design.question import Machine, Question
+
+#: Roughly what a request or reply takes beyond its value, and a packet beyond its payload.
+_HEADER_BYTES, _PACKET_OVERHEAD = 50, 1.04
+#: The inputs of a full turn, as in a node's utilisation.
+_BATCH = 64
+#: The least that a heartbeat, a ReadIndex request or a reply to one takes.
+_CONTROL_BYTES = 20
+
+
+class Node(NamedTuple):
+    """The busiest machine of a role at a site."""
+
+    site: int
+    role: str
+    machine: Machine
+    reads: float
+    #: How many copies of the whole log it sends.
+    copies: float
+
+
+class Flows:
+    """Where the requests and the log of one load level go."""
+
+    def __init__(self, question: Question, design: Design, level: Level) -> None:
+        """Route the load."""
+        self.question, self.design, self.level = question, design, level
+        self.sites = range(len(question.sites))
+        self.members = design.members
+        self.writes = sum(level.writes)
+        spread = design.hosts or [min(1, count) for count in design.voters]
+        #: The share of the keys that each site leads.
+        self.leaders = (
+            {site: count / sum(spread) for site, count in enumerate(spread) if count}
+            if design.leader is None
+            else {design.leader: 1.0}
+        )
+        #: The site whose replicas serve each site's reads; None for the leader.
+        self.servers = [self._server(site) for site in self.sites]
+
+    def _server(self, site: int) -> int | None:
+        path = self.design.read_from
+        if self.design.observers[site] and not (path == "leader-only" and self.level.is_linearizable):
+            return site
+        return self._nearest_member(site) if path == "nearest" or not self.level.is_linearizable else None
+
+    def _nearest_member(self, site: int) -> int:
+        return min(
+            (other for other in self.sites if self.members[other]), key=self.question.round_trips[site].__getitem__
+        )
+
+    def _leader_copies(self, leader: int, site: int) -> int:
+        followers = self.members[site] - (site == leader)
+        if secretaries := self.design.secretaries[site]:
+            return min(secretaries, followers + self.design.observers[site])
+        return min(1, followers) if self.design.relays else followers
+
+    def reads_of(self, server: int | None) -> float:
+        """Those per second that go to a site's replicas, or to the leader."""
+        return sum(rate for rate, chosen in zip(self.level.reads, self.servers, strict=True) if chosen == server)
+
+    def _reading_members(self, site: int) -> int:
+        return self.members[site] if self.design.read_from == "nearest" or not self.design.observers[site] else 0
+
+    def _reads_per_replica(self, site: int) -> float:
+        """Replicas share their site's reads equally, since clients avoid one only when it is saturated."""
+        return self.reads_of(site) / max(1, self._reading_members(site) + self.design.observers[site])
+
+    def _index_requests(self, site: int) -> float:
+        """Per second: a member sends at most one per turn, and an observer one per interval."""
+        if not self.level.is_linearizable or self.design.lease == READ_LEASES:
+            return 0
+        reads, turn = self._reads_per_replica(site), self.question.machines[self.design.machine].cpu_per_turn
+        observer = _batches(reads, max(turn, self.question.intervals["read_index_interval"]))
+        return self._reading_members(site) * _batches(reads, turn) + self.design.observers[site] * observer
+
+    @cached_property
+    def _read_rounds(self) -> float:
+        """The heartbeat rounds per second, of all groups, that confirm reads."""
+        if not self.level.is_linearizable or self.design.lease != NO_LEASE:
+            return 0
+        requests = self.reads_of(None) + sum(map(self._index_requests, self.sites))
+        return _batches(requests, self.question.intervals["read_batch"] / self.design.groups)
+
+    @cached_property
+    def bytes(self) -> list[list[float]]:
+        """Per second from site to site; within a site, only those between its zones."""
+        level, sent = self.level, [[0.0 for _ in self.sites] for _ in self.sites]
+        log = self.writes * (level.write_bytes + _HEADER_BYTES)
+
+        def exchange(client: int, server: int, rate: float, request: float, reply: float) -> None:
+            rate *= 1 if client != server else 1 - 1 / len(self.question.zones[client])
+            sent[client][server] += rate * (request + _HEADER_BYTES)
+            sent[server][client] += rate * (reply + _HEADER_BYTES)
+
+        for leader, share in self.leaders.items():
+            for site, server in enumerate(self.servers):
+                exchange(site, leader, share * level.writes[site], level.write_bytes, 0)
+                exchange(site, leader if server is None else server, share * level.reads[site], 0, level.read_bytes)
+                nodes = self.members[site] + self.design.observers[site] + self.design.secretaries[site]
+                remote = 0 if site == leader else self._leader_copies(leader, site)
+                sent[leader][site] += share * log * remote
+                if site != leader:
+                    control = (
+                        share
+                        * _CONTROL_BYTES
+                        * (self._read_rounds * self.design.voters[site] + self._index_requests(site))
+                    )
+                    sent[leader][site] += control
+                    sent[site][leader] += control
+                if self.design.observers[site] == nodes > 0:
+                    sent[self._nearest_member(site)][site] += share * log
+                if nodes and len(self.question.zones[site]) > 1:
+                    sent[site][site] += share * log * (nodes - max(1, remote))
+        return sent
+
+    @property
+    def usd_per_day(self) -> float:
+        """The price of those bytes."""
+        return 86400 * sum(
+            self.bytes[a][b] * self.question.links[a][b].usd_per_byte for a in self.sites for b in self.sites
+        )
+
+    def nodes(self) -> Iterator[Node]:
+        """By site: the leader, a follower, an observer and a secretary, where there is one."""
+        design, machines = self.design, self.question.machines
+        member, fleet = machines[design.machine], machines[design.fleet_machine]
+        for site in self.sites:
+            observers, secretaries = design.observers[site], design.secretaries[site]
+            each = self._reads_per_replica(site)
+            own = each * self.held(site) if self._reading_members(site) else 0
+            followers = self.members[site] - (site == design.leader)
+            feeds = int(observers > 0 and not secretaries)
+            if site in self.leaders:
+                hosts = design.voter_machines[site]
+                led = math.ceil(self.leaders[site] * design.groups / hosts - 1e-9) / design.groups
+                copies = sum(self._leader_copies(site, other) for other in self.sites) + (0 if followers else feeds)
+                yield Node(site, "leader", member, own + led * self.reads_of(None), led * copies)
+            if followers:
+                relayed = followers - 1 if design.relays and not secretaries else 0
+                yield Node(site, "follower", member, own, max(feeds, relayed) * self.held(site))
+            if observers:
+                yield Node(site, "observer", fleet, each, 0)
+            if secretaries:
+                # Further observers feed each other.
+                yield Node(site, "secretary", fleet, 0, math.ceil(followers / secretaries) + min(observers, 2))
+
+    def held(self, site: int) -> float:
+        """The share of the keys on the site's fullest machine."""
+        design = self.design
+        return (
+            math.ceil(design.groups * design.voters[site] / design.voter_machines[site]) / design.groups
+            if design.voters[site]
+            else 1
+        )
+
+    def utilisation(self, node: Node) -> float:
+        """The share of its NIC or of its CPU capacity, whichever is higher."""
+        machine, level = node.machine, self.level
+        sent = node.reads * (level.read_bytes + _HEADER_BYTES) + node.copies * self.writes * (
+            level.write_bytes + _HEADER_BYTES
+        )
+        request = machine.cpu_per_operation + 2 * machine.cpu_per_message + machine.cpu_per_turn / _BATCH
+        cpu = (node.reads + self.writes * self.held(node.site)) * request + sent / 1024 * machine.cpu_per_kib
+        return max(sent * _PACKET_OVERHEAD / machine.egress, cpu)
+
+    def cpu_busy(self, node: Node) -> float:
+        """Its raw CPU ratio: at light load, every message costs a turn."""
+        messages = node.reads + 2 * self.writes * self.held(node.site)
+        if node.role == "leader":
+            messages += self.writes * node.copies
+            messages += self._read_rounds / self.design.groups * (sum(self.members) - 1)
+        return 1 - math.exp(-messages * node.machine.cpu_per_turn)
+
+    def latencies(self) -> Iterator[tuple[str, int, float]]:
+        """The round trips, in seconds, that each site's `read` and `write` cannot avoid."""
+        design, trips = self.design, self.question.round_trips
+        for leader in self.leaders:
+            others = sorted(
+                trips[leader][site] for site in self.sites for _ in range(design.voters[site] - (site == leader))
+            )
+            quorum = [0, *others][sum(design.voters) // 2]
+            for site, server in enumerate(self.servers):
+                if self.level.writes[site]:
+                    yield "write", site, trips[site][leader] + quorum
+                if self.level.reads[site]:
+                    server = leader if server is None else server
+                    asks_quorum = design.observers[site] and self.question.pinned("fleet.read_index") == "quorum"
+                    asks_leader = self.level.is_linearizable and design.lease != READ_LEASES and not asks_quorum
+                    index = trips[server][leader] + (quorum if design.lease == NO_LEASE else 0)
+                    yield "read", site, trips[site][server] + (index if asks_leader else 0)
+
+
+def _batches(rate: float, interval: float) -> float:
+    """How many batches per second Poisson arrivals form, if batches are at least an interval apart."""
+    return rate / (rate * interval + math.exp(-rate * interval))
