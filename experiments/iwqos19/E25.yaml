@@ -1,5 +1,6 @@
 # E25, the map. `eraft reproduce` searches each family's cheapest design for every cell; `eraft sweep` runs only these voters.
-# The cells `leases-*` have clients in two more regions, and every family may use leases there. The reference set-up is in
+# The cells `leases-*` have clients in two more regions, and every family may use leases there. Their write SLO is 1 s: with a
+# lease in Tokyo, its writes take two round trips of 150 ms, and a third when TCP's window has shrunk. The reference set-up is in
 # docs/reproduction.md.
 name: E25
 sites: [us-east-1, us-west-2, eu-central-1]
@@ -36,12 +37,12 @@ sweep:
     replicas-5-3Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 3Mbps}
     replicas-5-10Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 10Mbps}
     replicas-5-100Mbps: {group.voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, links.bandwidth: 100Mbps}
-    leases-1-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 10ms, "workload[0].mix": {read: 99, update: 1}}
-    leases-1-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 100ms, "workload[0].mix": {read: 99, update: 1}}
-    leases-1-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 200ms, "workload[0].mix": {read: 99, update: 1}}
-    leases-5-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 10ms, "workload[0].mix": {read: 95, update: 5}}
-    leases-5-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 100ms, "workload[0].mix": {read: 95, update: 5}}
-    leases-5-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 200ms, "workload[0].mix": {read: 95, update: 5}}
-    leases-20-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 10ms, "workload[0].mix": {read: 80, update: 20}}
-    leases-20-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 100ms, "workload[0].mix": {read: 80, update: 20}}
-    leases-20-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo.read: 200ms, "workload[0].mix": {read: 80, update: 20}}
+    leases-1-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 10ms, write: 1s}, "workload[0].mix": {read: 99, update: 1}}
+    leases-1-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 100ms, write: 1s}, "workload[0].mix": {read: 99, update: 1}}
+    leases-1-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 200ms, write: 1s}, "workload[0].mix": {read: 99, update: 1}}
+    leases-5-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 10ms, write: 1s}, "workload[0].mix": {read: 95, update: 5}}
+    leases-5-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 100ms, write: 1s}, "workload[0].mix": {read: 95, update: 5}}
+    leases-5-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 200ms, write: 1s}, "workload[0].mix": {read: 95, update: 5}}
+    leases-20-10ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 10ms, write: 1s}, "workload[0].mix": {read: 80, update: 20}}
+    leases-20-100ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 100ms, write: 1s}, "workload[0].mix": {read: 80, update: 20}}
+    leases-20-200ms: {sites: [us-east-1, us-west-2, eu-central-1, eu-west-1, ap-northeast-1], slo: {read: 200ms, write: 1s}, "workload[0].mix": {read: 80, update: 20}}

@@ -76,26 +76,25 @@ def _frontier(question: Question, trials: Sequence[Trial]) -> Figure:
         for family, style in styles.items()
         if any(trial.design.family == family for trial in passing)
     ]
+    highest = max(trial.cost for trial in passing if trial.is_confirmed)
     panels = made.subplots(1, len(kinds), sharey=True, squeeze=False)[0]
     for axes, kind in zip(panels, kinds, strict=True):
         points = {trial: (p99, trial.cost) for trial in passing if (p99 := trial.p99_ms(kind))}
-        handles += axes.step(
-            *zip(*pareto(list(points.values())), strict=True),
-            where="post",
-            color=theme.GREY,
-            linewidth=0.9,
-            label="frontier",
-        )
+        front = pareto(list(points.values()))
+        highest = max(highest, front[0][1])
+        steps = zip(*front, (max(points.values())[0], front[-1][1]), strict=True)
+        handles += axes.step(*steps, where="post", color=theme.GREY, linewidth=0.9, label="frontier")
         for trial, point in reversed(points.items()):
-            axes.plot(
-                *point, **styles[trial.design.family], markersize=5, fillstyle="full" if trial.is_confirmed else "none"
-            )
+            own = pareto([each for other, each in points.items() if other.design.family == trial.design.family])
+            if trial.is_confirmed or point in own:
+                fill = "full" if trial.is_confirmed else "none"
+                axes.plot(*point, **styles[trial.design.family], markersize=5, fillstyle=fill)
         if question.resolved["slo"][kind] != "none":
             handles.append(
                 axes.axvline(1000 * question.slo[kind], color=theme.BLACK, linewidth=0.8, linestyle="--", label="SLO")
             )
         axes.set(xlabel=f"{kind.capitalize()} p99 at the slowest site (ms)", xlim=(0, 1.03 * axes.get_xlim()[1]))
-    panels[0].set(ylabel="USD per day", ylim=(0, 1.08 * max(trial.cost for trial in passing) or 1))
+    panels[0].set(ylabel="USD per day", ylim=(0, 1.3 * highest or 1))
     frame.legend(made, handles)
     return made
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
 from statistics import fmean
@@ -91,17 +93,19 @@ class Trial:
     def _run_whole(self, stage: str, seeds: Iterable[int]) -> Task[None]:
         self.outcomes = yield [specs.whole(self.question, self.design, seed) for seed in seeds]
         self.bills = [outcome.bill for outcome in self.outcomes if not outcome.error]
-        self.stage, self.problem = stage, _first(self._miss(each) or self._credits(each, 1) for each in self.outcomes)
+        self.stage, self.problem = stage, _first(self._miss([each]) or self._credits(each, 1) for each in self.outcomes)
 
     def _run_steady(self, stage: str, seeds: Iterable[int], stretch: int) -> Task[None]:
         self.outcomes = yield [
             specs.probe(self.question, self.design, self._peak, seed, stretch=stretch) for seed in seeds
         ]
         self.bills = [self._projected(outcome) for outcome in self.outcomes if not outcome.error]
+        # A site may write only a dozen times in one of these runs.
+        miss = self._miss(self.outcomes, doubt=2 if stage == PROBE else 0)
         mean = self.question.load.mean_rate / sum(self._peak.rates)
         self.stage, self.problem = (
             stage,
-            _first(_saturation(each) or self._miss(each) or self._credits(each, mean) for each in self.outcomes),
+            _first(_saturation(each) or miss or self._credits(each, mean) for each in self.outcomes),
         )
 
     def _projected(self, outcome: Outcome) -> dict[str, float]:
@@ -115,13 +119,18 @@ class Trial:
         factor = self.estimate.transfer / expected if expected else 1
         return self.estimate.rent | {item: factor * cost for item, cost in outcome.steady_transfer.items()}
 
-    def _miss(self, outcome: Outcome) -> str:
-        share, what = outcome.worst()
-        return outcome.error or (
-            f"only {100 * share:.5g} % of the {what} are within the SLO"
-            if 100 * share < self.question.goal.percentile
-            else ""
-        )
+    def _miss(self, outcomes: list[Outcome], doubt: float = 0) -> str:
+        """Judge these runs together, and forgive misses within `doubt` standard deviations of those allowed."""
+        offered: Counter[str] = Counter()
+        good: Counter[str] = Counter()
+        for line in (line for outcome in outcomes for line in outcome.operations):
+            offered[what := f"{line['operation']}s from {line['site']}"] += line["offered"]
+            good[what] += line["good"]
+        for what in sorted(offered, key=lambda what: good[what] / offered[what]):
+            allowed = offered[what] * (100 - self.question.goal.percentile) / 100
+            if offered[what] - good[what] > allowed + doubt * math.sqrt(allowed + 0.25):
+                return f"only {100 * good[what] / offered[what]:.5g} % of the {what} are within the SLO"
+        return _first(outcome.error for outcome in outcomes) or ("" if offered else "no operation follows the warm-up")
 
     def _credits(self, outcome: Outcome, factor: float) -> str:
         baselines = self.question.cpu_baselines.items()
@@ -142,7 +151,7 @@ def _outage(target: str, outcome: Outcome) -> str:
     share, what = outcome.worst("ok")
     if not share:
         return f"no {what} succeed after the crash of {target}"
-    return f"a group is unavailable after the crash of {target}" if outcome.unavailable > outcome.seconds / 2 else ""
+    return f"a group has no leader after the crash of {target}" if outcome.leaderless > outcome.seconds / 2 else ""
 
 
 def _first(problems: Iterable[str]) -> str:

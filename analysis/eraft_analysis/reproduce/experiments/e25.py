@@ -44,7 +44,7 @@ def winner(found: dict[str, float]) -> str | None:
 def _label(found: dict[str, float]) -> str:
     """The winner, and what geo-raft costs instead; or the runner-up, if geo-raft wins."""
     if (best := winner(found)) is None:
-        return "none meets\nthe SLO"
+        return "no design\nfound"
     other = GEO_RAFT if best != GEO_RAFT else winner({name: cost for name, cost in found.items() if name != best})
     margin = f"{round(100 * (found[other] / found[best] - 1)):+} %" if other in found else "none"
     return f"{best} ${found[best]:.2f}\n({other or 'others'}: {margin})"
