@@ -28,8 +28,6 @@ class Outcome:
     #: The directory, if it was kept.
     run: str = ""
     seconds: float = 0
-    #: Seconds without a leader, summed over groups.
-    leaderless: float = 0
     #: The summary's lines for each site and kind of operation.
     operations: list[dict[str, Any]] = field(default_factory=list)
     #: USD per day by item.
@@ -81,7 +79,6 @@ def measure(run: Path) -> Outcome:
     busy = sorted((ratio, types[node]) for node, ratio in _means(steady, "cpu_busy_ratio").items() if node in types)
     return Outcome(
         seconds=end - start,
-        leaderless=summary["leaderless_ms"] / 1000,
         operations=[
             line for line in summary["operations"] if ALL not in (line["site"], line["operation"]) and line["offered"]
         ],

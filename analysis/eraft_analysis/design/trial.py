@@ -6,6 +6,7 @@ import math
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
+from functools import partial
 from statistics import fmean
 
 from eraft_analysis.design import specs
@@ -19,6 +20,8 @@ from eraft_analysis.design.tasks import Task
 PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation"
 #: A few seconds do not show the queue that builds behind a busier NIC.
 SATURATED = 0.95
+#: The share of operations that must succeed after a failure. The loss of one of 16 groups leaves less.
+_AVAILABLE = 0.98
 
 
 class Trial:
@@ -78,11 +81,13 @@ class Trial:
             return
         question, goal = self.question, self.question.goal
         targets = specs.crashes(question, self.design)
-        outcomes = yield [
-            specs.probe(question, self.design, self._peak, goal.search_seed, target) for target in targets
-        ]
+        crash = partial(specs.probe, question, self.design, seed=goal.search_seed)
+        outcomes = yield [crash(self._peak, crash=target) for target in targets]
         self.stage, self.failures = FAILURE, dict(zip(targets, outcomes, strict=True))
-        self.problem = _first(map(_outage, targets, outcomes))
+        # The survivors may only be overloaded, which is reported but is no loss of the quorum.
+        doubtful = [target for target, outcome in self.failures.items() if _outage(target, outcome)]
+        outcomes = yield [crash(self._peak.scaled(0.1), crash=target) for target in doubtful]
+        self.problem = _first([*(each.error for each in self.failures.values()), *map(_outage, doubtful, outcomes)])
         if not self.problem:
             yield from (
                 self._run_steady(CONFIRMATION, goal.seeds, stretch=2)
@@ -149,9 +154,7 @@ def _outage(target: str, outcome: Outcome) -> str:
     if outcome.error or not outcome.injected_faults:
         return outcome.error or f"the crash of {target} could not be injected"
     share, what = outcome.worst("ok")
-    if not share:
-        return f"no {what} succeed after the crash of {target}"
-    return f"a group has no leader after the crash of {target}" if outcome.leaderless > outcome.seconds / 2 else ""
+    return "" if share >= _AVAILABLE else f"only {100 * share:.0f} % of the {what} succeed after the crash of {target}"
 
 
 def _first(problems: Iterable[str]) -> str:
