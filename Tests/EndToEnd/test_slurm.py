@@ -101,6 +101,18 @@ def test_a_job_on_another_cluster(sweep):
     assert "--clusters=other" in sweep.called("scontrol")[0]
 
 
+def test_a_design_search_gives_the_same_table_as_without_slurm(sweep):
+    (sweep.lab.directory / "question.yaml").write_text(
+        "{sites: [us-east-1], workload: [{rate: 10/s}], slo: {read: 1s}, duration: 10min, system: raft,\n"
+        " resources: m5.large, clients: {read_from: leader},\n"
+        " group: {voters: {us-east-1: 3}, learners: {}, relay: {followers: false}}}"
+    )
+    for name, options in (("here", []), ("jobs", ["--slurm", "--sbatch=--partition=second"])):
+        sweep.lab.run(ERAFT, "design", "question.yaml", "--out", sweep.out / name, *options)
+    assert (sweep.out / "jobs" / "designs.csv").read_text() == (sweep.out / "here" / "designs.csv").read_text()
+    assert ["--partition=second" in call for call in sweep.called("sbatch")] == [True] * 4
+
+
 def test_max_submit_jobs(sweep):
     reject = 'echo "sbatch: error: AssocMaxSubmitJobLimit" >&2; exit 1'
     sweep.wrap("sbatch", f'case $call in *"--array=1-1 "*) real ;; *) {reject} ;; esac')

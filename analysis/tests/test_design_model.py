@@ -92,6 +92,14 @@ def test_the_latency_bound_is_below_the_measured_latency_and_near_it(tmp_path, l
     assert 0 <= trial.p99_ms("read") - 995 * trial.estimate.latency[0] < 5
 
 
+def test_a_cheap_state_transfer_does_not_lower_the_price_of_dear_requests(tmp_path):
+    sites = [*SITES[:2], "ap-northeast-1"]
+    load = {"mix": {"update": 1}, "rate": {sites[2]: "60/s"}, "value": "8KiB", "keys": {"count": 3900}}
+    trial = Trial(asked(tmp_path, sites=sites, workload=[load]), design(voters=(3, 0, 0), observers=(0, 0, 1)))
+    Runner(str(ERAFT), tmp_path).complete(trial.probe())
+    assert trial.bill["transfer between sites"] == pytest.approx(60 * 8192 * 86400 / 2**30 * (0.09 + 0.02), rel=0.04)
+
+
 def test_no_candidate_changes_a_pinned_key(tmp_path):
     group = {"voters": dict(zip(SITES, (2, 2, 1), strict=True)), "leader": SITES[1]}
     question = asked(tmp_path, group=group, clients={"read_from": "nearest"}, workload=[LOAD | {"rate": "100/s"}])

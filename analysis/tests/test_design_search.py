@@ -38,7 +38,7 @@ def test_the_search_finds_the_optimum_of_an_enumeration(tmp_path, complete, fami
     (answer,) = complete(search(question, [family]))
     found = Trial(question, answer.best.design)
     complete(found.probe())
-    assert found.cost <= 1.02 * min(trial.cost for trial in passing)
+    assert found.cost <= 1.01 * min(trial.cost for trial in passing)
 
 
 def test_more_effort_repeats_the_smaller_search_first(tmp_path, complete):

@@ -11,6 +11,7 @@ from typing import Any
 from eraft_analysis.evaluate.measures import table
 from eraft_analysis.run import ALL, READS
 
+Row = dict[str, str]
 _ROLES = {"voter": "voters", "learner": "learners", "secretary": "secretaries", "observer": "observers"}
 TRANSFERS = BETWEEN_SITES, BETWEEN_ZONES = ("transfer between sites", "transfer between zones")
 #: The items of a bill.
@@ -84,8 +85,7 @@ def measure(run: Path) -> Outcome:
         ],
         bill=bill,
         steady_transfer={
-            item: bill[item] * end / (end - start) * _sent(steady, scope) / max(1, _sent(traffic, scope))
-            for item, scope in ((BETWEEN_SITES, "wan"), (BETWEEN_ZONES, "local"))
+            item: _steady_cost(item, costs, traffic, steady) * 86400 / (end - start) for item in TRANSFERS
         },
         nic=max(((ratio, node) for node, ratio in _means(steady, "nic_busy_ratio").items()), default=(0, "")),
         cpu={name: ratio for ratio, name in busy},
@@ -95,19 +95,33 @@ def measure(run: Path) -> Outcome:
     )
 
 
-def _item(line: dict[str, str]) -> str:
+def _item(line: Row) -> str:
     if line["kind"] == "transfer":
         return BETWEEN_ZONES if line["site"] == line["detail"] else BETWEEN_SITES
     return "disks" if line["kind"] == "disk" else _ROLES[line["role"]]
 
 
-def _sent(rows: list[dict[str, str]], scope: str) -> int:
-    return sum(
-        int(row["weight"]) * (int(row[f"{scope}_bytes_out"]) + int(row[f"{scope}_request_bytes"] or 0)) for row in rows
-    )
+def _steady_cost(item: str, costs: list[Row], traffic: list[Row], steady: list[Row]) -> float:
+    """Prices differ by sender, and a state transfer in the warm-up has other senders than the load."""
+    scope = "wan" if item == BETWEEN_SITES else "local"
+    lines = [line for line in costs if _item(line) == item]
+    found = requests = 0.0
+    for site in dict.fromkeys(line["site"] for line in lines):
+        usd, sent = (sum(float(line[name]) for line in lines if line["site"] == site) for name in ("cost_usd", "bytes"))
+        whole, part = (
+            _sum([row for row in rows if row["site"] == site], f"{scope}_bytes_out") for rows in (traffic, steady)
+        )
+        found += usd * part / max(1, sent)
+        # What its nodes did not send, its clients did.
+        requests += usd * (1 - whole / max(1, sent))
+    return found + requests * _sum(steady, f"{scope}_request_bytes") / max(1, _sum(traffic, f"{scope}_request_bytes"))
 
 
-def _means(rows: list[dict[str, str]], column: str) -> dict[str, float]:
+def _sum(rows: list[Row], column: str) -> int:
+    return sum(int(row["weight"]) * int(row[column] or 0) for row in rows)
+
+
+def _means(rows: list[Row], column: str) -> dict[str, float]:
     total: dict[str, float] = defaultdict(float)
     busy: dict[str, float] = defaultdict(float)
     for row in rows:
