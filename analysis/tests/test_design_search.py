@@ -155,6 +155,15 @@ def test_goodput_without_a_budget_is_what_the_nics_carry(tmp_path, complete):
     assert 0.8 < rate * 65536 * 8 / (3 * 64e6) < 0.95
 
 
+def test_geo_raft_gets_the_fleet_that_a_high_rate_needs(tmp_path, complete):
+    load = {"mix": "ycsb-b", "rate": "3200/s", "value": "8KiB", "keys": {"count": 1000}}
+    group = {"voters": dict(zip(SITES, (2, 2, 1), strict=True))}
+    question = asked(tmp_path, group=group, workload=[load], slo={"read": "400ms", "write": "400ms"})
+    raft, geo_raft = complete(search(question, ["raft", "geo-raft"]))
+    assert raft.best is None
+    assert any(geo_raft.best.design.secretaries)
+
+
 def test_the_map_uses_and_reports_the_spec_that_it_ran(tmp_path):
     cells = {"writes-5-loose": {}, "writes-5-tight": {"slo.write": "20ms"}}
     written(
