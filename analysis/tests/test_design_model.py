@@ -100,6 +100,42 @@ def test_a_cheap_state_transfer_does_not_lower_the_price_of_dear_requests(tmp_pa
     assert trial.bill["transfer between sites"] == pytest.approx(60 * 8192 * 86400 / 2**30 * (0.09 + 0.02), rel=0.04)
 
 
+def test_the_daily_bill_does_not_depend_on_the_length_of_the_run(tmp_path):
+    load = {"rate": "150/s", "mix": {"read": 9, "update": 1}, "value": "16KiB", "keys": {"count": 10_000}}
+    costs = []
+    for length in ("10min", "24h"):
+        trial = Trial(
+            asked(tmp_path, Goal(), workload=[load], duration=length),
+            design(voters=(3, 0, 0), observers=(0, 1, 1), market="on-demand"),
+        )
+        Runner(str(ERAFT), tmp_path).complete(trial.run_curve())
+        costs.append(trial.cost)
+    assert costs[0] == pytest.approx(costs[1], rel=0.05)
+
+
+def test_a_probe_with_observers_has_the_cross_zone_bill_of_a_whole_run(tmp_path):
+    question = asked(
+        tmp_path, Goal(), zones=3, workload=[{"rate": {SITES[0]: "1000/s"}, "value": "1KiB"}], sampling={"window": "1s"}
+    )
+    trial, costs = Trial(question, design(voters=(3, 0, 0), observers=(1, 0, 0), market="on-demand")), []
+    for test in (trial.probe, trial.run_curve):
+        Runner(str(ERAFT), tmp_path).complete(test())
+        costs.append(trial.bill["transfer between zones"])
+    assert costs[0] == pytest.approx(costs[1], rel=0.05)
+
+
+def test_an_hour_of_writes_does_not_use_up_the_cpu_credits_of_a_day(tmp_path):
+    phases = [
+        {"rate": "100/s", "value": "1KiB"},
+        {"from": "8h", "rate": "600/s", "mix": {"update": 1}},
+        {"from": "9h", "rate": "500/s", "mix": "ycsb-b"},
+    ]
+    trial = Trial(asked(tmp_path, Goal(), resources=None, workload=phases), design(learners=(0, 1, 0)))
+    for test in (trial.probe, trial.run_curve):
+        Runner(str(ERAFT), tmp_path).complete(test())
+        assert trial.problem == ""
+
+
 def test_no_candidate_changes_a_pinned_key(tmp_path):
     group = {"voters": dict(zip(SITES, (2, 2, 1), strict=True)), "leader": SITES[1]}
     question = asked(tmp_path, group=group, clients={"read_from": "nearest"}, workload=[LOAD | {"rate": "100/s"}])

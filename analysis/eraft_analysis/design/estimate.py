@@ -77,6 +77,15 @@ class Estimate:
         return max(used.values(), default=0)
 
     @cached_property
+    def mean_cpu_share(self) -> float:
+        """The busiest CPU's mean ratio, as a share of that under the bottleneck's load."""
+
+        def busiest(flows: Flows) -> float:
+            return max(map(flows.cpu_busy, flows.nodes()))
+
+        return sum(share * busiest(flows) for flows, share in self._means) / (busiest(self.bottleneck[2]) or 1)
+
+    @cached_property
     def utilisation(self) -> float:
         """Of the scarcest resource that only a simulation can judge."""
         return max(self.bottleneck[0], self.credit_use)
@@ -98,10 +107,11 @@ class Estimate:
         for _, node, flows in self._loads:
             held, machine = flows.held(node.site), node.machine
             if node.role != "secretary":
+                state = held * self.question.state_bytes
                 found.append(
                     (
-                        held * self.question.state_bytes / machine.memory,
-                        f"the state exceeds the memory of {machine.name}",
+                        state / machine.memory,
+                        f"{state / 2**30:.1f} GiB of state exceed the memory of {machine.name} (see instance_types)",
                         node.site,
                     )
                 )

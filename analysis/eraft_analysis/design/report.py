@@ -64,9 +64,9 @@ def pareto(points: Sequence[tuple[float, float]]) -> list[tuple[float, float]]:
 
 
 def _frontier(question: Question, trials: Sequence[Trial]) -> Figure:
-    made = frame.titled("Cost against latency", "filled: confirmed; hollow: unconfirmed", height=3)
+    made = frame.titled("Cost against latency", "filled: confirmed; hollow: faster, but unconfirmed", height=3)
     passing = [trial for trial in trials if not trial.problem]
-    kinds = [kind for kind in ("read", "write") if any(trial.p99_ms(kind) for trial in passing)]
+    kinds = [kind for kind in ("read", "write") if any(trial.p99_ms(kind) for trial in passing if trial.is_confirmed)]
     styles = {
         family: {"color": theme.colour(number), "marker": theme.marker(number), "linestyle": ""}
         for number, family in enumerate(FAMILIES)
@@ -80,6 +80,13 @@ def _frontier(question: Question, trials: Sequence[Trial]) -> Figure:
     panels = made.subplots(1, len(kinds), sharey=True, squeeze=False)[0]
     for axes, kind in zip(panels, kinds, strict=True):
         points = {trial: (p99, trial.cost) for trial in passing if (p99 := trial.p99_ms(kind))}
+        # Projections run low, so a design that is no faster than its family's answer would only promise a false saving.
+        answers = {trial.design.family: p99 for trial, (p99, _) in reversed(points.items()) if trial.is_confirmed}
+        points = {
+            trial: point
+            for trial, point in points.items()
+            if trial.is_confirmed or point[0] < 0.9 * answers.get(trial.design.family, 0)
+        }
         front = pareto(list(points.values()))
         highest = max(highest, front[0][1])
         steps = zip(*front, (max(points.values())[0], front[-1][1]), strict=True)
@@ -109,8 +116,14 @@ def _bills(question: Question, winners: Sequence[Trial]) -> Figure:
             starts = [sum(trial.bill[earlier] for earlier in ITEMS[:number]) for trial in winners]
             axes.barh([trial.design.family for trial in winners], costs, 0.7, starts, color=theme.colour(number))
             handles.append(Patch(color=theme.colour(number), label=item))
+    axes.bar_label(
+        axes.barh(range(len(winners)), 0, left=[trial.cost for trial in winners]),
+        [f"{trial.cost:.2f}" for trial in winners],
+        padding=3,
+        fontsize=7,
+    )
     axes.invert_yaxis()
-    axes.set(xlabel="USD per day")
+    axes.set(xlabel="USD per day", xlim=(0, 1.1 * max(trial.cost for trial in winners) or 1))
     axes.grid(axis="y", visible=False)
     frame.legend(made, handles)
     return made

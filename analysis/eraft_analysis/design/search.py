@@ -21,6 +21,8 @@ BATCHES, BATCH_SIZE, FINALISTS, POLICIES = 3, 6, 3, 2
 _UTILISATIONS = (1.1, SATURATED, 0.85, 0.7, 0.5)
 #: A saving of less than this share is not worth a run, or a more elaborate family.
 TIE = 0.01
+#: By how much a probe's projection is usually below the bill of the whole curve.
+_PROBE_ERROR = 0.03
 
 
 @dataclass(frozen=True)
@@ -98,7 +100,7 @@ class FamilySearch:
             yield from self._probe(islice(self._untried(self._challengers()), BATCH_SIZE))
 
     def finish(self, number: int) -> Task[None]:
-        """Confirm one more design that may be the cheapest. After a failure, try one with more room."""
+        """Confirm designs while one may be clearly cheaper. After a failure, try one with more room."""
         if best := self.answer.best:
             yield from self._confirm(replace(best.design, scaling=None), number)
         bound = (1 - TIE / 2) * self.trials[replace(best.design, scaling=None)].cost if best else math.inf
@@ -116,7 +118,7 @@ class FamilySearch:
             if self._space.is_market_open and any(outcome.revocations for outcome in self.trials[design].outcomes):
                 yield from self._probe([replace(design, market="on-demand")])
             if is_confirmed:
-                return
+                bound = min(bound, (1 - _PROBE_ERROR) * self.trials[design].cost)
 
     @property
     def answer(self) -> Answer:

@@ -26,7 +26,7 @@ def whole(question: Question, design: Design, seed: int) -> Spec:
     defaults: dict[str, Any] = {
         "name": question.resolved["name"],
         "duration": question.resolved["duration"],
-        "warmup": f"{min(seconds / 10, 1800):.0f}s",
+        "warmup": f"{min(max(seconds / 10, 300), 1800):.0f}s",
         "sampling": "auto",
         "resolution": None
         if question.pinned("sampling") in (None, "auto") or question.load.mean_rate < 1000
@@ -66,6 +66,9 @@ def probe(
     phase = resolved["workload"][level.phase]
     value, timeout = base_units(phase["value"]), duration(resolved["group"]["election_timeout"][1])
     keys = min(phase["keys"]["count"], _PROBE_KEYS, math.ceil(_PROBE_BYTES / max(1, value)))
+    if any(design.observers) and max(map(len, question.zones)) > 1 and design.lease != READ_LEASES:
+        # Traces do not show whether a state transfer crossed zones, so it must be too small to matter in the bill.
+        keys = min(keys, 64)
     start = math.ceil(5 + 3 * timeout + 2 * sum(design.observers) * keys * value / _slowest_path(question, design))
     warmup = start + (_SETTLING_SECONDS if crash is None else 1 + recovery_seconds(question))
     length = stretch * min(60, max(3, math.ceil(3000 / sum(level.rates))))

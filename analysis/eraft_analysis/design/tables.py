@@ -14,6 +14,7 @@ from eraft_analysis.design.question import CPU_BASELINES, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import Trial
+from eraft_analysis.evaluate.suite import duration
 from eraft_analysis.reproduce.statistics import interval
 
 
@@ -80,12 +81,14 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
         lines = ["No design was found that meets the SLO and survives the failure."]
         if nearest := closest(answers):
             lines += [f"Closest: {nearest.design.describe(question.sites)}.", f"It fails because {nearest.problem}."]
+            if nearest.problem.startswith("a read") and not question.goal.leases:
+                lines.append("With --leases, reads can be local.")
         if any(not trial.problem for trial in ranked(answers)):
             lines.append("Some designs passed their probe and were not tested further; a larger --effort tests more.")
         return lines
     row = record(best)
     spread = (
-        f" (95 % interval: {row['usd_per_day_low']:.2f} to {row['usd_per_day_high']:.2f})"
+        f" (95 % interval over seeds: {row['usd_per_day_low']:.2f} to {row['usd_per_day_high']:.2f})"
         if row["usd_per_day_low"]
         else ""
     )
@@ -95,7 +98,7 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
     target, outcome = min(best.failures.items(), key=lambda each: each[1].share("good"))
     if 100 * outcome.share("good") < question.goal.percentile:
         lines.append(
-            f"It survives, but misses the SLO, if {target} fails at the peak: {_percent(outcome.share('ok'))} of the "
+            f"It survives, but misses the SLO, after `crash: {target}` at the peak: {_percent(outcome.share('ok'))} of the "
             f"operations then succeed, and {_percent(outcome.share('good'))} are within the SLO."
         )
     return lines
@@ -118,6 +121,8 @@ def assumptions(question: Question) -> list[str]:
         )
     if question.pinned("resources") in list(CPU_BASELINES):
         lines.append(f"Assumed: {resolved['resources']} never runs out of CPU credits (resources).")
+    if duration(resolved["duration"]) < 86400:
+        lines.append("Assumed: this load repeats all day. So short a run meets few revocations (duration).")
     if not shares_machines(question):
         lines.append("Multi-Raft's groups have machines of their own, because of the policy, budget or spot voters.")
     if goal.survive == "zone" and question.pinned("zones") is None:

@@ -10,12 +10,13 @@ from functools import partial
 from statistics import fmean
 
 from eraft_analysis.design import specs
-from eraft_analysis.design.design import Design
+from eraft_analysis.design.design import GEO_RAFT, Design
 from eraft_analysis.design.estimate import Estimate
 from eraft_analysis.design.flows import Flows
 from eraft_analysis.design.outcome import ITEMS, Outcome
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.tasks import Task
+from eraft_analysis.evaluate.suite import duration
 
 PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation"
 #: A few seconds do not show the queue that builds behind a busier NIC.
@@ -97,7 +98,7 @@ class Trial:
 
     def _run_whole(self, stage: str, seeds: Iterable[int]) -> Task[None]:
         self.outcomes = yield [specs.whole(self.question, self.design, seed) for seed in seeds]
-        self.bills = [outcome.bill for outcome in self.outcomes if not outcome.error]
+        self.bills = [self._daily(outcome) for outcome in self.outcomes if not outcome.error]
         self.stage, self.problem = stage, _first(self._miss([each]) or self._credits(each, 1) for each in self.outcomes)
 
     def _run_steady(self, stage: str, seeds: Iterable[int], stretch: int) -> Task[None]:
@@ -107,11 +108,22 @@ class Trial:
         self.bills = [self._projected(outcome) for outcome in self.outcomes if not outcome.error]
         # A site may write only a dozen times in one of these runs.
         miss = self._miss(self.outcomes, doubt=2 if stage == PROBE else 0)
-        mean = self.question.load.mean_rate / sum(self._peak.rates)
         self.stage, self.problem = (
             stage,
-            _first(_saturation(each) or miss or self._credits(each, mean) for each in self.outcomes),
+            _first(
+                _saturation(each) or miss or self._credits(each, self.estimate.mean_cpu_share) for each in self.outcomes
+            ),
         )
+
+    def _daily(self, outcome: Outcome) -> dict[str, float]:
+        """A run shorter than a day must not multiply what it cost to start its fleet."""
+        days = duration(self.question.resolved["duration"]) / 86400
+        offered = sum(line["offered"] for line in outcome.operations)
+        if days >= 1 or self.design.family != GEO_RAFT or not offered:
+            return outcome.bill
+        factor = self.question.load.mean_rate * outcome.seconds / offered
+        steady = outcome.steady_transfer.items()
+        return outcome.bill | {item: days * outcome.bill[item] + (1 - days) * factor * cost for item, cost in steady}
 
     def _projected(self, outcome: Outcome) -> dict[str, float]:
         """A probe's bill for the whole curve: the model scales its transfer from the actual arrivals."""

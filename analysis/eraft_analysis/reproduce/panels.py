@@ -52,7 +52,7 @@ def draw(title: str, panels: Sequence[Panel], results: Results) -> Figure:
                     color=theme.colour(index),
                     error_kw={"elinewidth": 0.8},
                 )
-            text = "no design found" if value is None else f"{value.mean:,.{0 if value.mean >= 100 else 2}f}"
+            text = "no design found" if value is None else f"{value.mean:,.{0 if value.mean >= 1000 else 2}f}"
             end = 0 if value is None else max(0, value.mean + value.half)
             axes.annotate(text, (end, line), (3, 0), textcoords="offset points", va="center", fontsize=7)
         axes.set_yticks(range(len(panel.bars)), list(panel.bars), parse_math=False)
