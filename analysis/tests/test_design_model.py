@@ -103,9 +103,9 @@ def test_a_cheap_state_transfer_does_not_lower_the_price_of_dear_requests(tmp_pa
 def test_the_daily_bill_does_not_depend_on_the_length_of_the_run(tmp_path):
     load = {"rate": "150/s", "mix": {"read": 9, "update": 1}, "value": "16KiB", "keys": {"count": 10_000}}
     costs = []
-    for length in ("10min", "24h"):
+    for length, sampling in (("10min", "none"), ("24h", "auto")):
         trial = Trial(
-            asked(tmp_path, Goal(), workload=[load], duration=length),
+            asked(tmp_path, Goal(), workload=[load], duration=length, sampling=sampling),
             design(voters=(3, 0, 0), observers=(0, 1, 1), market="on-demand"),
         )
         Runner(str(ERAFT), tmp_path).complete(trial.run_curve())

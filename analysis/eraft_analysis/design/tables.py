@@ -98,8 +98,9 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
     target, outcome = min(best.failures.items(), key=lambda each: each[1].share("good"))
     if 100 * outcome.share("good") < question.goal.percentile:
         lines.append(
-            f"It survives, but misses the SLO, after `crash: {target}` at the peak: {_percent(outcome.share('ok'))} of the "
-            f"operations then succeed, and {_percent(outcome.share('good'))} are within the SLO."
+            f"It survives, but misses the SLO, after `crash: {target}` at the peak: "
+            f"{_percent(outcome.share('ok'))} of the operations then succeed, "
+            f"and {_percent(outcome.share('good'))} are within the SLO."
         )
     return lines
 

@@ -123,7 +123,14 @@ class Trial:
             return outcome.bill
         factor = self.question.load.mean_rate * outcome.seconds / offered
         steady = outcome.steady_transfer.items()
-        return outcome.bill | {item: days * outcome.bill[item] + (1 - days) * factor * cost for item, cost in steady}
+        # Instances are not billed until they launch.
+        billed = 1 - duration(self.question.resolved["spot"]["start_up"]) / 86400 / days
+        fleet = {role: outcome.bill[role] / billed for role in ("secretaries", "observers") if billed > 0}
+        return (
+            outcome.bill
+            | fleet
+            | {item: days * outcome.bill[item] + (1 - days) * factor * cost for item, cost in steady}
+        )
 
     def _projected(self, outcome: Outcome) -> dict[str, float]:
         """A probe's bill for the whole curve: the model scales its transfer from the actual arrivals."""
