@@ -62,7 +62,12 @@ class Trial:
         return min(outcome.worst()[0] for outcome in self.outcomes)
 
     def p99_ms(self, kind: str) -> float | None:
-        """Of a `read` or `write`, at the slowest site and seed."""
+        """Of a `read` or `write`, at the slowest site and seed; None if a probe lacked some site's."""
+        if self.stage == PROBE:
+            levels = [self._peak, *(level for level, _ in self.question.load.means)]
+            by_site = zip(*(level.reads if kind == "read" else level.writes for level in levels), strict=True)
+            if any(any(rates) and not rates[0] for rates in by_site):
+                return None
         return max(filter(None, (outcome.p99_ms(kind) for outcome in self.outcomes)), default=None)
 
     def probe(self) -> Task[None]:
