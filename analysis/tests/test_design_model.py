@@ -136,6 +136,22 @@ def test_an_hour_of_writes_does_not_use_up_the_cpu_credits_of_a_day(tmp_path):
         assert trial.problem == ""
 
 
+@pytest.mark.parametrize(
+    ("keys", "families"),
+    [
+        ({"system": "raft"}, "raft learners relays"),
+        ({"group": {"count": 3}}, "multi-raft"),
+        ({"group": {"learners": {SITES[0]: 1}, "relay": {"followers": False}}}, "learners"),
+        ({"fleet": {"observers": {SITES[0]: 1}}}, "geo-raft"),
+        ({"fleet": {"observers": {}, "secretaries": {}}}, "raft learners relays multi-raft"),
+        ({"policy": {"name": "reactive"}}, "learners relays geo-raft"),
+    ],
+)
+def test_pins_rule_out_families(tmp_path, keys, families):
+    question = asked(tmp_path, **keys)
+    assert [family for family in FAMILIES if not Space(question, family).conflict] == families.split()
+
+
 def test_no_candidate_changes_a_pinned_key(tmp_path):
     group = {"voters": dict(zip(SITES, (2, 2, 1), strict=True)), "leader": SITES[1]}
     question = asked(tmp_path, group=group, clients={"read_from": "nearest"}, workload=[LOAD | {"rate": "100/s"}])

@@ -41,6 +41,8 @@ def design(options: argparse.Namespace) -> int:
         answers = runner.complete(search(question))
         _write(question, answers, out)
         remarks = _remarks(options.eraft, answers, out)
+        if stopped := sum(trial.problem.startswith("max_simulated") for trial in tables.ranked(answers)):
+            remarks.append(f"designs rejected only because a run stayed unsteady: {stopped}; see max_simulated")
         remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
         report.write(question, answers, remarks, out)
     except KeyboardInterrupt:

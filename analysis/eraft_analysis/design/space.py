@@ -86,23 +86,21 @@ class Space:
     def conflict(self) -> str | None:
         """A pinned key that rules the family out."""
         pinned, family = self.question.pinned, self.family
-        policy, has = pinned("policy.name"), {role: any(counts) for role, counts in self._pins.items()}
-        conflicts = {
-            "system": pinned("system") not in (None, system_of(family), "bw-raft" if family == GEO_RAFT else None),
-            "group.count": pinned("group.count") is not None and (pinned("group.count") > 1) != (family == MULTI_RAFT),
-            "group.machines": "hosts" in has and family != MULTI_RAFT,
-            "group.learners": "learners" not in _ROLES[family]
-            if has.get("learners")
-            else "learners" in has and family == LEARNERS,
-            "group.relay.followers": pinned("group.relay.followers") is False and family == RELAYS,
-            "fleet": any(map(has.get, _ROLES[GEO_RAFT]))
-            if family != GEO_RAFT
-            else all(has.get(role) is False for role in _ROLES[GEO_RAFT]),
-            "policy.name": family != MULTI_RAFT
-            if policy == MULTI_RAFT
-            else policy not in (None, "none", "static", "follow-load", "external") and family in (RAFT, MULTI_RAFT),
-        }
-        return next((key for key, applies in conflicts.items() if applies), None)
+        present = {role for role, counts in self._pins.items() if any(counts)}
+        absent, policy, count = set(self._pins) - present, pinned("policy.name"), pinned("group.count")
+        if foreign := present - {"voters", *_ROLES[family]}:
+            return COUNT_KEYS[min(foreign)]
+        adds_replicas = policy not in (None, "none", "static", "follow-load", "external", MULTI_RAFT)
+        conflicts = (
+            ("system", pinned("system") not in (None, system_of(family), "bw-raft" if family == GEO_RAFT else None)),
+            ("group.count", count is not None and (count > 1) != (family == MULTI_RAFT)),
+            ("group.learners", family == LEARNERS and "learners" in absent),
+            ("group.relay.followers", family == RELAYS and pinned("group.relay.followers") is False),
+            ("fleet", family == GEO_RAFT and absent >= set(_ROLES[GEO_RAFT])),
+            ("policy.name", family != MULTI_RAFT and policy == MULTI_RAFT),
+            ("policy.name", family in (RAFT, MULTI_RAFT) and adds_replicas),
+        )
+        return next((key for key, applies in conflicts if applies), None)
 
     def contains(self, design: Design) -> bool:
         """Whether a design of this space is a possible answer."""

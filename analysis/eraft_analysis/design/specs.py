@@ -23,14 +23,13 @@ _SETTLING_SECONDS = 4
 def whole(question: Question, design: Design, seed: int) -> Spec:
     """The question's own run with this design; `best.yaml` is one of these."""
     seconds = duration(question.resolved["duration"])
+    lacks_weights = question.pinned("sampling") not in (None, "auto") and question.load.mean_rate >= 1000
     defaults: dict[str, Any] = {
         "name": question.resolved["name"],
         "duration": question.resolved["duration"],
         "warmup": f"{min(max(seconds / 10, 300), 1800):.0f}s",
         "sampling": "auto",
-        "resolution": None
-        if question.pinned("sampling") in (None, "auto") or question.load.mean_rate < 1000
-        else "auto",
+        "resolution": "auto" if lacks_weights else None,
         **_settings(question, design),
         "record.latency": "none",
         "record.history": False,
@@ -156,5 +155,8 @@ def _most_simulated(question: Question, design: Design) -> float:
     days = max(1, duration(question.resolved["duration"]) / 86400)
     transfer = 20 + 8 * question.state_bytes / _slowest_path(question, design)
     replaced = design.non_voters + (sum(design.voter_machines) if question.pinned("group.market") == "spot" else 0)
-    launches = 3 * replaced + len(question.resolved["faults"])
+    revocation = question.pinned("spot.revocation") or REVOCATION
+    # Other models get the lifetime of the harshest presets.
+    lifetime = duration(revocation.get("mean", "24h" if revocation["model"] == "none" else "2h"))
+    launches = (1 + 2 * max(1, 86400 / lifetime)) * replaced + len(question.resolved["faults"])
     return 2e6 / question.load.mean_rate + 15 * question.load.changes + days * (600 + launches * transfer)
