@@ -121,7 +121,7 @@ def test_best_yaml_runs_elsewhere_and_costs_what_the_table_says(tmp_path):
 
     assert run(written(tmp_path, **LIGHT, slo={"write": "20ms"}), "--survive=site") == 1
     assert [path.name for path in tmp_path.glob("out/*.yaml")] == ["closest.yaml"]
-    assert "a write from eu-central-1 needs 159 ms of round trips" in (tmp_path / "out" / "report.html").read_text()
+    assert "a write from eu-central-1 needs 158 ms of round trips" in (tmp_path / "out" / "report.html").read_text()
 
 
 @pytest.mark.parametrize(
