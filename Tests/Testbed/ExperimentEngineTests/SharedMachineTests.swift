@@ -114,7 +114,7 @@ import Testing
     let group =
       "group={count: 4, leader: us-west-2, voters: {us-east-1: 2, us-west-2: 1}, machines: {us-east-1: 2, us-west-2: 2}}"
     let outcome = try run(["sites=[us-east-1, us-west-2]", group] + settings, in: scratch)
-    // With leases nobody votes right after the start, so the first leader may be elsewhere.
+    // With leases no member votes right after the start, so the first leader may be elsewhere.
     let elections = Dictionary(grouping: try rows(ElectionRow.self, outcome), by: \.group)
     #expect(elections.values.map(\.last?.newSite) == Array(repeating: "us-west-2", count: 4))
   }

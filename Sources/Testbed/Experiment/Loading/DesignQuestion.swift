@@ -39,7 +39,7 @@ package struct DesignQuestion: Encodable {
   /// The share of each kind of operation, by phase.
   private let mixes: [[String: Double]]
 
-  /// Reads a spec like ``SpecLoader``, but needs no `name`, `duration` or `group`. A `sweep` is only passed on.
+  /// Reads a spec like ``SpecLoader``, but needs no `name`, `duration` or `group`. A `sweep` is not expanded.
   package init(path: String, overrides: [String]) throws {
     let file = try SpecLoader.file(at: path)
     let reading = file.reading()

@@ -5,8 +5,8 @@ import RaftNetworkModel
 
 /// Replicas of several groups on one machine: one event loop, one network card, one endpoint and one log with group commit.
 ///
-/// The slot of the first replica, the host, holds what is shared; the others are its guests. Whoever injects a fault has to
-/// apply it to all of them at one instant. Disks of files and crash points are not supported.
+/// The slot of the first replica, the host, holds what is shared; the others are its guests. The fault injector has to
+/// hit all of them at one instant. Disks of files and crash points are not supported.
 extension Simulation {
   /// Divides the key space at the start, over the first group and `others`, whose nodes may have hosts.
   package mutating func split(adding others: [[SimulationSetup.Node]], leaders: [NodeID]) throws {
