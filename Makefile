@@ -58,7 +58,7 @@ GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
 PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_links.py packaging/manual.py
-EXAMPLE_POLICIES := experiments/policies
+EXPERIMENT_CODE := experiments/policies experiments/suite-2
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
 # Every bash or sh script. The links to scripts/lib/launch are not followed.
@@ -107,7 +107,7 @@ reproduce: ready ## Rerun the paper's experiments and compare with its claims (I
 	@PYTHON= scripts/reproduce.sh $(IDS)
 
 policies: ready ## Score the built-in policies on the benchmark suite (ARGS="--quick --policy COMMAND").
-	$(call say,Evaluating policies on experiments/suite)
+	$(call say,Evaluating policies on the benchmark suite)
 	@$(ERAFT) evaluate --out runs/policies $(ARGS)
 
 check: ready ## Run a short spec of every kind, and recompute its metrics from the raw traces.
@@ -213,9 +213,9 @@ lint: python ## Check the format and the style of all sources.
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/KeyValueService/RedisClients
-	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../$(EXAMPLE_POLICIES)
-	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../$(EXAMPLE_POLICIES)
-	@cd analysis && ../$(VENV_PYTHON) -m mypy ../$(EXAMPLE_POLICIES)
+	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml $(addprefix ../,$(EXPERIMENT_CODE))
+	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml $(addprefix ../,$(EXPERIMENT_CODE))
+	@cd analysis && ../$(VENV_PYTHON) -m mypy $(addprefix ../,$(EXPERIMENT_CODE))
 	@$(VENV_PYTHON) -m ruff check $(END_TO_END)
 	@$(VENV_PYTHON) -m ruff format --check $(END_TO_END)
 	@cd $(END_TO_END) && ../../$(VENV_PYTHON) -m mypy --strict launch.py harness test_validate_etcd.py

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import signal
 import subprocess
+import threading
 from collections.abc import Callable, Mapping, Sequence
 from typing import IO
 
@@ -32,7 +33,9 @@ def run_to_end(
         if number == signal.SIGTERM:
             child.terminate()
 
-    before = {number: signal.signal(number, interrupt) for number in (signal.SIGINT, signal.SIGTERM)}
+    # Only the main thread may handle signals, and Optuna's `n_jobs` calls this from others.
+    handled = (signal.SIGINT, signal.SIGTERM) if threading.current_thread() is threading.main_thread() else ()
+    before = {number: signal.signal(number, interrupt) for number in handled}
     try:
         while child.returncode is None:
             try:

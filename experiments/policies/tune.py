@@ -19,9 +19,9 @@ HERE = Path(__file__).resolve().parent
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--eraft", default="eraft", metavar="PROGRAM")
 parser.add_argument("--scenario", action="append", default=[], help="by default all")
-parser.add_argument("--trials", type=int, default=sum(count for count, _ in tuning.ROUNDS))
+parser.add_argument("--trials", type=int, help="by default as many as each baseline had")
 options = parser.parse_args()
-suite = Suite.load(options.eraft, HERE.parent / "suite", options.scenario)
+suite = Suite.load(options.eraft, HERE.parent / "suite-2", options.scenario)
 runner = Runner(options.eraft, Path("runs/tuning"))
 
 
@@ -32,5 +32,5 @@ def objective(trial: optuna.Trial) -> float:
 
 
 study = optuna.create_study(sampler=optuna.samplers.TPESampler(seed=0, n_startup_trials=5))
-study.optimize(objective, n_trials=options.trials)
+study.optimize(objective, n_trials=options.trials or suite.tuning_trials)
 print(*(f"--param {name}={value:g}" for name, value in study.best_params.items()))

@@ -19,7 +19,7 @@ from eraft_analysis.design.search import Answer, cheapest, closest, search
 from eraft_analysis.design.space import survives
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.inputs import write_inputs
-from eraft_analysis.evaluate.suite import duration
+from eraft_analysis.evaluate.specs import duration
 
 _RESULTS = (
     *("best.yaml", "closest.yaml", "designs.csv", "report.html"),

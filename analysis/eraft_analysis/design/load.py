@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from eraft_analysis.evaluate.suite import Spec, duration, steps_of
+from eraft_analysis.evaluate.specs import Spec, duration, steps_of
 from eraft_analysis.quantity import scale
 from eraft_analysis.run import READS
 

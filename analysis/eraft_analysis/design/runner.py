@@ -19,7 +19,7 @@ from eraft_analysis.design.tasks import T, Task
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.inputs import write_spec
 from eraft_analysis.evaluate.measures import table
-from eraft_analysis.evaluate.suite import Spec, call
+from eraft_analysis.evaluate.specs import Spec, call
 from eraft_analysis.program import PROGRESS_SECONDS, run_to_end
 
 #: Well below the 1 MiB that a spec may have.

@@ -14,7 +14,7 @@ from eraft_analysis.design.question import CPU_BASELINES, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import Trial
-from eraft_analysis.evaluate.suite import duration
+from eraft_analysis.evaluate.specs import duration
 from eraft_analysis.reproduce.statistics import interval
 
 

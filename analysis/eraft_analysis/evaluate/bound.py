@@ -1,6 +1,6 @@
-"""A lower bound on the cost of meeting the SLO with perfect foresight: the dual bound of a MILP.
+"""A lower bound on the cost of a run with perfect foresight: the dual bound of a MILP.
 
-Every run that meets the SLO maps to a feasible solution that costs no more; `docs/benchmark.md` lists what is relaxed.
+Every run maps to a feasible solution that costs no more; `docs/benchmark.md` lists what is relaxed.
 The run is cut into slots of constant load, prices and droughts. For each slot and site:
 
     spot, on_demand >= 0      the mean numbers of nodes that serve reads; spot = 0 in a drought
@@ -18,12 +18,18 @@ For each site, and for the run:
     minimise                  sum(length * price * nodes) + sum(starts * lowest price * (boot + state transfer))
 
 hull(n, load) interpolates min(load, capacity * n) between whole n: the most that a fleet of mean size n can serve.
+
+With `Charges`, penalties replace the constraint on slo_share, and disks and traffic are billed. For each slot and site:
+
+    near + far + missed = 1   the shares of its reads that are served at the site, elsewhere, and not within the SLO
+    near * reads              <= hull(its nodes, its reads); for that share of time it receives the other sites' writes
+    sum((near + far) * reads) <= served
+    up                        >= near + far, and <= all nodes / the fewest voters; at other times every write misses
 """
 
 from __future__ import annotations
 
 import math
-import re
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -33,10 +39,17 @@ from typing import Any
 import highspy
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.suite import Spec, duration, loads, steps_of, value_at
-
-_UNITS = {"B": 1, "kB": 1e3, "KiB": 2**10, "MB": 1e6, "MiB": 2**20, "GB": 1e9, "GiB": 2**30}
-_UNITS |= {f"{prefix}bps": 1000**power / 8 for power, prefix in enumerate(("", "k", "M", "G", "T"))}
+from eraft_analysis.evaluate.score import usd_per_miss
+from eraft_analysis.evaluate.specs import (
+    Description,
+    Spec,
+    duration,
+    loads,
+    read_share,
+    steps_of,
+    value_at,
+    value_bytes,
+)
 
 
 @dataclass(frozen=True)
@@ -50,6 +63,23 @@ class Slot:
     spot_price: Sequence[float | None]
     on_demand_price: Sequence[float]
 
+    @property
+    def hours(self) -> float:
+        """Its length."""
+        return (self.end - self.start) / 3600
+
+
+@dataclass(frozen=True)
+class Charges:
+    """What one site pays besides instances, in USD."""
+
+    per_missed_read: float
+    per_missed_write: float
+    #: For a value that a client exchanges with a node at the site, and for one from the cheapest other site.
+    per_near_value: float
+    per_far_value: float
+    disk_per_hour: float
+
 
 @dataclass(frozen=True)
 class Problem:
@@ -59,7 +89,7 @@ class Problem:
     slots: Sequence[Slot]
     #: Reads per second that fill a node's NIC.
     capacity: float
-    #: The share of operations that are reads. Writes cost nothing and always succeed.
+    #: The share of operations that are reads. Writes take no capacity.
     read_share: float
     #: The initial voters of each site.
     voters: Sequence[int]
@@ -68,6 +98,22 @@ class Problem:
     #: The billed time before a new node serves.
     start_seconds: float
     slo_share: float
+    #: For each site. Without them, only instances count, and only runs that meet the SLO.
+    charges: Sequence[Charges] = ()
+
+    @property
+    def fewest_voters(self) -> int:
+        """How many voters are paid for while the group works."""
+        return sum(self.voters) if self.are_voters_on_demand else sum(self.voters) // 2 + 1
+
+    @property
+    def fixed_usd(self) -> float:
+        """What they cost at the lowest price, with their disks."""
+        disk, total = min((site.disk_per_hour for site in self.charges), default=0), 0.0
+        for slot in self.slots:
+            spot = [] if self.are_voters_on_demand else [price for price in slot.spot_price if price is not None]
+            total += slot.hours * (min([*slot.on_demand_price, *spot]) + disk)
+        return self.fewest_voters * total
 
 
 @dataclass(frozen=True)
@@ -78,12 +124,13 @@ class Solution:
     nodes: Sequence[Sequence[float]]
 
 
-def problem(spec: Spec, prices: Sequence[Sequence[Any]], slo_share: float) -> Problem:
-    """The problem of a resolved spec, given the prices of all its pools as in `Result`."""
+def problem(described: Description, slo_share: float, penalty_usd_per_hour: float | None = None) -> Problem:
+    """The problem of a spec and its seed; with a penalty, that of the whole bill."""
+    spec = described.spec
     _require_assumptions(spec)
     phase, sites, end = spec["workload"][0], spec["sites"], duration(spec["duration"])
     pools: dict[tuple[str, ...], list[tuple[float, float]]] = defaultdict(list)
-    for at, *pool, price in prices:
+    for at, *pool, price in described.prices:
         pools[tuple(pool)].append((at, price))
     droughts = {pool: _droughts(spec, *pool[:3]) if pool[3] == "spot" else [] for pool in pools}
     offered, warmup = loads(spec), duration(spec["warmup"])
@@ -108,18 +155,41 @@ def problem(spec: Spec, prices: Sequence[Sequence[Any]], slo_share: float) -> Pr
         )
         for start, stop in pairwise(sorted(cut for cut in cuts if cut <= end))
     ]
-    value, egress = _bytes(phase["value"]), _bytes(spec["resources"]["egress"])
+    capacity = read_capacity(described)
     has_budget = any(limit != "none" for limit in spec["budget"].values())
     return Problem(
         sites,
         slots,
-        capacity=egress / value,
-        read_share=phase["mix"].get("read", 0) / sum(phase["mix"].values()),
+        capacity=capacity,
+        read_share=read_share(spec),
         voters=[spec["group"]["voters"].get(site, 0) for site in sites],
-        are_voters_on_demand=has_budget and not spec["faults"],
-        start_seconds=duration(spec["spot"]["boot"]) + phase["keys"]["count"] * value / egress,
+        are_voters_on_demand=has_budget and not any({"revoke", "remove"} & fault.keys() for fault in spec["faults"]),
+        start_seconds=duration(spec["spot"]["boot"]) + phase["keys"]["count"] / capacity,
         slo_share=slo_share,
+        charges=() if penalty_usd_per_hour is None else _charges(described, penalty_usd_per_hour),
     )
+
+
+def read_capacity(described: Description) -> float:
+    """The reads per second that fill the fastest NIC on offer."""
+    egress = max(rate or math.inf for rate in described.egress_bytes_per_second.values())
+    if math.isinf(egress):
+        raise AnalysisError(f"{described.spec['name']}: the lower bound needs machines with a limited egress")
+    return egress / value_bytes(described.spec)
+
+
+def _charges(described: Description, penalty_usd_per_hour: float) -> list[Charges]:
+    spec, prices = described.spec, described.transfer_usd_per_byte
+    if spec["workload"][0]["read"] != "linearizable":
+        raise AnalysisError(f"{spec['name']}: a lower bound on the score needs linearizable reads")
+    penalties, size, charges = usd_per_miss(spec, penalty_usd_per_hour), value_bytes(spec), []
+    for site in spec["sites"]:
+        zones = len({zone for _, at_site, zone, *_ in described.prices if at_site == site})
+        near = prices[site][site] * (zones - 1) / zones
+        far = min((prices[other][site] for other in spec["sites"] if other != site), default=near)
+        read, write = (penalties.get((site, kind), 0.0) for kind in ("read", "write"))
+        charges.append(Charges(read, write, size * near, size * far, described.disk_usd_per_hour[site]))
+    return charges
 
 
 def solve(given: Problem, utilisation: float | None = None) -> Solution:
@@ -145,23 +215,20 @@ def solve(given: Problem, utilisation: float | None = None) -> Solution:
     ]
     nodes, peaks, good = [], [], []
 
-    def limit_to_hull(served: Any, count: Any, load: float) -> None:
-        whole = math.floor(load / capacity)
-        model.addConstr(served <= capacity * count)
-        model.addConstr(served <= whole * capacity + (load - whole * capacity) * (count - whole))
-
     for slot in given.slots:
-        hours, reads = (slot.end - slot.start) / 3600, [given.read_share * load for load in slot.load]
+        hours, reads = slot.hours, [given.read_share * load for load in slot.load]
         spot = [model.addVariable(0, 0 if p is None else math.inf, hours * (p or 0)) for p in slot.spot_price]
         on_demand = [model.addVariable(0, math.inf, hours * price) for price in slot.on_demand_price]
         nodes.append([spot[s] + on_demand[s] for s in sites])
         served = model.addVariable(0, sum(reads))
-        limit_to_hull(served, model.qsum(nodes[-1]), sum(reads))
+        _limit_to_hull(model, capacity, served, model.qsum(nodes[-1]), sum(reads))
         good.append(hours * (served + (sum(slot.load) - sum(reads))))
+        if given.charges:
+            _add_charges(model, given, slot, nodes[-1], served)
         if given.are_voters_on_demand:
             local = [model.addVariable(0, reads[s]) for s in sites]
             for s in sites:
-                limit_to_hull(local[s], spot[s], reads[s])
+                _limit_to_hull(model, capacity, local[s], spot[s], reads[s])
             model.addConstr(served <= model.qsum(local) + capacity * model.qsum(on_demand))
             model.addConstr(model.qsum(on_demand) >= sum(given.voters))
         peaks.append([model.addIntegral(0, math.inf) for _ in sites])
@@ -178,8 +245,9 @@ def solve(given: Problem, utilisation: float | None = None) -> Solution:
             for rise, (before, after) in zip(rises, pairwise(counts), strict=True):
                 model.addConstr(rise >= after - before)
             model.addConstr(starts >= model.qsum(rises))
-    offered = sum((slot.end - slot.start) / 3600 * sum(slot.load) for slot in given.slots)
-    model.addConstr(model.qsum(good) >= given.slo_share * offered)
+    if not given.charges:
+        offered = sum(slot.hours * sum(slot.load) for slot in given.slots)
+        model.addConstr(model.qsum(good) >= given.slo_share * offered)
     model.run()
     if not math.isfinite(bound := model.getInfo().mip_dual_bound) or not model.getSolution().value_valid:
         raise AnalysisError(f"HiGHS found no bound: {model.modelStatusToString(model.getModelStatus())}")
@@ -187,14 +255,44 @@ def solve(given: Problem, utilisation: float | None = None) -> Solution:
     return Solution(bound, [[sum(values[index] for index in count.idxs) for count in slot] for slot in nodes])
 
 
+def _limit_to_hull(model: highspy.Highs, capacity: float, served: Any, count: Any, load: float) -> None:
+    whole = math.floor(load / capacity)
+    model.addConstr(served <= capacity * count)
+    model.addConstr(served <= whole * capacity + (load - whole * capacity) * (count - whole))
+
+
+def _add_charges(model: highspy.Highs, given: Problem, slot: Slot, nodes: Sequence[Any], served: Any) -> None:
+    """Bill a slot's disks, traffic and misses. The variables are shares, which keeps their costs well scaled."""
+    seconds = slot.end - slot.start
+    writes = [seconds * (1 - given.read_share) * load for load in slot.load]
+    penalties = [count * site.per_missed_write for count, site in zip(writes, given.charges, strict=True)]
+    disks = slot.hours * given.fewest_voters * min(site.disk_per_hour for site in given.charges)
+    up, down = model.addVariable(0, 1, disks), model.addVariable(0, 1, sum(penalties))
+    model.addConstr(up + down == 1)
+    model.addConstr(model.qsum(nodes) >= given.fewest_voters * up)
+    parts = []
+    for s, site in enumerate(given.charges):
+        if not (reads := given.read_share * slot.load[s]):
+            continue
+        # A write is copied to the site, or else it fails, and the other sites share its penalty.
+        others = [other for other in range(len(writes)) if other != s]
+        copies = sum(min(writes[other] * site.per_far_value, penalties[other] / len(others)) for other in others)
+        near = model.addVariable(0, 1, seconds * reads * site.per_near_value + copies)
+        far = model.addVariable(0, 1, seconds * reads * site.per_far_value)
+        missed = model.addVariable(0, 1, seconds * reads * site.per_missed_read)
+        model.addConstr(near + far + missed == 1)
+        model.addConstr(near + far <= up)
+        _limit_to_hull(model, given.capacity, reads * near, nodes[s], reads)
+        parts.append(reads * (near + far))
+    if parts:
+        model.addConstr(model.qsum(parts) <= served)
+
+
 def _require_assumptions(spec: Spec) -> None:
     """Reject a scenario for which the MILP would not be a bound."""
-    phase, resources, costs = spec["workload"][0], spec["resources"], spec["costs"]
+    costs = spec["costs"]
     assumptions = {
         "system: geo-raft": spec["system"] == "geo-raft",
-        "resources as a mapping with an egress": isinstance(resources, dict) and resources["egress"] != "unlimited",
-        "a mix of read and update": isinstance(phase["mix"], dict) and set(phase["mix"]) <= {"read", "update"},
-        "one value size": isinstance(phase["value"], str),
         "no initial learners": not spec["group"]["learners"],
         # Else foresight could serve the load from instances that are refunded.
         "costs.provider: gcp": isinstance(costs, dict) and costs["provider"] == "gcp",
@@ -220,11 +318,3 @@ def _droughts(spec: Spec, site: str, zone: str, instance: str) -> list[tuple[flo
     spans = [(times[index] + grace, times[index + 1]) for index, (_, count) in enumerate(steps) if count == 0]
     length = duration(spec["duration"])
     return [(start, end) for start, end in spans if start < min(end, length)]
-
-
-def _bytes(text: str) -> float:
-    """A size in bytes, or a bandwidth in bytes per second."""
-    match = re.fullmatch(r"([0-9.]+)(\w+)", text)
-    if match is None or match[2] not in _UNITS:
-        raise AnalysisError(f"found {text}, expected a size or a bandwidth")
-    return float(match[1]) * _UNITS[match[2]]

@@ -3,16 +3,34 @@
 from __future__ import annotations
 
 import argparse
+import re
+import secrets
+import shlex
 import sys
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import product
 from pathlib import Path
-from statistics import fmean
+
+import yaml
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import entrants
+from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.inputs import write_inputs
+from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 
-#: Scores use the seeds from 1; `tuning.SEEDS` are above these.
-SEEDS, QUICK_SEEDS, MOST_SEEDS = 10, 2, 100
-#: Beyond about this many slots, the time to solve a bound grows much faster than their number.
-_MANY_SLOTS = 1000
+SEEDS, MOST_SEEDS = 10, 100
+#: The files of an evaluation, and the attributes of `Evaluation` that they hold.
+_TABLES = {
+    "scoreboard.csv": "rows",
+    "scores.csv": "scores",
+    "ranking.csv": "ranks",
+    "comparisons.csv": "comparisons",
+    "penalties.csv": "sensitivities",
+    "ablations.csv": "effects",
+    "replays.csv": "replays",
+}
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -22,12 +40,12 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--out", metavar="DIR", type=Path, default=Path("runs/evaluate"))
     for option in ("--traces", "--cache"):
         parser.add_argument(option, metavar="DIR", type=Path)
-    for option in ("--policy", "--name", "--param", "--scenario", "--sbatch"):
+    for option in ("--policy", "--name", "--param", "--agent", "--baseline", "--scenario", "--set", "--sbatch"):
         parser.add_argument(option, action="append", default=[])
     parser.add_argument("--wake", metavar="EVENTS")
-    for option in ("--seeds", "--jobs"):
-        parser.add_argument(option, metavar="N", type=int)
-    for flag in ("--quick", "--fresh", "--slurm"):
+    parser.add_argument("--seeds", metavar="SEEDS")
+    parser.add_argument("--jobs", metavar="N", type=int)
+    for flag in ("--quick", "--ablations", "--fresh", "--slurm"):
         parser.add_argument(flag, action="store_true")
 
 
@@ -45,57 +63,92 @@ def evaluate(options: argparse.Namespace) -> int:
     return 1 if failures else 0
 
 
-def _evaluate(options: argparse.Namespace) -> list[str]:
-    # Imported here, so that other commands do not load the solver.
-    from eraft_analysis.evaluate import bound, entrants, hindsight, recorded, report, scoreboard
-    from eraft_analysis.evaluate.runner import Results, Runner, default_cache
-    from eraft_analysis.evaluate.suite import Suite
+def parse_seeds(text: str | None, default_count: int) -> range:
+    """`N` for 1 to N, `FIRST..LAST`, or `private` for a range that cannot have been trained on."""
+    if text == "private":
+        first = TRAINING_SEEDS.stop + secrets.randbelow(2**40)
+        _tell(f"private seeds; to repeat or resume, pass --seeds {first}..{first + default_count - 1}")
+        return range(first, first + default_count)
+    match = re.fullmatch(r"(?:(\d{1,18})\.\.)?(\d{1,18})", str(default_count) if text is None else text)
+    if not match or not 1 <= len(seeds := range(int(match[1] or 1), int(match[2]) + 1)) <= MOST_SEEDS:
+        expected = f"a count or a range such as 11..20, with 1 to {MOST_SEEDS} seeds, or private"
+        raise AnalysisError(f"--seeds: found {text}, expected {expected}")
+    return seeds
 
-    count = options.seeds if options.seeds is not None else QUICK_SEEDS if options.quick else SEEDS
-    if not 1 <= count <= MOST_SEEDS:
-        raise AnalysisError(f"--seeds: found {count}, expected 1 to {MOST_SEEDS}")
+
+def _evaluate(options: argparse.Namespace) -> Sequence[str]:
+    # Imported here, so that other commands do not load the solver.
+    from eraft_analysis.evaluate import ablations, evaluation, figure, report, scoreboard, tables
+    from eraft_analysis.evaluate.runner import Runner, default_cache, locked
+
     if options.sbatch and not options.slurm:
         raise AnalysisError("--sbatch needs --slurm")
-    seeds, out = range(1, count + 1), options.out
-    suite = Suite.load(options.eraft, options.suite, options.scenario)
-    built_in = entrants.built_in(options.suite)
-    own = entrants.from_options(options.policy, options.name, options.param, options.wake, built_in)
-    if options.traces is not None:
-        suite = recorded.with_traces(options.eraft, suite, options.traces, _tell)
+    suite, out = _suite(options), options.out
+    seeds = parse_seeds(options.seeds, suite.quick_seeds if options.quick else SEEDS)
+    if any(seed in TRAINING_SEEDS for seed in seeds):
+        suite = replace(suite, version=f"{suite.version} on training seeds")
+    known = {policy.name: policy for policy in entrants.built_in(options.suite)}
+    for name in options.baseline:
+        if name not in known:
+            raise AnalysisError(f"--baseline: found {name}, expected one of {', '.join(known)}")
+    built_in = [policy for name, policy in known.items() if name in (options.baseline or known)]
+    own = _own_policies(options, list(known.values()))
+    ablated = ablations.load(options.suite, suite, known) if options.ablations else []
     cache = options.cache or default_cache()
     runner = Runner(options.eraft, out, cache, options.jobs, options.fresh, options.slurm, options.sbatch)
-    # If this evaluation fails, the results of an earlier one must not pass for its own.
-    for name in ("scoreboard.csv", "replays.csv", "report.html"):
-        (out / name).unlink(missing_ok=True)
 
-    specs = {scenario.name: scenario.spec for scenario in suite.scenarios}
-    results: Results = runner.run("policy", specs, own, seeds) if own else {}
-    problems = hindsight.problems(runner, suite, seeds)
-    for name, each in problems.items():
-        if (slots := max(len(problem.slots) for problem in each)) > _MANY_SLOTS:
-            _tell(f"warning: {name}: load and prices have {slots:,} steps, so its bound is slow; use coarser traces")
-    results |= runner.run("baselines", specs, built_in, seeds)
-    _tell(f"bounds: solving {len(specs) * count} problems")
-    bounds = {name: [bound.solve(problem).bound_usd for problem in each] for name, each in problems.items()}
-    first = {name: each[0] for name, each in problems.items()}
-    replays = [] if options.quick else hindsight.replay(runner, suite, first, seeds[0])
+    with locked(out / ".lock") as is_ours:
+        if not is_ours:
+            raise AnalysisError(f"another evaluation is writing to {out}; wait for it, or pass another --out")
+        # If this evaluation fails, the results of an earlier one must not pass for its own.
+        for name in (*_TABLES, "ranking.svg", "ranking.png", "report.html"):
+            (out / name).unlink(missing_ok=True)
+        _write_scenarios(suite, seeds, out / "scenarios")
+        done = evaluation.evaluate(runner, suite, seeds, built_in, own, ablated, with_replays=not options.quick)
+        for name, attribute in _TABLES.items():
+            if rows := getattr(done, attribute):
+                scoreboard.write_csv(out / name, rows)
+        page = report.render(done, figure.write(done, out / "ranking").read_bytes())
+        (out / "report.html").write_text(page, encoding="utf-8")
+    print(f"{tables.as_text(done)}\n\n{out / 'scoreboard.csv'}\n{out / 'report.html'}")
+    return done.failures
 
-    failures = []
-    for (scenario, policy), runs in results.items():
-        for seed, run, least in zip(seeds, runs, bounds[scenario], strict=True):
-            reasons = [f"the policy failed: {fault}" for fault in run["faults"][:1]]
-            reasons += [f"the verdict is {run['verdict']}"] * (run["verdict"] != "pass")
-            if run["within_slo_ratio"] >= suite.slo_share and run["cost_usd"] < least:
-                reasons.append(f"it meets the SLO below the bound of {least:.3f} USD, which is a bug in eraft")
-            failures += [f"{policy} in {scenario} with seed {seed}: {reason}" for reason in reasons]
-    table = scoreboard.rows(suite, [*built_in, *own], results, {name: fmean(each) for name, each in bounds.items()})
-    out.mkdir(parents=True, exist_ok=True)
-    scoreboard.write_csv(out / "scoreboard.csv", table)
-    if replays:
-        scoreboard.write_csv(out / "replays.csv", replays)
-    (out / "report.html").write_text(report.render(suite, table, results, replays, failures), encoding="utf-8")
-    print(f"{scoreboard.as_text(table)}\n\n{out / 'scoreboard.csv'}\n{out / 'report.html'}")
-    return failures
+
+def _is_policy_setting(setting: str) -> bool:
+    return setting.startswith("policy.")
+
+
+def _suite(options: argparse.Namespace) -> Suite:
+    from eraft_analysis.evaluate import recorded
+
+    for setting in options.set:
+        key, _ = entrants.key_and_value(setting, "--set")
+        if key in ("seed", "policy", "policy.name", "policy.command") or key.split(".")[0] in ("sweep", "world"):
+            raise AnalysisError(f"--set: found {key}, which the benchmark sets itself; see --seeds and --policy")
+    settings = [setting for setting in options.set if not _is_policy_setting(setting)]
+    suite = Suite.load(options.eraft, options.suite, options.scenario, settings)
+    given = [*options.param, *filter(_is_policy_setting, options.set)]
+    suite = replace(suite, notes=[f"Policy: {'; '.join([policy, *given])}" for policy in options.policy])
+    return suite if options.traces is None else recorded.with_traces(options.eraft, suite, options.traces, _tell)
+
+
+def _own_policies(options: argparse.Namespace, built_in: Sequence[Entrant]) -> list[Entrant]:
+    """The user's policies and agents. The built-in policies keep their tuned settings."""
+    agents = [shlex.join([sys.executable, "-m", "eraft_policy.agent", agent]) for agent in options.agent]
+    own = entrants.from_options([*options.policy, *agents], options.name, options.param, options.wake, built_in)
+    settings = dict(entrants.key_and_value(text, "--set") for text in filter(_is_policy_setting, options.set))
+    if settings and not own:
+        raise AnalysisError(f"--set: {next(iter(settings))} changes only your own policies, so it needs a --policy")
+    return [policy.with_settings(settings) for policy in own]
+
+
+def _write_scenarios(suite: Suite, seeds: range, directory: Path) -> None:
+    """Write each spec for `eraft run`."""
+    _tell(f"scenarios: {len(suite.scenarios) * len(seeds)} specs in {directory}")
+    directory.mkdir(exist_ok=True)
+    for scenario, seed in product(suite.scenarios, seeds):
+        text = yaml.safe_dump(write_inputs(scenario.at(seed), directory), sort_keys=False, default_flow_style=None)
+        (directory / f"{scenario.name}-{seed}.yaml").write_text(text, encoding="utf-8")
 
 
 def _tell(message: str) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
+import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -23,10 +24,14 @@ class Entrant:
     name: str
     settings: Mapping[str, Any]
     is_baseline: bool = False
+    #: The module of `eraft_policy` that it runs, if any.
+    module: str | None = None
+    #: For a control, what it memorises of the training seeds: a `constant` or a `schedule`.
+    control: str | None = None
 
     @property
     def is_external(self) -> bool:
-        """Whether it is a command. Its results are never cached, since what it depends on is unknown."""
+        """Whether it is a user's command. Its results are never cached, since what it depends on is unknown."""
         return "policy.command" in self.settings
 
     def with_settings(self, settings: Mapping[str, Any]) -> Entrant:
@@ -42,12 +47,20 @@ class Entrant:
         return Entrant(name, {**settings, "policy.wake": wake if wake in ("all", "none") else wake.split(",")})
 
 
+def module_settings(module: str) -> dict[str, Any]:
+    """The keys that run a module of `eraft_policy`, which needs no site packages."""
+    return {**Entrant.command([sys.executable, "-PS", "-m", module], {}).settings, "policy.record": False}
+
+
 def built_in(suite: Path) -> list[Entrant]:
     """The built-in policies with their tuned parameters."""
     path = suite / FILE
     try:
         policies = json.loads(path.read_text(encoding="utf-8"))
-        return [Entrant(name, dict(each["settings"]), each["baseline"]) for name, each in policies.items()]
+        return [
+            Entrant(name, dict(each["settings"]), each["baseline"], each.get("module"), each.get("control"))
+            for name, each in policies.items()
+        ]
     except OSError as error:
         raise AnalysisError(f"cannot open {path}: {error.strerror}") from error
     except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -62,7 +75,7 @@ def from_options(
         raise AnalysisError(f"--name: found {len(names)}, expected one for each --policy")
     if not policies and (params or wake):
         raise AnalysisError("--param and --wake need a --policy")
-    values = dict(_parameter(text) for text in params)
+    values = dict(key_and_value(text, "--param") for text in params)
     entrants: list[Entrant] = []
     for index, text in enumerate(policies):
         try:
@@ -71,28 +84,37 @@ def from_options(
             raise AnalysisError(f"--policy: {error}: {text}") from error
         if not words:
             raise AnalysisError("--policy: found nothing, expected a command")
-        # An interpreter comes before its script.
-        default = Path(next((word for word in reversed(words) if Path(word).is_file()), words[0])).stem
+        default = _default_name(words)
         used = {entrant.name for entrant in (*taken, *entrants)}
         name = names[index] if names else default if default not in used else f"{default}-{index + 1}"
         if name in used or not name:
             raise AnalysisError(f"--name: found {name!r}, expected a name that no other policy has")
-        tuned = {entrant.name: entrant.settings for entrant in taken}
-        if text in (*tuned, *_UNTUNED):
+        tuned = {entrant.name: entrant for entrant in taken}
+        if text in (*tuned, *_WITH_KEYS, *_WITH_PARAMS):
             if wake:
                 raise AnalysisError(f"--wake: {text} is built in, and chooses its own wake-ups")
-            settings = dict(tuned.get(text, {"policy.name": text}))
-            prefix = "policy.params" if any(key.startswith("policy.params.") for key in settings) else "policy"
-            entrants.append(Entrant(name, settings | {f"{prefix}.{key}": value for key, value in values.items()}))
+            policy = replace(tuned.get(text, Entrant(text, {"policy.name": text})), name=name, is_baseline=False)
+            prefix = "policy" if policy.settings.get("policy.name") in _WITH_KEYS else "policy.params"
+            entrants.append(policy.with_settings({f"{prefix}.{key}": value for key, value in values.items()}))
         else:
             entrants.append(Entrant.command(words, values, name, wake or "all"))
     return entrants
 
 
-_UNTUNED = ("none", "static", "reactive", "peek", "predictive", "spot-diversified", "follow-load")
+def _default_name(words: Sequence[str]) -> str:
+    """The module or script that an interpreter runs, else the program."""
+    if "-m" in words[:-1]:
+        return words[words.index("-m") + 1].rpartition(".")[2]
+    return Path(next((word for word in reversed(words) if Path(word).is_file()), words[0])).stem
 
 
-def _parameter(text: str) -> tuple[str, Any]:
+#: The policies of `eraft list policies`, by whether their parameters are keys of `policy` or of `policy.params`.
+_WITH_KEYS = ("none", "static", "reactive", "budget", "peek", "predictive", "spot-diversified", "follow-load")
+_WITH_PARAMS = ("on-demand", "target-tracking", "spot-hedge", "autopilot", "follow-workload", "risk-aware")
+
+
+def key_and_value(text: str, option: str) -> tuple[str, Any]:
+    """Parse the `KEY=VALUE` of an option."""
     key, equals, value = text.partition("=")
     try:
         if key and equals:
@@ -100,4 +122,4 @@ def _parameter(text: str) -> tuple[str, Any]:
             return key, "" if parsed is None else parsed
     except yaml.YAMLError:
         pass
-    raise AnalysisError(f"--param: found {text}, expected KEY=VALUE with a YAML value")
+    raise AnalysisError(f"{option}: found {text}, expected KEY=VALUE with a YAML value")

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import csv
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TypedDict
+from typing import Any, TypedDict
 
+from eraft_analysis.cells import unescaped
 from eraft_analysis.errors import AnalysisError
 
 _VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
@@ -23,6 +24,11 @@ class Result(TypedDict):
     faults: list[str]
     cost_usd: float
     within_slo_ratio: float
+    #: Site, `read` or `write`, and the share of those operations that missed the SLO.
+    misses: list[tuple[str, str, float]]
+    #: The time after the warm-up, and the part of it without a leader.
+    measured_s: float
+    leaderless_s: float
     unavailable_s: float
     no_spare_voter_s: float
     churn_per_h: float
@@ -32,8 +38,6 @@ class Result(TypedDict):
     epochs: list[tuple[float, float, float]]
     #: Time, action, target, reason and outcome.
     decisions: list[tuple[float, str, str, str, str]]
-    #: Time, site, zone, instance type, market and USD per hour.
-    prices: list[tuple[float, str, str, str, str, float]]
 
 
 def measure(run: Path, row: dict[str, str]) -> Result:
@@ -43,6 +47,8 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     summary = json.loads((run / "manifest.json").read_text(encoding="utf-8"))["summary"]
     bill = [line for line in table(run / "cost.csv") if line["kind"] == "instance" and line["start_s"]]
     actions = table(run / "actions.csv")
+    for action in actions:
+        action["reason"] = unescaped(action["reason"])
     # A revoked voter stays in the configuration, so membership.csv has no row for its loss.
     revocations = [{**line, "change": "revoke"} for line in table(run / "revocations.csv")]
     membership = sorted([*table(run / "membership.csv"), *revocations], key=lambda line: float(line["at_s"]))
@@ -51,6 +57,9 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
         cost_usd=float(row["cost_usd"]),
         within_slo_ratio=float(row["within_slo_ratio"]),
+        misses=misses(summary),
+        measured_s=summary["load_s"] - summary["warmup_s"],
+        leaderless_s=summary["leaderless_ms"] / 1000,
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
@@ -64,11 +73,16 @@ def measure(run: Path, row: dict[str, str]) -> Result:
             (float(action["at_s"]), action["action"], action["target"], action["reason"], action["outcome"])
             for action in actions[:MOST_DECISIONS]
         ],
-        prices=[
-            (float(p["at_s"]), p["site"], p["zone"], p["instance"], p["market"], float(p["price_per_hour_usd"]))
-            for p in table(run / "prices.csv")
-        ],
     )
+
+
+def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
+    """`Result.misses`, from the summary in a run's manifest."""
+    return [
+        (row["site"], "read" if row["operation"] == "read" else "write", 1 - row["good"] / row["offered"])
+        for row in summary["operations"]
+        if "all" not in (row["site"], row["operation"]) and row["offered"]
+    ]
 
 
 def time_without_spare_voter(membership: Sequence[dict[str, str]], start: float, end: float) -> float:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -11,12 +12,11 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
-from eraft_analysis.evaluate import scoreboard
-from eraft_analysis.evaluate.hindsight import Replay
+from eraft_analysis.evaluate import scoreboard, tables
+from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.measures import MOST_DECISIONS, Result
-from eraft_analysis.evaluate.runner import Results
 from eraft_analysis.evaluate.scoreboard import Row
-from eraft_analysis.evaluate.suite import Scenario, Suite, duration, loads, value_at
+from eraft_analysis.evaluate.specs import Spec, duration, loads, value_at
 
 _ASSETS = Path(__file__).parent / "assets"
 #: The axis of misses is logarithmic, and ends here.
@@ -43,33 +43,38 @@ class Axis:
         return [index * step for index in range(math.ceil(self.low / step), math.floor(self.high / step) + 1)]
 
 
-def render(suite: Suite, table: Sequence[Row], results: Results, replays: Sequence[Replay], failures: list[str]) -> str:
-    """The page. All texts are escaped, wherever they come from."""
+def render(evaluation: Evaluation, figure: bytes) -> str:
+    """The page, given its figure as SVG. All texts are escaped, wherever they come from."""
+    suite, seed = evaluation.suite, evaluation.seeds[0]
     environment = Environment(
         loader=FileSystemLoader(_ASSETS), autoescape=True, undefined=StrictUndefined, trim_blocks=True
     )
     sections = []
     for scenario in suite.scenarios:
-        rows = [row for row in table if row.scenario == scenario.name]
-        runs = {row.policy: results[scenario.name, row.policy] for row in rows}
+        rows = [row for row in evaluation.rows if row.scenario == scenario.name]
+        runs = {row.policy: evaluation.results[scenario.name, row.policy] for row in rows}
         sections.append(
             {
                 "name": scenario.name,
                 "rows": rows,
                 "cells": [scoreboard.cells(row) for row in rows],
                 "frontier": _frontier(rows, runs, suite.slo_share),
-                "timeline": _timeline(scenario, {policy: each[0] for policy, each in runs.items()}, suite.slo_share),
-                "replays": [replay for replay in replays if replay.scenario == scenario.name],
+                "timeline": _timeline(
+                    scenario.at(seed), {policy: each[0] for policy, each in runs.items()}, suite.slo_share
+                ),
+                "replays": [replay for replay in evaluation.replays if replay.scenario == scenario.name],
             }
         )
     return environment.get_template("benchmark.html").render(
         style=Markup((_ASSETS.parents[1] / "report" / "assets" / "page.css").read_text(encoding="utf-8")),
         suite=suite,
-        seeds=table[0].seeds,
-        summary=scoreboard.summary(table),
+        seed=seed,
+        subject=tables.subject(evaluation),
+        figure=base64.b64encode(figure).decode(),
+        overview=[tables.ranks(evaluation), tables.by_scenario(evaluation), tables.effects(evaluation)],
         columns=scoreboard.COLUMNS,
         sections=sections,
-        failures=failures,
+        failures=evaluation.failures,
         most_decisions=MOST_DECISIONS,
     )
 
@@ -108,8 +113,8 @@ def _frontier(rows: Sequence[Row], runs: dict[str, list[Result]], slo_share: flo
     }
 
 
-def _timeline(scenario: Scenario, runs: dict[str, Result], slo_share: float) -> dict[str, Any]:
-    end, offered = duration(scenario.spec["duration"]), loads(scenario.spec).values()
+def _timeline(spec: Spec, runs: dict[str, Result], slo_share: float) -> dict[str, Any]:
+    end, offered = duration(spec["duration"]), loads(spec).values()
     x, hours = Axis(0, end, 0, 570), Axis(0, end / 3600, 0, 570)
 
     def area(steps: Sequence[tuple[float, float]], most: float) -> str:

@@ -2,25 +2,30 @@
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
+import itertools
 import json
 import os
 import shutil
 import sys
 import time
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+import uuid
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from importlib.util import find_spec
-from itertools import product
+from itertools import chain, product
 from pathlib import Path
-from typing import Any
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.controls import Memory
+from eraft_analysis.evaluate.entrants import Entrant, module_settings
 from eraft_analysis.evaluate.inputs import write_spec
 from eraft_analysis.evaluate.measures import Result, measure, table
-from eraft_analysis.evaluate.suite import Spec
+from eraft_analysis.evaluate.specs import Spec, minimal_spec, with_keys
+from eraft_analysis.evaluate.suite import Scenario
 from eraft_analysis.program import run_to_end
 
 #: Results by scenario and policy, in the order of the seeds.
@@ -32,13 +37,6 @@ _HERE = Path(__file__).parent
 def default_cache() -> Path:
     """The user's cache, shared by all evaluations."""
     return Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "eraft" / "evaluate"
-
-
-def script(name: str, params: Mapping[str, Any] | None = None) -> dict[str, Any]:
-    """The `policy` keys that run one of the benchmark's own policies."""
-    command = [sys.executable, "-P", str(_HERE / "scripts" / f"{name}.py")]
-    settings = Entrant.command(command, params or {}).settings
-    return {key.removeprefix("policy."): value for key, value in settings.items()} | {"record": False}
 
 
 @dataclass(frozen=True)
@@ -53,41 +51,67 @@ class Runner:
     slurm: bool = False
     sbatch: Sequence[str] = ()
 
-    def run(self, name: str, specs: Mapping[str, Spec], entrants: Sequence[Entrant], seeds: Sequence[int]) -> Results:
-        """Run every spec with every policy and seed, unless it is cached, as one sweep in the directory `name`."""
-        policies = {entrant.name: entrant for entrant in entrants}
-        keys = {
-            (scenario, entrant.name, seed): self._key(spec, entrant, seed)
-            for (scenario, spec), entrant, seed in product(specs.items(), entrants, seeds)
-        }
+    def run(
+        self, name: str, specs: Mapping[str, Spec | Scenario], entrants: Sequence[Entrant], seeds: Sequence[int]
+    ) -> Results:
+        """Run every scenario with every policy and seed, unless it is cached, as one sweep in the directory `name`."""
+        scenarios = [
+            replace(each, name=label) if isinstance(each, Scenario) else Scenario(label, each)
+            for label, each in specs.items()
+        ]
+        return self.run_pairs(name, list(product(scenarios, entrants)), seeds)
+
+    def run_pairs(self, name: str, pairs: Sequence[tuple[Scenario, Entrant]], seeds: Sequence[int]) -> Results:
+        """As `run`, for some pairs of a scenario and a policy."""
+        controlled = {scenario.name: scenario for scenario, entrant in pairs if entrant.control}
+        memories = {label: Memory(self.program, scenario) for label, scenario in controlled.items()}
+        specs, keys = {}, {}
+        for (scenario, entrant), seed in product(pairs, seeds):
+            run, spec, settings = (scenario.name, entrant.name, seed), scenario.at(seed), dict(entrant.settings)
+            if entrant.control:
+                settings = memories[scenario.name].settings(entrant, spec)
+            elif entrant.module:
+                settings = module_settings(entrant.module) | settings
+            elif entrant.is_external:
+                # The observations of one run take megabytes.
+                settings = {"policy.record": seed == seeds[0]} | settings
+            specs[run] = with_keys(spec, settings)
+            keys[run] = None if entrant.is_external else self._key(specs[run])
         found = {run: result for run, key in keys.items() if key and (result := self._cached(key))}
         if missing := [run for run in keys if run not in found]:
-            scenarios = {scenario: specs[scenario] for scenario, _, _ in missing}
-            cases = {(policy, seed): {**policies[policy].settings, "seed": seed} for _, policy, seed in missing}
             # A user's command may have changed in ways that no checksum covers. Slurm jobs must survive a restart.
             fresh = self.fresh or (not all(keys.values()) and not self.slurm)
-            results = self._sweep(name, scenarios, {f"{p}-seed-{s}": case for (p, s), case in cases.items()}, fresh)
-            for (scenario, (policy, seed)), result in zip(product(scenarios, cases), results, strict=True):
-                found[scenario, policy, seed] = result
-                if (key := keys[scenario, policy, seed]) and not result["faults"]:
-                    self._store(key, result)
+            cases = {"{} {} seed {}".format(*run): specs[run] for run in missing}
+            with self._reserved(name) as free_name:
+                found |= zip(missing, self._sweep(free_name, cases, fresh), strict=True)
+            for run in missing:
+                if (key := keys[run]) and not found[run]["faults"]:
+                    self._store(key, found[run])
         else:
             print(f"{name}: {len(keys)} runs are cached", file=sys.stderr)
-        return {(s, p): [found[s, p, seed] for seed in seeds] for s, p in product(specs, policies)}
+        return {(s.name, e.name): [found[s.name, e.name, seed] for seed in seeds] for s, e in pairs}
+
+    @contextmanager
+    def _reserved(self, name: str) -> Iterator[str]:
+        """The name, or a numbered one while another process or thread has a sweep of that name."""
+        for candidate in chain([name], (f"{name}-{number}" for number in itertools.count(2))):
+            with locked(self.out / f".{candidate}.lock") as is_ours:
+                if is_ours:
+                    yield candidate
+                    return
 
     @cached_property
     def _version(self) -> str:
-        """A checksum of the program, and of the code that runs in a cached run or reads it."""
-        digest = hashlib.sha256()
-        sources = [_HERE / "measures.py", *_HERE.glob("scripts/*.py"), *_policy_api().glob("*.py")]
-        for path in [Path(shutil.which(self.program) or self.program), *sorted(sources)]:
-            digest.update(path.read_bytes())
-        return digest.hexdigest()
+        """A checksum of the program, and of the code that reads a run."""
+        return _digest([Path(shutil.which(self.program) or self.program), _HERE / "measures.py"])
 
-    def _key(self, spec: Spec, entrant: Entrant, seed: int) -> str | None:
-        if entrant.is_external:
-            return None
-        text = json.dumps([self._version, spec, sorted(entrant.settings.items()), seed], default=lambda file: file.path)
+    @cached_property
+    def _policy_version(self) -> str:
+        return _digest(sorted(_policy_api().rglob("*.py")))
+
+    def _key(self, spec: Spec) -> str:
+        code = self._policy_version if "command" in spec.get("policy", {}) else ""
+        text = json.dumps([self._version, code, spec], default=lambda file: file.path)
         return hashlib.sha256(text.encode()).hexdigest()
 
     def _cached(self, key: str) -> Result | None:
@@ -98,23 +122,22 @@ class Runner:
 
     def _store(self, key: str, result: Result) -> None:
         self.cache.mkdir(parents=True, exist_ok=True)
-        partial = self.cache / f"{key}.{os.getpid()}"
+        partial = self.cache / f"{key}.{uuid.uuid4().hex}"
         partial.write_text(json.dumps(result), encoding="utf-8")
         partial.replace(self.cache / f"{key}.json")
 
-    def _sweep(self, name: str, specs: Mapping[str, Spec], cases: Mapping[str, Any], fresh: bool) -> list[Result]:
-        directory, spec_file, log = self.out / name, self.out / f"{name}.yaml", self.out / f"{name}.log"
-        self.out.mkdir(parents=True, exist_ok=True)
-        scenarios = {scenario: {k: v for k, v in spec.items() if k != "seed"} for scenario, spec in specs.items()}
-        sweep = {**next(iter(scenarios.values())), "sweep": {"scenario": scenarios, "case": cases}}
-        write_spec(sweep, spec_file)
+    def _sweep(self, name: str, cases: Mapping[str, Spec], fresh: bool) -> list[Result]:
+        directory, log = self.out / name, self.out / f"{name}.log"
+        spec_file = self.out / f"{name}.inputs" / "sweep.yaml"
+        spec_file.parent.mkdir(exist_ok=True)
+        write_spec({**minimal_spec(), "sweep": {"case": cases}}, spec_file)
         arguments = ["sweep", str(spec_file.absolute()), f"--out={directory}", *(["--fresh"] if fresh else [])]
         arguments += [f"--jobs={self.jobs}"] if self.jobs is not None else []
         arguments += ["--slurm", *(f"--sbatch={option}" for option in self.sbatch)] if self.slurm else []
         (directory / "sweep.csv").unlink(missing_ok=True)
-        count = len(specs) * len(cases)
+        count = len(cases)
         print(f"{name}: {count} runs in {directory}", file=sys.stderr)
-        self._execute(arguments, log, directory, count)
+        self._execute(arguments, log, directory, count, _environment(spec_file.parent.absolute() / "python"))
         rows = table(directory / "sweep.csv") if (directory / "sweep.csv").exists() else []
         if len(rows) != count or any(row["verdict"] == "error" for row in rows):
             # The log ends with the errors, and repeats them for every run.
@@ -122,7 +145,9 @@ class Runner:
             raise AnalysisError("\n".join([f"not every run could be made; see {log}", *last]))
         return [measure(directory / row["run"], row) for row in rows]
 
-    def _execute(self, arguments: Sequence[str], log: Path, directory: Path, count: int) -> None:
+    def _execute(
+        self, arguments: Sequence[str], log: Path, directory: Path, count: int, environment: Mapping[str, str]
+    ) -> None:
         began = time.time()
 
         def progress() -> None:
@@ -132,15 +157,37 @@ class Runner:
 
         with log.open("w") as file:
             # With Slurm the program shows its own progress, and may ask a question.
-            run_to_end([self.program, *arguments], file, None if self.slurm else file, progress, self._environment())
+            run_to_end([self.program, *arguments], file, None if self.slurm else file, progress, environment)
 
-    def _environment(self) -> dict[str, str]:
-        """Lets any Python import `eraft_policy`, but not the analysis's packages, which suit only one version."""
-        library = self.out.absolute() / "python"
-        shutil.copytree(_policy_api(), library / "eraft_policy", copy_function=shutil.copyfile, dirs_exist_ok=True)
-        inherited = os.environ.get("PYTHONPATH", "").split(os.pathsep)
-        paths = [path for path in inherited if path and Path(path).resolve() != _HERE.resolve().parents[1]]
-        return {**os.environ, "PYTHONPATH": os.pathsep.join([*paths, str(library)])}
+
+@contextmanager
+def locked(path: Path) -> Iterator[bool]:
+    """Try to lock a file, and yield whether that succeeded."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("w") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            is_ours = True
+        except BlockingIOError:
+            is_ours = False
+        yield is_ours
+
+
+def _environment(library: Path) -> dict[str, str]:
+    """Lets any Python import `eraft_policy`, but not the analysis's packages, which suit only one version."""
+    for source in _policy_api().rglob("*.py"):
+        copy = library / source.relative_to(_policy_api().parent)
+        # A sweep repeats the runs of a policy whose files have a new modification time.
+        if not copy.exists() or copy.read_bytes() != source.read_bytes():
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(source, copy)
+    inherited = os.environ.get("PYTHONPATH", "").split(os.pathsep)
+    paths = [path for path in inherited if path and Path(path).resolve() != _HERE.resolve().parents[1]]
+    return {**os.environ, "PYTHONPATH": os.pathsep.join([str(library), *paths])}
+
+
+def _digest(paths: Sequence[Path]) -> str:
+    return hashlib.sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
 
 
 def _policy_api() -> Path:

@@ -9,9 +9,11 @@ from pathlib import Path
 from statistics import fmean
 from typing import Any, Literal
 
+from eraft_analysis.cells import escaped
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results
+from eraft_analysis.evaluate.score import meets_slo
 from eraft_analysis.evaluate.suite import Suite
 from eraft_analysis.reproduce.statistics import Interval, interval
 
@@ -53,8 +55,8 @@ def rows(suite: Suite, entrants: Sequence[Entrant], results: Results, bounds: Ma
         runs = {entrant.name: results[name, entrant.name] for entrant in entrants}
         cost = {policy: fmean(run["cost_usd"] for run in each) for policy, each in runs.items()}
         shares = {policy: [run["within_slo_ratio"] for run in each] for policy, each in runs.items()}
-        meeting = [policy for policy in runs if min(shares[policy]) >= suite.slo_share]
-        baselines = [entrant.name for entrant in entrants if entrant.is_baseline]
+        meeting = [policy for policy in runs if all(meets_slo(run, suite.slo_share) for run in runs[policy])]
+        baselines = [entrant.name for entrant in entrants if entrant.is_baseline] or list(runs)
         rivals = [policy for policy in baselines if policy in meeting]
         best = min(rivals, key=cost.__getitem__) if rivals else max(baselines, key=lambda each: fmean(shares[each]))
         for policy, own in runs.items():
@@ -92,6 +94,8 @@ def write_csv(path: Path, table: Sequence[Any]) -> None:
     """Write dataclasses as rows."""
 
     def cell(value: object) -> object:
+        if isinstance(value, str):
+            return escaped(value)
         return str(value).lower() if isinstance(value, bool) else f"{value:.6f}" if isinstance(value, float) else value
 
     with path.open("w", encoding="utf-8", newline="") as file:
@@ -131,33 +135,3 @@ def cells(row: Row) -> list[str]:
         f"{row.no_spare_voter_s:.0f}",
         f"{row.churn_per_h:.1f}",
     ]
-
-
-def summary(table: Sequence[Row]) -> list[list[str]]:
-    """A header, and for each policy its record over all scenarios."""
-    lines = [["policy", "meets SLO", "beats baselines", "mean over bound, where it meets the SLO"]]
-    for policy in dict.fromkeys(row.policy for row in table):
-        own = [row for row in table if row.policy == policy]
-        gaps = [row.gap_to_bound for row in own if row.meets_slo]
-        wins = sum(row.beats_baselines for row in own)
-        lines.append(
-            [policy, f"{len(gaps)} of {len(own)}", f"{wins} of {len(own)}", f"{fmean(gaps):+.1%}" if gaps else ""]
-        )
-    return lines
-
-
-def as_text(table: Sequence[Row]) -> str:
-    """A table for each scenario, then the summary."""
-    parts = []
-    for name, bound in {row.scenario: row.bound_usd for row in table}.items():
-        lines = [list(COLUMNS), *(cells(row) for row in table if row.scenario == name)]
-        parts.append(f"{name}: bound {bound:.3f} USD\n{_aligned(lines)}")
-    return "\n\n".join([*parts, f"suite {table[0].suite}, seeds 1 to {table[0].seeds}\n{_aligned(summary(table))}"])
-
-
-def _aligned(lines: Sequence[Sequence[str]]) -> str:
-    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
-    return "\n".join(
-        "  ".join([line[0].ljust(widths[0]), *(c.rjust(w) for c, w in zip(line[1:], widths[1:], strict=True))]).rstrip()
-        for line in lines
-    )

@@ -1,128 +1,163 @@
-"""The suite: `suite.toml`, and a spec for each scenario."""
+"""A suite: `suite.toml`, and for each scenario a spec or a function in `families.py` that draws one."""
 
 from __future__ import annotations
 
+import copy
 import hashlib
-import subprocess
-import tempfile
+import random
+import re
+import runpy
+import sys
 import tomllib
-from bisect import bisect_right
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.inputs import InputFile, with_inputs, write_spec
-from eraft_analysis.manifest import YAML_LOADER, seconds
+from eraft_analysis.evaluate.specs import (
+    Spec,
+    call,
+    describe,
+    duration,
+    loads,
+    minimal_spec,
+    resolve,
+    steps_of,
+    value_at,
+)
 
-#: A spec as `eraft validate` prints it: with all defaults, and with each trace as a list or an `InputFile`.
-Spec = dict[str, Any]
+# Programs written for 0.3.0 import the functions of `specs` from here.
+__all__ = ["Scenario", "Spec", "Suite", "call", "checksum", "duration", "loads", "resolve", "steps_of", "value_at"]
+
+#: Policies may be tuned, trained and memorised on these seeds. Scores use those below, or private ones above.
+TRAINING_SEEDS = range(101, 1_000_000)
 
 
 @dataclass(frozen=True)
 class Scenario:
-    """A spec without a policy, and the parts of it that recorded traces may replace."""
+    """A spec without a policy, or a family of them, and the parts that recorded traces may replace."""
 
     name: str
+    #: Of a family, the spec of the first training seed.
     spec: Spec
     replaceable: Sequence[str] = ()
+    draw: Callable[[int], Spec] | None = None
+
+    def at(self, seed: int) -> Spec:
+        """The resolved spec of a seed."""
+        return {**(self.draw(seed) if self.draw else self.spec), "seed": seed}
+
+    def changed(self, change: Callable[[Spec], Spec]) -> Scenario:
+        """The scenario whose spec for each seed is `change` of a copy of this one's."""
+        draw = cache(lambda seed: change(copy.deepcopy(self.at(seed))))
+        return replace(self, spec=draw(TRAINING_SEEDS[0]), draw=draw)
 
 
 @dataclass(frozen=True)
 class Suite:
-    """Scenarios, and the share of operations that must be within the SLO."""
+    """Scenarios, and the rules by which they are scored."""
 
     version: str
+    #: The share of each site's reads, and of its writes, that must be within the SLO.
     slo_share: float
     scenarios: Sequence[Scenario]
+    #: What an hour costs in which every operation misses the SLO.
+    penalty_usd_per_hour: float = 10.0
+    #: `score`: the bound is on the bill plus the penalty. `slo`: it is on the instances of a run that meets the SLO.
+    bound: str = "slo"
+    quick_seeds: int = 2
+    tuning_seeds: int = 3
+    tuning_trials: int = 18
+    #: How it differs from its directory, for the report.
+    notes: Sequence[str] = ()
 
     @staticmethod
-    def load(program: str, directory: Path, only: Sequence[str] = ()) -> Suite:
-        """Read the named scenarios, or all. A suite that differs from its checksum has that in its version."""
-        path = directory / "suite.toml"
-        try:
-            manifest = tomllib.loads(path.read_text(encoding="utf-8"))
-            version, share = str(manifest["version"]), float(manifest["slo_share"])
-            listed = {name: list(parts) for name, parts in manifest["scenarios"].items()}
-        except OSError as error:
-            raise AnalysisError(f"cannot open {path}: {error.strerror}") from error
-        except (KeyError, ValueError, TypeError, AttributeError) as error:
-            raise AnalysisError(f"{path}: expected version, slo_share and a table of scenarios: {error}") from error
-        if not 0 < share <= 1 or not listed:
-            raise AnalysisError(f"{path}: expected a slo_share above 0 and at most 1, and at least one scenario")
+    def load(program: str, directory: Path, only: Sequence[str] = (), settings: Sequence[str] = ()) -> Suite:
+        """Read the named scenarios, or all, and apply `KEY=VALUE` settings. The version shows every change."""
+        manifest = _manifest(directory / "suite.toml")
+        listed = manifest.pop("scenarios")
         for name in only:
             if name not in listed:
                 raise AnalysisError(f"--scenario: found {name}, expected one of {', '.join(listed)}")
+        families = _families(program, directory / "families.py", settings)
         scenarios = [
-            Scenario(name, resolve(program, directory / f"{name}.yaml"), parts)
+            Scenario(name, families[name](TRAINING_SEEDS[0]), parts, families[name])
+            if name in families
+            else Scenario(name, resolve(program, directory / f"{name}.yaml", settings), parts)
             for name, parts in listed.items()
             if not only or name in only
         ]
-        if manifest.get("sha256") != checksum(directory):
-            version += " (modified)"
-        return Suite(version, share, scenarios)
+        version = str(manifest.pop("version"))
+        version += " (modified)" * (manifest.pop("sha256", None) != checksum(directory))
+        version += "".join(f" with {setting}" for setting in settings)
+        return Suite(version, scenarios=scenarios, **manifest)
 
 
 def checksum(directory: Path) -> str:
-    """Of a suite's specs and load traces."""
+    """Of every file of a suite, apart from hidden ones, caches and the line that records it."""
     digest = hashlib.sha256()
-    for path in sorted([*directory.glob("*.yaml"), *directory.glob("loads/*.csv")]):
-        digest.update(path.name.encode() + path.read_bytes())
+    for path in sorted(directory.rglob("*")):
+        name = path.relative_to(directory)
+        if path.is_file() and not any(part.startswith((".", "__pycache__")) for part in name.parts):
+            content = path.read_bytes().replace(b"\r\n", b"\n")
+            if name == Path("suite.toml"):
+                content = re.sub(rb"(?m)^sha256 *=.*\n?", b"", content)
+            digest.update(f"{name.as_posix()} {len(content)} ".encode() + content)
     return digest.hexdigest()
 
 
-def resolve(program: str, spec: Path | Spec) -> Spec:
-    """Have the program validate a spec and fill it in."""
-    with tempfile.TemporaryDirectory() as folder:
-        source, stored = Path(folder, "spec.yaml"), Path(folder, "stored")
-        if isinstance(spec, dict):
-            write_spec(spec, source)
-        else:
-            source = spec.absolute()
-        printed = call(program, "validate", str(source), f"--store-inputs={stored}")
-        return with_inputs(yaml.load(printed.partition("\nspec\n")[2], YAML_LOADER), stored)
+def _is_count(value: Any) -> bool:
+    return type(value) is int and value > 0
 
 
-def call(program: str, *arguments: str) -> str:
-    """The output of a short command; its errors are raised."""
+def _is_scenarios(value: Any) -> bool:
+    return isinstance(value, dict) and bool(value) and all(isinstance(parts, list) for parts in value.values())
+
+
+_KEYS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
+    "version": ("a number or a name", lambda value: value is not None),
+    "sha256": ("a checksum", lambda value: isinstance(value, str)),
+    "slo_share": ("a number above 0 and at most 1", lambda value: type(value) in (int, float) and 0 < value <= 1),
+    "scenarios": ("a table with a list for each scenario", _is_scenarios),
+    "penalty_usd_per_hour": ("a number above 0", lambda value: type(value) in (int, float) and 0 < value < 1e9),
+    "bound": ("score or slo", lambda value: value in ("score", "slo")),
+    **dict.fromkeys(("quick_seeds", "tuning_seeds", "tuning_trials"), ("a whole number above 0", _is_count)),
+}
+
+
+def _manifest(path: Path) -> dict[str, Any]:
     try:
-        result = subprocess.run([program, *arguments], capture_output=True, text=True, check=False)
+        manifest = tomllib.loads(path.read_text(encoding="utf-8-sig"))
     except OSError as error:
-        raise AnalysisError(f"cannot start {program}: {error.strerror}") from error
-    if result.returncode != 0:
-        raise AnalysisError(result.stderr.strip())
-    return result.stdout
+        raise AnalysisError(f"cannot open {path}: {error.strerror}") from error
+    except ValueError as error:
+        raise AnalysisError(f"{path}: {error}") from error
+    for key in manifest.keys() - _KEYS.keys():
+        print(f"warning: {path}: {key} is ignored; the keys are {', '.join(_KEYS)}", file=sys.stderr)
+        del manifest[key]
+    for key in ("version", "slo_share", "scenarios", *manifest):
+        expected, is_valid = _KEYS[key]
+        if not is_valid(manifest.get(key)):
+            raise AnalysisError(f"{path}: {key}: found {manifest.get(key, 'nothing')}, expected {expected}")
+    return manifest
 
 
-def duration(value: Any) -> float:
-    """A duration of a resolved spec in seconds; `none` is 0."""
-    found = 0.0 if value == "none" else seconds(value)
-    if found is None:
-        raise AnalysisError(f"found {value}, expected a duration")
-    return found
+def _families(program: str, path: Path, settings: Sequence[str]) -> dict[str, Callable[[int], Spec]]:
+    """For each of the file's `FAMILIES`, a function from a seed to a resolved spec."""
+    if not path.exists():
+        return {}
+    module = runpy.run_path(str(path))
+    if not {"REGIONS", "FAMILIES"} <= module.keys():
+        raise AnalysisError(f"{path}: expected REGIONS and FAMILIES")
+    round_trips = describe(program, minimal_spec(module["REGIONS"])).round_trips_ms
 
+    def draw(name: str, seed: int) -> Spec:
+        spec = module["FAMILIES"][name](random.Random(f"{name} {seed}"), round_trips)
+        try:
+            return resolve(program, {"name": name, **spec}, settings)
+        except AnalysisError as error:
+            raise AnalysisError(f"{name} with seed {seed}: {error}") from error
 
-def loads(spec: Spec) -> dict[str, list[tuple[float, float]]]:
-    """Each site's offered load, as steps of a start in seconds and operations per second."""
-    phase = spec["workload"][0]
-    if len(spec["workload"]) > 1 or not isinstance(trace := phase.get("trace"), list | dict | InputFile):
-        raise AnalysisError(f"{spec['name']}: workload: expected one phase with a trace")
-    scale = phase.get("scale", 1) / (1 if isinstance(trace, dict) else len(phase["sites"]))
-    traces = trace if isinstance(trace, dict) else dict.fromkeys(phase["sites"], trace)
-    return {site: [(at, scale * rate) for at, rate in steps_of(traces.get(site, []))] for site in spec["sites"]}
-
-
-def steps_of(trace: InputFile | Sequence[Sequence[Any]]) -> list[tuple[float, float]]:
-    """A trace of a resolved spec as times in seconds and values. eraft prints all rates per second."""
-    if isinstance(trace, InputFile):
-        return trace.steps
-    return [(duration(at), float(str(value).removesuffix("/s"))) for at, value in trace]
-
-
-def value_at(steps: Sequence[tuple[float, float]], at: float) -> float:
-    """The value of a step function; 0 before its first step."""
-    index = bisect_right(steps, at, key=lambda step: step[0])
-    return steps[index - 1][1] if index else 0.0
+    return {name: cache(partial(draw, name)) for name in module["FAMILIES"]}

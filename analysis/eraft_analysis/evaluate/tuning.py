@@ -8,39 +8,33 @@ from __future__ import annotations
 
 import argparse
 import json
-import math
 import random
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from statistics import fmean
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants
+from eraft_analysis.evaluate import entrants, hindsight, ranking, score
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
-from eraft_analysis.evaluate.suite import Suite
+from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 
-SEEDS = (101, 102, 103)
-#: Candidates in each round, and the share of each parameter's range that it covers around the best candidate so far.
+#: Each round's part of the trials, and the share of each parameter's range that it covers around the best so far.
 ROUNDS = ((12, 1.0), (6, 0.4))
-#: A score needs the SLO with every seed, so a tuning run may use only this share of the error budget.
-MARGIN = 0.5
 
 
 def losses(runner: Runner, suite: Suite, candidates: Sequence[Entrant]) -> list[float]:
-    """For each candidate, lower is better: 100 per run that misses the SLO's margin, plus the geometric mean cost."""
-    specs = {scenario.name: scenario.spec for scenario in suite.scenarios}
-    results = runner.run("tuning", specs, candidates, SEEDS)
-    values = []
-    for candidate in candidates:
-        runs = [run for name in specs for run in results[name, candidate.name]]
+    """Each candidate's score on the suite's tuning seeds. Processes and threads may share a runner's directory."""
+    seeds = TRAINING_SEEDS[: suite.tuning_seeds]
+    numbered = [replace(candidate, name=f"trial-{index}") for index, candidate in enumerate(candidates)]
+    results = runner.run("tuning", {scenario.name: scenario for scenario in suite.scenarios}, numbered, seeds)
+    for (scenario, trial), runs in results.items():
         if faults := [fault for run in runs for fault in run["faults"]]:
-            raise AnalysisError(f"{candidate.name} failed: {faults[0]}")
-        misses = sum(1 - run["within_slo_ratio"] > MARGIN * (1 - suite.slo_share) for run in runs)
-        values.append(100 * misses + math.exp(fmean(math.log(run["cost_usd"]) for run in runs)))
-    return values
+            raise AnalysisError(f"{trial} failed in {scenario}: {faults[0]}")
+    bounds = hindsight.bounds(hindsight.problems(runner, suite, seeds))
+    values = ranking.matrices(score.scores(results, bounds, seeds, suite.penalty_usd_per_hour))
+    return [float(ranking.geometric_mean(values[candidate.name])) for candidate in numbered]
 
 
 def tune(runner: Runner, suite: Suite, policy: Entrant, space: Mapping[str, Sequence[Any]]) -> list[dict[str, Any]]:
@@ -48,12 +42,14 @@ def tune(runner: Runner, suite: Suite, policy: Entrant, space: Mapping[str, Sequ
     generator = random.Random(0)
     trials: list[tuple[float, dict[str, float], dict[str, Any]]] = []
     centre = dict.fromkeys(space, 0.5)
-    for count, width in ROUNDS:
+    for weight, width in ROUNDS:
+        if not (count := round(suite.tuning_trials * weight / sum(each for each, _ in ROUNDS))):
+            continue
         strata = {key: generator.sample(range(count), count) for key in space}
         lows = {key: min(max(centre[key] - width / 2, 0), 1 - width) for key in space}
         points = [{key: lows[key] + width * (strata[key][i] + 0.5) / count for key in space} for i in range(count)]
         settings = [{key: space[key][int(point[key] * len(space[key]))] for key in space} for point in points]
-        candidates = [replace(policy.with_settings(each), name=f"trial-{i}") for i, each in enumerate(settings)]
+        candidates = [policy.with_settings(each) for each in settings]
         trials += zip(losses(runner, suite, candidates), points, settings, strict=True)
         trials.sort(key=lambda trial: trial[0])
         centre = trials[0][1]

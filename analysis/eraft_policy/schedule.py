@@ -1,34 +1,25 @@
-"""A policy that follows a schedule of the MILP as closely as the simulator allows."""
+"""A policy that follows a schedule, whatever the load. The benchmark uses it for its controls and its replays."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from eraft_policy import Action, Observation, Policy, Site, dismiss, hire, replace_voter
+from eraft_policy import Action, Observation, Policy, Site, dismiss, hire
 
-#: The MILP changes pools for free. A real move costs a start-up, so it must save more than this factor.
+#: A move to another pool costs a start-up, so it must save more than this factor.
 WORTH_MOVING = 1.15
 
 
-class Replay(Policy):
-    """Keeps the scheduled number of replicas at each site, and replaces what is revoked."""
+class Schedule(Policy):
+    """Keeps the scheduled replicas at each site, on the cheapest pool. It leaves voters to `policy.voters`."""
 
-    wake = ("start", "notice", "termination", "ready", "rejection", "membership-change")
+    wake = ("start", "notice", "termination", "ready", "rejection")
     #: Per site, the slots: start and end in seconds, replicas, and whether spot instances are available.
     schedule: Mapping[str, Sequence[Sequence[Any]]] = {}
     #: The time from a request until the node serves.
     lead_seconds = 0.0
 
     def decide(self, seen: Observation) -> Iterator[Action]:
-        """Replace voters, then size each site."""
-        group = seen.groups[0]
-        safe = {node.id for node in seen.nodes if node.state != "down" and not node.leaving}
-        replaced = {node.replaces for node in seen.nodes if not node.leaving}
-        for voter in group.voters:
-            if voter not in safe | replaced:
-                zones = [node.zone for node in seen.nodes if node.role != "observer" and node.id in safe]
-                offers = [offer for offer in seen.offers if offer.takes_voters]
-                offer = min(offers, key=lambda offer: (zones.count(offer.zone), offer.microusd_per_hour))
-                yield replace_voter(voter, offer, "lost or leaving")
+        """Size each site."""
         for site in seen.sites:
             yield from self._size(seen, site)
 
@@ -57,4 +48,4 @@ class Replay(Policy):
 
 
 if __name__ == "__main__":
-    Replay().run()
+    Schedule().run()

@@ -1,0 +1,109 @@
+"""Runs policies on a suite, and scores and checks the runs."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from statistics import fmean
+
+from eraft_analysis.evaluate import ablations, hindsight, ranking, score, scoreboard
+from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.measures import Result
+from eraft_analysis.evaluate.runner import Results, Runner
+from eraft_analysis.evaluate.suite import Suite
+
+#: Beyond about this many slots, the time to solve a bound grows much faster than their number.
+_MANY_SLOTS = 1000
+
+
+@dataclass(frozen=True)
+class Evaluation:
+    """The results of policies on the same scenarios and seeds."""
+
+    suite: Suite
+    seeds: range
+    entrants: Sequence[Entrant]
+    results: Results
+    bounds: Mapping[str, Sequence[score.Bound]]
+    replays: Sequence[hindsight.Replay] = ()
+    effects: Sequence[ablations.Effect] = ()
+    failures: Sequence[str] = ()
+
+    @cached_property
+    def scores(self) -> list[score.Score]:
+        """One for each run."""
+        return score.scores(self.results, self.bounds, self.seeds, self.suite.penalty_usd_per_hour)
+
+    @cached_property
+    def rows(self) -> list[scoreboard.Row]:
+        """The scoreboard."""
+        means = {name: fmean(bound.total_usd for bound in each) for name, each in self.bounds.items()}
+        return scoreboard.rows(self.suite, self.entrants, self.results, means)
+
+    @cached_property
+    def ranks(self) -> list[ranking.Rank]:
+        """The policies, best first."""
+        return ranking.ranks(self.scores)
+
+    @cached_property
+    def comparisons(self) -> list[ranking.Comparison]:
+        """Every policy against every other."""
+        return ranking.comparisons(self.scores)
+
+    @cached_property
+    def sensitivities(self) -> list[ranking.Sensitivity]:
+        """The ranking at other penalties."""
+        return ranking.sensitivities(self.scores, self.suite.penalty_usd_per_hour)
+
+    @property
+    def best_baseline(self) -> str:
+        """The baseline with the lowest score, or the best policy if none is a baseline."""
+        baselines = {entrant.name for entrant in self.entrants if entrant.is_baseline}
+        return next((rank for rank in self.ranks if rank.policy in baselines), self.ranks[0]).policy
+
+
+def evaluate(
+    runner: Runner,
+    suite: Suite,
+    seeds: range,
+    built_in: Sequence[Entrant],
+    own: Sequence[Entrant],
+    ablated: Sequence[ablations.Ablation] = (),
+    with_replays: bool = False,
+) -> Evaluation:
+    """Run the user's policies first, since they are the most likely to fail."""
+    scenarios = {scenario.name: scenario for scenario in suite.scenarios}
+    problems = hindsight.problems(runner, suite, seeds)
+    for name, each in problems.items():
+        if (slots := max(len(problem.slots) for problem in each)) > _MANY_SLOTS:
+            advice = "so its bound is slow; use coarser traces"
+            print(f"warning: {name}: load and prices have {slots:,} steps, {advice}", file=sys.stderr)
+    results = runner.run("policy", scenarios, own, seeds) if own else {}
+    results = runner.run("baselines", scenarios, built_in, seeds) | results
+    print(f"bounds: solving {len(scenarios) * len(seeds)} problems", file=sys.stderr)
+    bounds = hindsight.bounds(problems)
+
+    first = {name: each[0] for name, each in problems.items()}
+    replays = hindsight.replay(runner, suite, first, seeds[0]) if with_replays else []
+    pairs = [(each.scenario, policy) for each in ablated for policy in (each.intact, each.ablated)]
+    everything = results | (runner.run_pairs("ablations", pairs, seeds) if pairs else {})
+    scores = score.scores(everything, bounds, seeds, suite.penalty_usd_per_hour)
+    failures = [
+        f"{each.policy} in {each.scenario} with seed {each.seed}: {reason}"
+        for each in scores
+        for reason in _failures(suite, everything[each.scenario, each.policy][seeds.index(each.seed)], each)
+    ]
+    effects = [ablations.effect(each, scores) for each in ablated]
+    return Evaluation(suite, seeds, [*built_in, *own], results, bounds, replays, effects, failures)
+
+
+def _failures(suite: Suite, run: Result, scored: score.Score) -> Iterator[str]:
+    if run["faults"]:
+        yield f"the policy failed: {run['faults'][0]}"
+    if run["verdict"] != "pass":
+        yield f"the verdict is {run['verdict']}"
+    is_too_cheap = run["within_slo_ratio"] >= suite.slo_share and run["cost_usd"] < scored.bound_usd
+    if scored.score < 1 if suite.bound == "score" else is_too_cheap:
+        yield f"it beats the bound of {scored.bound_usd:.3f} USD, which is a bug in eraft"

@@ -1,0 +1,141 @@
+"""Aggregates scores over scenarios and seeds, after rliable (Agarwal et al., NeurIPS 2021).
+
+The headline is the geometric mean. The interquartile mean would hide a policy's worst quarter of the scenarios.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from statistics import fmean
+
+import numpy as np
+from numpy.typing import NDArray
+
+from eraft_analysis.evaluate.score import Score
+
+#: The last two axes are scenarios and seeds.
+Matrix = NDArray[np.float64]
+
+RESAMPLES = 2000
+#: With fewer seeds, bootstrap intervals are far too narrow, so there are none.
+FEWEST_SEEDS = 5
+#: The multiples of a suite's penalty for which the ranking is repeated.
+PENALTY_FACTORS = (0.01, 0.03, 0.1, 0.3, 1, 3, 10, 30, 100)
+
+
+@dataclass(frozen=True)
+class Rank:
+    """A row of `ranking.csv`. Amounts are means per run."""
+
+    policy: str
+    score: float
+    score_low: float | None
+    score_high: float | None
+    interquartile_mean: float
+    interquartile_mean_low: float | None
+    interquartile_mean_high: float | None
+    fixed_usd: float
+    avoidable_usd: float
+    penalty_usd: float
+    bound_usd: float
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """A row of `comparisons.csv`, paired by scenario and seed."""
+
+    policy: str
+    other: str
+    #: Of the policy's score to the other's.
+    ratio: float
+    ratio_low: float | None
+    ratio_high: float | None
+    #: The share of the runs in which the policy has the lower score; ties count half.
+    probability_of_improvement: float
+    probability_low: float | None
+    probability_high: float | None
+
+
+@dataclass(frozen=True)
+class Sensitivity:
+    """A row of `penalties.csv`."""
+
+    penalty_usd_per_hour: float
+    policy: str
+    score: float
+    rank: int
+
+
+def matrices(scores: Sequence[Score], factor: float = 1) -> dict[str, Matrix]:
+    """Each policy's scores with a multiple of the penalty. All policies must have the same scenarios and seeds."""
+    cells: dict[str, dict[tuple[str, int], float]] = defaultdict(dict)
+    for each in scores:
+        cells[each.policy][each.scenario, each.seed] = each.with_penalty(factor)
+    scenarios, seeds = dict.fromkeys(each.scenario for each in scores), sorted({each.seed for each in scores})
+    return {name: np.array([[own[s, seed] for seed in seeds] for s in scenarios]) for name, own in cells.items()}
+
+
+def geometric_mean(values: Matrix) -> Matrix:
+    """Over scenarios and seeds."""
+    return np.exp(np.log(values).mean(axis=(-2, -1)))
+
+
+def interquartile_mean(values: Matrix) -> Matrix:
+    """The mean of the middle half of the runs."""
+    ordered = np.sort(values.reshape(*values.shape[:-2], -1))
+    count = ordered.shape[-1]
+    return ordered[..., count // 4 : count - count // 4].mean(axis=-1)
+
+
+def estimate(values: Matrix, statistic: Callable[[Matrix], Matrix]) -> tuple[float, float | None, float | None]:
+    """A statistic and its 95 % percentile interval, from a bootstrap that is stratified by scenario."""
+    scenarios, seeds = values.shape
+    if seeds < FEWEST_SEEDS:
+        return float(statistic(values)), None, None
+    # Resamples of n - 1 seeds have the variance of the mean of n, which resamples of n understate.
+    # Unlike Generator, RandomState gives the same numbers in every version of NumPy.
+    drawn = np.random.RandomState(0).randint(seeds, size=(RESAMPLES, scenarios, seeds - 1))
+    low, high = np.quantile(statistic(np.take_along_axis(values[None], drawn, axis=2)), [0.025, 0.975])
+    return float(statistic(values)), float(low), float(high)
+
+
+def ranks(scores: Sequence[Score]) -> list[Rank]:
+    """The policies, best first."""
+    table = []
+    for policy, values in matrices(scores).items():
+        own = [each for each in scores if each.policy == policy]
+        amounts = {
+            key: fmean(getattr(each, key) for each in own)
+            for key in ("fixed_usd", "avoidable_usd", "penalty_usd", "bound_usd")
+        }
+        table.append(Rank(policy, *estimate(values, geometric_mean), *estimate(values, interquartile_mean), **amounts))
+    return sorted(table, key=lambda rank: rank.score)
+
+
+def comparisons(scores: Sequence[Score]) -> list[Comparison]:
+    """Every policy against every other."""
+    values = matrices(scores)
+    return [
+        Comparison(
+            policy,
+            other,
+            *estimate(own / values[other], geometric_mean),
+            *estimate((np.sign(values[other] - own) + 1) / 2, lambda wins: wins.mean(axis=(-2, -1))),
+        )
+        for policy, own in values.items()
+        for other in values
+        if other != policy
+    ]
+
+
+def sensitivities(scores: Sequence[Score], penalty_usd_per_hour: float) -> list[Sensitivity]:
+    """The ranking of the same runs at other penalties."""
+    table = []
+    for factor in PENALTY_FACTORS:
+        means = {policy: float(geometric_mean(values)) for policy, values in matrices(scores, factor).items()}
+        for policy, mean in means.items():
+            rank = 1 + sum(other < mean for other in means.values())
+            table.append(Sensitivity(float(factor * penalty_usd_per_hour), policy, mean, rank))
+    return table

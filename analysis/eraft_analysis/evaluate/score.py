@@ -1,0 +1,99 @@
+"""The score of a run: its bill plus a penalty for missed operations, divided by the lower bound. Lower is better."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from statistics import fmean
+
+from eraft_analysis.evaluate.measures import Result
+from eraft_analysis.evaluate.specs import Spec, duration, loads, mean_between, read_share
+
+
+@dataclass(frozen=True)
+class Bound:
+    """What a scenario costs at least with one seed."""
+
+    total_usd: float
+    #: The part that is due without any load: the fewest voters allowed, at the lowest price.
+    fixed_usd: float
+
+
+@dataclass(frozen=True)
+class Score:
+    """A row of `scores.csv`."""
+
+    scenario: str
+    policy: str
+    seed: int
+    score: float
+    fixed_usd: float
+    #: The rest of the bill.
+    avoidable_usd: float
+    penalty_usd: float
+    bound_usd: float
+    missed_ratio: float
+    #: At the site with the highest share of misses.
+    worst_reads_missed_ratio: float
+    worst_writes_missed_ratio: float
+    leaderless_s: float
+
+    def with_penalty(self, factor: float) -> float:
+        """The score with a multiple of the penalty, and the same bound."""
+        return self.score + (factor - 1) * self.penalty_usd / self.bound_usd
+
+
+def missed_ratio(run: Result) -> float:
+    """The mean share of misses over each site's reads and writes; at least the share of time without a leader."""
+    return max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
+
+
+def meets_slo(run: Result, slo_share: float) -> bool:
+    """Whether each site's reads, its writes, and the time with a leader all reach the share."""
+    return 1 - max(missed_ratio(run), *(share for _, _, share in run["misses"])) >= slo_share
+
+
+def usd_per_miss(spec: Spec, penalty_usd_per_hour: float) -> dict[tuple[str, str], float]:
+    """The penalty for one `read` or `write` of each site that has any, given the expected numbers of operations."""
+    start, end, reads = duration(spec["warmup"]), duration(spec["duration"]), read_share(spec)
+    per_hour = {
+        (site, kind): count
+        for site, steps in loads(spec).items()
+        for kind, share in (("read", reads), ("write", 1 - reads))
+        if (count := 3600 * share * mean_between(steps, start, end))
+    }
+    return {key: penalty_usd_per_hour / len(per_hour) / count for key, count in per_hour.items()}
+
+
+def scores(
+    results: Mapping[tuple[str, str], Sequence[Result]],
+    bounds: Mapping[str, Sequence[Bound]],
+    seeds: Sequence[int],
+    penalty_usd_per_hour: float,
+) -> list[Score]:
+    """Score every run."""
+    table = []
+    for (scenario, policy), runs in results.items():
+        for seed, run, bound in zip(seeds, runs, bounds[scenario], strict=True):
+            penalty = penalty_usd_per_hour * run["measured_s"] / 3600 * missed_ratio(run)
+            table.append(
+                Score(
+                    scenario,
+                    policy,
+                    seed,
+                    score=(run["cost_usd"] + penalty) / bound.total_usd,
+                    fixed_usd=min(bound.fixed_usd, run["cost_usd"]),
+                    avoidable_usd=max(0.0, run["cost_usd"] - bound.fixed_usd),
+                    penalty_usd=penalty,
+                    bound_usd=bound.total_usd,
+                    missed_ratio=missed_ratio(run),
+                    worst_reads_missed_ratio=_worst(run, "read"),
+                    worst_writes_missed_ratio=_worst(run, "write"),
+                    leaderless_s=run["leaderless_s"],
+                )
+            )
+    return table
+
+
+def _worst(run: Result, kind: str) -> float:
+    return max((share for _, own, share in run["misses"] if own == kind), default=0.0)

@@ -1,1 +1,0 @@
-"""The policies that the benchmark itself runs, as commands."""

@@ -1,0 +1,85 @@
+"""An evaluation's tables as text, for the terminal and the report. The first row of each is its header."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from eraft_analysis.evaluate import ranking
+from eraft_analysis.evaluate.evaluation import Evaluation
+
+Table = list[list[str]]
+
+
+def subject(evaluation: Evaluation) -> str:
+    """What was scored, and how."""
+    suite, seeds, count = evaluation.suite, evaluation.seeds, len(evaluation.suite.scenarios)
+    span = f"seeds {seeds[0]} to {seeds[-1]}" if len(seeds) > 1 else f"seed {seeds[0]}"
+    enough = len(seeds) >= ranking.FEWEST_SEEDS
+    return (
+        f"Suite {suite.version}, {count} scenario{'s' * (count > 1)}, {span}. "
+        + ("Intervals are 95 %." if enough else f"Intervals need {ranking.FEWEST_SEEDS} seeds.")
+        + f"\nScore = (bill + {suite.penalty_usd_per_hour:g} USD/h × share missed) / lower bound; lower is better."
+    )
+
+
+def by_scenario(evaluation: Evaluation) -> Table:
+    """The geometric mean score of each policy in each scenario."""
+    policies, values = [rank.policy for rank in evaluation.ranks], ranking.matrices(evaluation.scores)
+    rows = [
+        [scenario.name, *(f"{ranking.geometric_mean(values[policy][[index]]):.2f}" for policy in policies)]
+        for index, scenario in enumerate(evaluation.suite.scenarios)
+    ]
+    return [["scenario", *policies], *rows]
+
+
+def ranks(evaluation: Evaluation) -> Table:
+    """The ranking, with the probability of a lower score than the best baseline's."""
+    best = evaluation.best_baseline
+    wins = {
+        each.policy: _interval(each.probability_of_improvement, each.probability_low, each.probability_high)
+        for each in evaluation.comparisons
+        if each.other == best
+    }
+    rows = [
+        [
+            rank.policy,
+            _interval(rank.score, rank.score_low, rank.score_high),
+            f"{rank.interquartile_mean:.2f}",
+            wins.get(rank.policy, "-"),
+            *(f"{usd:.2f}" for usd in (rank.fixed_usd, rank.avoidable_usd, rank.penalty_usd)),
+        ]
+        for rank in evaluation.ranks
+    ]
+    return [["policy", "score", "IQM", f"P(beats {best})", "fixed, USD", "avoidable", "penalty"], *rows]
+
+
+def effects(evaluation: Evaluation) -> Table:
+    """The ablations."""
+    rows = [
+        [
+            f"{each.scenario}: {each.policy} {each.mistake}",
+            _interval(each.score, each.score_low, each.score_high),
+            f"{each.ablated_score:.2f}",
+            _interval(each.ratio, each.ratio_low, each.ratio_high),
+        ]
+        for each in evaluation.effects
+    ]
+    return [["ablation", "intact", "ablated", "paired ratio"], *rows]
+
+
+def as_text(evaluation: Evaluation) -> str:
+    """What the command prints."""
+    tables = [effects(evaluation), by_scenario(evaluation), ranks(evaluation)]
+    return "\n\n".join([subject(evaluation), *(_aligned(table) for table in tables if table[1:])])
+
+
+def _interval(value: float, low: float | None, high: float | None) -> str:
+    return f"{value:.2f}" if low is None else f"{value:.2f} ({low:.2f} to {high:.2f})"
+
+
+def _aligned(lines: Sequence[Sequence[str]]) -> str:
+    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
+    return "\n".join(
+        "  ".join([line[0].ljust(widths[0]), *(c.rjust(w) for c, w in zip(line[1:], widths[1:], strict=True))]).rstrip()
+        for line in lines
+    )
