@@ -66,7 +66,7 @@ struct ProblemTests {
       ),
       (
         "policy={name: reactiv}",
-        "policy.name: found reactiv, expected one of none, static, reactive, budget, peek, predictive, spot-diversified, follow-load, multi-raft, on-demand, target-tracking, spot-hedge, autopilot, risk-aware, external; did you mean reactive?"
+        "policy.name: found reactiv, expected one of none, static, reactive, budget, peek, predictive, spot-diversified, follow-load, multi-raft, on-demand, target-tracking, spot-hedge, autopilot, follow-workload, risk-aware, external; did you mean reactive?"
       ),
       (
         "policy={name: static, high: 0.5}",
@@ -74,7 +74,7 @@ struct ProblemTests {
       ),
       (
         "policy={name: on-demand, params: {targt: 0.5}}",
-        "policy.params.targt: found a parameter that on-demand does not take, expected one of target, minimum, fan_out, tolerance, stabilization_seconds; did you mean target?"
+        "policy.params.targt: found a parameter that on-demand does not take, expected one of target, minimum, fan_out, tolerance, stabilization_seconds, scale_up_pods, scale_up_percent, algorithm, unhealthy; did you mean target?"
       ),
       (
         "policy={name: spot-hedge, params: {extra: 1.5}}",

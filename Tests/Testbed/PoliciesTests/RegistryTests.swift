@@ -14,7 +14,7 @@ struct RegistryTests {
     #expect(
       registry.entries.map(\.name) == [
         "static", "reactive", "budget", "peek", "predictive", "spot-diversified", "follow-load", "multi-raft",
-        "on-demand", "target-tracking", "spot-hedge", "autopilot", "risk-aware",
+        "on-demand", "target-tracking", "spot-hedge", "autopilot", "follow-workload", "risk-aware",
       ])
     #expect(registry.entries.allSatisfy { !$0.summary.isEmpty && !$0.summary.contains("\n") })
     #expect(try registry.makePolicy(named: "peek") is PeekPolicy)

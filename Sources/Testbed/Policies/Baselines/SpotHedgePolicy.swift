@@ -4,22 +4,26 @@ import RaftBase
 /// `spot-hedge`: SpotHedge of SkyServe (Mao et al., EuroSys 2025), for the observers of each site.
 ///
 /// * The target `N` follows the load, after it has stayed high for `upscale_seconds` or low for `downscale_seconds`.
-/// * `N + extra` spot nodes are requested, in the least used of the pools without a recent preemption. When fewer than two
+/// * `N + extra` spot nodes are requested, spread over the pools without a recent preemption. When fewer than two
 ///   such pools remain, all become eligible again.
 /// * While only `S` spot nodes are ready, `min(N, N + extra - S)` on-demand nodes run.
 ///
 /// Unlike a model server, a replica loads its source. So nodes beyond `N` are requested only while that can feed them.
 struct SpotHedgePolicy: MembershipPolicy {
   private let values: PolicyParameters
+  private let isOriginal: Bool
   private var secretaries: SecretaryRule
   private var secretaryPools: PoolHistory
   private var preempting: Set<Placement> = []
   private var upscale: [SiteID: RecommendationWindow] = [:]
   private var downscale: [SiteID: RecommendationWindow] = [:]
+  private var streaks: [SiteID: (above: Streak, below: Streak)] = [:]
+  private var rates: [SiteID: [(at: Instant, reads: Double)]] = [:]
   private var wanted: [SiteID: Int] = [:]
 
   init(_ values: PolicyParameters) {
     self.values = values
+    isOriginal = values.word(.algorithm) == "original"
     secretaries = SecretaryRule(values)
     secretaryPools = PoolHistory(retry: values.span(.retry))
   }
@@ -30,14 +34,41 @@ struct SpotHedgePolicy: MembershipPolicy {
     for site in observation.sites {
       let demand = ReadDemand(site, in: observation)
       wanted[site.id] = wanted[site.id].map { min($0, demand.limit()) }
+      let reads = meanRate(at: site, now: observation.at)
+      if isOriginal {
+        let current = wanted[site.id] ?? demand.present
+        let count = demand.recommendation(for: reads, at: values.number(.target), current: current)
+        wanted[site.id] = delayed(count, current: current, at: site.id, epoch: observation.epochLength)
+        continue
+      }
       guard !observation.isTransferringState(at: site.id) else { continue }
-      let count = demand.observers(at: values.number(.target))
+      let count = demand.observers(for: reads, at: values.number(.target))
       let lowest = upscale[site.id, default: .init()].add(count, at: observation.at, length: values.span(.upscale))
         .lowest
       let range = downscale[site.id, default: .init()].add(count, at: observation.at, length: values.span(.downscale))
       wanted[site.id] = max(lowest, min(wanted[site.id] ?? 0, range.highest))
     }
     return react(to: observation)
+  }
+
+  private mutating func meanRate(at site: SiteObservation, now: Instant) -> Double {
+    let recent =
+      rates[site.id, default: []].filter { now - $0.at < values.span(.rateWindow) } + [
+        (at: now, reads: site.reads.offeredPerSecond)
+      ]
+    rates[site.id] = recent
+    return recent.reduce(0) { $0 + $1.reads } / Double(recent.count)
+  }
+
+  /// SkyServe adopts the latest recommendation after enough consecutive ones on the same side, or if it has no replica.
+  private mutating func delayed(_ count: Int, current: Int, at site: SiteID, epoch: TimeSpan) -> Int {
+    func decisions(_ delay: PolicyParameter) -> Int { max(1, Int(values.span(delay).nanoseconds / epoch.nanoseconds)) }
+    var streak = streaks.removeValue(forKey: site) ?? (above: Streak(), below: Streak())
+    let grows = streak.above.extend(if: count > current, until: decisions(.upscale))
+    let shrinks = streak.below.extend(if: count < current, until: decisions(.downscale))
+    if grows || shrinks || current == 0 { return count }
+    streaks[site] = streak
+    return current
   }
 
   mutating func react(to observation: Observation) -> [ProposedAction] {
@@ -100,7 +131,8 @@ struct SpotHedgePolicy: MembershipPolicy {
   private mutating func nextPool(at site: SiteID, used: [Placement], _ observation: Observation) -> Offer? {
     let offers = observation.spotOffers(at: site)
     if offers.count(where: { !preempting.contains($0.placement) }) < 2 { preempting.subtract(offers.map(\.placement)) }
-    func use(_ offer: Offer) -> Int { used.count { $0 == offer.placement } }
+    // SkyServe only tells used pools from unused ones. The cheapest wins a tie.
+    func use(_ offer: Offer) -> Int { min(used.count { $0 == offer.placement }, isOriginal ? 1 : .max) }
     return offers.filter { !preempting.contains($0.placement) }.min { use($0) < use($1) }
   }
 }

@@ -22,9 +22,15 @@ package struct VoterKeeper {
   var lastContact: TimeSpan?
   /// The number of learners kept ready to replace a failed voter, as in Autopilot's redundancy zones.
   var standbys = 0
+  var health = ServerHealth(PolicyParameters())
+  /// Places the leader; nil returns leadership to its first site.
+  var workload: WorkloadFollower?
+  /// A transfer to a voter that cannot catch up blocks writes until it times out.
+  var avoidsLaggingHeirs = false
 
   private let market: VoterMarket
   private var pools: PoolHistory
+  private var staged = StagedReplacements()
   /// A lost voter is in no observation.
   private var lastSeen: [NodeID: Placement] = [:]
   private var firstMarket: Purchase?
@@ -58,21 +64,39 @@ package struct VoterKeeper {
     firstMarket = firstMarket ?? present.first?.placement.market
     if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
 
-    let failing = group.voters.filter { !group.removing.contains($0) && isFailing($0, in: group, observation) }
-    if !failing.isEmpty { return replace(failing, in: group, observation) }
+    health.record(group, in: observation)
+    workload?.record(group, in: observation)
+    return staged.advance(group, health, in: observation) + maintain(group, present, observation)
+  }
+
+  private mutating func maintain(_ group: GroupObservation, _ present: [NodeObservation], _ observation: Observation)
+    -> [ProposedAction]
+  {
+    let voters = group.voters.filter { !group.removing.contains($0) }
+    var failing = voters.filter { staged.contains($0) || isFailing($0, in: group, observation) }
+    let lagging = voters.filter { !failing.contains($0) && health.keepsLagging($0, at: observation.at) }
+    // Autopilot removes only a minority. If more voters lag, the cause is not in their machines.
+    if failing.count + lagging.count <= (voters.count - 1) / 2 { failing += lagging }
+    if !failing.isEmpty { return replace(failing.filter { !staged.contains($0) }, in: group, observation) }
     guard !group.isChangePending else { return [] }
     if let addition = observation.missingVoter(of: group, from: { urgentPool(at: $0, observation) }) {
       return [addition]
     }
-    if let leader = observation.leader(of: group), leader.site != home,
-      let heir = present.first(where: {
-        $0.site == home && $0.isServing && $0.health?.isHealthy != false
-      })
-    {
-      return [ProposedAction(.transferLeadership(group: group.id, to: heir.id), because: "back to the leader's site")]
-    }
+    if let transfer = leadershipTransfer(in: group, among: present, observation) { return [transfer] }
     guard observation.trigger == nil || observation.trigger == .start else { return [] }
     return migration(of: present, observation) + missingStandby(of: group, present, observation)
+  }
+
+  private func leadershipTransfer(
+    in group: GroupObservation, among voters: [NodeObservation], _ observation: Observation
+  ) -> ProposedAction? {
+    guard let leader = observation.leader(of: group) else { return nil }
+    let heirs = voters.filter {
+      $0.isServing && $0.health?.isHealthy != false && !(avoidsLaggingHeirs && observation.isBehind($0, leader))
+    }
+    if let workload { return workload.transfer(from: leader, among: heirs, in: observation) }
+    guard leader.site != home, let heir = heirs.first(where: { $0.site == home }) else { return nil }
+    return ProposedAction(.transferLeadership(group: group.id, to: heir.id), because: "back to the leader's site")
   }
 
   private var wantedMarket: Purchase {
@@ -94,9 +118,10 @@ package struct VoterKeeper {
     -> [ProposedAction]
   {
     let successors = group.joining.compactMap(observation.node).filter(\.isStaying)
-    var waiting = standbyLearners(of: group, observation).filter(\.isServing)
+    var waiting = standbyLearners(of: group, observation).filter { health.mayPromote($0, at: observation.at) }
     var surplus = group.voters.count { !group.removing.contains($0) } - observation.limits.votersPerGroup
-    var promotions = successors.count { $0.replaces == nil }
+    surplus -= staged.surplus(in: group, observation)
+    var promotions = successors.count { $0.replaces == nil && !staged.isSuccessor($0) }
     var actions: [ProposedAction] = []
     for voter in failing where !successors.contains(where: { $0.replaces == voter }) {
       let node = observation.node(voter)
@@ -112,7 +137,12 @@ package struct VoterKeeper {
         let offer = urgentPool(at: site, for: voter, observation)
       {
         chosen.append(offer.placement)
-        actions.append(ProposedAction(.replaceVoter(voter, at: offer.placement), because: reason))
+        // A notice leaves no time for stabilization.
+        if health.stabilization > .zero, node?.isLeaving != true {
+          actions += staged.launch(for: voter, of: group, at: offer.placement, because: reason, in: observation)
+        } else {
+          actions.append(ProposedAction(.replaceVoter(voter, at: offer.placement), because: reason))
+        }
       }
     }
     return actions
@@ -172,26 +202,5 @@ package struct VoterKeeper {
     }
     func crowd(_ offer: Offer) -> Int { staying.count { $0.site == site && $0.zone == offer.placement.zone } }
     return offers.filter(\.takesVoters).min { (crowd($0), $0.price) < (crowd($1), $1.price) }
-  }
-}
-
-/// Adds a ``VoterKeeper`` to a policy that sizes a fleet.
-package struct ManagedVoters: PolicyWrapper {
-  package var policy: any MembershipPolicy
-  private var keeper: VoterKeeper
-
-  package init(_ policy: any MembershipPolicy, keeper: VoterKeeper) {
-    self.policy = policy
-    self.keeper = keeper
-  }
-
-  package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps.union(keeper.wakeUps) }
-
-  package mutating func decide(_ observation: Observation) -> [ProposedAction] {
-    keeper.review(observation) + policy.decide(observation)
-  }
-
-  package mutating func react(to observation: Observation) -> [ProposedAction] {
-    keeper.review(observation) + policy.react(to: observation)
   }
 }

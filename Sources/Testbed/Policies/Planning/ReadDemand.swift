@@ -95,7 +95,18 @@ struct ReadDemand {
     return hasOutage ? max(count, present) : count
   }
 
-  private func usefulObservers(providing capacity: Double, for reads: Double, at target: Double) -> Int {
+  /// As ``observers(for:at:)``, for an autoscaler that now wants `current` observers and handles unready ones itself.
+  ///
+  /// While reads fail it holds `current`, not the number present: that includes spares, which would get spares in turn.
+  func recommendation(for reads: Double, at target: Double, current: Int) -> Int {
+    let capacity = (load(reads) + overhead.total) / max(target, 1e-6)
+    let useful = usefulObservers(providing: capacity, for: reads, at: target, current: current)
+    return max(min(useful, limit(for: reads)), hasOutage ? current : 0)
+  }
+
+  private func usefulObservers(providing capacity: Double, for reads: Double, at target: Double, current: Int? = nil)
+    -> Int
+  {
     let existing = local.filter { $0.role == .observer }
     guard observation.observersServeReads else { return existing.count { $0.readsPerSecond > 0 } }
     guard reads > 0 || existing.contains(where: { $0.readsPerSecond > 0 }) else { return 0 }
@@ -103,11 +114,12 @@ struct ReadDemand {
     if members == 0, count <= 1 || existing.isEmpty {
       count = needsOwnReplica(for: reads, at: target, hasOne: !existing.isEmpty) ? max(1, count) : 0
     } else if !benefitsFromObserver(for: reads, at: target) {
-      count = min(count, existing.count)
+      count = min(count, current ?? existing.count)
     }
     // Failures and state transfers distort the measurements.
-    if isFailing { return max(count, present) }
-    return observation.isTransferringState(at: site.id) ? max(present, min(count, existing.count)) : count
+    if isFailing { return max(count, current ?? present) }
+    return current == nil && observation.isTransferringState(at: site.id)
+      ? max(present, min(count, existing.count)) : count
   }
 
   private func roundedUp(_ observers: Double) -> Int {

@@ -26,10 +26,13 @@ package struct LearnerAdapter: PolicyWrapper {
     view.leaderFeedsObservers = true
     let inTransit = Set(observation.groups.flatMap { $0.joining + $0.removing })
     for (index, node) in view.nodes.enumerated() where node.role == .learner {
-      if !inTransit.contains(node.id), node.reason != VoterKeeper.standbyTag { view.nodes[index].role = .observer }
+      if !inTransit.contains(node.id), !node.reason.hasPrefix(VoterKeeper.standbyTag) {
+        view.nodes[index].role = .observer
+      }
     }
     for index in view.events.indices where view.events[index].role == .learner { view.events[index].role = .observer }
-    for (index, outcome) in view.outcomes.enumerated() where outcome.proposal.reason != VoterKeeper.standbyTag {
+    for (index, outcome) in view.outcomes.enumerated() where !outcome.proposal.reason.hasPrefix(VoterKeeper.standbyTag)
+    {
       guard case .addLearner(let group, let at) = outcome.proposal.action else { continue }
       view.outcomes[index].proposal.action = .hire(.observer, group: group, at: at)
     }
