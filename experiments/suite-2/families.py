@@ -60,7 +60,7 @@ def _slo(read_ms: float, write_ms: float) -> Spec:
 
 def _service(random: Random, voters: Mapping[str, int], minutes: int, value_bytes: int, writes: float) -> Spec:
     """What all families share. It has no load and no SLO yet."""
-    lifetimes = random.choice(["bathtub-gcp-2019", "lognormal-aws-r5-2023"])
+    lifetimes = random.choice(["advisor-over-20", "bathtub-gcp-2019", "lognormal-aws-r5-2023"])
     mix = {"read": 10_000 - round(10_000 * writes), "update": round(10_000 * writes)}
     keys = {"count": round(random.uniform(100e6, 300e6) / value_bytes)}
     return {
@@ -105,8 +105,9 @@ def _read_heavy(
     for index, site in enumerate(sites):
         steps: list[tuple[float, float]] = [(0, random.uniform(0.1, 0.3))]
         if index < len(demands):
-            steps += [(minute, demands[index](max(minute, WARM_UP_MINUTES))) for minute in times]
-            observers[site] = math.ceil(steps[1][1] / 0.7) - 1
+            steps = [(minute, demands[index](max(minute, WARM_UP_MINUTES))) for minute in times]
+            observers[site] = math.ceil(steps[0][1] / 0.8) - 1
+            steps.insert(0, (0, min(steps[0][1], 0.8)))
         traces[site] = _trace((minute, nodes * NIC_BYTES_PER_SECOND / value_bytes) for minute, nodes in steps)
     spec["workload"][0]["trace"] = traces
     slo = _slo(_slowest(ms, sites) + random.uniform(80, 150), _slowest(ms, sites) + random.uniform(150, 250))
@@ -114,39 +115,39 @@ def _read_heavy(
 
 
 def _day(peak: float, night: float, noon: float) -> Demand:
-    """A day that is compressed to three hours; `night` is a share of the peak."""
-    return lambda minute: peak * night ** ((1 - math.cos(2 * math.pi * (minute - noon) / 180)) / 2)
+    """A day that is compressed to two hours; `night` is a share of the peak."""
+    return lambda minute: peak * night ** ((1 - math.cos(2 * math.pi * (minute - noon) / 120)) / 2)
 
 
 def _plateau(random: Random, ms: RoundTrips) -> Spec:
-    nodes = random.uniform(1.5, 4)
-    return _read_heavy(random, ms, 90, [lambda _: nodes])
+    nodes = random.uniform(1.5, 3)
+    return _read_heavy(random, ms, 60, [lambda _: nodes])
 
 
 def diurnal(random: Random, ms: RoundTrips) -> Spec:
     """One region's load rises and falls."""
-    day = _day(random.uniform(2, 5), random.uniform(0.2, 0.35), random.uniform(0, 180))
-    return _read_heavy(random, ms, 180, [day], range(0, 180, 5))
+    day = _day(random.uniform(2, 4), random.uniform(0.25, 0.4), random.uniform(0, 120))
+    return _read_heavy(random, ms, 120, [day], range(0, 120, 5))
 
 
 def follow_the_sun(random: Random, ms: RoundTrips) -> Spec:
     """The peak moves through all three regions."""
-    noon = random.uniform(0, 180)
-    days = [_day(random.uniform(1, 2.2), random.uniform(0.15, 0.25), noon + 60 * index) for index in range(3)]
-    return _read_heavy(random, ms, 180, days, range(0, 180, 5))
+    noon = random.uniform(0, 120)
+    days = [_day(random.uniform(1, 1.8), random.uniform(0.25, 0.4), noon + 40 * index) for index in range(3)]
+    return _read_heavy(random, ms, 120, days, range(0, 120, 5))
 
 
 def flash_crowd(random: Random, ms: RoundTrips) -> Spec:
     """One region's load multiplies within minutes, stays, and falls back as quickly."""
     base, factor = random.uniform(0.5, 1.1), random.uniform(2.5, 4)
-    start, rise, hold = random.uniform(15, 45), random.uniform(6, 14), random.uniform(5, 15)
+    start, rise, hold = random.uniform(12, 35), random.uniform(6, 12), random.uniform(3, 10)
     end = start + 2 * rise + hold
     changes = [start + rise * step / 12 for step in range(1, 13)] + [end - rise * step / 3 for step in (2, 1, 0)]
 
     def demand(minute: float) -> float:
         return base * (1 + (factor - 1) * max(0, min(minute - start, rise, end - minute)) / rise)
 
-    return _read_heavy(random, ms, 90, [demand], changes)
+    return _read_heavy(random, ms, 60, [demand], changes)
 
 
 def price_spike(random: Random, ms: RoundTrips) -> Spec:
@@ -154,8 +155,8 @@ def price_spike(random: Random, ms: RoundTrips) -> Spec:
     spec = _plateau(random, ms)
     for name in TYPES:
         usual, spike = round(random.uniform(0.03, 0.045), 4), round(random.uniform(0.13, 0.3), 4)
-        start = random.uniform(12, 60)
-        steps = [["0s", usual], [_time(start), spike], [_time(start + random.uniform(20, 45)), usual]]
+        start = random.uniform(12, 35)
+        steps = [["0s", usual], [_time(start), spike], [_time(start + random.uniform(15, 30)), usual]]
         price = {"model": "recorded", "steps": steps}
         spec["spot"]["pools"].append({"site": spec["sites"][0], "instance": name, "price": price})
     return spec
@@ -163,8 +164,8 @@ def price_spike(random: Random, ms: RoundTrips) -> Spec:
 
 def regional_drought(random: Random, ms: RoundTrips) -> Spec:
     """The busy region loses all spot instances, and offers none for a while."""
-    spec, start = _plateau(random, ms), random.uniform(15, 45)
-    steps = [["0s", 1], [_time(start), 0], [_time(start + random.uniform(15, 35)), 1]]
+    spec, start = _plateau(random, ms), random.uniform(12, 30)
+    steps = [["0s", 1], [_time(start), 0], [_time(start + random.uniform(10, 25)), 1]]
     revocation = {"model": "trace", "replays": "availability", "steps": steps}
     spec["spot"]["pools"].append({"site": spec["sites"][0], "revocation": revocation})
     return spec
@@ -174,7 +175,7 @@ def correlated_revocations(random: Random, ms: RoundTrips) -> Spec:
     """Shocks empty one pool at a time, without notice."""
     spec = _plateau(random, ms)
     shock = {"interval": _time(random.uniform(30, 60)), "share": 1, "drought": "5min"}
-    spec["spot"] |= {"notice": "none", "shocks": {"pool": shock}}
+    spec["spot"] |= {"notice": "none", "revocation": {"model": "none"}, "shocks": {"pool": shock}}
     return spec
 
 
