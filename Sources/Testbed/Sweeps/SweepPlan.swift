@@ -24,17 +24,16 @@ package struct SweepPlan: Hashable, Sendable {
   package var tasks: [SweepTask]
 
   /// `specs` are the stored YAML texts of the runs, which contain the checksums of their input files.
-  private init(_ sweep: LoadedSweep, specs: [String]) throws {
+  private init(_ sweep: LoadedSweep, specs: [String], policies: [PolicyInputs.Fingerprint]) throws {
     name = sweep.runs[0].spec.name
     program = try Self.ownProgram.get()
     axes = sweep.axes.map(\.name)
     let names = SweepNaming.names(of: sweep)
-    var policies = PolicyInputs()
     tasks = sweep.runs.indices.map { place in
       let run = sweep.runs[place]
       return SweepTask(
         number: run.number, run: names[place], values: run.choices.map(\.label), seed: run.spec.seed,
-        checksum: Self.checksum(specs[place] + Self.policyFiles(of: run.spec, &policies)))
+        checksum: Self.checksum(specs[place] + policies[place].text))
     }
   }
 
@@ -53,9 +52,12 @@ package struct SweepPlan: Hashable, Sendable {
     return sum.hexadecimal
   }
 
-  private static func policyFiles(of spec: ExperimentSpec, _ policies: inout PolicyInputs) -> String {
-    guard case .external(let command, _, _) = spec.policy.choice else { return "" }
-    return policies.fingerprint(of: command)
+  private static func policyFingerprints(of sweep: LoadedSweep) -> [PolicyInputs.Fingerprint] {
+    var inputs = PolicyInputs()
+    return sweep.runs.map(\.spec.policy).map { policy in
+      guard case .external(let command, _, _) = policy.choice else { return PolicyInputs.Fingerprint() }
+      return inputs.fingerprint(of: command, parameters: policy.parameters)
+    }
   }
 
   /// Loads a spec and checks that it can be swept. Throws ``SweepRefusal`` or a `SpecRefusal`.
@@ -78,11 +80,14 @@ package struct SweepPlan: Hashable, Sendable {
 
   /// Writes the plan, keeping the completed runs of an earlier plan with the same specs and binary.
   ///
-  /// Removes the old table. With `fresh`, all runs are repeated.
-  package static func write(_ sweep: LoadedSweep, to directory: String, fresh: Bool = false) throws -> SweepPlan {
+  /// Removes the old table. With `fresh`, all runs are repeated, and otherwise those of policies with unknown inputs.
+  package static func write(
+    _ sweep: LoadedSweep, to directory: String, fresh: Bool = false, warn: (String) -> Void = { _ in }
+  ) throws -> SweepPlan {
     let stored = StoredSpec.all(sweep.runs.map(\.spec))
     let (texts, inputs) = (stored.map(\.yaml), stored.flatMap(\.inputs))
-    let plan = try SweepPlan(sweep, specs: texts)
+    let policies = policyFingerprints(of: sweep)
+    let plan = try SweepPlan(sweep, specs: texts, policies: policies)
     let files = FileManager.default
     let specs = "\(directory)/\(Self.specs)"
     try files.createDirectory(atPath: specs, withIntermediateDirectories: true)
@@ -90,16 +95,18 @@ package struct SweepPlan: Hashable, Sendable {
     if files.fileExists(atPath: table) { try files.removeItem(atPath: table) }
     let old = try? SweepPlan(directory: directory)
     try plan.renameRuns(in: directory, specs: texts, after: old)
-    if fresh {
+    let unknown = zip(plan.tasks, policies).filter { !$1.isComplete }.map(\.0)
+    for task in fresh ? plan.tasks : try plan.tasksToRepeat(among: unknown, in: directory, warn: warn) {
       // Only the marker is removed; the run is replaced when its task executes.
-      for task in plan.tasks { try? files.removeItem(atPath: "\(directory)/\(task.run)/\(SweepMeasures.fileName)") }
+      try? files.removeItem(atPath: "\(directory)/\(task.run)/\(SweepMeasures.fileName)")
     }
+    let isChanged = old != plan
     // Write the specs first, so that a reader of the plan always finds them.
     try inputs.write(to: specs)
-    for (task, text) in zip(plan.tasks, texts) where old != plan || !task.hasSpec(in: directory) {
+    for (task, text) in zip(plan.tasks, texts) where isChanged || !task.hasSpec(in: directory) {
       try Data(text.utf8).write(to: URL(fileURLWithPath: task.spec(in: directory)), options: .atomic)
     }
-    if old != plan {
+    if isChanged {
       try Data(plan.json.utf8).write(to: URL(fileURLWithPath: "\(directory)/\(fileName)"), options: .atomic)
       let current = Set(plan.tasks.map { "\($0.run).yaml" })
       for name in try files.contentsOfDirectory(atPath: specs) where name.hasSuffix(".yaml") && !current.contains(name)
@@ -109,6 +116,22 @@ package struct SweepPlan: Hashable, Sendable {
       try inputs.removeOthers(from: specs)
     }
     return plan
+  }
+
+  /// The tasks whose policy may have changed unnoticed, unless the command is repeated to collect a job array.
+  private func tasksToRepeat(among unknown: [SweepTask], in directory: String, warn: (String) -> Void) throws
+    -> [SweepTask]
+  {
+    guard let first = unknown.first else { return [] }
+    let problem = "eraft: warning: cannot tell which files policy.command depends on (\(first.run))"
+    if try SlurmSubmission(plan: self, directory: directory, limit: nil, options: [], program: "").isOutstanding() {
+      warn("\(problem); the runs of the submitted Slurm jobs are kept, so use --fresh if the policy has changed")
+      return []
+    }
+    warn(
+      "\(problem), so this command always repeats its runs; eraft sweep --plan \(ShellWord.quoted(directory)) resumes them"
+    )
+    return unknown
   }
 
   /// Throws if another build wrote the plan.

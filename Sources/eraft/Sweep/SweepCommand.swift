@@ -126,8 +126,8 @@ struct SweepCommand: ParsableCommand {
       if let spec {
         let loaded = try SweepPlan.load(spec: spec, overrides: values.all, seed: values.seed)
         directory = plan ?? out ?? "runs/\(loaded.runs[0].spec.name)-sweep"
-        sweep = try SweepPlan.write(loaded, to: directory, fresh: fresh)
         warnings = loaded.warnings.map(\.description)
+        sweep = try SweepPlan.write(loaded, to: directory, fresh: fresh) { warnings.append($0) }
       } else {
         directory = plan ?? "."
         sweep = try SweepPlan(directory: directory)

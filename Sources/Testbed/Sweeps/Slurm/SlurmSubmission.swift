@@ -62,6 +62,11 @@ package struct SlurmSubmission {
     }
   }
 
+  /// Whether an array is still in the queue, or has completed the sweep and no table has been written since.
+  func isOutstanding() throws -> Bool {
+    try FileManager.default.fileExists(atPath: record.path) && (incompleteTasks.isEmpty || queuedArray() != nil)
+  }
+
   private var incompleteTasks: [Int] {
     zip(plan.tasks, plan.results(in: directory)).filter { !$1.isComplete }.map(\.0.number)
   }
