@@ -1,10 +1,12 @@
 extension SpotMarkets {
-  /// Launches and boots a pending instance at once, for nodes that exist when a run begins.
-  ///
-  /// - Returns: Why its pool has no instance; nil when it runs.
-  package mutating func provision(_ id: InstanceID) -> RefusalReason? {
-    if case .refused(let reason) = perform(.launch(id))?.kind { return reason }
+  /// Whether a spot instance could be launched now.
+  package func hasSpotCapacity(in market: MarketID) -> Bool {
+    settings.indices.contains { market.covers(settings[$0].id) && refusal(of: $0) == nil }
+  }
+
+  /// Launches and boots a pending instance immediately, for nodes that exist when a run begins. Its pool must have capacity.
+  package mutating func provision(_ id: InstanceID) {
+    if case .refused = perform(.launch(id))?.kind { preconditionFailure("the pool of \(id) has no capacity") }
     _ = perform(.ready(id))
-    return nil
   }
 }

@@ -103,7 +103,10 @@ package final class ExperimentRun {
     context.faults.finish(at: now, in: traces)
     let (report, worldRemarks) = try world.check()
     let remarks =
-      plan.spec.remarks + context.actions.remarks + worldRemarks + deployment.bill.remarks + deployment.budget.remarks
+      [
+        plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks, deployment.bill.remarks,
+        deployment.budget.remarks,
+      ].flatMap { $0 }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {

@@ -28,6 +28,8 @@ final class Fleet {
   /// Those that have not ended, in order. A long run has thousands of others.
   private var liveIDs: [InstanceID] = []
   private var initialCount = 0
+  /// The initial members that were to run on spot instances and found none.
+  private var startedOnDemand: [String] = []
   /// How many secretaries and observers have had each prefix of a name.
   private var nameCounts: [String: Int] = [:]
 
@@ -59,6 +61,11 @@ final class Fleet {
     live.filter {
       $0.intendedRole == role && $0.group == group && !$0.lifeCycle.isWarned && $0.lifeCycle.leavesAt == nil
     }.map(\.id)
+  }
+
+  var remarks: [String] {
+    guard !startedOnDemand.isEmpty else { return [] }
+    return ["\(startedOnDemand.joined(separator: ", ")) started on demand: there was no spot capacity at 0 s"]
   }
 
   // MARK: Markets
@@ -115,16 +122,15 @@ final class Fleet {
     where run.plan.host(of: node) == node {
       let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
       let own = role == .learner ? run.spec.group.learnerMarket : nil
-      let placement = Placement(
+      var placement = Placement(
         site: run.site(of: node), zone: run.plan.layout?.machine(of: node).zone, instance: run.plan.memberType,
         market: own ?? run.spec.group.market)
-      let id = try request(role, at: placement, in: group, Origin(decidedBy: "spec", reason: "the spec's group"))
-      if let refusal = feed.markets.provision(id) {
-        throw RunRefusal(
-          "group.\(own == nil ? "market" : "learner_market"): found no spot capacity for "
-            + "\(run.name(of: node)) at the start (\(refusal.rawValue)), expected a "
-            + "pool that has capacity at 0s, or on-demand")
+      if placement.market == .spot, !markets.hasSpotCapacity(in: MarketID(placement)) {
+        placement.market = .onDemand
+        startedOnDemand.append(run.name(of: node))
       }
+      let id = try request(role, at: placement, in: group, Origin(decidedBy: "spec", reason: "the spec's group"))
+      feed.markets.provision(id)
       attach(node, to: id, by: .provisioned(node, as: role))
     }
     initialCount = instances.count
