@@ -89,6 +89,7 @@ class Node(Record):
     healthy: bool | None
     lag_entries: int | None
     last_contact_seconds: float | None
+    disk_sync_ms: float | None
 
     @property
     def utilisation(self) -> float:

@@ -191,6 +191,8 @@ public struct Node: Decodable, Sendable {
   public var lagEntries: Int?
   /// For how long it has been silent; 0 while it replies.
   public var lastContactSeconds: Double?
+  /// The mean duration of its durable writes in the last epoch; nil if it started none, and with real processes.
+  public var diskSyncMs: Double?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
@@ -350,6 +352,8 @@ public enum Parameter: Decodable, Hashable, Sendable {
   case list([Parameter])
   case mapping([String: Parameter])
 
+  /// Its value if it is a boolean.
+  public var bool: Bool? { if case .bool(let value) = self { value } else { nil } }
   /// Its value if it is a number.
   public var number: Double? { if case .number(let value) = self { value } else { nil } }
 

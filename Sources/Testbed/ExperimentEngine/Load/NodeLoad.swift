@@ -11,6 +11,8 @@ struct NodeLoad {
   private(set) var egressBusy: Double
   private var bytesOut: Double
   private var transferBytesOut: Double
+  private var syncs: Double
+  private var syncSeconds: Double
   /// By the clients' site.
   private(set) var reads: [Double]
 
@@ -18,6 +20,7 @@ struct NodeLoad {
     let change = after - before
     seconds = (after.until - before.until).seconds
     (cpuBusy, cpuSlack, egressBusy) = (change.cpuBusy.seconds, change.cpuSlack.seconds, change.egressBusy.seconds)
+    (syncs, syncSeconds) = (Double(change.syncs), change.syncTime.seconds)
     (bytesOut, transferBytesOut, self.reads) = (Double(change.bytesOut), Double(change.transferBytesOut), reads)
   }
 
@@ -34,6 +37,8 @@ struct NodeLoad {
     sum.egressBusy += right.egressBusy
     sum.bytesOut += right.bytesOut
     sum.transferBytesOut += right.transferBytesOut
+    sum.syncs += right.syncs
+    sum.syncSeconds += right.syncSeconds
     sum.reads = zip(left.reads, right.reads).map(+)
     return sum
   }
@@ -48,6 +53,8 @@ struct NodeLoad {
     load.egressBusy *= factor
     load.bytesOut *= factor
     load.transferBytesOut *= factor
+    load.syncs *= factor
+    load.syncSeconds *= factor
     load.reads = reads.map { $0 * factor }
     return load
   }
@@ -58,6 +65,7 @@ struct NodeLoad {
     guard seconds > 0 else { return }
     (node.cpuBusyRatio, node.cpuSlackRatio) = (cpuBusy / seconds, cpuSlack / seconds)
     (node.egressBusyRatio, node.egressBytesPerSecond) = (egressBusy / seconds, bytesOut / seconds)
+    node.diskSync = syncs > 0 ? .nanoseconds(Int64((syncSeconds / syncs * 1e9).rounded())) : nil
     node.transferShare = bytesOut > 0 ? min(1, transferBytesOut / bytesOut) : 0
   }
 }

@@ -102,7 +102,9 @@ struct ObservationBuilder {
     if instance.isMember, life.hasJoined {
       let isListed = run.group(of: seen.id) != nil
       seen.isDismissed = !isListed || changes.isRemoving(seen.id)
-      if isListed { seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now) }
+      if isListed {
+        seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now, writeWeight: run.plan.weights.write)
+      }
     }
     meter.report(instance.id, in: &seen)
     return seen

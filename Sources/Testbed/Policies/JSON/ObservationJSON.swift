@@ -151,6 +151,7 @@ package enum ObservationJSON {
       json.integer("lag_entries", node.health?.lag)
       json.number("last_contact_seconds", node.health?.lastContact.seconds)
       json.number("capacity_used_ratio", node.utilisation)
+      json.number("disk_sync_ms", node.diskSync?.milliseconds)
     }
   }
 

@@ -57,6 +57,8 @@ package struct NodeObservation: Hashable, Sendable {
   package var egressBytesPerSecond: Double
   /// Reads it answered per second.
   package var readsPerSecond: Double
+  /// The mean duration of its durable writes; nil if it started none, and with real processes.
+  package var diskSync: TimeSpan?
   /// How long its instance has been booked.
   package var age: TimeSpan
   /// When its instance will be taken away, when that has been announced.
@@ -128,7 +130,7 @@ package struct NodeObservation: Hashable, Sendable {
 package struct MemberHealth: Hashable, Sendable {
   /// False once it has been silent for the longest election timeout. Without a leader, all members count as silent.
   package var isHealthy: Bool
-  /// How many entries of the leader's log it is missing; nil without a leader.
+  /// How many entries of the leader's log it has not made durable, with a bundle counted by its weight; nil without a leader.
   package var lag: Int?
   /// For how long it has been silent; zero while it replies.
   package var lastContact: TimeSpan

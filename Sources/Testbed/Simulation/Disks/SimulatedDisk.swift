@@ -47,6 +47,8 @@ package struct SimulatedDisk {
   private var booked = TimeSpan.zero
   private var workStart = Instant.zero
   private var workEnd = Instant.zero
+  /// The durable writes that have started, and the sum of their durations.
+  private(set) var syncs = (count: 0, time: TimeSpan.zero)
   /// In a weighted run, the share of the time after the last write that the fsyncs of separate writes would take.
   private var savedSyncShare = 0.0
 
@@ -104,6 +106,7 @@ package struct SimulatedDisk {
     let span = times.disk(bytes: sharedBytes ?? waitingBytes) + extraDelay
     waitingBytes = 0
     booked = booked + span + savedSyncs(by: time)
+    syncs = (syncs.count + 1, syncs.time + span)
     self.savedSyncShare = savedSyncShare
     (workStart, workEnd) = (time, time + span)
     return span

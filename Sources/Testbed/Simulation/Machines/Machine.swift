@@ -164,6 +164,7 @@ struct Machine {
     done.until = now
     done.cpuBusy = done.cpuBusy - max(.zero, cpuFree - now)
     done.diskBusy = disk.busy(by: now)
+    (done.syncs, done.syncTime) = disk.syncs
     card.leaveOut(whatLeavesAfter: now, of: &done, sender: id.slot, at: site)
     if card.isFluid {
       done.cpuSlack = turns.slack(by: now)

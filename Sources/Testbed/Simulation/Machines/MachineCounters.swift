@@ -32,6 +32,10 @@ package struct MachineCounters: Hashable, Sendable {
   package var egressBusy = TimeSpan.zero
   /// Time the disk was making writes durable.
   package var diskBusy = TimeSpan.zero
+  /// The simulated durable writes that have started. Unlike ``diskBusy``, they are not scaled in a weighted run.
+  package var syncs = 0
+  /// The sum of their durations.
+  package var syncTime = TimeSpan.zero
 
   /// Nothing done yet.
   package init() {}
@@ -53,6 +57,8 @@ package struct MachineCounters: Hashable, Sendable {
     earlier.cpuSlack = earlier.cpuSlack + change.cpuSlack
     earlier.egressBusy = earlier.egressBusy + change.egressBusy
     earlier.diskBusy = earlier.diskBusy + change.diskBusy
+    earlier.syncs += change.syncs
+    earlier.syncTime = earlier.syncTime + change.syncTime
   }
 
   /// What was done between two moments.
@@ -73,6 +79,8 @@ package struct MachineCounters: Hashable, Sendable {
     change.cpuSlack = later.cpuSlack - earlier.cpuSlack
     change.egressBusy = later.egressBusy - earlier.egressBusy
     change.diskBusy = later.diskBusy - earlier.diskBusy
+    change.syncs -= earlier.syncs
+    change.syncTime = later.syncTime - earlier.syncTime
     return change
   }
 }
