@@ -23,6 +23,7 @@ enum PolicyCodecs {
       return nil
     case .scalar(let text, _):
       // Quotes do not count: a spec is written to the run directory without them, and must mean the same there.
+      if let flag = Bool(text.lowercased()) { return .bool(flag) }
       var reader = JSONReader(strict: ArraySlice(text.utf8))
       let value = try? reader.value()
       switch value {
@@ -75,10 +76,16 @@ enum PolicyCodecs {
 
   static let wakeUps: Codec<Set<PolicyEvent.Kind>> = {
     let (kind, all) = (Codec<PolicyEvent.Kind>.words(), PolicyEvent.Kind.allCases)
-    let list = kind.list("", of: "events, or all", allowsEmpty: true)
+    let list = kind.list("", of: "events, all or none", allowsEmpty: true)
     return Codec(
-      type: "`all`, or a list of \(kind.type)",
-      read: { node, key, reading in node.text == "all" ? Set(all) : list.read(node, key, reading).map(Set.init) },
+      type: "`all`, `none`, or a list of \(kind.type)",
+      read: { node, key, reading in
+        switch node.text {
+        case "all": Set(all)
+        case "none": Set()
+        default: list.read(node, key, reading).map(Set.init)
+        }
+      },
       write: { kinds in kinds.isEmpty ? nil : list.write(all.filter(kinds.contains)) })
   }()
 
