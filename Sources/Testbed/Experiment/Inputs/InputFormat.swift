@@ -7,7 +7,7 @@ import RaftWorkload
 /// The CSV format of one kind of ``InputFile``: seconds and a value, with the columns of `eraft import`.
 ///
 /// Rows must be read back exactly, so this bypasses `UserTable`, which infers number formats and the origin of times.
-struct InputFormat<Row: Equatable & Sendable>: Sendable {
+struct InputFormat<Row: Hashable & Sendable>: Sendable {
   let kind: InputFile.Kind
   let header: String
   let fields: @Sendable (Row) -> (time: TimeSpan, value: String)

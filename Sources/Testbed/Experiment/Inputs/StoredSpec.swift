@@ -30,7 +30,8 @@ private final class InputCollector: Sendable {
   @TaskLocal static var current: InputCollector?
 
   private struct State {
-    var encoded: [(rows: any Sendable, file: InputFile)] = []
+    /// By the hash of the rows: each of thousands of specs may have its own traces.
+    var encoded: [Int: [(rows: any Sendable, file: InputFile)]] = [:]
     var files: [InputFile] = []
     var rowCount = 0
   }
@@ -40,9 +41,10 @@ private final class InputCollector: Sendable {
   /// Returns the path that stands for the rows.
   func add<Row>(_ rows: [Row], as format: InputFormat<Row>) -> String {
     state.withLock { state in
-      let known = state.encoded.last { $0.rows as? [Row] == rows }?.file
+      let hash = rows.hashValue
+      let known = state.encoded[hash]?.last { $0.rows as? [Row] == rows }?.file
       let file = known ?? format.file(of: rows)
-      if known == nil { state.encoded.append((rows, file)) }
+      if known == nil { state.encoded[hash, default: []].append((rows, file)) }
       if !state.files.contains(where: { $0.path == file.path }) { state.files.append(file) }
       state.rowCount += rows.count
       return file.path

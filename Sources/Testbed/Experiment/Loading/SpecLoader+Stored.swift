@@ -1,7 +1,7 @@
 import Foundation
 
 extension SpecLoader {
-  /// The most bytes of a spec that eraft wrote, as of a manifest. Up to 0.3.0 it inlined traces of any length.
+  /// The most bytes of a sweep, and of a spec that eraft wrote. Up to 0.3.0 it inlined traces of any length.
   static let storedByteLimit = 1 << 26
 
   /// Reads the spec of a manifest or sweep task, whose input files are below `directory`. It may name no other files.
@@ -17,13 +17,13 @@ extension SpecLoader {
     return try parse(file, overrides: [], seed: nil, policies: policies)
   }
 
-  /// Reads a spec's file. What eraft stored, the spec or its input files, may be larger than users' files.
+  /// Reads a spec's file. Sweeps and what eraft stored, the spec or its input files, may be larger than other files.
   static func file(at path: String) throws(SpecRefusal) -> SpecFile {
     let bytes: [UInt8]
     do {
       bytes = try SpecFile(path: path).bytes
     } catch {
-      guard case .success(let whole) = BoundedFile.read(path, limit: storedByteLimit), isLargeStoredSpec(whole)
+      guard case .success(let whole) = BoundedFile.read(path, limit: storedByteLimit), mayExceedLimit(whole)
       else { throw error }
       bytes = whole
     }
@@ -37,15 +37,17 @@ extension SpecLoader {
 
   /// The top-level mapping of a spec; nil after reporting why there is none.
   static func root(of bytes: [UInt8], _ reading: SpecReading) -> SpecNode? {
-    guard isLargeStoredSpec(bytes) else { return SpecDocument.root(of: bytes, reading) }
+    guard mayExceedLimit(bytes) else { return SpecDocument.root(of: bytes, reading) }
     return SpecDocument.read(String(decoding: bytes, as: UTF8.self), reading: reading) {
       .line(reading.source, line: $0, column: $1)
     }
   }
 
-  /// Whether a spec exceeds the usual limit only by its inlined load traces, which eraft writes on their phase's line.
-  private static func isLargeStoredSpec(_ bytes: [UInt8]) -> Bool {
+  /// Whether a spec above the usual limit is a sweep, or is so large only by inlined load traces, which eraft writes on their phase's line.
+  private static func mayExceedLimit(_ bytes: [UInt8]) -> Bool {
     guard bytes.count > SpecDocument.byteLimit, bytes.count <= storedByteLimit else { return false }
+    let data = Data(bytes)
+    if ["sweep:", "\"sweep\":"].contains(where: { data.range(of: Data($0.utf8)) != nil }) { return true }
     let others = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).lazy
       .filter { !$0.starts(with: "  - {from: ".utf8) }
     return others.reduce(0) { $0 + $1.count + 1 } <= SpecDocument.byteLimit
