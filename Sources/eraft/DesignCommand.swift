@@ -48,19 +48,7 @@ struct DesignCommand: ParsableCommand {
     help: ArgumentHelp("Where the results go; by default runs/design-NAME.", valueName: "dir"), completion: .directory)
   var out: String?
 
-  @Option(help: ArgumentHelp("Concurrent runs; by default one per CPU core.", valueName: "n"))
-  var jobs: Int?
-
-  @Flag(help: "Discard completed runs.")
-  var fresh = false
-
-  @Flag(help: "Submit the runs as Slurm job arrays.")
-  var slurm = false
-
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("An option for sbatch. Can be repeated.", valueName: "option"))
-  var sbatch: [String] = []
+  @OptionGroup var execution: ExecutionOptions
 
   /// The analysis calls back with this flag.
   @Flag(help: .private)
@@ -72,12 +60,9 @@ struct DesignCommand: ParsableCommand {
       "design", "--eraft=\(CurrentExecutable.path)", "--survive=\(survive.rawValue)", "--percentile=\(percentile)",
       "--effort=\(effort)", "--seeds=\(seeds)",
     ]
-    arguments += overrides.map { "--set=\($0)" } + sbatch.map { "--sbatch=\($0)" }
+    arguments += overrides.map { "--set=\($0)" } + execution.arguments
     if let out { arguments.append("--out=\(out)") }
-    if let jobs { arguments.append("--jobs=\(jobs)") }
-    for (flag, isSet) in [("--leases", leases), ("--fresh", fresh), ("--slurm", slurm)] where isSet {
-      arguments.append(flag)
-    }
+    if leases { arguments.append("--leases") }
     try Analysis.replaceThisProcess(arguments: arguments + ["--", spec])
   }
 

@@ -17,13 +17,19 @@ struct EvaluateCommand: ParsableCommand {
     help: ArgumentHelp("A policy's command line, quoted, or a built-in policy. May be repeated.", valueName: "command"))
   var policy: [String] = []
 
+  @Option(help: ArgumentHelp("A trained Gymnasium agent. May be repeated.", valueName: "module:attribute"))
+  var agent: [String] = []
+
   @Option(help: "The name of the policy on the scoreboard.")
   var name: [String] = []
 
   @Option(help: ArgumentHelp("One of the policy's params. May be repeated.", valueName: "key=value"))
   var param: [String] = []
 
-  @Option(help: ArgumentHelp("The events that wake the policy; by default all.", valueName: "events"))
+  @Option(
+    help: ArgumentHelp(
+      "What wakes the policy between epochs: all (the default), none, or events separated by commas.",
+      valueName: "events"))
   var wake: String?
 
   @Flag(help: "Run a short version of the suite.")
@@ -36,54 +42,67 @@ struct EvaluateCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Recorded traces to use instead of the models.", valueName: "dir"), completion: .directory)
   var traces: String?
 
-  @Option(help: ArgumentHelp("A suite to use instead of the bundled one.", valueName: "dir"), completion: .directory)
+  @Option(
+    help: ArgumentHelp("A bundled suite, 1 or 2 (the default), or a suite's directory.", valueName: "suite"),
+    completion: .directory)
   var suite: String?
 
   @Option(help: ArgumentHelp("Run only this scenario. May be repeated.", valueName: "name"))
   var scenario: [String] = []
 
-  @Option(help: ArgumentHelp("The number of paired seeds.", valueName: "n"))
-  var seeds: Int?
+  @Option(help: ArgumentHelp("Run only this built-in policy. May be repeated.", valueName: "name"))
+  var baseline: [String] = []
 
-  @Option(help: ArgumentHelp("Concurrent runs; by default one per CPU core.", valueName: "n"))
-  var jobs: Int?
+  @Flag(help: "Also run the suite's ablations.")
+  var ablations = false
+
+  @Option(
+    name: .customLong("set"),
+    help: ArgumentHelp("Override a key in every scenario. May be repeated.", valueName: "key=value"))
+  var overrides: [String] = []
+
+  @Option(help: "A count N for seeds 1 to N, a range such as 11..20, or private for a freshly drawn range.")
+  var seeds: String?
 
   @Option(help: ArgumentHelp("Where the baselines' results are cached.", valueName: "dir"), completion: .directory)
   var cache: String?
 
-  @Flag(help: "Discard completed runs.")
-  var fresh = false
+  @OptionGroup var execution: ExecutionOptions
 
-  @Flag(help: "Submit the runs as Slurm job arrays.")
-  var slurm = false
-
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("An option for sbatch. May be repeated.", valueName: "option"))
-  var sbatch: [String] = []
+  /// The directories of the bundled suites, by version.
+  private static let bundledSuites = ["1": "suite", "2": "suite-2"]
 
   func run() throws {
     let program = CurrentExecutable.path
-    guard let suite = suite ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/suite" }) else {
+    guard let suite = suiteDirectory(bundledIn: BuiltInSpecs.beside(program: program).directory) else {
       let error = "eraft: found no bundled suite above \(program); pass --suite DIR"
       return try CommandOutcome(errors: [error], code: .unusable).deliver()
     }
     try Analysis.replaceThisProcess(arguments: arguments(program: program, suite: suite))
   }
 
+  /// Nil if a bundled suite is meant and there is no directory of `experiments`.
+  func suiteDirectory(bundledIn experiments: String?) -> String? {
+    if let suite, FileManager.default.fileExists(atPath: "\(suite)/suite.toml") { return suite }
+    guard let name = Self.bundledSuites[suite ?? "2"] else { return suite }
+    return experiments.map { "\($0)/\(name)" }
+  }
+
   /// The command line of the analysis.
   func arguments(program: String, suite: String) -> [String] {
-    let lists = [("policy", policy), ("name", name), ("param", param), ("scenario", scenario), ("sbatch", sbatch)]
+    let lists = [
+      ("policy", policy), ("name", name), ("param", param), ("scenario", scenario), ("agent", agent),
+      ("baseline", baseline), ("set", overrides),
+    ]
     let options: [(String, String?)] = [
-      ("wake", wake), ("out", out), ("traces", traces), ("cache", cache), ("seeds", seeds?.description),
-      ("jobs", jobs?.description),
+      ("wake", wake), ("out", out), ("traces", traces), ("cache", cache), ("seeds", seeds),
     ]
     var arguments = ["evaluate", "--eraft=\(program)", "--suite=\(suite)"]
     for (option, values) in lists { arguments += values.map { "--\(option)=\($0)" } }
     for case (let option, let value?) in options { arguments.append("--\(option)=\(value)") }
-    for (flag, isSet) in [("--quick", quick), ("--fresh", fresh), ("--slurm", slurm)] where isSet {
+    for (flag, isSet) in [("--quick", quick), ("--ablations", ablations)] where isSet {
       arguments.append(flag)
     }
-    return arguments
+    return arguments + execution.arguments
   }
 }

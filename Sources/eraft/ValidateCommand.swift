@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RaftExperiment
+import RaftExperimentEngine
 
 /// `eraft validate SPEC`: says what a run of the spec would do, without running it.
 struct ValidateCommand: ParsableCommand {
@@ -18,6 +19,9 @@ struct ValidateCommand: ParsableCommand {
     completion: .directory)
   var storeInputs: String?
 
+  @Flag(help: "Print the resolved spec, its warnings, round trips and all prices as one JSON object.")
+  var json = false
+
   /// More rows of traces than fit into the 1 MiB of a spec.
   private static let printedRowLimit = 70_000
 
@@ -27,11 +31,21 @@ struct ValidateCommand: ParsableCommand {
     do {
       let sweep = try SpecLoader.loadSweep(
         path: options.spec, overrides: options.values.all, seed: options.values.seed)
+      if json, sweep != nil {
+        let error = "eraft: --json: found a sweep, expected one run, such as a file in tasks/ of eraft sweep --plan"
+        return CommandOutcome(errors: [error], code: .unusable)
+      }
       if let sweep { return try describe(sweep) }
       let loaded = try options.load()
+      let warnings = loaded.warnings.map(\.description)
+      if json {
+        return CommandOutcome(output: [
+          try SpecFacts.json(of: loaded.spec, yaml: yaml(of: loaded.spec), warnings: warnings)
+        ])
+      }
       return CommandOutcome(
         output: [Render.trimmed(try describe(loaded.spec)), "", Self.estimate(of: [loaded.spec])],
-        errors: loaded.warnings.map(\.description))
+        errors: warnings)
     } catch let error as SpecRefusal {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     } catch {
@@ -40,15 +54,19 @@ struct ValidateCommand: ParsableCommand {
   }
 
   private func describe(_ spec: ExperimentSpec) throws -> String {
+    spec.effectiveDescription(yaml: try yaml(of: spec))
+  }
+
+  private func yaml(of spec: ExperimentSpec) throws -> String {
     let stored = StoredSpec(spec)
     if let storeInputs {
       try stored.inputs.write(to: storeInputs)
-      return spec.effectiveDescription(yaml: stored.yaml)
+      return stored.yaml
     }
-    guard stored.inputRows > Self.printedRowLimit else { return spec.effectiveDescription }
+    guard stored.inputRows > Self.printedRowLimit else { return spec.canonicalYAML }
     let hint =
       "# \(Render.count(stored.inputRows)) rows of traces are not shown; --store-inputs DIR writes their files\n"
-    return spec.effectiveDescription(yaml: stored.yaml + hint)
+    return stored.yaml + hint
   }
 
   /// The runs of a sweep, and the first one as an example.

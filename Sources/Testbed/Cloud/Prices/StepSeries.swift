@@ -73,6 +73,11 @@ package struct StepSeries<Value: Hashable & Sendable>: Hashable, Sendable {
       ? (restart + steps[1].at, steps[1].value) : (restart, steps[0].value)
   }
 
+  /// The value at time zero, and every change up to and including `end`.
+  package func values(through end: Instant) -> [(at: Instant, value: Value)] {
+    Array(sequence(first: (at: .zero, value: value(at: .zero))) { change(after: $0.at) }.prefix { $0.at <= end })
+  }
+
   /// The first instant at or after `instant` whose value is accepted, or nil when there is none.
   package func first(from instant: Instant, where accepts: (Value) -> Bool) -> Instant? {
     if accepts(value(at: instant)) { return instant }

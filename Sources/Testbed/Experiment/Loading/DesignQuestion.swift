@@ -60,11 +60,7 @@ package struct DesignQuestion: Encodable {
     zones = spec.sites.map { site in spec.zones(at: site).map { $0 ?? site } }
     links = try Self.links(of: spec)
     machines = try Self.machines(of: spec)
-    diskPrices = spec.sites.map { site in
-      spec.diskGibibytes.map {
-        spec.provider(at: site).profile.disk.charge(gibibytes: $0, for: .seconds(3_600)).cost.usd
-      } ?? 0
-    }
+    diskPrices = spec.sites.map(spec.diskUSDPerHour)
     stateBytes = spec.stateBytes
     mixes = spec.workload.map(\.load.mix).map { mix in
       Dictionary(mix.weights.map { ($0.kind.rawValue, mix.share(of: [$0.kind])) }) { first, _ in first }
@@ -115,14 +111,13 @@ package struct DesignQuestion: Encodable {
   }
 
   private static func links(of spec: ExperimentSpec) throws -> [[Link]] {
-    let (table, tariff) = (try spec.links.table(sites: spec.sites), spec.transferTariff)
+    let table = try spec.links.table(sites: spec.sites)
     return try spec.sites.enumerated().map { from, source in
       try spec.sites.enumerated().map { to, destination in
         let link = table[SiteID(UInt16(from)), SiteID(UInt16(to))]
-        let price = Double(try tariff.rate(from: source, to: destination).nanoUSDPerGigabyte) / 1e9
         return Link(
           delay: link.delay.seconds, bandwidth: bytesPerSecond(link.bandwidth),
-          usdPerByte: price / Double(tariff.bytesPerGigabyte))
+          usdPerByte: try spec.transferUSDPerByte(from: source, to: destination))
       }
     }
   }

@@ -32,6 +32,18 @@ extension ExperimentSpec {
     return provider(at: site).profile.transfer
   }
 
+  /// The price of one byte; within a site, of one that crosses zones.
+  package func transferUSDPerByte(from source: String, to destination: String) throws(TariffError) -> Double {
+    let tariff = transferTariff
+    return Double(try tariff.rate(from: source, to: destination).nanoUSDPerGigabyte) / 1e9
+      / Double(tariff.bytesPerGigabyte)
+  }
+
+  /// The price of one member's volume; zero if disks are not billed.
+  package func diskUSDPerHour(at site: String) -> Double {
+    diskGibibytes.map { provider(at: site).profile.disk.charge(gibibytes: $0, for: .seconds(3_600)).cost.usd } ?? 0
+  }
+
   /// Whether the provider of the first site has transfer prices for a site.
   func hasTransferPrices(at site: String) -> Bool {
     provider(at: sites[0]).profile.transfer.regions.contains { $0.name == site }

@@ -73,14 +73,12 @@ package struct RunBill {
       let series =
         settings.first { $0.id == kind.market }?.prices(kind.purchase)
         ?? .constant(plan.spec.onDemandPrice(of: kind.market.type, at: plan.spec.sites[kind.market.site.slot]))
-      var step: (at: Instant, value: HourlyRate)? = (.zero, series.value(at: .zero))
-      while let (at, price) = step, at <= ends[kind]! {
+      for (at, price) in series.values(through: ends[kind]!) {
         rows.append(
           PriceRow(
             at: at, site: plan.spec.sites[kind.market.site.slot], instance: "\(kind.market.type)",
             market: kind.purchase.rawValue, price: price.nanoUSDPerHour, zone: kind.market.zone,
             source: source?.rawValue))
-        step = series.change(after: at)
       }
     }
     // Of one moment in the order of the bill.
