@@ -49,6 +49,18 @@ struct VoterSourceTests {
     }
   }
 
+  @Test("A stable standby replaces a lost leader")
+  func standby() throws {
+    var run = try TimedPolicy(.autopilot, every: 10, consul)
+    let standby = run.sample.add(.learner, at: 1, .onDemand)
+    run.sample.change(standby) { $0.reason = VoterKeeper.standbyTag }
+    run.setLag(0, of: standby)
+    #expect(run.decide().isEmpty)
+    run.sample.nodes.removeFirst()
+    run.sample.leader = nil
+    #expect(run.decide().steps == [.promote(standby)])
+  }
+
   @Test("The nodes of a crashed zone are replaced in another")
   func crashedZone() throws {
     func pool(_ zone: String, _ market: Purchase) -> Placement {

@@ -17,9 +17,10 @@ struct ServerHealth {
   private var isEnabled: Bool { stabilization > .zero || maxTrailingLogs > 0 }
 
   mutating func record(_ group: GroupObservation, in observation: Observation) {
+    // Without a leader the last verdicts stand, or no standby could replace a lost leader.
+    guard isEnabled, let leader = observation.leader(of: group) else { return }
     let (wasHealthy, wasLagging) = (healthySince, laggingSince)
     (healthySince, laggingSince) = ([:], [:])
-    guard isEnabled, let leader = observation.leader(of: group) else { return }
     for node in observation.nodes where node.isServing && node.id != leader.id {
       guard let health = node.health, health.isHealthy, health.lastContact <= lastContact else { continue }
       if maxTrailingLogs == 0 || observation.backlog(of: node, leader) <= Double(maxTrailingLogs) {
@@ -32,7 +33,7 @@ struct ServerHealth {
   }
 
   func mayPromote(_ learner: NodeObservation, at now: Instant) -> Bool {
-    isEnabled ? healthySince[learner.id].map { now - $0 >= stabilization } ?? false : learner.isServing
+    learner.isServing && (!isEnabled || healthySince[learner.id].map { now - $0 >= stabilization } == true)
   }
 
   func keepsLagging(_ voter: NodeID, at now: Instant) -> Bool {
