@@ -11,6 +11,7 @@ from eraft_analysis.evaluate.measures import Result
 
 ROOT = Path(__file__).resolve().parents[2]
 SUITE = ROOT / "experiments" / "suite"
+SUITE_2 = ROOT / "experiments" / "suite-2"
 HEADROOM = ROOT / "experiments" / "policies" / "headroom.py"
 ERAFT = str(Path(os.environ.get("ERAFT", ROOT / ".build" / "release" / "eraft")).absolute())
 
@@ -37,11 +38,13 @@ def result(cost, share=1.0):
         faults=[],
         cost_usd=cost,
         within_slo_ratio=share,
+        misses=[("a", "read", 1 - share), ("a", "write", 1 - share)],
+        measured_s=3600.0,
+        leaderless_s=0.0,
         unavailable_s=0.0,
         no_spare_voter_s=0.0,
         churn_per_h=0.0,
         instances=[(0.0, 60.0, "on-demand", "end-of-run")],
         epochs=[(0.0, 60.0, share)],
         decisions=[(1.0, "hire", "a", "<script>alert(1)</script>", "done")],
-        prices=[],
     )

@@ -9,8 +9,8 @@ from benchmark import ERAFT, SUITE, needs_program
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import bound
-from eraft_analysis.evaluate.bound import Problem, Slot, solve
-from eraft_analysis.evaluate.suite import resolve
+from eraft_analysis.evaluate.bound import Charges, Problem, Slot, solve
+from eraft_analysis.evaluate.specs import describe
 
 HOUR = 3600
 
@@ -62,20 +62,46 @@ def test_no_schedule_beats_the_bound_even_if_it_changes_within_slots(seed):
     assert 0.9 * min(costs) < found <= min(costs) + 1e-9
 
 
+def charges(read=1e3, write=1e3, near=0.0, far=0.0, disk=0.0):
+    """Amounts for one operation per second during an hour."""
+    return Charges(read / HOUR, write / HOUR, near / HOUR, far / HOUR, disk)
+
+
+@pytest.mark.parametrize(
+    ("problem", "expected"),
+    [
+        (one_site([25], slo_share=0.5, charges=[charges()]), 5),
+        # Missing the last 5/s is cheaper than their node.
+        (one_site([25], charges=[charges(read=0.15)]), 4.75),
+        (one_site([25], charges=[charges(near=0.1, far=0.1, disk=0.25)]), 7.75),
+        (one_site([5], voters=[3], are_voters_on_demand=False, charges=[charges()]), 2),
+        # A majority costs more than missing everything.
+        (one_site([4], voters=[3], read_share=0.5, are_voters_on_demand=False, charges=[charges(0.1, 0.2)]), 0.6),
+    ],
+)
+def test_the_whole_bill_solved_by_hand(problem, expected):
+    assert solve(problem).bound_usd == pytest.approx(expected, rel=2e-3)
+
+
+@pytest.mark.parametrize(("far", "expected"), [(0.1, 3 + 0.1 * (4 + 1)), (1, 3 + 1 + 1 * (1 + 1))])
+def test_a_second_site_reads_remotely_or_gets_a_replica_and_the_writes(far, expected):
+    slots = [Slot(0, HOUR, [5, 5], [1.0, 1.0], [3.0, 3.0])]
+    problem = Problem(["a", "b"], slots, 10, 0.8, [1, 0], True, 0.0, 1.0, [charges(far=far)] * 2)
+    assert solve(problem).bound_usd == pytest.approx(expected, rel=2e-3)
+    assert problem.fixed_usd == 3
+
+
 def test_a_schedule_with_headroom_has_whole_nodes():
     assert solve(one_site([25, 5]), utilisation=0.5).nodes == [[pytest.approx(5)], [pytest.approx(1)]]
 
 
 @needs_program
 def test_a_drought_begins_when_its_notices_expire():
-    spec = resolve(ERAFT, SUITE / "regional-drought.yaml")
-    prices = [
-        (0, site, f"{site}a", "c5.large", market, 1.0) for site in spec["sites"] for market in ("spot", "on-demand")
-    ]
-    problem = bound.problem(spec, prices, 0.99)
+    described = describe(ERAFT, SUITE / "regional-drought.yaml", ["spot.price={model: constant, usd_per_hour: 1}"])
+    problem = bound.problem(described, 0.99)
     dry = [slot for slot in problem.slots if None in slot.spot_price]
     assert [(slot.start, slot.end, slot.spot_price) for slot in dry] == [(107 * 60, 185 * 60, [1.0, None])]
     assert problem.capacity == 700_000 / 8 / 4096
     assert problem.slots[0].load == [0, 0]
     with pytest.raises(AnalysisError, match=r"the lower bound needs costs\.provider: gcp"):
-        bound.problem({**spec, "costs": {"provider": "aws"}}, prices, 0.99)
+        bound.problem(describe(ERAFT, described.spec, ["costs.provider=aws"]), 0.99)

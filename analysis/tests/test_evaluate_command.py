@@ -3,15 +3,16 @@
 import shlex
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from benchmark import ERAFT, HEADROOM, SUITE, needs_program, small_suite
 
 from eraft_analysis.cli import main
-from eraft_analysis.evaluate import bound, entrants, hindsight, recorded
+from eraft_analysis.evaluate import bound, entrants, hindsight, tuning
 from eraft_analysis.evaluate.measures import table
-from eraft_analysis.evaluate.runner import Runner
-from eraft_analysis.evaluate.suite import Suite, loads, resolve, steps_of
+from eraft_analysis.evaluate.runner import Runner, locked
+from eraft_analysis.evaluate.suite import Suite
 
 pytestmark = needs_program
 
@@ -77,10 +78,25 @@ exec {shlex.quote(ERAFT)} "$@"
     program.chmod(0o755)
     options = ["--quick", "--seeds=1", "--slurm", "--sbatch=--time=5", "--policy=sed -u s/.*/[]/"]
     assert evaluate(f"--eraft={program}", *options) == 0
-    assert (tmp_path / "options").read_text().splitlines() == ["--jobs=1 --slurm --sbatch=--time=5"] * 3
+    assert (tmp_path / "options").read_text().splitlines() == ["--jobs=1 --slurm --sbatch=--time=5"] * 2
 
 
-@pytest.mark.parametrize("option", ["--scenario=nothing", "--seeds=0", "--sbatch=-x", "--traces=nowhere"])
+@pytest.mark.parametrize(
+    "option",
+    [
+        "--scenario=nothing",
+        "--seeds=0",
+        "--sbatch=-x",
+        "--traces=nowhere",
+        "--seeds=9..3",
+        "--seeds=x",
+        "--baseline=x",
+        "--ablations",
+        "--set=seed=2",
+        "--set=x",
+        "--set=policy.epoch=1s",
+    ],
+)
 def test_bad_options(evaluate, option, capsys):
     assert evaluate(option) == 2
     assert f"error: {option.partition('=')[0]}" in capsys.readouterr().err
@@ -97,6 +113,77 @@ def test_no_policy_that_meets_the_slo_beats_the_bound(tmp_path):
         assert run["cost_usd"] >= bound.solve(problems[name][0]).bound_usd
 
 
+@pytest.fixture
+def spare(tmp_path):
+    path = tmp_path / "policy" / "spare.py"
+    path.parent.mkdir()
+    path.write_text("""
+from eraft_policy import Policy, hire
+
+class Spare(Policy):
+    wake = ("start",)
+    enabled = True
+
+    def decide(self, seen):
+        if self.enabled and len(seen.nodes) == 3:
+            yield hire("observer", seen.cheapest(seen.sites[0], "on-demand"), "+1 node")
+
+Spare().run()
+""")
+    return [sys.executable, str(path)]
+
+
+SHORT = ("--quick", "--seeds=1", "--baseline=on-demand", "--set=duration=30min", "--set=workload[0].scale=0.3")
+
+
+@pytest.mark.parametrize(
+    ("options", "hired_at"),
+    [
+        ([], [0]),
+        (["--param=enabled=False"], []),
+        (["--wake=none"], [600]),
+        (["--wake=none", "--set=policy.epoch=1min"], [60]),
+    ],
+)
+def test_options_reach_the_policy(evaluate, spare, tmp_path, options, hired_at):
+    assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", *options) == 0
+    (actions,) = tmp_path.glob("out/policy/*/actions.csv")
+    assert [float(row["at_s"]) for row in table(actions)] == hired_at
+
+
+def test_names_and_reasons_stay_text(evaluate, spare, tmp_path):
+    assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", "--name==1+1") == 0
+    for name in ("scoreboard", "scores", "ranking", "comparisons", "penalties"):
+        assert {row["policy"] for row in table(tmp_path / "out" / f"{name}.csv")} == {"on-demand", "'=1+1"}
+    assert "<td>+1 node</td>" in (tmp_path / "out" / "report.html").read_text()
+
+
+def test_a_group_without_a_quorum_misses_the_slo_although_its_reads_succeed(evaluate, tmp_path):
+    fault = "--set=faults=[{at: 2min, partition: [[us-east-1.0], [us-east-1.1], [us-east-1.2]]}]"
+    assert evaluate(*SHORT, fault, "--seeds=12..12") == 0
+    (row,), (scored,) = (table(tmp_path / "out" / name) for name in ("scoreboard.csv", "scores.csv"))
+    assert float(row["within_slo_ratio"]) > 0.99
+    assert (row["meets_slo"], scored["seed"]) == ("false", "12")
+    assert "with faults=" in row["suite"]
+    assert float(scored["penalty_usd"]) == pytest.approx(10 * 28 / 60, rel=0.01)
+
+
+def test_workers_that_share_a_directory_get_their_own_losses(spare, tmp_path):
+    suite = Suite.load(ERAFT, small_suite(tmp_path / "suite"), settings=["duration=10min", "workload[0].scale=0.3"])
+    objective = tuning.Objective(Runner(ERAFT, tmp_path / "out", tmp_path / "cache", jobs=1), suite)
+    policies = [entrants.Entrant.command(spare, {"enabled": enabled}) for enabled in (True, False)]
+    alone = [objective(policy) for policy in policies]
+    assert alone[0] > alone[1]
+    with ThreadPoolExecutor(2) as pool:
+        assert list(pool.map(objective, policies * 2)) == alone * 2
+
+
+def test_two_evaluations_cannot_share_a_directory(evaluate, tmp_path, capsys):
+    with locked(tmp_path / "out" / ".lock"):
+        assert evaluate(*SHORT) == 2
+    assert "another evaluation" in capsys.readouterr().err
+
+
 def test_a_lost_voter_leaves_no_spare(tmp_path):
     (scenario,) = Suite.load(ERAFT, small_suite(tmp_path / "suite")).scenarios
     spec = {**scenario.spec, "faults": [{"at": "90min", "revoke": "follower"}], "workload": [{"rate": "5/s"}]}
@@ -106,63 +193,12 @@ def test_a_lost_voter_leaves_no_spare(tmp_path):
     assert results["spike", "lossy"][0]["no_spare_voter_s"] == pytest.approx(30 * 60)
 
 
-def test_the_probe_sees_the_prices_that_policies_pay(tmp_path):
-    suite, runner = Suite.load(ERAFT, SUITE, ["flash-crowd"]), Runner(ERAFT, tmp_path, tmp_path / "cache", jobs=1)
-    hindsight.problems(runner, suite, [201])
-    (probe,) = (tmp_path / "prices").glob("*/prices.csv")
-    runner.run("runs", {"crowd": suite.scenarios[0].spec}, entrants.built_in(SUITE)[1:3], [201])
-    paid = [row for path in (tmp_path / "runs").glob("*/prices.csv") for row in table(path)]
-    assert any(row["market"] == "spot" and float(row["at_s"]) > 0 for row in paid)
-    assert all(row in table(probe) for row in paid)
-
-
-def test_recorded_traces_replace_the_models(evaluate, tmp_path):
-    traces = tmp_path / "traces"
-    traces.mkdir()
-    (traces / "counts.csv").write_text("0,0\n0.5,8\n1.0,2\n1.5,8\n2.5,8\n")
-    requests = "".join(f"2020-01-01 {hour:02}:00:00,{100 * (hour + 1)}\n" for hour in range(6))
-    (traces / "requests.csv").write_text(f"timestamp,value\n{requests}")
-    (traces / "notes.txt").write_text("not a trace\n")
-    told = []
-    suite = recorded.with_traces(ERAFT, Suite.load(ERAFT, tmp_path / "suite"), traces, told.append)
-    assert told[0] == "counts.csv: revocations, 2.0 h, times read as hours"
-    assert told[1].startswith("notes.txt: not used")
-    assert told[3] == "spike: recorded load, revocations"
-    rates = [rate for _, rate in loads(suite.scenarios[0].spec)["us-east-1"]]
-    assert (rates[6], max(rates)) == (pytest.approx(105 * 200 / (200 + 500 / 6), abs=0.1), 105)
-
-    assert evaluate(f"--traces={traces}", "--quick", "--seeds=1") == 0
-    assert "with traces" in table(tmp_path / "out" / "scoreboard.csv")[0]["suite"]
-    revocations = [row for path in (tmp_path / "out").glob("baselines/*/revocations.csv") for row in table(path)]
-    assert {row["cause"] for row in revocations} == {"trace"}
-
-
-def test_a_day_of_load_and_90_days_of_prices_reach_the_runs(tmp_path):
-    directory, traces = small_suite(tmp_path / "suite"), tmp_path / "traces"
-    (directory / "suite.toml").write_text('version = 7\nslo_share = 0.99\nscenarios.spike = ["prices"]')
-    load = [(at, 1 + at % 4 / 1024) for at in range(86_400)]
-    for path in directory.glob("loads/*.csv"):
-        path.write_text("time_s,rate_per_s\n" + "".join(f"{at},{rate}\n" for at, rate in load))
-    prices = [(300 * step, (11 + step % 7) / 10_000) for step in range(90 * 288)]
-    traces.mkdir()
-    (traces / "prices.csv").write_text("at_s,usd_per_hour\n" + "".join(f"{at},{usd}\n" for at, usd in prices))
-    spec = recorded.with_traces(ERAFT, Suite.load(ERAFT, directory), traces, print).scenarios[0].spec
-    assert loads(spec)["us-east-1"] == load
-    assert steps_of(spec["spot"]["pools"][0]["price"]["steps"]) == prices
-
-    runner = Runner(ERAFT, tmp_path / "out", tmp_path / "cache", jobs=1)
-    runner.run("long", {"spike": spec | {"duration": "20min"}}, [entrants.Entrant("idle", {})], [1])
-    (task,) = (tmp_path / "out" / "long" / "tasks").glob("*.yaml")
-    stored = resolve(ERAFT, task)
-    assert (stored["workload"], stored["spot"]) == (spec["workload"], spec["spot"])
-
-
 def test_the_optuna_example(tmp_path):
     command = [
         sys.executable,
         HEADROOM.with_name("tune.py"),
         f"--eraft={ERAFT}",
-        "--scenario=price-spike",
+        "--scenario=write-heavy",
         "--trials=2",
     ]
     output = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True).stdout

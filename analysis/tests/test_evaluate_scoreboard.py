@@ -1,16 +1,17 @@
 """Scores, the report and the options, from made-up results."""
 
-import json
-import tomllib
+from dataclasses import replace
 
 import pytest
-from benchmark import SUITE, result
+from benchmark import result
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, report, scoreboard, tuning
+from eraft_analysis.evaluate import entrants, report, scoreboard
 from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.measures import measure, time_without_spare_voter
-from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
+from eraft_analysis.evaluate.score import Bound
+from eraft_analysis.evaluate.suite import Scenario, Suite
 
 SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
 ONE = Suite("1", 0.99, [Scenario("s", SPEC)])
@@ -47,7 +48,10 @@ def test_one_bad_seed_misses_the_slo_and_a_lower_mean_is_not_enough():
 def test_the_report_has_the_frontier_and_escapes_what_policies_say():
     table = list(scores().values())
     assert [row.policy for row in report.pareto(table)] == ["reckless", "lucky"]
-    page = report.render(ONE, table, RESULTS, [], [])
+    policies = [Entrant(name, {}, True) for name in RUNS]
+    noted = replace(ONE, notes=["<script>.csv: not used"])
+    page = report.render(Evaluation(noted, range(1, 4), policies, RESULTS, {"s": [Bound(1, 0.5)] * 3}), b"")
+    assert "&lt;script&gt;.csv: not used" in page
     assert "<script" not in page
     assert "<mine>" not in page
     assert "&lt;mine&gt;" in page
@@ -64,32 +68,6 @@ def test_time_without_a_spare_voter():
     changes += [(40, "add-voter", "d", "follower"), (45, "remove", "a", "follower"), (90, "revoke", "b", "follower")]
     rows = [dict(zip(("at_s", "change", "node", "role"), change, strict=True)) for change in changes]
     assert time_without_spare_voter(rows, 15, 100) == 30 + 10
-
-
-def test_the_suite_is_frozen():
-    manifest = tomllib.loads((SUITE / "suite.toml").read_text())
-    assert manifest["sha256"] == checksum(SUITE), "raise the version in suite.toml, and update its checksum"
-    assert set(manifest["scenarios"]) == {path.stem for path in SUITE.glob("*.yaml")}
-
-
-def test_every_built_in_policy_has_the_best_of_the_same_number_of_trials():
-    for policy in json.loads((SUITE / entrants.FILE).read_text()).values():
-        assert len(policy["trials"]) == sum(count for count, _ in tuning.ROUNDS)
-        best = min(policy["trials"], key=lambda trial: trial["loss"])
-        assert [policy["settings"][key] for key in policy["space"]] == best["values"]
-
-
-def test_the_search_refines_around_the_best(monkeypatch):
-    rounds = []
-
-    def losses(runner, suite, candidates):
-        rounds.append(sorted(candidate.settings["x"] for candidate in candidates))
-        return [abs(candidate.settings["x"] - 70) for candidate in candidates]
-
-    monkeypatch.setattr(tuning, "losses", losses)
-    monkeypatch.setattr(tuning, "ROUNDS", ((4, 1.0), (2, 0.25)))
-    assert tuning.tune(None, ONE, Entrant("p", {}), {"x": range(100)})[0]["values"] == [68]
-    assert rounds == [[12, 37, 62, 87], [56, 68]]
 
 
 def test_policies_of_the_command_line():

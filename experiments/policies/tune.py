@@ -22,13 +22,13 @@ parser.add_argument("--scenario", action="append", default=[], help="by default 
 parser.add_argument("--trials", type=int, help="by default as many as each baseline had")
 options = parser.parse_args()
 suite = Suite.load(options.eraft, HERE.parent / "suite-2", options.scenario)
-runner = Runner(options.eraft, Path("runs/tuning"))
+score = tuning.Objective(Runner(options.eraft, Path("runs/tuning")), suite)
 
 
 def objective(trial: optuna.Trial) -> float:
     """The loss of one set of parameters."""
     params = {"target": trial.suggest_float("target", 0.3, 0.9, step=0.01)}
-    return tuning.losses(runner, suite, [Entrant.command([sys.executable, str(HERE / "headroom.py")], params)])[0]
+    return score(Entrant.command([sys.executable, str(HERE / "headroom.py")], params))
 
 
 study = optuna.create_study(sampler=optuna.samplers.TPESampler(seed=0, n_startup_trials=5))

@@ -8,52 +8,85 @@ from __future__ import annotations
 
 import argparse
 import json
-import random
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Mapping, Sequence
+from operator import itemgetter
 from pathlib import Path
+from statistics import geometric_mean
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, hindsight, ranking, score
+from eraft_analysis.evaluate import entrants, hindsight, score
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 
-#: Each round's part of the trials, and the share of each parameter's range that it covers around the best so far.
-ROUNDS = ((12, 1.0), (6, 0.4))
+#: An index into the values of each parameter.
+Point = tuple[int, ...]
+
+#: Deprecated: suite 1's tuning seeds, and its trials in each round. Use a suite's `tuning_seeds` and `tuning_trials`.
+SEEDS, ROUNDS = (101, 102, 103), ((12, 1.0), (6, 0.4))
+
+
+class Objective:
+    """A policy's score on a suite's tuning seeds. Processes and threads may share a runner's directory."""
+
+    def __init__(self, runner: Runner, suite: Suite) -> None:
+        """Solve the bounds."""
+        self._runner, self._suite, self._seeds = runner, suite, TRAINING_SEEDS[: suite.tuning_seeds]
+        self._bounds = hindsight.bounds(hindsight.problems(runner, suite, self._seeds))
+
+    def __call__(self, policy: Entrant) -> float:
+        """Lower is better."""
+        results = self._runner.run_pairs("tuning", [(each, policy) for each in self._suite.scenarios], self._seeds)
+        for (scenario, _), runs in results.items():
+            if faults := [fault for run in runs for fault in run["faults"]]:
+                raise AnalysisError(f"{policy.name} failed in {scenario}: {faults[0]}")
+        scores = score.scores(results, self._bounds, self._seeds, self._suite.penalty_usd_per_hour)
+        return geometric_mean(each.score for each in scores)
 
 
 def losses(runner: Runner, suite: Suite, candidates: Sequence[Entrant]) -> list[float]:
-    """Each candidate's score on the suite's tuning seeds. Processes and threads may share a runner's directory."""
-    seeds = TRAINING_SEEDS[: suite.tuning_seeds]
-    numbered = [replace(candidate, name=f"trial-{index}") for index, candidate in enumerate(candidates)]
-    results = runner.run("tuning", {scenario.name: scenario for scenario in suite.scenarios}, numbered, seeds)
-    for (scenario, trial), runs in results.items():
-        if faults := [fault for run in runs for fault in run["faults"]]:
-            raise AnalysisError(f"{trial} failed in {scenario}: {faults[0]}")
-    bounds = hindsight.bounds(hindsight.problems(runner, suite, seeds))
-    values = ranking.matrices(score.scores(results, bounds, seeds, suite.penalty_usd_per_hour))
-    return [float(ranking.geometric_mean(values[candidate.name])) for candidate in numbered]
+    """The `Objective` of each candidate."""
+    return list(map(Objective(runner, suite), candidates))
 
 
 def tune(runner: Runner, suite: Suite, policy: Entrant, space: Mapping[str, Sequence[Any]]) -> list[dict[str, Any]]:
-    """Search ordered lists of values by Latin hypercube sampling; returns the trials, best first."""
-    generator = random.Random(0)
-    trials: list[tuple[float, dict[str, float], dict[str, Any]]] = []
-    centre = dict.fromkeys(space, 0.5)
-    for weight, width in ROUNDS:
-        if not (count := round(suite.tuning_trials * weight / sum(each for each, _ in ROUNDS))):
-            continue
-        strata = {key: generator.sample(range(count), count) for key in space}
-        lows = {key: min(max(centre[key] - width / 2, 0), 1 - width) for key in space}
-        points = [{key: lows[key] + width * (strata[key][i] + 0.5) / count for key in space} for i in range(count)]
-        settings = [{key: space[key][int(point[key] * len(space[key]))] for key in space} for point in points]
-        candidates = [policy.with_settings(each) for each in settings]
-        trials += zip(losses(runner, suite, candidates), points, settings, strict=True)
-        trials.sort(key=lambda trial: trial[0])
-        centre = trials[0][1]
-    return [{"loss": round(loss, 4), "values": list(settings.values())} for loss, _, settings in trials]
+    """Search ordered lists of values, starting from the policy's own; returns the trials, best first."""
+    objective = Objective(runner, suite)
+
+    def values(point: Point) -> dict[str, Any]:
+        return {key: space[key][index] for key, index in zip(space, point, strict=True)}
+
+    start = tuple(
+        each.index(policy.settings[key]) if policy.settings.get(key) in each else len(each) // 2
+        for key, each in space.items()
+    )
+    sizes = [len(each) for each in space.values()]
+    tried = descend(lambda point: objective(policy.with_settings(values(point))), start, sizes, suite.tuning_trials)
+    trials = [
+        {"trial": number, "loss": round(loss, 4), "values": list(values(point).values())}
+        for number, (point, loss) in enumerate(tried.items(), start=1)
+    ]
+    return sorted(trials, key=itemgetter("loss"))
+
+
+def descend(loss: Callable[[Point], float], start: Point, sizes: Sequence[int], budget: int) -> dict[Point, float]:
+    """Coordinate descent on a grid, until the budget is spent or no neighbour is better; returns what it tried.
+
+    Each axis in turn gets one step, down or else up, so that a small budget reaches all of them.
+    """
+    best, before, tried = start, None, {start: loss(start)}
+    while best != before:
+        before = best
+        for axis, size in enumerate(sizes):
+            for index in (best[axis] - 1, best[axis] + 1):
+                point = (*best[:axis], index, *best[axis + 1 :])
+                if 0 <= index < size and point not in tried and len(tried) < budget:
+                    tried[point] = loss(point)
+                    if tried[point] < tried[best]:
+                        best = point
+                        break
+    return tried
 
 
 def main(arguments: Sequence[str] | None = None) -> None:

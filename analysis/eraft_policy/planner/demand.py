@@ -1,0 +1,65 @@
+"""How many nodes a site needs."""
+
+from __future__ import annotations
+
+from collections import deque
+
+from eraft_policy import Observation, Site
+
+#: AWS's usual price between regions. Policies are not told the actual one.
+WAN_USD_PER_BYTE = 0.02 / 2**30
+
+
+def lead_seconds(seen: Observation) -> float:
+    """The time from a request until the node serves, if its state transfer gets a quarter of a NIC."""
+    egress = min((offer.egress_bytes_per_second or float("inf") for offer in seen.offers), default=float("inf"))
+    return seen.provider.start_up_seconds + seen.provider.boot_seconds + 4 * seen.groups[0].state_bytes / egress
+
+
+class Demand:
+    """A site's reads, in units of what one node can serve."""
+
+    def __init__(self) -> None:
+        """Nothing is known before the first epoch."""
+        #: In the last epoch.
+        self.work: float | None = None
+        #: The highest recent forecast.
+        self.peak = 0.0
+        self._rates: deque[tuple[float, float]] = deque()
+        self._forecasts: deque[tuple[float, float]] = deque()
+
+    def record(self, seen: Observation, site: Site, trend: float, patience_seconds: float) -> None:
+        """Add an epoch."""
+        # The replica with the least other work shows the cost of a read.
+        costs = [node.capacity_used_ratio / node.reads_per_second for node in seen.nodes if node.reads_per_second]
+        # Operations count when they end, so an outage looks like a drop in load.
+        if not any(costs) or seen.groups[0].leader is None:
+            return
+        cost, rate = min(filter(None, costs)), site.reads.offered_per_second
+        rise = max(0.0, rate - _recent(self._rates, seen.at_seconds, rate, lead_seconds(seen))[0])
+        self.work = cost * rate
+        # A step is no trend, so at most half of the load is extrapolated.
+        forecast = cost * (rate + trend * min(rise, rate / 2))
+        self.peak = max(_recent(self._forecasts, seen.at_seconds, forecast, patience_seconds))
+
+
+def _recent(history: deque[tuple[float, float]], now: float, value: float, seconds: float) -> list[float]:
+    """Add a value, and return those of the last seconds, oldest first."""
+    history.append((now, value))
+    while history[0][0] < now - seconds:
+        history.popleft()
+    return [each for _, each in history]
+
+
+def needs_secretary(seen: Observation, site: Site) -> bool:
+    """Whether sending the log to a site once, instead of to each member, saves more than an instance costs."""
+    here = [node for node in seen.nodes if node.site == site.name]
+    members = [node for node in here if node.role == "voter" and node.serving]
+    sizes = [node.egress_bytes_per_second / node.reads_per_second for node in seen.nodes if node.reads_per_second]
+    offer = seen.cheapest(site)
+    if len(members) < 2 or any(node.leader for node in members) or not sizes or offer is None:
+        return False
+    # A write is assumed to be as large as a read's reply.
+    log_bytes_per_hour = 3600 * min(sizes) * sum(each.writes.offered_per_second for each in seen.sites)
+    hysteresis = 0.8 if any(node.role == "secretary" for node in here) else 1.2
+    return (len(members) - 1) * log_bytes_per_hour * WAN_USD_PER_BYTE > hysteresis * offer.microusd_per_hour / 1e6

@@ -1,0 +1,53 @@
+"""Chooses the leader and the lease sites together, by the operations whose round trips would exceed the SLO."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterator, Sequence
+
+from eraft_policy import Action, Node, Observation, set_lease_sites, transfer_leadership
+
+#: A transfer interrupts all operations, so it must save this share of the reads or of the writes.
+WORTH_A_TRANSFER = 0.1
+#: For fsync and queueing.
+SERVICE_MS = 5
+
+
+def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
+    """Take the best choice, and on a tie the current one."""
+    group = seen.groups[0]
+    voters = [node for node in seen.nodes if node.id in group.voters and node.serving and node.healthy is not False]
+    leader = next((node for node in voters if node.leader), None)
+    if leader is None or len(voters) <= len(group.voters) // 2:
+        return
+    may_move = "leader" in levers and not group.change_pending
+    choices = []
+    for node in [leader, *(node for node in voters if may_move and not node.leader and not node.leaving)]:
+        choices.append((node, seen.lease_sites))
+        if seen.lease_sites is not None and "leases" in levers:
+            # Writes wait for the most distant holder, so nearer ones are free.
+            nearest = sorted((site.round_trips_ms[node.site], site.name) for site in seen.sites)
+            choices += [(node, [name for _, name in nearest[:count]]) for count in range(len(nearest), 0, -1)]
+    heir, holders = min(choices, key=lambda c: misses(seen, voters, *c) + WORTH_A_TRANSFER * (c[0] is not leader))
+    if heir is not leader:
+        yield transfer_leadership(heir, f"more operations meet the SLO with the leader at {heir.site}")
+    if holders is not None and holders != seen.lease_sites:
+        yield set_lease_sites(holders, "more operations meet the SLO with these holders")
+
+
+def misses(seen: Observation, voters: Sequence[Node], leader: Node, holders: Sequence[str] | None) -> float:
+    """The share of the reads plus that of the writes that would be too slow. `holders` is None without leases."""
+    ms = {site.name: site.round_trips_ms[leader.site] for site in seen.sites}
+    quorum = sorted(ms[node.site] for node in voters)[len(seen.groups[0].voters) // 2]
+    commit = max([quorum, *(ms[site] for site in holders or ())])
+    reads, writes = [], []
+    for site in seen.sites:
+        read_ms = ms[site.name] + quorum if holders is None else 0 if site.name in holders else ms[site.name]
+        reads.append((site.reads.offered_per_second, read_ms))
+        writes.append((site.writes.offered_per_second, ms[site.name] + commit))
+    return _slow_share(reads, seen.slo.read_ms) + _slow_share(writes, seen.slo.write_ms)
+
+
+def _slow_share(loads: Sequence[tuple[float, float]], slo_ms: float | None) -> float:
+    slow = sum(rate for rate, ms in loads if ms + SERVICE_MS > (slo_ms or math.inf))
+    return slow and slow / sum(rate for rate, _ in loads)

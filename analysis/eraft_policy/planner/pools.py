@@ -1,0 +1,144 @@
+"""Which pools a site's fleet runs on: the mix with the lowest price plus expected loss from revocations."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from functools import lru_cache
+from itertools import combinations_with_replacement
+from typing import Literal, NamedTuple
+
+from eraft_policy import Action, Node, Observation, Site, dismiss, hire
+from eraft_policy.observation import Event, Offer
+from eraft_policy.planner.demand import lead_seconds
+
+#: How long a pool is avoided after a revocation, and a site's pools after a rejection.
+RETRY_SECONDS = 180
+#: A move must pay for its new node within this time.
+PAYBACK_SECONDS = 900
+#: With more, there would be too many mixes to enumerate.
+MOST_SPOT_POOLS = 3
+MOST_SPARES = 2
+#: Above this utilisation, queues break the SLO.
+SATURATION = 0.95
+
+
+def pool_of(each: Node | Offer | Event) -> tuple[str | None, ...]:
+    """What identifies a pool in one market."""
+    return each.site, each.zone, each.instance, each.market
+
+
+class Shortages:
+    """The spot pools that are likely to reject a request."""
+
+    def __init__(self) -> None:
+        """At first, none."""
+        self._until: dict[tuple[str | None, ...], float] = {}
+
+    def record(self, seen: Observation) -> None:
+        """Add the latest events. Each rejection loses a start-up time, so one rules out its whole site."""
+        for event in seen.events:
+            if event.kind == "rejection":
+                short = [pool_of(offer) for offer in seen.offers if offer.site == event.site]
+                self._until |= dict.fromkeys(short, event.at_seconds + RETRY_SECONDS)
+            elif event.kind in ("notice", "rebalance", "termination"):
+                self._until[pool_of(event)] = event.at_seconds + RETRY_SECONDS
+
+    def allow(self, offer: Offer, now: float) -> bool:
+        """Whether it is worth a request."""
+        return offer.market == "on-demand" or self._until.get(pool_of(offer), 0) <= now
+
+
+class Need(NamedTuple):
+    """A number of nodes, the number below which the site is overloaded, and what an hour of that costs."""
+
+    wanted: int
+    vital: int = 0
+    loss_usd_per_hour: float = 0
+
+    @staticmethod
+    def of(work: float, capacity: float, members: int, loss_usd_per_hour: float) -> Need:
+        """The observers that a site needs besides its members, given its work and wanted capacity in nodes."""
+        return Need(max(0, math.ceil(capacity) - members), math.ceil(work / SATURATION) - members, loss_usd_per_hour)
+
+
+class Pool(NamedTuple):
+    """What matters of a pool for `cheapest_mix`."""
+
+    usd_per_hour: float
+    #: The share of time in which its nodes are revoked and not yet replaced.
+    downtime: float
+    held: int
+    is_open: bool = True
+
+
+@lru_cache(maxsize=256)
+def cheapest_mix(pools: tuple[Pool, ...], need: Need, launch_usd_per_hour: float) -> tuple[int, ...]:
+    """The number of nodes for each pool, assuming that a pool loses all of them together."""
+
+    def cost(counts: tuple[int, ...]) -> float:
+        total = 0.0
+        for pool, count in zip(pools, counts, strict=True):
+            if count > pool.held:
+                total += (count - pool.held) * (launch_usd_per_hour if pool.is_open else math.inf)
+            is_vital = count > 0 and sum(counts) - count < need.vital
+            total += count * pool.usd_per_hour + is_vital * pool.downtime * need.loss_usd_per_hour
+        return total
+
+    mixes = [
+        tuple(map(chosen.count, range(len(pools))))
+        for spares in range(MOST_SPARES + 1)
+        for chosen in combinations_with_replacement(range(len(pools)), need.wanted + spares)
+    ]
+    best = min(mixes, key=cost)
+    return best if math.isfinite(cost(best)) else tuple(pool.held for pool in pools)
+
+
+def maintain(
+    seen: Observation,
+    site: Site,
+    role: Literal["secretary", "observer"],
+    need: Need,
+    shortages: Shortages,
+    levers: Collection[str],
+) -> Iterator[Action]:
+    """Move a site's nodes towards the cheapest mix. A node that serves stays until its successor does."""
+    held: dict[tuple[str | None, ...], list[Node]] = defaultdict(list)
+    for node in seen.nodes:
+        if (node.site, node.role) == (site.name, role) and not node.leaving:
+            if node.state == "down":
+                yield dismiss(node, "it is down")
+            else:
+                held[pool_of(node)].append(node)
+    if not held and not need.wanted:
+        return
+    offers = [offer for offer in seen.offers if offer.site == site.name]
+    offers.sort(key=lambda offer: (pool_of(offer) not in held, offer.microusd_per_hour))
+    spot = [offer for offer in offers if offer.market == "spot"][:MOST_SPOT_POOLS]
+    offers = spot + [offer for offer in offers if offer.market == "on-demand" and "on-demand" in levers][:1]
+    if not offers:
+        return
+    lead = round(lead_seconds(seen))
+    exposed_hours = max(0, lead - (seen.provider.notice_seconds or 0)) / 3600
+    pools = tuple(
+        Pool(
+            offer.microusd_per_hour / 1e6,
+            offer.interruptions_per_hour * exposed_hours,
+            len(held[pool_of(offer)]),
+            shortages.allow(offer, seen.at_seconds),
+        )
+        for offer in offers
+    )
+    launch = max(pool.usd_per_hour for pool in pools) * (lead / PAYBACK_SECONDS if "moves" in levers else 1)
+    need = need._replace(wanted=min(need.wanted, seen.limits.instances_per_site))
+    counts = dict(zip(map(pool_of, offers), cheapest_mix(pools, need, launch), strict=True))
+    reason = f"{site.name} needs {need.wanted}, and the cheapest mix has {sum(counts.values())}"
+    for offer, pool in zip(offers, pools, strict=True):
+        yield from [hire(role, offer, reason)] * (counts[pool_of(offer)] - pool.held)
+    surplus = sum(node.serving for nodes in held.values() for node in nodes) - need.wanted
+    for key, nodes in held.items():
+        for node in sorted(nodes, key=lambda node: not node.serving)[counts.get(key, 0) :]:
+            if not node.serving or surplus > 0:
+                surplus -= node.serving
+                yield dismiss(node, reason)

@@ -1,0 +1,119 @@
+"""The bundled suites: their checksums, families, controls and ablations."""
+
+import hashlib
+import json
+import shutil
+import tomllib
+
+import pytest
+from benchmark import ERAFT, SUITE, SUITE_2, needs_program
+
+from eraft_analysis.cli import main
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import entrants
+from eraft_analysis.evaluate.controls import Memory
+from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.measures import table
+from eraft_analysis.evaluate.specs import call, loads, minimal_spec, resolve, value_bytes
+from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
+
+
+@pytest.fixture(scope="module")
+def suite():
+    return Suite.load(ERAFT, SUITE_2)
+
+
+@pytest.mark.parametrize("directory", [SUITE, SUITE_2])
+def test_the_suite_is_frozen(directory):
+    manifest = tomllib.loads((directory / "suite.toml").read_text())
+    assert manifest["sha256"] == checksum(directory), "raise the version in suite.toml, and update its checksum"
+
+
+@pytest.mark.parametrize("directory", [SUITE, SUITE_2])
+def test_the_checksum_covers_every_file(directory, tmp_path):
+    copy = shutil.copytree(directory, tmp_path / "suite", ignore=shutil.ignore_patterns("__pycache__", ".*"))
+    sums = [checksum(copy)]
+    for path in copy.rglob("*.*"):
+        path.write_text(path.read_text() + " ")
+        sums.append(checksum(copy))
+    assert len(set(sums)) == len(sums) > 4
+
+
+@pytest.mark.parametrize(("directory", "budget"), [(SUITE, 18), (SUITE_2, 9)])
+def test_every_built_in_policy_has_the_best_trial_within_the_same_budget(directory, budget):
+    for policy in json.loads((directory / entrants.FILE).read_text()).values():
+        assert len(policy["space"]) < len(policy["trials"]) <= budget
+        best = min(policy["trials"], key=lambda trial: trial["loss"])
+        assert [policy["settings"][key] for key in policy["space"]] == best["values"]
+
+
+def test_a_bad_manifest_names_the_key(tmp_path):
+    (tmp_path / "suite.toml").write_text("version = 1\nslo_share = 0.9\npenalty_usd_per_hour = -1\nscenarios.a = []")
+    with pytest.raises(AnalysisError, match="penalty_usd_per_hour: found -1, expected a number above 0"):
+        Suite.load(ERAFT, tmp_path)
+
+
+@needs_program
+def test_families_have_real_sizes_and_default_settings_and_differ_by_seed(suite):
+    defaults = resolve(ERAFT, minimal_spec())["group"]
+    for scenario in suite.scenarios:
+        spec = scenario.at(1)
+        assert loads(spec) != loads(scenario.at(2))
+        assert (spec["resources"], spec["workload"][0]["read"]) == ("c5.large", "linearizable")
+        assert spec["workload"][0]["keys"]["count"] * value_bytes(spec) >= 1e8
+        changed = {key for key, value in spec["group"].items() if value != defaults.get(key)}
+        assert changed <= {"voters", "leader", "market", "read_leases"}
+
+
+@needs_program
+def test_a_seed_draws_the_same_scenarios_in_every_python(suite):
+    drawn = [(loads(spec), spec["slo"]) for spec in (scenario.at(1) for scenario in suite.scenarios)]
+    assert hashlib.sha256(json.dumps(drawn).encode()).hexdigest()[:12] == "DIGEST"
+
+
+@needs_program
+def test_a_run_in_a_sweep_equals_that_of_its_written_spec(tmp_path):
+    options = ["--quick", "--scenario=tight-reads", "--scenario=write-heavy", "--baseline=on-demand", "--policy=none"]
+    assert (
+        main(
+            ["evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_2}", f"--out={tmp_path}", f"--cache={tmp_path}", *options]
+        )
+        == 0
+    )
+    call(ERAFT, "run", str(tmp_path / "scenarios" / "tight-reads-1.yaml"), f"--out={tmp_path / 'alone'}")
+    cost = sum(float(row["cost_usd"]) for row in table(tmp_path / "alone" / "cost.csv"))
+    assert float(table(tmp_path / "scoreboard.csv")[-1]["cost_usd"]) == pytest.approx(cost, abs=1e-6)
+
+
+@needs_program
+@pytest.mark.parametrize(
+    ("control", "quantile", "replicas"), [("schedule", 1, [1, 20]), ("schedule", 0.5, [1, 10]), ("constant", 0.5, [10])]
+)
+def test_controls_know_only_the_training_seeds(suite, control, quantile, replicas):
+    def draw(seed):
+        # A node serves 1,000 of these reads per second, and seed 120 needs 20 at half of that.
+        trace = [["0s", "1/s"], ["400s", f"{500 * (seed - 100) - 1}/s"]]
+        return spec | {
+            "duration": "601s",
+            "workload": [{"mix": {"read": 1}, "value": "93750B", "trace": {site: trace}}],
+        }
+
+    spec = suite.scenarios[0].spec
+    site = spec["sites"][0]
+    policy = Entrant("c", {"policy.params.target": 0.5, "policy.params.quantile": quantile}, control=control)
+    settings = Memory(ERAFT, Scenario("s", draw(101), draw=draw)).settings(policy, draw(900))
+    assert [slot[2] for slot in settings["policy.params"]["schedule"][site]][:2] == replicas
+
+
+@needs_program
+def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(tmp_path):
+    options = ["--quick", "--seeds=101..101", "--baseline=planner", "--ablations"]
+    assert (
+        main(
+            ["evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_2}", f"--out={tmp_path}", f"--cache={tmp_path}", *options]
+        )
+        == 0
+    )
+    ratios = {row["scenario"]: float(row["ratio"]) for row in table(tmp_path / "ablations.csv")}
+    assert len(ratios) == 13
+    assert {name: ratio for name, ratio in ratios.items() if ratio <= 1} == {}
