@@ -41,6 +41,7 @@ def result(cost, share=1.0):
         misses=[("a", "read", 1 - share), ("a", "write", 1 - share)],
         measured_s=3600.0,
         leaderless_s=0.0,
+        concentrated_s=0.0,
         unavailable_s=0.0,
         no_spare_voter_s=0.0,
         churn_per_h=0.0,

@@ -9,8 +9,8 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants, report, scoreboard
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.evaluation import Evaluation
-from eraft_analysis.evaluate.measures import measure, time_without_spare_voter
-from eraft_analysis.evaluate.score import Bound
+from eraft_analysis.evaluate.measures import measure, time_concentrated, time_without_spare_voter
+from eraft_analysis.evaluate.score import Bound, missed_ratio
 from eraft_analysis.evaluate.suite import Scenario, Suite
 
 SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
@@ -68,6 +68,25 @@ def test_time_without_a_spare_voter():
     changes += [(40, "add-voter", "d", "follower"), (45, "remove", "a", "follower"), (90, "revoke", "b", "follower")]
     rows = [dict(zip(("at_s", "change", "node", "role"), change, strict=True)) for change in changes]
     assert time_without_spare_voter(rows, 15, 100) == 30 + 10
+
+
+@pytest.mark.parametrize(
+    ("first", "added", "removed", "seconds"),
+    [
+        ("a0 b0 c0", "b1", "b0", 0),
+        ("a0 b0 c0", "a1", "b0", 40),
+        ("a0 b0 c0", "a1 a2", "", 50),
+        ("a0 a1 b0", "a2 a3", "", 0),
+        ("a0 a1 b0", "a2", "b0", 40),
+    ],
+)
+def test_time_with_concentrated_voters_counts_as_missed(first, added, removed, seconds):
+    rows = [
+        {"at_s": at, "change": change, "node": node, "site": node[0], "role": "voter"}
+        for at, change, nodes in ((0, "initial", first), (50, "add-voter", added), (60, "remove", removed))
+        for node in nodes.split()
+    ]
+    assert missed_ratio(result(1.0) | {"concentrated_s": time_concentrated(rows, 10, 100)}) == seconds / 3600
 
 
 def test_policies_of_the_command_line():

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import csv
 import json
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
@@ -29,6 +30,8 @@ class Result(TypedDict):
     #: The time after the warm-up, and the part of it without a leader.
     measured_s: float
     leaderless_s: float
+    #: The part in which the voters were spread over fewer regions than the spec asks for.
+    concentrated_s: float
     unavailable_s: float
     no_spare_voter_s: float
     churn_per_h: float
@@ -60,6 +63,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         misses=misses(summary),
         measured_s=summary["load_s"] - summary["warmup_s"],
         leaderless_s=summary["leaderless_ms"] / 1000,
+        concentrated_s=time_concentrated(membership, summary["warmup_s"], summary["load_s"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
@@ -87,19 +91,35 @@ def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
 
 def time_without_spare_voter(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
     """The time in which at most a bare majority of the configured voters had their instances."""
-    voters: set[str] = set()
+    spans = _configurations(membership, start, end)
+    return sum((length for length, voters, lost in spans if len(voters.keys() - lost) <= len(voters) // 2 + 1), 0.0)
+
+
+def time_concentrated(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
+    """The time in which the voters were at fewer sites than at first, or one site had gained a majority."""
+
+    def has_majority(sites: Counter[str]) -> bool:
+        return 2 * max(sites.values(), default=0) > sites.total()
+
+    first = Counter(row["site"] for row in membership if row["change"] == "initial" and row["role"] in _VOTING)
+    spans = [(length, Counter(voters.values())) for length, voters, _ in _configurations(membership, start, end)]
+    return sum((t for t, sites in spans if len(sites) < len(first) or has_majority(sites) > has_majority(first)), 0.0)
+
+
+def _configurations(
+    membership: Sequence[dict[str, str]], start: float, end: float
+) -> Iterator[tuple[float, dict[str, str], set[str]]]:
+    """After each change: the time until the next, each voter's site, and the nodes that lost their instances."""
+    voters: dict[str, str] = {}
     lost: set[str] = set()
-    total = 0.0
     for row, until in zip(membership, [*(float(row["at_s"]) for row in membership[1:]), end], strict=True):
         if row["change"] == "revoke":
             lost.add(row["node"])
         elif row["change"] != "remove" and row["role"] in _VOTING:
-            voters.add(row["node"])
+            voters[row["node"]] = row.get("site", "")
         else:
-            voters.discard(row["node"])
-        if len(voters - lost) <= len(voters) // 2 + 1:
-            total += max(0.0, min(until, end) - max(float(row["at_s"]), start))
-    return total
+            voters.pop(row["node"], None)
+        yield max(0.0, min(until, end) - max(float(row["at_s"]), start)), voters, lost
 
 
 def table(path: Path) -> list[dict[str, str]]:

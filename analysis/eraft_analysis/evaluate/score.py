@@ -37,6 +37,7 @@ class Score:
     worst_reads_missed_ratio: float
     worst_writes_missed_ratio: float
     leaderless_s: float
+    concentrated_s: float
 
     def with_penalty(self, factor: float) -> float:
         """The score with a multiple of the penalty, and the same bound."""
@@ -44,8 +45,13 @@ class Score:
 
 
 def missed_ratio(run: Result) -> float:
-    """The mean share of misses over each site's reads and writes; at least the share of time without a leader."""
-    return max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
+    """The mean share of misses over each site's reads and writes.
+
+    It is at least the share of time without a leader, and that with concentrated voters. No region fails in a run of
+    hours, so without the latter a policy could give up geo-replication for free.
+    """
+    unsafe = max(run["leaderless_s"], run["concentrated_s"]) / run["measured_s"]
+    return max(fmean(share for _, _, share in run["misses"]), unsafe)
 
 
 def meets_slo(run: Result, slo_share: float) -> bool:
@@ -90,6 +96,7 @@ def scores(
                     worst_reads_missed_ratio=_worst(run, "read"),
                     worst_writes_missed_ratio=_worst(run, "write"),
                     leaderless_s=run["leaderless_s"],
+                    concentrated_s=run["concentrated_s"],
                 )
             )
     return table
