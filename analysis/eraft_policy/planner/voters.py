@@ -58,7 +58,9 @@ def _failure(seen: Observation, node: Node | None, levers: Collection[str]) -> s
     # Without a leader every voter looks silent.
     if node.healthy is False and seen.groups[0].leader is not None:
         return "is silent" if "silent-voters" in levers else None
-    if node.disk_sync_ms and "slow-voters" in levers:
+    # A new voter's first durable write is a whole snapshot.
+    is_new = node.age_seconds < (node.ready_after_seconds or 0) + 2 * seen.epoch_seconds
+    if node.disk_sync_ms and not is_new and "slow-voters" in levers:
         best = min(other.disk_sync_ms for other in seen.nodes if other.disk_sync_ms)
         if node.disk_sync_ms > max(SLOW_FACTOR * best, (seen.slo.write_ms or 0) / 2):
             return "has a slow disk"
