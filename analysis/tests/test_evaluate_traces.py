@@ -230,7 +230,7 @@ def test_a_day_of_load_and_a_window_of_90_days_of_prices_reach_the_runs(tmp_path
     assert [[usd for _, usd in steps] for steps in windows(spec, "price")] == [expected] * 18
 
     runner = Runner(ERAFT, tmp_path / "out", tmp_path / "cache", jobs=1)
-    runner.run("long", {"small": spec | {"duration": "2min"}}, [entrants.Entrant("idle", {})], [1])
+    runner.run("long", {"small": spec | {"duration": "10min"}}, [entrants.Entrant("idle", {})], [1])
     (task,) = (tmp_path / "out" / "long" / "tasks").glob("*.yaml")
     stored = resolve(ERAFT, task)
     assert (stored["workload"], stored["spot"]) == (spec["workload"], spec["spot"])
@@ -246,7 +246,7 @@ def test_a_load_is_averaged_scaled_and_ramped(tmp_path):
 
 
 def test_a_family_keeps_its_warm_up_and_seeds_see_different_loads(tmp_path):
-    write_table(tmp_path / "requests.csv", "timestamp,value", ((date(h), 100 + h) for h in range(200)))
+    write_table(tmp_path / "requests.csv", "value,timestamp", ((100 + h, date(h)) for h in range(200)))
     suite, shapes = family("follow-the-sun"), set()
     for spec in replay(tmp_path, suite, (1, 2))[0]:
         for site, own in loads(suite.scenarios[0].at(spec["seed"])).items():
@@ -259,7 +259,7 @@ def test_a_family_keeps_its_warm_up_and_seeds_see_different_loads(tmp_path):
 
 
 def test_every_file_is_accounted_for(tmp_path):
-    write(tmp_path / "counts.csv", "0,0\n0.5,8\n1.0,2\n1.5,8\n2.5,8\n")
+    write(tmp_path / "counts.csv", "0,0\n0.5,8\n1.0,2\n1.5,8\n2.5,8\n,\n")
     for name in ("README.md", ".git/HEAD", "out/.lock", "out/scenarios/inputs/load.csv"):
         write(tmp_path / name, "text")
     write_sky(tmp_path / "dry.json", [0] * 9)

@@ -80,7 +80,7 @@ def read(program: str, path: Path) -> tuple[str, Steps, str]:
 def read_file(program: str, path: Path, name: str) -> TraceFile:
     """All series of a file. `name` is its path within the directory of traces."""
     text = _text(path)
-    lines = [line.strip() for line in text.splitlines() if line.strip() and line[0] != "#"]
+    lines = [line.strip() for line in text.splitlines() if line.strip(" \t,;") and line[0] != "#"]
     if not lines:
         raise AnalysisError("it is empty")
     converted, remarks = _convert(program, path, lines)
@@ -120,7 +120,7 @@ def _convert(program: str, path: Path, lines: Sequence[str]) -> tuple[str, list[
     options, remarks = [], []
     with tempfile.TemporaryDirectory() as folder:
         source, out = path.absolute(), Path(folder, f"{path.stem}-imported.csv")
-        if re.findall(r"\w+", lines[0].lower()) == ["timestamp", "value"]:
+        if sorted(re.findall(r"\w+", lines[0].lower())) == ["timestamp", "value"]:
             source, remarks = Path(folder, path.name), ["`value` read as requests"]
             source.write_text("\n".join([lines[0].lower().replace("value", "requests"), *lines[1:], ""]), "utf-8")
         elif unit := _unit_without_header(lines):
