@@ -73,7 +73,11 @@ def replay(
                 caveats.add("prices of another type or region are scaled to the pool's own mean")
             model = {"model": "recorded", "steps": InputFile.of(kind, ((t, f"{scale * usd:.9f}") for t, usd in steps))}
         place = {"zone": pool.zone} if len({p.zone for p in pools if p.site == pool.site}) > 1 else {"site": pool.site}
-        spec["spot"]["pools"].append({**place, "instance": pool.instance, _KEYS[kind]: model})
+        if pool.instance == "custom":
+            # An inline machine cannot be selected. Its item covers the zone, and those of the other types override it.
+            spec["spot"]["pools"].insert(0, {**place, _KEYS[kind]: model})
+        else:
+            spec["spot"]["pools"].append({**place, "instance": pool.instance, _KEYS[kind]: model})
     return list(assigned.values()), caveats
 
 
