@@ -72,6 +72,6 @@ def _fitted(spec: Spec, own: Steps, window: Steps) -> InputFile:
     steps = {at: rate for at, rate in own if at <= warmup}
     first, ramp = value_at(own, warmup), min(SMOOTHING, length / 3)
     for at, rate in window:
-        # A jump up to the recording would be a flash crowd that nobody recorded.
+        # A jump up to the recording would be an artificial flash crowd.
         steps[at] = min(scale * rate, first + (scale * rate - first) * min(1, (at - warmup) / ramp))
     return InputFile.of("load", ((at, f"{rate:.3f}") for at, rate in steps.items()))
