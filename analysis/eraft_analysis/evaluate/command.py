@@ -78,7 +78,7 @@ def parse_seeds(text: str | None, default_count: int) -> range:
 
 def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     # Imported here, so that other commands do not load the solver.
-    from eraft_analysis.evaluate import ablations, evaluation, figure, report, scoreboard, tables
+    from eraft_analysis.evaluate import ablations, evaluation, figure, recorded, report, scoreboard, tables
     from eraft_analysis.evaluate.runner import Runner, default_cache, locked
 
     if options.sbatch and not options.slurm:
@@ -87,6 +87,8 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     seeds = parse_seeds(options.seeds, suite.quick_seeds if options.quick else SEEDS)
     if any(seed in TRAINING_SEEDS for seed in seeds):
         suite = replace(suite, version=f"{suite.version} on training seeds")
+    if options.traces is not None:
+        suite = recorded.with_traces(options.eraft, suite, options.traces, _tell, seeds)
     known = {policy.name: policy for policy in entrants.built_in(options.suite)}
     for name in options.baseline:
         if name not in known:
@@ -119,8 +121,6 @@ def _is_policy_setting(setting: str) -> bool:
 
 
 def _suite(options: argparse.Namespace) -> Suite:
-    from eraft_analysis.evaluate import recorded
-
     for setting in options.set:
         key, _ = entrants.key_and_value(setting, "--set")
         if key in ("seed", "policy", "policy.name", "policy.command") or key.split(".")[0] in ("sweep", "world"):
@@ -128,8 +128,7 @@ def _suite(options: argparse.Namespace) -> Suite:
     settings = [setting for setting in options.set if not _is_policy_setting(setting)]
     suite = Suite.load(options.eraft, options.suite, options.scenario, settings)
     given = [*options.param, *filter(_is_policy_setting, options.set)]
-    suite = replace(suite, notes=[f"Policy: {'; '.join([policy, *given])}" for policy in options.policy])
-    return suite if options.traces is None else recorded.with_traces(options.eraft, suite, options.traces, _tell)
+    return replace(suite, notes=[f"Policy: {'; '.join([policy, *given])}" for policy in options.policy])
 
 
 def _own_policies(options: argparse.Namespace, built_in: Sequence[Entrant]) -> list[Entrant]:
