@@ -17,6 +17,8 @@ STEP_SECONDS = 300.0
 #: A scenario's load may begin only after its initial observers are ready.
 _KEEP_INITIAL_SECONDS = 240
 _RETRY_SECONDS = 300
+#: Followers lag briefly after an election or a burst of writes.
+_UNHEALTHY_SECONDS = 20
 #: An observer is worth moving if it costs this many times as much as its successor.
 _OVERPRICED = 1.5
 
@@ -35,6 +37,7 @@ class Controller:
         self._replicas: dict[str, int] = {}
         #: The observation does not say where a lost voter was.
         self._voter_sites: dict[int, str] = {}
+        self._unhealthy_since: dict[int, float] = {}
 
     def is_due(self, seen: Observation) -> bool:
         """Whether a step begins with this observation."""
@@ -56,6 +59,8 @@ class Controller:
     def hold(self, seen: Observation) -> list[Action]:
         """Reply to an observation within a step."""
         self._voter_sites |= {node.id: node.site for node in seen.nodes}
+        unhealthy = encoding.failing_voters(seen)["unhealthy"]
+        self._unhealthy_since = {voter: self._unhealthy_since.get(voter, seen.at_seconds) for voter in unhealthy}
         if (targets := self._targets) is None:
             return []
         actions = list(_leases(seen, targets))
@@ -68,6 +73,9 @@ class Controller:
     def _replacements(self, seen: Observation, targets: encoding.Targets) -> Iterator[Action]:
         voters, group = encoding.voters(seen), seen.groups[0]
         due = encoding.failing_voters(seen)
+        due["unhealthy"] = [
+            v for v, since in self._unhealthy_since.items() if seen.at_seconds - since >= _UNHEALTHY_SECONDS
+        ]
         due["in the other market"] = [node.id for node in voters if node.market != targets.voter_market]
         handled = {*group.removing, *(node.replaces for node in seen.nodes)}
         for reason, voter in [(why, each) for why in targets.replace for each in due[why]]:

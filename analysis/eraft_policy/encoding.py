@@ -16,7 +16,7 @@ MOST_SITES = 3
 #: The reasons to replace a voter, most urgent first.
 REASONS = ("lost", "leaving", "unhealthy", "in the other market")
 #: A voter is unhealthy if it lags by the writes of this time, beyond those in flight.
-_LAG_SECONDS = 0.1
+_LAG_SECONDS = 0.05
 
 _GROUP_CHOICES: dict[str, Sequence[Any]] = {
     "replace": [REASONS[:count] for count in range(len(REASONS) + 1)],

@@ -54,6 +54,10 @@ def test_a_bad_spec_is_reported():
         FleetEnv("nowhere.yaml", ERAFT)
 
 
+def lasting(minutes):
+    return [f"duration={minutes}min", f"sampling.epoch={minutes}min"]
+
+
 def episode(scenario, act, seed=101, **options):
     """Each feature's values over time, the rewards, and the score's row."""
     with BenchmarkEnv(scenario, program=ERAFT, **options) as env:
@@ -107,10 +111,10 @@ act.step_seconds = model.step_seconds = 420
 def test_an_agent_has_the_same_score_in_the_environment_and_in_evaluate(tmp_path):
     (tmp_path / "mine.py").write_text(AGENT)
     act = runpy.run_path(tmp_path / "mine.py")["act"]
-    _, rewards, _ = episode("correlated-revocations", act, step_seconds=420, settings=["duration=20min"])
+    _, rewards, _ = episode("correlated-revocations", act, step_seconds=420, settings=lasting(20))
     command = [sys.executable, "-m", "eraft_analysis", "evaluate", f"--eraft={ERAFT}", f"--suite={SUITE}-2", "--quick"]
     command += ["--agent=mine.py:act", "--name=file", "--agent=mine:model", "--name=module", "--jobs=1"]
-    command += ["--scenario=correlated-revocations", "--seeds=101..101", "--set=duration=20min"]
+    command += ["--scenario=correlated-revocations", "--seeds=101..101", *(f"--set={each}" for each in lasting(20))]
     command += ["--baseline=target-tracking", "--out=out", "--cache=cache"]
     subprocess.run(command, cwd=tmp_path, env=environment(), check=True)
     scores = {row["policy"]: float(row["score"]) for row in table(tmp_path / "out" / "scores.csv")}
@@ -140,26 +144,32 @@ def test_misses_are_charged_when_they_happen_and_the_clock_runs_out():
         ("revoke: follower, notice: 1s", 1, "lost_voters"),
         ("revoke: follower, notice: 20min", 2, "leaving_voters"),
         ("crash: follower", 3, "unhealthy_voters"),
-        ("disk: follower, problem: slow, slower_by: 500ms", 3, "unhealthy_voters"),
+        ("disk: follower, problem: slow, slower_by: 100ms", 3, "unhealthy_voters"),
     ],
 )
 def test_voters_are_replaced_for_the_chosen_reasons(fault, level, feature):
     actions = iter([action(replace=level - 1), action(replace=level), action()])
-    settings = ["duration=12min", f"faults=[{{at: 1min, {fault}}}]"]
+    settings = [*lasting(12), f"faults=[{{at: 1min, {fault}}}]"]
     seen, _, _ = episode("slow-voter", lambda _: next(actions), settings=settings)
     assert (seen[feature] > 0).tolist() == [False, True, False, False]
     assert seen["voters_0"][-1] == seen["voters_0"][0]
 
 
 @needs_program
+def test_a_change_of_leader_makes_no_voter_unhealthy():
+    scores = [episode("moving-writers", action(leader=2, replace=level), settings=lasting(11))[2] for level in (0, 3)]
+    assert scores[0] == scores[1]
+
+
+@needs_program
 def test_voters_move_to_the_chosen_market():
-    seen, _, _ = episode("voters-on-spot", action(replace=4), settings=["duration=12min"])
+    seen, _, _ = episode("voters-on-spot", action(replace=4), settings=lasting(12))
     assert seen["spot_voters"][[0, -1]].tolist() == [1, 0]
 
 
 @needs_program
 def test_the_fleet_has_the_chosen_size_and_market():
-    seen, _, score = episode("price-spike", action(utilisation_0=3), settings=["duration=35min"])
+    seen, _, score = episode("price-spike", action(utilisation_0=3), settings=lasting(35))
     assert seen["spot_observers_0"][0] > seen["spot_observers_0"][-1] == 0
     assert 0.5 < seen["capacity_used_0"][-1] < 0.85
     assert score["missed_ratio"] < 0.01
@@ -171,7 +181,7 @@ def test_the_fleet_has_the_chosen_size_and_market():
     [("tight-reads", action(lease_1=1, lease_2=1), "lease"), ("write-heavy", action(secretaries=1), "secretaries")],
 )
 def test_leases_and_secretaries_are_placed(scenario, chosen, feature):
-    seen, _, _ = episode(scenario, chosen, settings=["duration=11min"])
+    seen, _, _ = episode(scenario, chosen, settings=lasting(11))
     assert [seen[f"{feature}_{site}"][-1] for site in range(3)] == [0, 1, 1]
 
 
