@@ -14,7 +14,8 @@ from numpy.typing import NDArray
 
 from eraft_policy.encoding import FEATURES, MOST_SITES, action
 
-INPUTS = ("writes", "missed_writes", "leader", "round_trip", "spot_price")
+#: With features that identify the current leader, so small a search can settle on never moving it.
+INPUTS = ("writes", "missed_writes", "spot_price")
 COLUMNS = np.array([[FEATURES.index(f"{name}_{site}") for name in INPUTS] for site in range(MOST_SITES)])
 WEIGHTS = Path("runs/weights.json")
 #: The other training seeds are left for validation.
@@ -66,7 +67,7 @@ def train(generations: int, population: int) -> NDArray[np.float64]:
 def main() -> None:
     """Train, and save the weights."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--generations", metavar="N", type=int, default=4)
+    parser.add_argument("--generations", metavar="N", type=int, default=3)
     parser.add_argument("--population", metavar="N", type=int, default=8)
     options = parser.parse_args()
     if options.generations < 1 or options.population < 2:
