@@ -91,6 +91,19 @@ def test_a_second_site_reads_remotely_or_gets_a_replica_and_the_writes(far, expe
     assert problem.fixed_usd == 3
 
 
+@pytest.mark.parametrize("seed", range(5))
+def test_no_schedule_beats_the_bound_on_the_bill_plus_the_penalty(seed):
+    generator = random.Random(seed)
+    loads, penalty = [generator.uniform(5, 40) for _ in range(4)], generator.uniform(0.1, 0.5)
+    totals = []
+    for observers in itertools.product(range(4), repeat=4):
+        served = sum(min(load, 10 * (1 + n)) for load, n in zip(loads, observers, strict=True))
+        starts = sum(max(0, after - before) for before, after in itertools.pairwise((0, *observers)))
+        totals.append(12 + sum(observers) + 0.1 * starts + 0.02 * served + penalty * (sum(loads) - served))
+    found = solve(one_site(loads, start_seconds=360.0, charges=[charges(penalty, near=0.02, far=0.02)])).bound_usd
+    assert 0.99 * min(totals) < found <= min(totals) + 1e-9
+
+
 def test_a_schedule_with_headroom_has_whole_nodes():
     assert solve(one_site([25, 5]), utilisation=0.5).nodes == [[pytest.approx(5)], [pytest.approx(1)]]
 

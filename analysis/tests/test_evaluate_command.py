@@ -151,6 +151,11 @@ def test_options_reach_the_policy(evaluate, spare, tmp_path, options, hired_at):
     assert [float(row["at_s"]) for row in table(actions)] == hired_at
 
 
+def test_foresight_shows_in_the_version(evaluate, tmp_path):
+    assert evaluate(*SHORT, "--policy=peek") == 0
+    assert table(tmp_path / "out" / "scoreboard.csv")[0]["suite"].endswith(" with foresight")
+
+
 def test_names_and_reasons_stay_text(evaluate, spare, tmp_path):
     assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", "--name==1+1") == 0
     for name in ("scoreboard", "scores", "ranking", "comparisons", "penalties"):

@@ -53,10 +53,11 @@ def test_the_ranking_flips_where_the_penalty_equals_the_saving():
     assert all((each.policy == "safe") == (each.penalty_usd_per_hour > 20) for each in table if each.rank == 1)
 
 
-def test_intervals_cover_the_true_mean_and_ignore_differences_between_scenarios():
-    generator, means = np.random.RandomState(1), np.linspace(-3, 3, 13)[:, None]
-    samples = [np.exp(means + generator.normal(0, 0.3, (13, 5))) for _ in range(400)]
-    intervals = [ranking.estimate(sample, ranking.geometric_mean) for sample in samples]
+@pytest.mark.parametrize("means", [np.linspace(-3, 3, 13), np.zeros(1)])
+def test_intervals_cover_the_true_mean_and_ignore_differences_between_scenarios(means):
+    generator = np.random.RandomState(1)
+    samples = [np.exp(means[:, None] + generator.normal(0, 0.3, (len(means), 5))) for _ in range(400)]
+    intervals = [ranking.mean_estimate(sample) for sample in samples]
     assert 0.92 < np.mean([low < 1 < high for _, low, high in intervals]) < 0.98
 
 

@@ -39,7 +39,7 @@ def test_the_checksum_covers_every_file(directory, tmp_path):
     assert len(set(sums)) == len(sums) > 4
 
 
-@pytest.mark.parametrize(("directory", "budget"), [(SUITE, 18), (SUITE_2, 9)])
+@pytest.mark.parametrize(("directory", "budget"), [(SUITE, 18), (SUITE_2, 10)])
 def test_every_built_in_policy_has_the_best_trial_within_the_same_budget(directory, budget):
     for policy in json.loads((directory / entrants.FILE).read_text()).values():
         assert len(policy["space"]) < len(policy["trials"]) <= budget
@@ -67,7 +67,10 @@ def test_families_have_real_sizes_and_default_settings_and_differ_by_seed(suite)
 
 @needs_program
 def test_a_seed_draws_the_same_scenarios_in_every_python(suite):
-    drawn = [(loads(spec), spec["slo"]) for spec in (scenario.at(1) for scenario in suite.scenarios)]
+    drawn = [
+        (loads(spec), spec["slo"], spec["spot"]["boot"], [fault["at"] for fault in spec["faults"]])
+        for spec in (scenario.at(1) for scenario in suite.scenarios)
+    ]
     assert hashlib.sha256(json.dumps(drawn).encode()).hexdigest()[:12] == "DIGEST"
 
 
@@ -87,7 +90,7 @@ def test_a_run_in_a_sweep_equals_that_of_its_written_spec(tmp_path):
 
 @needs_program
 @pytest.mark.parametrize(
-    ("control", "quantile", "replicas"), [("schedule", 1, [1, 20]), ("schedule", 0.5, [1, 10]), ("constant", 0.5, [10])]
+    ("control", "quantile", "replicas"), [("schedule", 1, [1, 20]), ("schedule", 0.5, [1, 10]), ("constant", 0.5, [5])]
 )
 def test_controls_know_only_the_training_seeds(suite, control, quantile, replicas):
     def draw(seed):
@@ -116,4 +119,4 @@ def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(tmp_path):
     )
     ratios = {row["scenario"]: float(row["ratio"]) for row in table(tmp_path / "ablations.csv")}
     assert len(ratios) == 13
-    assert {name: ratio for name, ratio in ratios.items() if ratio <= 1} == {}
+    assert {name: ratio for name, ratio in ratios.items() if ratio < 1.03} == {}

@@ -138,7 +138,7 @@ def follow_the_sun(random: Random, ms: RoundTrips) -> Spec:
 
 
 def flash_crowd(random: Random, ms: RoundTrips) -> Spec:
-    """One region's load multiplies within minutes, stays, and falls back as quickly."""
+    """One region's load multiplies within minutes, stays, and falls back as quickly unless the run ends."""
     base, factor = random.uniform(0.5, 1.1), random.uniform(2.5, 4)
     start, rise, hold = random.uniform(12, 35), random.uniform(6, 12), random.uniform(3, 10)
     end = start + 2 * rise + hold

@@ -72,7 +72,7 @@ def effect(ablation: Ablation, scores: Sequence[Score]) -> Effect:
         ablation.decision,
         ablation.intact.name,
         ablation.mistake,
-        *ranking.estimate(intact, ranking.geometric_mean),
+        *ranking.mean_estimate(intact),
         float(ranking.geometric_mean(ablated)),
-        *ranking.estimate(ablated / intact, ranking.geometric_mean),
+        *ranking.mean_estimate(ablated / intact),
     )

@@ -95,6 +95,8 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
             raise AnalysisError(f"--baseline: found {name}, expected one of {', '.join(known)}")
     built_in = [policy for name, policy in known.items() if name in (options.baseline or known)]
     own = _own_policies(options, list(known.values()))
+    if privileges := sorted({key for policy in own for key in policy.privileges}):
+        suite = replace(suite, version=f"{suite.version} with {', '.join(privileges)}")
     ablated = ablations.load(options.suite, suite, known) if options.ablations else []
     cache = options.cache or default_cache()
     runner = Runner(options.eraft, out, cache, options.jobs, options.fresh, options.slurm, options.sbatch)
@@ -128,7 +130,9 @@ def _suite(options: argparse.Namespace) -> Suite:
     settings = [setting for setting in options.set if not _is_policy_setting(setting)]
     suite = Suite.load(options.eraft, options.suite, options.scenario, settings)
     given = [*options.param, *filter(_is_policy_setting, options.set)]
-    return replace(suite, notes=[f"Policy: {'; '.join([policy, *given])}" for policy in options.policy])
+    return replace(
+        suite, notes=[f"Policy: {'; '.join([policy, *given])}" for policy in (*options.policy, *options.agent)]
+    )
 
 
 def _own_policies(options: argparse.Namespace, built_in: Sequence[Entrant]) -> list[Entrant]:

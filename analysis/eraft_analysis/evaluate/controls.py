@@ -40,7 +40,7 @@ class Memory:
         ]
 
     def settings(self, control: Entrant, spec: Spec) -> dict[str, Any]:
-        """The keys of a control that keeps the `quantile` of the training seeds below the utilisation `target`."""
+        """The keys of a control that keeps the `quantile` of the training loads below the utilisation `target`."""
         others = dict(control.settings)
         try:
             target, quantile = (float(others.pop(f"policy.params.{key}")) for key in ("target", "quantile"))
@@ -52,7 +52,7 @@ class Memory:
         for index, site in enumerate(spec["sites"]):
             slots, demands = self._slots, [sites[index % len(sites)] for sites in self._demands]
             if control.control == "constant":
-                slots, demands = [(0, slots[-1][1])], [[max(demand)] for demand in demands]
+                slots, demands = [(0, slots[-1][1])], [[nodes] for demand in demands for nodes in demand]
             rank = math.ceil(quantile * len(demands)) - 1
             schedule[site] = [
                 [*slot, math.ceil(sorted(seen)[rank] / target), True]

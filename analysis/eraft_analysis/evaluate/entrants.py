@@ -34,6 +34,12 @@ class Entrant:
         """Whether it is a user's command. Its results are never cached, since what it depends on is unknown."""
         return "policy.command" in self.settings
 
+    @property
+    def privileges(self) -> list[str]:
+        """What it has that the built-in policies lack."""
+        has_foresight = "policy.horizon" in self.settings or self.settings.get("policy.name") == "peek"
+        return ["foresight"] * has_foresight + [key for key in self.settings if key.startswith("policy.instances")]
+
     def with_settings(self, settings: Mapping[str, Any]) -> Entrant:
         """The same policy with some keys changed."""
         return replace(self, settings={**self.settings, **settings})

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from statistics import fmean
 
-from eraft_analysis.evaluate import ablations, hindsight, ranking, score, scoreboard
+from eraft_analysis.evaluate import ablations, hindsight, measures, ranking, score, scoreboard
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results, Runner
@@ -100,10 +100,7 @@ def evaluate(
 
 
 def _failures(suite: Suite, run: Result, scored: score.Score) -> Iterator[str]:
-    if run["faults"]:
-        yield f"the policy failed: {run['faults'][0]}"
-    if run["verdict"] != "pass":
-        yield f"the verdict is {run['verdict']}"
+    yield from measures.failures(run)
     is_too_cheap = run["within_slo_ratio"] >= suite.slo_share and run["cost_usd"] < scored.bound_usd
     if scored.score < 1 if suite.bound == "score" else is_too_cheap:
         yield f"it beats the bound of {scored.bound_usd:.3f} USD, which is a bug in eraft"

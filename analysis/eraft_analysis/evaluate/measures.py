@@ -80,6 +80,12 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     )
 
 
+def failures(run: Result) -> list[str]:
+    """Why a run's metrics cannot be trusted."""
+    reasons = [f"the policy failed: {fault}" for fault in run["faults"][:1]]
+    return reasons + [f"the verdict is {run['verdict']}"] * (run["verdict"] != "pass")
+
+
 def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
     """`Result.misses`, from the summary in a run's manifest."""
     return [

@@ -5,6 +5,7 @@ The headline is the geometric mean. The interquartile mean would hide a policy's
 
 from __future__ import annotations
 
+import math
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -14,6 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from eraft_analysis.evaluate.score import Score
+from eraft_analysis.reproduce.statistics import interval
 
 #: The last two axes are scenarios and seeds.
 Matrix = NDArray[np.float64]
@@ -101,6 +103,15 @@ def estimate(values: Matrix, statistic: Callable[[Matrix], Matrix]) -> tuple[flo
     return float(statistic(values)), float(low), float(high)
 
 
+def mean_estimate(values: Matrix) -> tuple[float, float | None, float | None]:
+    """As `estimate` for the geometric mean. One scenario has too few runs to resample, and gets a t interval."""
+    if len(values) > 1 or values.size < FEWEST_SEEDS:
+        return estimate(values, geometric_mean)
+    logs = interval(np.log(values[0]).tolist())
+    low, high = (None if end is None else math.exp(end) for end in (logs.low, logs.high))
+    return math.exp(logs.mean), low, high
+
+
 def ranks(scores: Sequence[Score]) -> list[Rank]:
     """The policies, best first."""
     table = []
@@ -110,7 +121,7 @@ def ranks(scores: Sequence[Score]) -> list[Rank]:
             key: fmean(getattr(each, key) for each in own)
             for key in ("fixed_usd", "avoidable_usd", "penalty_usd", "bound_usd")
         }
-        table.append(Rank(policy, *estimate(values, geometric_mean), *estimate(values, interquartile_mean), **amounts))
+        table.append(Rank(policy, *mean_estimate(values), *estimate(values, interquartile_mean), **amounts))
     return sorted(table, key=lambda rank: rank.score)
 
 
@@ -121,7 +132,7 @@ def comparisons(scores: Sequence[Score]) -> list[Comparison]:
         Comparison(
             policy,
             other,
-            *estimate(own / values[other], geometric_mean),
+            *mean_estimate(own / values[other]),
             *estimate((np.sign(values[other] - own) + 1) / 2, lambda wins: wins.mean(axis=(-2, -1))),
         )
         for policy, own in values.items()

@@ -14,7 +14,6 @@ import uuid
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 from importlib.util import find_spec
 from itertools import chain, product
 from pathlib import Path
@@ -65,7 +64,7 @@ class Runner:
         """As `run`, for some pairs of a scenario and a policy."""
         controlled = {scenario.name: scenario for scenario, entrant in pairs if entrant.control}
         memories = {label: Memory(self.program, scenario) for label, scenario in controlled.items()}
-        specs, keys = {}, {}
+        versions, specs, keys = self._versions(), {}, {}
         for (scenario, entrant), seed in product(pairs, seeds):
             run, spec, settings = (scenario.name, entrant.name, seed), scenario.at(seed), dict(entrant.settings)
             if entrant.control:
@@ -76,7 +75,7 @@ class Runner:
                 # The observations of one run take megabytes.
                 settings = {"policy.record": seed == seeds[0]} | settings
             specs[run] = with_keys(spec, settings)
-            keys[run] = None if entrant.is_external else self._key(specs[run])
+            keys[run] = None if entrant.is_external else _key(specs[run], *versions)
         found = {run: result for run, key in keys.items() if key and (result := self._cached(key))}
         if missing := [run for run in keys if run not in found]:
             # A user's command may have changed in ways that no checksum covers. Slurm jobs must survive a restart.
@@ -84,6 +83,8 @@ class Runner:
             cases = {"{} {} seed {}".format(*run): specs[run] for run in missing}
             with self._reserved(name) as free_name:
                 found |= zip(missing, self._sweep(free_name, cases, fresh), strict=True)
+            if self._versions() != versions:
+                raise AnalysisError("eraft was rebuilt or edited during the runs; repeat the command")
             for run in missing:
                 if (key := keys[run]) and not found[run]["faults"]:
                     self._store(key, found[run])
@@ -100,19 +101,10 @@ class Runner:
                     yield candidate
                     return
 
-    @cached_property
-    def _version(self) -> str:
-        """A checksum of the program, and of the code that reads a run."""
-        return _digest([Path(shutil.which(self.program) or self.program), _HERE / "measures.py"])
-
-    @cached_property
-    def _policy_version(self) -> str:
-        return _digest(sorted(_policy_api().rglob("*.py")))
-
-    def _key(self, spec: Spec) -> str:
-        code = self._policy_version if "command" in spec.get("policy", {}) else ""
-        text = json.dumps([self._version, code, spec], default=lambda file: file.path)
-        return hashlib.sha256(text.encode()).hexdigest()
+    def _versions(self) -> tuple[str, str]:
+        """Checksums of the program with the code that reads its runs, and of the Python policies."""
+        program = Path(shutil.which(self.program) or self.program)
+        return _digest([program, _HERE / "measures.py"]), _digest(sorted(_policy_api().rglob("*.py")))
 
     def _cached(self, key: str) -> Result | None:
         try:
@@ -184,6 +176,11 @@ def _environment(library: Path) -> dict[str, str]:
     inherited = os.environ.get("PYTHONPATH", "").split(os.pathsep)
     paths = [path for path in inherited if path and Path(path).resolve() != _HERE.resolve().parents[1]]
     return {**os.environ, "PYTHONPATH": os.pathsep.join([str(library), *paths])}
+
+
+def _key(spec: Spec, program_version: str, policy_version: str) -> str:
+    inputs = [program_version, policy_version if "command" in spec.get("policy", {}) else "", spec]
+    return hashlib.sha256(json.dumps(inputs, default=lambda file: file.path).encode()).hexdigest()
 
 
 def _digest(paths: Sequence[Path]) -> str:

@@ -47,11 +47,11 @@ class Score:
 def missed_ratio(run: Result) -> float:
     """The mean share of misses over each site's reads and writes.
 
-    It is at least the share of time without a leader, and that with concentrated voters. No region fails in a run of
-    hours, so without the latter a policy could give up geo-replication for free.
+    It is at least the share of time without a leader. Time with concentrated voters is added: no region fails in a run
+    of hours, so a policy could otherwise give up geo-replication for free.
     """
-    unsafe = max(run["leaderless_s"], run["concentrated_s"]) / run["measured_s"]
-    return max(fmean(share for _, _, share in run["misses"]), unsafe)
+    missed = max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
+    return min(1.0, missed + run["concentrated_s"] / run["measured_s"])
 
 
 def meets_slo(run: Result, slo_share: float) -> bool:

@@ -11,7 +11,7 @@ import sys
 import tomllib
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -51,7 +51,7 @@ class Scenario:
 
     def changed(self, change: Callable[[Spec], Spec]) -> Scenario:
         """The scenario whose spec for each seed is `change` of a copy of this one's."""
-        draw = cache(lambda seed: change(copy.deepcopy(self.at(seed))))
+        draw = lru_cache(lambda seed: change(copy.deepcopy(self.at(seed))))
         return replace(self, spec=draw(TRAINING_SEEDS[0]), draw=draw)
 
 
@@ -160,4 +160,4 @@ def _families(program: str, path: Path, settings: Sequence[str]) -> dict[str, Ca
         except AnalysisError as error:
             raise AnalysisError(f"{name} with seed {seed}: {error}") from error
 
-    return {name: cache(partial(draw, name)) for name in module["FAMILIES"]}
+    return {name: lru_cache(partial(draw, name)) for name in module["FAMILIES"]}

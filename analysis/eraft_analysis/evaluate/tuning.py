@@ -15,7 +15,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, hindsight, score
+from eraft_analysis.evaluate import entrants, hindsight, measures, score
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
@@ -39,8 +39,8 @@ class Objective:
         """Lower is better."""
         results = self._runner.run_pairs("tuning", [(each, policy) for each in self._suite.scenarios], self._seeds)
         for (scenario, _), runs in results.items():
-            if faults := [fault for run in runs for fault in run["faults"]]:
-                raise AnalysisError(f"{policy.name} failed in {scenario}: {faults[0]}")
+            if faults := [fault for run in runs for fault in measures.failures(run)]:
+                raise AnalysisError(f"{policy.name} in {scenario}: {faults[0]}")
         scores = score.scores(results, self._bounds, self._seeds, self._suite.penalty_usd_per_hour)
         return geometric_mean(each.score for each in scores)
 
@@ -105,7 +105,9 @@ def main(arguments: Sequence[str] | None = None) -> None:
             raise AnalysisError(f"found {', '.join(sorted(unknown))}, expected some of {', '.join(known)}")
         path = options.suite / entrants.FILE
         for name in options.policies or known:
-            space = json.loads(path.read_text(encoding="utf-8"))[name]["space"]
+            space = json.loads(path.read_text(encoding="utf-8"))[name].get("space")
+            if not isinstance(space, dict):
+                raise AnalysisError(f"{path}: {name}: expected a space with a list of values for each key")
             trials = tune(runner, suite, known[name], space)
             file = json.loads(path.read_text(encoding="utf-8"))
             file[name]["settings"] |= dict(zip(space, trials[0]["values"], strict=True))

@@ -121,22 +121,23 @@ def maintain(
         return
     lead = round(lead_seconds(seen))
     exposed_hours = max(0, lead - (seen.provider.notice_seconds or 0)) / 3600
+    lowest = min(offer.microusd_per_hour for offer in offers)
     pools = tuple(
         Pool(
-            offer.microusd_per_hour / 1e6,
+            (offer.microusd_per_hour if "moves" in levers or not held[pool_of(offer)] else lowest) / 1e6,
             offer.interruptions_per_hour * exposed_hours,
             len(held[pool_of(offer)]),
             shortages.allow(offer, seen.at_seconds),
         )
         for offer in offers
     )
-    launch = max(pool.usd_per_hour for pool in pools) * (lead / PAYBACK_SECONDS if "moves" in levers else 1)
+    launch = max(pool.usd_per_hour for pool in pools) * lead / PAYBACK_SECONDS
     need = need._replace(wanted=min(need.wanted, seen.limits.instances_per_site))
     counts = dict(zip(map(pool_of, offers), cheapest_mix(pools, need, launch), strict=True))
     reason = f"{site.name} needs {need.wanted}, and the cheapest mix has {sum(counts.values())}"
     for offer, pool in zip(offers, pools, strict=True):
         yield from [hire(role, offer, reason)] * (counts[pool_of(offer)] - pool.held)
-    surplus = sum(node.serving for nodes in held.values() for node in nodes) - need.wanted
+    surplus = sum(node.serving for nodes in held.values() for node in nodes) - sum(counts.values())
     for key, nodes in held.items():
         for node in sorted(nodes, key=lambda node: not node.serving)[counts.get(key, 0) :]:
             if not node.serving or surplus > 0:
