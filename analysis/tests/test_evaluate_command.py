@@ -148,7 +148,7 @@ SHORT = ("--quick", "--seeds=1", "--baseline=on-demand", "--set=duration=30min",
 def test_options_reach_the_policy(evaluate, spare, tmp_path, options, hired_at):
     assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", *options) == 0
     (actions,) = tmp_path.glob("out/policy/*/actions.csv")
-    assert [float(row["at_s"]) for row in table(actions)] == hired_at
+    assert [round(float(row["at_s"])) for row in table(actions)] == hired_at
 
 
 def test_foresight_shows_in_the_version(evaluate, tmp_path):

@@ -71,7 +71,7 @@ def test_a_seed_draws_the_same_scenarios_in_every_python(suite):
         (loads(spec), spec["slo"], spec["spot"]["boot"], [fault["at"] for fault in spec["faults"]])
         for spec in (scenario.at(1) for scenario in suite.scenarios)
     ]
-    assert hashlib.sha256(json.dumps(drawn).encode()).hexdigest()[:12] == "DIGEST"
+    assert hashlib.sha256(json.dumps(drawn).encode()).hexdigest()[:12] == "59a0225c7e43"
 
 
 @needs_program
@@ -98,6 +98,7 @@ def test_controls_know_only_the_training_seeds(suite, control, quantile, replica
         trace = [["0s", "1/s"], ["400s", f"{500 * (seed - 100) - 1}/s"]]
         return spec | {
             "duration": "601s",
+            "sampling": "none",
             "workload": [{"mix": {"read": 1}, "value": "93750B", "trace": {site: trace}}],
         }
 
