@@ -8,7 +8,7 @@ struct EvaluateCommand: ParsableCommand {
     commandName: "evaluate",
     abstract: "Score membership policies against the baselines and a lower bound, on a suite of scenarios.",
     discussion: """
-      Writes scoreboard.csv and report.html. Repeat the command to resume it. Exit codes: 0 done, whatever the \
+      Writes report.html and CSV files. Built-in policies are cached, and yours always runs again. Exit codes: 0 done, whatever the \
       scores; 1 a run failed a check, or a policy failed during a run; 2 invalid input, or a policy cannot start.
       """
   )
@@ -58,7 +58,8 @@ struct EvaluateCommand: ParsableCommand {
 
   @Option(
     name: .customLong("set"),
-    help: ArgumentHelp("Override a key in every scenario. May be repeated.", valueName: "key=value"))
+    help: ArgumentHelp(
+      "Override a key in every scenario, or a policy key in your policies. May be repeated.", valueName: "key=value"))
   var overrides: [String] = []
 
   @Option(help: "A count N for seeds 1 to N, a range such as 11..20, or private for a freshly drawn range.")

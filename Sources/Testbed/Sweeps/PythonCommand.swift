@@ -15,7 +15,7 @@ struct PythonCommand: Hashable {
     func isPython(_ word: String?) -> Bool { word?.wholeMatch(of: /(.*\/)?(python|pypy)[\d.]*/) != nil }
     let words =
       isPython(command.first) ? command : Array(shebang.drop { $0.hasSuffix("/env") }) + [program] + command.dropFirst()
-    let rest = words.dropFirst().drop { $0.wholeMatch(of: /-[bBEOqsSu]+/) != nil }
+    let rest = words.dropFirst().drop { $0.wholeMatch(of: /-[bBEOPqsSu]+/) != nil }
     guard isPython(words.first), let first = rest.first else { return nil }
     interpreter = Array(words[..<rest.startIndex])
     if first == "-m", let module = rest.dropFirst().first {
@@ -46,7 +46,8 @@ struct PythonCommand: Hashable {
     import importlib.util, json, os, pathlib, re
 
     script, *modules = sys.argv[1:]
-    sys.path.insert(0, os.path.dirname(os.path.realpath(script)) if script else os.getcwd())
+    if not getattr(sys.flags, "safe_path", False):
+        sys.path.insert(0, os.path.dirname(os.path.realpath(script)) if script else os.getcwd())
     standard, found, read = os.path.dirname(os.__file__) + "/", {}, set()
 
     def locate(name, whole=False):

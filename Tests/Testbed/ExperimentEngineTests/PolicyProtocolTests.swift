@@ -183,4 +183,15 @@ final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {
     try run("{name: static, epoch: 2s}")
     #expect(!FileManager.default.fileExists(atPath: scratch.path + "/run/observations.jsonl"))
   }
+
+  @Test("A policy that starts late learns of earlier events, and then wakes", arguments: ["none", "auto"])
+  func lateStart(sampling: String) throws {
+    let (scratch, policy) = (try Scratch(), RecordingPolicy { $0.decision == 0 ? [RecordingPolicy.hire(.spot)] : [] })
+    let overrides = ["policy.epoch=60s", "policy.from=100s", "sampling=\(sampling)"]
+    _ = try policy.run("fleet: {observers: {us-west-2: 1}}", overrides, in: scratch)
+    let first = try #require(policy.seen.first)
+    #expect(first.at.seconds == 120 && first.trigger == nil)
+    #expect(Set(first.events.map(\.kind)).isSuperset(of: [.start, .ready]))
+    #expect(try policy.first(.ready).at.seconds < 180)
+  }
 }

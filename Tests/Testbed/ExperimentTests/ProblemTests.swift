@@ -70,7 +70,7 @@ struct ProblemTests {
       ),
       (
         "policy={name: static, high: 0.5}",
-        "policy.high: found a key that static does not take, expected one of name, epoch, instances_per_site, instances, groups, record, fallback"
+        "policy.high: found a key that static does not take, expected one of name, epoch, instances_per_site, instances, groups, record, from, fallback"
       ),
       (
         "policy={name: on-demand, params: {targt: 0.5}}",

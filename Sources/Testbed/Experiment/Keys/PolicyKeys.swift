@@ -19,6 +19,9 @@ enum PolicyKeys {
         "epoch", .positiveDuration, \.epoch, fallback: "`1min`, or `sampling.epoch` if `sampling` is a mapping",
         "The length of an epoch. The policy decides at the end of each one."),
       Field(
+        "from", Codec<TimeSpan>.positiveDuration.optional(), \.from, fallback: "the start of the run",
+        "The policy is first asked at the end of an epoch from this time on, and is then told of the earlier events."),
+      Field(
         "instances_per_site", .integer(1...10_000), \.instancesPerSite, "The maximum number of instances per site."),
       Field("instances", .integer(1...100_000), \.instances, "The maximum total number of instances."),
       Field("groups", .integer(1...64), \.groups, "The maximum number of groups, for `system: multi-raft`."),
@@ -127,6 +130,7 @@ enum PolicyKeys {
     var voters: VoterMarket?
     var learners: Purchase?
     var isRecorded: Bool?
+    var from: TimeSpan?
 
     init() {}
 
@@ -136,7 +140,7 @@ enum PolicyKeys {
       instancesPerSite = plan.instancesPerSite
       instances = plan.instances
       groups = plan.groups
-      (wakeUps, parameters, isRecorded) = (plan.wakeUps, plan.parameters, plan.isRecorded)
+      (wakeUps, parameters, isRecorded, from) = (plan.wakeUps, plan.parameters, plan.isRecorded, plan.from)
       (fallsBack, voters, learners) = (plan.fallsBack, plan.voters, plan.learners)
       switch plan.choice {
       case .none, .shipped(.fixed), .shipped(.tunable), .registered: break
@@ -179,7 +183,7 @@ enum PolicyKeys {
     }
 
     func plan(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> PolicyPlan? {
-      let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record"]
+      let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record", "from"]
       for given in (node.entries ?? []).map(\.key) where !common.contains(given) && !taken.contains(given) {
         let expected = (name == "static" || taken.isEmpty ? common + taken : taken).joined(separator: ", ")
         reading.refuse("\(key).\(given)", "found a key that \(name) does not take, expected one of \(expected)")
@@ -195,7 +199,7 @@ enum PolicyKeys {
         return nil
       }
       var plan = PolicyPlan()
-      (plan.wakeUps, plan.parameters, plan.isRecorded) = (wakeUps, parameters, isRecorded)
+      (plan.wakeUps, plan.parameters, plan.isRecorded, plan.from) = (wakeUps, parameters, isRecorded, from)
       (plan.fallsBack, plan.voters, plan.learners) = (fallsBack, voters, learners)
       plan.epoch = epoch
       plan.instancesPerSite = instancesPerSite

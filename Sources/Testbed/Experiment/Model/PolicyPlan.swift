@@ -8,6 +8,8 @@ package struct PolicyPlan: Hashable, Sendable {
   package var choice = PolicyChoice.none
   /// How long an epoch is: a policy decides at the end of each.
   package var epoch = TimeSpan.seconds(60)
+  /// The policy is first asked at the end of an epoch from this time on; nil for the start.
+  package var from: TimeSpan?
   /// The most instances at one site, voters included.
   package var instancesPerSite = 32
   /// The most instances in all, voters included.

@@ -96,6 +96,10 @@ extension Validation {
       reading.refuse("policy.voters", "found it with system: multi-raft, expected raft, geo-raft or bw-raft")
     }
     guard knowsDuration, policy.choice != .none else { return }
+    if let from = policy.from, from >= spec.duration {
+      let (found, duration) = (DurationText.format(from), DurationText.format(spec.duration))
+      reading.refuse("policy.from", "found \(found), expected less than the duration of \(duration)")
+    }
     if policy.epoch > spec.duration {
       reading.warn(
         "policy.epoch",

@@ -129,7 +129,9 @@ extension ExperimentSpec {
         unless: hasPolicy || system.hasFleet || !budget.isUnlimited || sampling != nil,
         key("policy.epoch", \.policy.epoch)),
       rule("without sampling", unless: sampling != nil, key("max_simulated", \.maximumSimulated)),
-      rule("without a policy", unless: hasPolicy, key("policy.record", \.policy.isRecorded)),
+      rule(
+        "without a policy", unless: hasPolicy, key("policy.record", \.policy.isRecorded),
+        key("policy.from", \.policy.from)),
       rule(
         "without a policy that adds nodes", unless: run.policyLaunches || run.policyPlans,
         key("policy.instances", \.policy.instances), key("policy.instances_per_site", \.policy.instancesPerSite)),

@@ -35,7 +35,7 @@ final class PolicyDriver {
       directory: deployment.run.traces.directory.path,
       recordsDecisions: deployment.run.spec.policy.isRecorded ?? (policy.external != nil))
     spotPools = PoolCatalog.spotPools(deployment.run.spec)
-    inbox = PolicyInbox(wakeUps: policy.wakeUps)
+    inbox = PolicyInbox(wakeUps: policy.wakeUps, startsLate: deployment.run.spec.policy.from != nil)
     meter = LoadMeter(deployment.run, fleet: deployment.fleet)
     if run.spec.sampling != nil, case .shipped = run.spec.policy.choice { sensitivity = DecisionSensitivity(policy) }
     // A replay needs what the command saw and replied, which wrappers change.
@@ -86,6 +86,7 @@ final class PolicyDriver {
 
   func epochEnded(at moment: Instant) throws {
     meter.closeEpoch(from: epochs.start, to: moment)
+    if let from = run.spec.policy.from, moment < Instant.zero + from { return }
     try ask(at: moment, trigger: nil)
   }
 

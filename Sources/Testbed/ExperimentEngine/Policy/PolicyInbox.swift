@@ -9,6 +9,8 @@ struct PolicyInbox {
   static let pause = TimeSpan.seconds(1)
 
   let wakeUps: Set<PolicyEvent.Kind>
+  /// Whether no event wakes the policy before its first decision.
+  private let startsLate: Bool
   private var events = [PolicyEvent(.start, at: .zero)]
   /// The first event that the policy wakes for, and when it does so.
   private(set) var wakeUp: (kind: PolicyEvent.Kind, at: Instant)?
@@ -17,9 +19,9 @@ struct PolicyInbox {
   /// When each pool last rejected a request.
   private(set) var rejections: [Placement: Instant] = [:]
 
-  init(wakeUps: Set<PolicyEvent.Kind>) {
-    self.wakeUps = wakeUps
-    if wakeUps.contains(.start) { wakeUp = (.start, .zero) }
+  init(wakeUps: Set<PolicyEvent.Kind>, startsLate: Bool) {
+    (self.wakeUps, self.startsLate) = (wakeUps, startsLate)
+    if wakeUps.contains(.start), !startsLate { wakeUp = (.start, .zero) }
   }
 
   /// Queues an event; returns the time of the wake-up if the event has brought that forward.
@@ -27,7 +29,7 @@ struct PolicyInbox {
     if event.kind == .rejection, let pool = event.placement { rejections[pool] = event.at }
     if events.count == Self.capacity { events.removeFirst() }
     events.append(event)
-    guard wakeUps.contains(event.kind) else { return nil }
+    guard wakeUps.contains(event.kind), decisions > 0 || !startsLate else { return nil }
     var due = event.at
     if event.kind == .rejection || event.kind == .ready, let lastDecision { due = max(due, lastDecision + Self.pause) }
     if let wakeUp, wakeUp.at <= due { return nil }
