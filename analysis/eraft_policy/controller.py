@@ -14,8 +14,6 @@ from eraft_policy.observation import Market, Node, Observation, Offer, Site
 
 #: Every change of targets starts a transient, which a sampled run simulates in full.
 STEP_SECONDS = 300.0
-#: A scenario's load may begin only after its initial observers are ready.
-_KEEP_INITIAL_SECONDS = 240
 _RETRY_SECONDS = 300
 #: Followers lag briefly after an election or a burst of writes.
 _UNHEALTHY_SECONDS = 20
@@ -114,9 +112,8 @@ class Controller:
             offer = _emptiest(offers, placed) if targets.pools == "spread" else offers[0]
             placed.append(offer)
             yield hire("observer", offer, reason)
-        if seen.at_seconds >= _KEEP_INITIAL_SECONDS:
-            serving = sorted((node for node in observers if node.serving), key=lambda node: node in misplaced)
-            yield from (dismiss(node, reason) for node in serving[wanted:])
+        serving = sorted((node for node in observers if node.serving), key=lambda node: node in misplaced)
+        yield from (dismiss(node, reason) for node in serving[wanted:])
 
 
 def _offers(seen: Observation, site: str, market: Market, for_voter: bool = False) -> list[Offer]:

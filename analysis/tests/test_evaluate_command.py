@@ -66,7 +66,9 @@ def test_a_policy_that_fails_later_is_reported(evaluate, capsys):
     assert (
         evaluate("--policy=sh -c 'read x; echo []; while read x; do echo nonsense; done'", "--quick", "--seeds=1") == 1
     )
-    assert "failed: sh in spike with seed 1: the policy failed" in capsys.readouterr().err
+    printed = capsys.readouterr()
+    assert "failed: sh in spike with seed 1: the policy failed" in printed.err
+    assert "sh (FAILED)" in printed.out
 
 
 def test_every_sweep_goes_to_slurm(evaluate, tmp_path):
@@ -90,6 +92,7 @@ exec {shlex.quote(ERAFT)} "$@"
         "--traces=nowhere",
         "--seeds=9..3",
         "--seeds=x",
+        "--jobs=0",
         "--baseline=x",
         "--ablations",
         "--set=seed=2",

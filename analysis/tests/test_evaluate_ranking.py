@@ -46,6 +46,7 @@ def test_comparisons_are_paired_and_ties_count_half():
     table = {(each.policy, each.other): each for each in ranking.comparisons(scores(**runs))}
     assert (table["a", "b"].ratio_low, table["a", "b"].ratio_high) == pytest.approx((0.9, 0.9))
     assert [table[pair].probability_of_improvement for pair in (("a", "b"), ("b", "a"), ("c", "b"))] == [1, 0, 0.7]
+    assert table["a", "b"].probability_low == pytest.approx(5 / (5 + 1.96**2), abs=1e-3)
 
 
 def test_the_ranking_flips_where_the_penalty_equals_the_saving():

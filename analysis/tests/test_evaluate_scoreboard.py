@@ -78,15 +78,18 @@ def test_time_without_a_spare_voter():
         ("a0 b0 c0", "a1 a2", "", 50),
         ("a0 a1 b0", "a2 a3", "", 0),
         ("a0 a1 b0", "a2", "b0", 40),
+        ("a0 a1 a2", "a0x", "a1", 40),
+        ("a0 a1 a2", "a0x", "a0", 0),
     ],
 )
 def test_time_with_concentrated_voters_counts_as_missed(first, added, removed, seconds):
     rows = [
-        {"at_s": at, "change": change, "node": node, "site": node[0], "role": "voter"}
+        {"at_s": at, "change": change, "node": node, "role": "voter"}
         for at, change, nodes in ((0, "initial", first), (50, "add-voter", added), (60, "remove", removed))
         for node in nodes.split()
     ]
-    assert missed_ratio(result(1.0) | {"concentrated_s": time_concentrated(rows, 10, 100)}) == seconds / 3600
+    zones = {row["node"]: (row["node"][0], row["node"][1]) for row in rows}
+    assert missed_ratio(result(1.0) | {"concentrated_s": time_concentrated(rows, zones, 10, 100)}) == seconds / 3600
 
 
 def test_policies_of_the_command_line():

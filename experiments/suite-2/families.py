@@ -111,6 +111,8 @@ def _read_heavy(
         traces[site] = _trace((minute, nodes * NIC_BYTES_PER_SECOND / value_bytes) for minute, nodes in steps)
     spec["workload"][0]["trace"] = traces
     slo = _slo(_slowest(ms, sites) + random.uniform(80, 150), _slowest(ms, sites) + random.uniform(150, 250))
+    # A policy that saw the light load before READY_MINUTE would dismiss the initial observers.
+    spec["policy"]["from"] = _time(READY_MINUTE + 1)
     return spec | {"fleet": {"observers": observers}, "slo": slo, "resolution": "20ms"}
 
 
@@ -192,6 +194,8 @@ def _mixed(random: Random, voters: Mapping[str, int], minutes: int) -> Spec:
 def _shifts(random: Random, sites: Sequence[str], awake: Sequence[Sequence[str]]) -> Spec:
     """A voter at each site, and two hours in which the load moves through these sets of sites."""
     spec = _mixed(random, dict.fromkeys(sites, 1), 120)
+    # A shorter window would rarely contain a write of an idle site.
+    spec["sampling"]["window"] = "5s"
     starts = [0, *(10 + 110 * (index + random.uniform(-0.25, 0.25)) / len(awake) for index in range(1, len(awake)))]
     spec["workload"][0]["trace"] = {
         site: _trace(zip(starts, [random.uniform(800, 2000) if site in now else TRICKLE for now in awake], strict=True))

@@ -186,7 +186,8 @@ final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {
 
   @Test("A policy that starts late learns of earlier events, and then wakes", arguments: ["none", "auto"])
   func lateStart(sampling: String) throws {
-    let (scratch, policy) = (try Scratch(), RecordingPolicy { $0.decision == 0 ? [RecordingPolicy.hire(.spot)] : [] })
+    let scratch = try Scratch()
+    let policy = RecordingPolicy { $0.decision == 0 ? [RecordingPolicy.hire(.spot)] : [] }
     let overrides = ["policy.epoch=60s", "policy.from=100s", "sampling=\(sampling)"]
     _ = try policy.run("fleet: {observers: {us-west-2: 1}}", overrides, in: scratch)
     let first = try #require(policy.seen.first)

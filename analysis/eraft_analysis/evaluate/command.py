@@ -18,6 +18,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.inputs import write_inputs
+from eraft_analysis.evaluate.specs import duration
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 
 SEEDS, MOST_SEEDS = 10, 100
@@ -54,7 +55,7 @@ def evaluate(options: argparse.Namespace) -> int:
     try:
         failures = _evaluate(options)
     except KeyboardInterrupt:
-        _tell("\ninterrupted; repeat the command to resume")
+        _tell("\ninterrupted; repeat the command to resume the built-in policies and restart your own")
         return 130
     except OSError as error:
         raise AnalysisError(f"{error.filename or options.out}: {error.strerror}") from error
@@ -83,6 +84,8 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
 
     if options.sbatch and not options.slurm:
         raise AnalysisError("--sbatch needs --slurm")
+    if options.jobs is not None and options.jobs < 1:
+        raise AnalysisError(f"--jobs: found {options.jobs}, expected at least 1")
     suite, out = _suite(options), options.out
     seeds = parse_seeds(options.seeds, suite.quick_seeds if options.quick else SEEDS)
     if any(seed in TRAINING_SEEDS for seed in seeds):
@@ -95,8 +98,7 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
             raise AnalysisError(f"--baseline: found {name}, expected one of {', '.join(known)}")
     built_in = [policy for name, policy in known.items() if name in (options.baseline or known)]
     own = _own_policies(options, list(known.values()))
-    if privileges := sorted({key for policy in own for key in policy.privileges}):
-        suite = replace(suite, version=f"{suite.version} with {', '.join(privileges)}")
+    suite = _with_conditions(suite, options, [*built_in, *own])
     ablated = ablations.load(options.suite, suite, known) if options.ablations else []
     cache = options.cache or default_cache()
     runner = Runner(options.eraft, out, cache, options.jobs, options.fresh, options.slurm, options.sbatch)
@@ -128,11 +130,20 @@ def _suite(options: argparse.Namespace) -> Suite:
         if key in ("seed", "policy", "policy.name", "policy.command") or key.split(".")[0] in ("sweep", "world"):
             raise AnalysisError(f"--set: found {key}, which the benchmark sets itself; see --seeds and --policy")
     settings = [setting for setting in options.set if not _is_policy_setting(setting)]
-    suite = Suite.load(options.eraft, options.suite, options.scenario, settings)
-    given = [*options.param, *filter(_is_policy_setting, options.set)]
-    return replace(
-        suite, notes=[f"Policy: {'; '.join([policy, *given])}" for policy in (*options.policy, *options.agent)]
-    )
+    return Suite.load(options.eraft, options.suite, options.scenario, settings)
+
+
+def _with_conditions(suite: Suite, options: argparse.Namespace, policies: Sequence[Entrant]) -> Suite:
+    """Record how the policies were run: advantages in the version, and the rest in notes."""
+    advantages = sorted({key for policy in policies for key in policy.privileges})
+    advantages += [setting for setting in options.set if setting.startswith("policy.epoch=")]
+    given = [*options.param, *filter(_is_policy_setting, options.set), f"wake {options.wake or 'all'}"]
+    notes = [f"Policy: {'; '.join([policy, *given])}" for policy in (*options.policy, *options.agent)]
+    if names := [policy.name for policy in policies if "policy.epoch" not in policy.settings]:
+        epochs = sorted({scenario.spec["policy"]["epoch"] for scenario in suite.scenarios}, key=duration)
+        notes.append(f"{', '.join(names)}: a decision every {' or '.join(epochs)}, the scenario's policy.epoch")
+        _tell(notes[-1])
+    return replace(suite, version=" with ".join([suite.version, *advantages]), notes=[*notes, *suite.notes])
 
 
 def _own_policies(options: argparse.Namespace, built_in: Sequence[Entrant]) -> list[Entrant]:

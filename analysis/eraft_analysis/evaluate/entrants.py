@@ -8,11 +8,12 @@ import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import yaml
 
 from eraft_analysis.errors import AnalysisError
+from eraft_policy.observation import Trigger
 
 FILE = "baselines.json"
 
@@ -38,7 +39,9 @@ class Entrant:
     def privileges(self) -> list[str]:
         """What it has that the built-in policies lack."""
         has_foresight = "policy.horizon" in self.settings or self.settings.get("policy.name") == "peek"
-        return ["foresight"] * has_foresight + [key for key in self.settings if key.startswith("policy.instances")]
+        return ["foresight"] * has_foresight + [
+            key for key in self.settings if key.startswith(("policy.instances", "policy.from"))
+        ]
 
     def with_settings(self, settings: Mapping[str, Any]) -> Entrant:
         """The same policy with some keys changed."""
@@ -81,6 +84,9 @@ def from_options(
         raise AnalysisError(f"--name: found {len(names)}, expected one for each --policy")
     if not policies and (params or wake):
         raise AnalysisError("--param and --wake need a --policy")
+    events = [event for event in get_args(Trigger) if event != "epoch"]
+    if wake and wake not in ("all", "none") and not set(wake.split(",")) <= set(events):
+        raise AnalysisError(f"--wake: found {wake}, expected all, none, or some of {','.join(events)}")
     values = dict(key_and_value(text, "--param") for text in params)
     entrants: list[Entrant] = []
     for index, text in enumerate(policies):

@@ -59,9 +59,9 @@ class Evaluation:
 
     @property
     def best_baseline(self) -> str:
-        """The baseline with the lowest score, or the best policy if none is a baseline."""
+        """The baseline with the lowest score, or the first policy if none is a baseline."""
         baselines = {entrant.name for entrant in self.entrants if entrant.is_baseline}
-        return next((rank for rank in self.ranks if rank.policy in baselines), self.ranks[0]).policy
+        return next((rank.policy for rank in self.ranks if rank.policy in baselines), self.entrants[0].name)
 
 
 def evaluate(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import json
+import operator
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -30,7 +31,7 @@ class Result(TypedDict):
     #: The time after the warm-up, and the part of it without a leader.
     measured_s: float
     leaderless_s: float
-    #: The part in which the voters were spread over fewer regions than the spec asks for.
+    #: The part in which the voters were spread over fewer regions or zones than the spec asks for.
     concentrated_s: float
     unavailable_s: float
     no_spare_voter_s: float
@@ -55,6 +56,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     # A revoked voter stays in the configuration, so membership.csv has no row for its loss.
     revocations = [{**line, "change": "revoke"} for line in table(run / "revocations.csv")]
     membership = sorted([*table(run / "membership.csv"), *revocations], key=lambda line: float(line["at_s"]))
+    zones = {line["item"]: (line["site"], line["zone"]) for line in bill}
     return Result(
         verdict=row["verdict"],
         faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
@@ -63,7 +65,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         misses=misses(summary),
         measured_s=summary["load_s"] - summary["warmup_s"],
         leaderless_s=summary["leaderless_ms"] / 1000,
-        concentrated_s=time_concentrated(membership, summary["warmup_s"], summary["load_s"]),
+        concentrated_s=time_concentrated(membership, zones, summary["warmup_s"], summary["load_s"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
@@ -98,33 +100,36 @@ def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
 def time_without_spare_voter(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
     """The time in which at most a bare majority of the configured voters had their instances."""
     spans = _configurations(membership, start, end)
-    return sum((length for length, voters, lost in spans if len(voters.keys() - lost) <= len(voters) // 2 + 1), 0.0)
+    return sum((length for length, voters, lost in spans if len(voters - lost) <= len(voters) // 2 + 1), 0.0)
 
 
-def time_concentrated(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
-    """The time in which the voters were at fewer sites than at first, or one site had gained a majority."""
+def time_concentrated(
+    membership: Sequence[dict[str, str]], zones: Mapping[str, tuple[str, str]], start: float, end: float
+) -> float:
+    """The time in which the voters were at fewer sites than at first, or a site or a zone had gained a majority."""
 
-    def has_majority(sites: Counter[str]) -> bool:
-        return 2 * max(sites.values(), default=0) > sites.total()
+    def concentration(voters: set[str]) -> tuple[int, ...]:
+        by_site, by_zone = Counter(zones[node][0] for node in voters), Counter(zones[node] for node in voters)
+        return -len(by_site), *(2 * max(counts.values(), default=0) > len(voters) for counts in (by_site, by_zone))
 
-    first = Counter(row["site"] for row in membership if row["change"] == "initial" and row["role"] in _VOTING)
-    spans = [(length, Counter(voters.values())) for length, voters, _ in _configurations(membership, start, end)]
-    return sum((t for t, sites in spans if len(sites) < len(first) or has_majority(sites) > has_majority(first)), 0.0)
+    first = concentration({row["node"] for row in membership if row["change"] == "initial" and row["role"] in _VOTING})
+    spans = _configurations(membership, start, end)
+    return sum((length for length, voters, _ in spans if any(map(operator.gt, concentration(voters), first))), 0.0)
 
 
 def _configurations(
     membership: Sequence[dict[str, str]], start: float, end: float
-) -> Iterator[tuple[float, dict[str, str], set[str]]]:
-    """After each change: the time until the next, each voter's site, and the nodes that lost their instances."""
-    voters: dict[str, str] = {}
+) -> Iterator[tuple[float, set[str], set[str]]]:
+    """After each change: the time until the next, the voters, and the nodes that lost their instances."""
+    voters: set[str] = set()
     lost: set[str] = set()
     for row, until in zip(membership, [*(float(row["at_s"]) for row in membership[1:]), end], strict=True):
         if row["change"] == "revoke":
             lost.add(row["node"])
         elif row["change"] != "remove" and row["role"] in _VOTING:
-            voters[row["node"]] = row.get("site", "")
+            voters.add(row["node"])
         else:
-            voters.pop(row["node"], None)
+            voters.discard(row["node"])
         yield max(0.0, min(until, end) - max(float(row["at_s"]), start)), voters, lost
 
 

@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from eraft_analysis.evaluate.score import Score
-from eraft_analysis.reproduce.statistics import interval
+from eraft_analysis.reproduce.statistics import interval, proportion
 
 #: The last two axes are scenarios and seeds.
 Matrix = NDArray[np.float64]
@@ -42,6 +42,7 @@ class Rank:
     avoidable_usd: float
     penalty_usd: float
     bound_usd: float
+    failed_runs: int
 
 
 @dataclass(frozen=True)
@@ -121,7 +122,15 @@ def ranks(scores: Sequence[Score]) -> list[Rank]:
             key: fmean(getattr(each, key) for each in own)
             for key in ("fixed_usd", "avoidable_usd", "penalty_usd", "bound_usd")
         }
-        table.append(Rank(policy, *mean_estimate(values), *estimate(values, interquartile_mean), **amounts))
+        table.append(
+            Rank(
+                policy,
+                *mean_estimate(values),
+                *estimate(values, interquartile_mean),
+                **amounts,
+                failed_runs=sum(each.failed for each in own),
+            )
+        )
     return sorted(table, key=lambda rank: rank.score)
 
 
@@ -133,12 +142,18 @@ def comparisons(scores: Sequence[Score]) -> list[Comparison]:
             policy,
             other,
             *mean_estimate(own / values[other]),
-            *estimate((np.sign(values[other] - own) + 1) / 2, lambda wins: wins.mean(axis=(-2, -1))),
+            *_probability_of_improvement(own, values[other]),
         )
         for policy, own in values.items()
         for other in values
         if other != policy
     ]
+
+
+def _probability_of_improvement(own: Matrix, other: Matrix) -> tuple[float, float | None, float | None]:
+    """With Wilson's interval, since a bootstrap would be certain of a policy that has won five runs of five."""
+    found = proportion(float(np.sum(own < other) + np.sum(own == other) / 2), own.size)
+    return (found.mean, found.low, found.high) if own.shape[1] >= FEWEST_SEEDS else (found.mean, None, None)
 
 
 def sensitivities(scores: Sequence[Score], penalty_usd_per_hour: float) -> list[Sensitivity]:

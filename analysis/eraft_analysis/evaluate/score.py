@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from statistics import fmean
 
-from eraft_analysis.evaluate.measures import Result
+from eraft_analysis.evaluate.measures import Result, failures
 from eraft_analysis.evaluate.specs import Spec, duration, loads, mean_between, read_share
 
 
@@ -38,6 +38,8 @@ class Score:
     worst_writes_missed_ratio: float
     leaderless_s: float
     concentrated_s: float
+    #: The policy or a check failed, so the score is not that of the policy.
+    failed: bool
 
     def with_penalty(self, factor: float) -> float:
         """The score with a multiple of the penalty, and the same bound."""
@@ -47,8 +49,8 @@ class Score:
 def missed_ratio(run: Result) -> float:
     """The mean share of misses over each site's reads and writes.
 
-    It is at least the share of time without a leader. Time with concentrated voters is added: no region fails in a run
-    of hours, so a policy could otherwise give up geo-replication for free.
+    It is at least the share of time without a leader. Time with concentrated voters is added: regions and zones
+    rarely fail within hours, so a policy could otherwise give up fault tolerance for free.
     """
     missed = max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
     return min(1.0, missed + run["concentrated_s"] / run["measured_s"])
@@ -56,7 +58,7 @@ def missed_ratio(run: Result) -> float:
 
 def meets_slo(run: Result, slo_share: float) -> bool:
     """Whether each site's reads, its writes, and the time with a leader all reach the share."""
-    return 1 - max(missed_ratio(run), *(share for _, _, share in run["misses"])) >= slo_share
+    return 1 - max(run["leaderless_s"] / run["measured_s"], *(share for _, _, share in run["misses"])) >= slo_share
 
 
 def usd_per_miss(spec: Spec, penalty_usd_per_hour: float) -> dict[tuple[str, str], float]:
@@ -97,6 +99,7 @@ def scores(
                     worst_writes_missed_ratio=_worst(run, "write"),
                     leaderless_s=run["leaderless_s"],
                     concentrated_s=run["concentrated_s"],
+                    failed=bool(failures(run)),
                 )
             )
     return table

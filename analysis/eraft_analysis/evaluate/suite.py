@@ -82,6 +82,9 @@ class Suite:
             if name not in listed:
                 raise AnalysisError(f"--scenario: found {name}, expected one of {', '.join(listed)}")
         families = _families(program, directory / "families.py", settings)
+        for name in families:
+            if (directory / f"{name}.yaml").exists():
+                raise AnalysisError(f"{directory}: found {name} in both families.py and {name}.yaml, expected one")
         scenarios = [
             Scenario(name, families[name](TRAINING_SEEDS[0]), parts, families[name])
             if name in families
@@ -158,6 +161,6 @@ def _families(program: str, path: Path, settings: Sequence[str]) -> dict[str, Ca
         try:
             return resolve(program, {"name": name, **spec}, settings)
         except AnalysisError as error:
-            raise AnalysisError(f"{name} with seed {seed}: {error}") from error
+            raise AnalysisError(f"{name}, as seed {seed} draws it: {error}") from error
 
     return {name: lru_cache(partial(draw, name)) for name in module["FAMILIES"]}

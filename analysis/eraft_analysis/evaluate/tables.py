@@ -42,7 +42,7 @@ def ranks(evaluation: Evaluation) -> Table:
     }
     rows = [
         [
-            rank.policy,
+            rank.policy + " (FAILED)" * bool(rank.failed_runs),
             _interval(rank.score, rank.score_low, rank.score_high),
             f"{rank.interquartile_mean:.2f}",
             wins.get(rank.policy, "-"),

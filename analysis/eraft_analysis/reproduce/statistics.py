@@ -49,7 +49,7 @@ def interval(values: Sequence[float]) -> Interval:
     return Interval(mean, mean - half, mean + half, count)
 
 
-def proportion(count: int, total: int) -> Interval:
+def proportion(count: float, total: int) -> Interval:
     """The share of runs in which something happened, with Wilson's interval at 95 %.
 
     Student's t would say of runs that are all alike that nothing else can happen. Raises ValueError without runs.
