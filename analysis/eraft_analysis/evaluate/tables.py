@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from eraft_analysis.evaluate import ranking
+from eraft_analysis.evaluate import ranking, scoreboard
 from eraft_analysis.evaluate.evaluation import Evaluation
 
 Table = list[list[str]]
@@ -68,18 +66,11 @@ def effects(evaluation: Evaluation) -> Table:
 
 
 def as_text(evaluation: Evaluation) -> str:
-    """What the command prints."""
+    """What the command prints. A suite whose bound is on meeting the SLO also gets its scoreboard."""
+    bills = [scoreboard.as_text(evaluation.rows)] if evaluation.suite.bound == "slo" else []
     tables = [effects(evaluation), by_scenario(evaluation), ranks(evaluation)]
-    return "\n\n".join([subject(evaluation), *(_aligned(table) for table in tables if table[1:])])
+    return "\n\n".join([*bills, subject(evaluation), *(scoreboard.aligned(table) for table in tables if table[1:])])
 
 
 def _interval(value: float, low: float | None, high: float | None) -> str:
     return f"{value:.2f}" if low is None else f"{value:.2f} ({low:.2f} to {high:.2f})"
-
-
-def _aligned(lines: Sequence[Sequence[str]]) -> str:
-    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
-    return "\n".join(
-        "  ".join([line[0].ljust(widths[0]), *(c.rjust(w) for c, w in zip(line[1:], widths[1:], strict=True))]).rstrip()
-        for line in lines
-    )
