@@ -247,7 +247,7 @@ def test_a_load_is_averaged_scaled_and_ramped(tmp_path):
 
 def test_a_family_keeps_its_warm_up_and_seeds_see_different_loads(tmp_path):
     write_table(tmp_path / "requests.csv", "value,timestamp", ((100 + h, date(h)) for h in range(200)))
-    suite, shapes = family("follow-the-sun"), set()
+    suite, shapes = family("diurnal"), set()
     for spec in replay(tmp_path, suite, (1, 2))[0]:
         for site, own in loads(suite.scenarios[0].at(spec["seed"])).items():
             steps = loads(spec)[site]
