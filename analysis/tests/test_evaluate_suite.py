@@ -10,10 +10,11 @@ from benchmark import ERAFT, SUITE, SUITE_2, needs_program
 
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants
+from eraft_analysis.evaluate import entrants, hindsight
 from eraft_analysis.evaluate.controls import Memory
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.measures import table
+from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.specs import call, loads, minimal_spec, resolve, value_bytes
 from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
 
@@ -121,3 +122,11 @@ def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(tmp_path):
     ratios = {row["scenario"]: float(row["ratio"]) for row in table(tmp_path / "ablations.csv")}
     assert len(ratios) == 13
     assert {name: ratio for name, ratio in ratios.items() if ratio < 1.03} == {}
+
+
+@needs_program
+def test_a_replay_keeps_its_fleet_through_the_warm_up(tmp_path):
+    suite, runner = Suite.load(ERAFT, SUITE_2, ["price-spike"]), Runner(ERAFT, tmp_path, tmp_path / "cache")
+    hindsight.replay(runner, suite, {"price-spike": hindsight.problems(runner, suite, [1])["price-spike"][0]}, 1)
+    (epochs,) = tmp_path.glob("replays/*utilisation*/epochs.csv")
+    assert min(int(row["observers"]) for row in table(epochs) if 240 < float(row["end_s"]) < 600) > 0

@@ -11,7 +11,7 @@ from eraft_analysis.evaluate.controls import schedule_settings
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.score import Bound, meets_slo
-from eraft_analysis.evaluate.specs import Spec, describe, with_keys
+from eraft_analysis.evaluate.specs import Spec, describe, duration, with_keys
 from eraft_analysis.evaluate.suite import Suite
 
 #: The schedules that are replayed: the bound's own, and one for nodes that are at most this busy.
@@ -54,10 +54,13 @@ def replay(runner: Runner, suite: Suite, given: Mapping[str, bound.Problem], see
         problem, spec = given[scenario.name], scenario.at(seed)
         solutions = [bound.solve(problem, utilisation) for utilisation in UTILISATIONS]
         for utilisation, solution in zip(UTILISATIONS, solutions, strict=True):
+            # The bound has no load in the warm-up, but a run that is overloaded then pays for reads across regions.
+            idle = sum(slot.end <= duration(spec["warmup"]) for slot in problem.slots) if problem.charges else 0
+            fleets = [*[solution.nodes[idle]] * idle, *solution.nodes[idle:]]
             schedule = {
                 site: [
                     [slot.start, slot.end, round(nodes[index]), slot.spot_price[index] is not None]
-                    for slot, nodes in zip(problem.slots, solution.nodes, strict=True)
+                    for slot, nodes in zip(problem.slots, fleets, strict=True)
                 ]
                 for index, site in enumerate(problem.sites)
             }
