@@ -30,7 +30,6 @@ With `Charges`, penalties replace the constraint on slo_share, and disks and tra
 from __future__ import annotations
 
 import math
-from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
@@ -45,6 +44,7 @@ from eraft_analysis.evaluate.specs import (
     Spec,
     duration,
     loads,
+    pool_settings,
     read_share,
     steps_of,
     value_at,
@@ -129,9 +129,7 @@ def problem(described: Description, slo_share: float, penalty_usd_per_hour: floa
     spec = described.spec
     _require_assumptions(spec)
     phase, sites, end = spec["workload"][0], spec["sites"], duration(spec["duration"])
-    pools: dict[tuple[str, ...], list[tuple[float, float]]] = defaultdict(list)
-    for at, *pool, price in described.prices:
-        pools[tuple(pool)].append((at, price))
+    pools = described.price_steps()
     droughts = {pool: _droughts(spec, *pool[:3]) if pool[3] == "spot" else [] for pool in pools}
     offered, warmup = loads(spec), duration(spec["warmup"])
     cuts = {0.0, warmup, end, *(at for steps in (*pools.values(), *offered.values()) for at, _ in steps)}
@@ -305,10 +303,7 @@ def _require_assumptions(spec: Spec) -> None:
 def _droughts(spec: Spec, site: str, zone: str, instance: str) -> list[tuple[float, float]]:
     """When a pool certainly has no instances. Droughts that depend on the seed are ignored, which lowers the bound."""
     spot = spec["spot"]
-    revocation = spot["revocation"]
-    for pool in spot["pools"]:
-        if all(pool.get(key, own) == own for key, own in (("site", site), ("zone", zone), ("instance", instance))):
-            revocation = pool.get("revocation", revocation)
+    revocation = pool_settings(spec, site, zone, instance).get("revocation", spot["revocation"])
     if revocation["model"] != "trace" or revocation.get("offset", "0s") != "0s" or "period" in revocation:
         return []
     steps = steps_of(revocation["steps"][site] if isinstance(revocation["steps"], dict) else revocation["steps"])

@@ -38,6 +38,13 @@ class Description:
     disk_usd_per_hour: Mapping[str, float]
     egress_bytes_per_second: Mapping[str, float | None]
 
+    def price_steps(self) -> dict[tuple[str, ...], list[tuple[float, float]]]:
+        """The times and prices of each site, zone, instance type and market."""
+        steps: dict[tuple[str, ...], list[tuple[float, float]]] = {}
+        for at, *pool, usd in self.prices:
+            steps.setdefault(tuple(pool), []).append((at, usd))
+        return steps
+
 
 def describe(program: str, spec: Path | Spec, settings: Sequence[str] = ()) -> Description:
     """Have the program validate a spec, after applying `KEY=VALUE` settings."""
@@ -120,6 +127,13 @@ def mean_between(steps: Sequence[tuple[float, float]], start: float, end: float)
     first, last = (bisect_right(steps, at, key=lambda step: step[0]) for at in (start, end))
     inside = [(start, value_at(steps, start)), *steps[first:last], (end, 0.0)]
     return sum((until - at) * value for (at, value), (until, _) in pairwise(inside)) / (end - start)
+
+
+def pool_settings(spec: Spec, site: str, zone: str, instance: str) -> Spec:
+    """What the items of `spot.pools` set for a pool. Later items override earlier ones."""
+    selectors = {"site": site, "zone": zone, "instance": instance}
+    items = [item for item in spec["spot"]["pools"] if all(item.get(key, own) == own for key, own in selectors.items())]
+    return {key: value for item in items for key, value in item.items()}
 
 
 def read_share(spec: Spec) -> float:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -11,7 +11,7 @@ from random import Random
 from eraft_analysis.evaluate.inputs import InputFile
 from eraft_analysis.evaluate.recorded.files import Series, Steps
 from eraft_analysis.evaluate.recorded.recordings import Recording
-from eraft_analysis.evaluate.specs import Description, Spec, duration, mean_between
+from eraft_analysis.evaluate.specs import Description, Spec, duration, mean_between, pool_settings
 
 #: The key of `spot.pools` that each kind replaces.
 _KEYS = {"revocations": "revocation", "prices": "price"}
@@ -36,9 +36,7 @@ class Pool:
 
 def pools_of(described: Description) -> list[Pool]:
     """A spec's spot pools, by site in the spec's order, then by type and zone."""
-    prices: dict[tuple[str, ...], Steps] = defaultdict(list)
-    for at, *key, usd in described.prices:
-        prices[tuple(key)].append((at, usd))
+    prices = described.price_steps()
     means = {key: mean_between(steps, 0, duration(described.spec["duration"])) for key, steps in prices.items()}
     pools = [
         Pool(site, zone, instance, usd, means[site, zone, instance, "on-demand"])
@@ -59,7 +57,8 @@ def replay(
         latest = recording.length - 1 if kind == "revocations" else 0
         caveats.add("counts repeat within a run" if kind == "revocations" else "the last price holds until the end")
     offset = random.randint(0, int(latest))
-    assigned = _assign([pool for pool in pools if not _has_own(spec, pool, _KEYS[kind])], recording, random)
+    free = [pool for pool in pools if _KEYS[kind] not in pool_settings(spec, pool.site, pool.zone, pool.instance)]
+    assigned = _assign(free, recording, random)
     if len(assigned) < len(pools):
         caveats.add(f"pools with their own {kind} keep them")
     if len(set(assigned.values())) < len(assigned):
@@ -79,12 +78,6 @@ def replay(
         else:
             spec["spot"]["pools"].append({**place, "instance": pool.instance, _KEYS[kind]: model})
     return list(assigned.values()), caveats
-
-
-def _has_own(spec: Spec, pool: Pool, key: str) -> bool:
-    selectors = {"site": pool.site, "zone": pool.zone, "instance": pool.instance}
-    items = (item for item in spec["spot"]["pools"] if key in item)
-    return any(all(item.get(name, own) == own for name, own in selectors.items()) for item in items)
 
 
 def _assign(pools: Sequence[Pool], recording: Recording, random: Random) -> Mapping[Pool, Series]:
