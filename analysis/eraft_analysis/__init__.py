@@ -1,1 +1,7 @@
-"""Figures and summaries from the CSV traces of an eraft run."""
+"""Reads, plots and reports the runs of eraft. docs/architecture.md describes the layers."""
+
+import sys
+
+from eraft_analysis._deprecated import Aliases
+
+sys.meta_path.insert(0, Aliases())

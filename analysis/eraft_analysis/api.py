@@ -13,14 +13,14 @@ import polars as pl
 from matplotlib.axes import Axes
 from matplotlib.figure import FigureBase
 
-from eraft_analysis import frame, theme
-from eraft_analysis.charts import CHARTS, make
-from eraft_analysis.charts.model import Chart
-from eraft_analysis.charts.render import draw_onto, figure
-from eraft_analysis.charts.view import view
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.figures import FIGURES
-from eraft_analysis.study import Study, load
+from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots.charts import CHARTS, make
+from eraft_analysis.plots.charts.model import Chart
+from eraft_analysis.plots.charts.render import draw_onto, figure
+from eraft_analysis.plots.charts.view import view
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.results.study import Study, load
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager

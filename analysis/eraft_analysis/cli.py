@@ -11,12 +11,14 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-# Each command imports what it needs: together all that takes longer to load than most figures to draw.
-from eraft_analysis import plotting, theme
 from eraft_analysis.design import options as design_options
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import command as evaluation
-from eraft_analysis.plotting import plot
+
+# Each command imports what it needs: together all that takes longer to load than most figures to draw.
+from eraft_analysis.plots import command as plotting
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.command import plot
 
 __all__ = ["main", "plot"]
 
@@ -36,8 +38,8 @@ def _plot(options: argparse.Namespace) -> None:
 
 
 def _summary(options: argparse.Namespace) -> None:
-    from eraft_analysis.run import Run
-    from eraft_analysis.summary import summarise
+    from eraft_analysis.report.summary import summarise
+    from eraft_analysis.traces.run import Run
 
     print(summarise(Run(options.run_dir)))
 
@@ -55,8 +57,8 @@ def _watch(options: argparse.Namespace) -> None:
 
 
 def _sequence(options: argparse.Namespace) -> None:
-    from eraft_analysis.run import Run
-    from eraft_analysis.sequence.command import draw_sequences
+    from eraft_analysis.plots.sequence.command import draw_sequences
+    from eraft_analysis.traces.run import Run
 
     span = None
     if options.start is not None or options.end is not None:
@@ -67,15 +69,15 @@ def _sequence(options: argparse.Namespace) -> None:
 
 
 def _explanation(options: argparse.Namespace) -> None:
-    from eraft_analysis.run import Run
-    from eraft_analysis.sequence import critical_path
+    from eraft_analysis.plots.sequence import critical_path
+    from eraft_analysis.traces.run import Run
 
     print(*critical_path.write(Run(options.run_dir), options.directory, ("png", "pdf")), sep="\n")
 
 
 def _wire(options: argparse.Namespace) -> None:
-    from eraft_analysis import egress
-    from eraft_analysis.run import Run
+    from eraft_analysis.plots import egress
+    from eraft_analysis.traces.run import Run
 
     rows = [egress.measure(Run(path)) for path in options.run_dirs]
     print(egress.as_text(rows))
@@ -83,8 +85,8 @@ def _wire(options: argparse.Namespace) -> None:
 
 
 def _compare(options: argparse.Namespace) -> None:
-    from eraft_analysis import compare
-    from eraft_analysis.run import Run
+    from eraft_analysis.plots import compare
+    from eraft_analysis.traces.run import Run
 
     compared = compare.comparisons([Run(path) for path in (options.first, *options.others)])
     print(compare.as_text(compared))
@@ -114,7 +116,7 @@ def _design(options: argparse.Namespace) -> int:
 
 
 def _sweep(options: argparse.Namespace) -> None:
-    from eraft_analysis.sweep import draw_sweep
+    from eraft_analysis.plots.sweep import draw_sweep
 
     columns = (options.x, options.y, options.by, options.panels)
     print(*draw_sweep(options.directory, *columns, options.formats, _warn), sep="\n")

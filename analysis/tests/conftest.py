@@ -10,9 +10,9 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from synthetic import Synthetic
 
-from eraft_analysis import theme
-from eraft_analysis.figures import FIGURES
-from eraft_analysis.run import Run
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.traces.run import Run
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ from typing import Any
 
 from sweeps import SEEDS, Sweep
 
-from eraft_analysis.reproduce.results import Results
+from eraft_analysis.results.rows import Results
 
 
 def fleet(role: str, count: int, site: str = "far") -> list[dict[str, Any]]:

@@ -10,8 +10,8 @@ from typing import Any
 
 from sweeps import _write
 
-from eraft_analysis.cells import escaped
-from eraft_analysis.reproduce.results import COLUMNS
+from eraft_analysis.results.rows import COLUMNS
+from eraft_analysis.traces.cells import escaped
 
 RATE = "workload[0].rate"
 SYSTEMS = {"geo-raft": 3, "raft": 1, "multi-raft": 2}

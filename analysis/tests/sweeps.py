@@ -11,10 +11,10 @@ from typing import Any
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from pictures import cut_off, overlaps, words
 
-from eraft_analysis import theme
+from eraft_analysis.plots import theme
 from eraft_analysis.reproduce.experiment import Experiment, Row, rows
-from eraft_analysis.reproduce.results import COLUMNS, Results
-from eraft_analysis.schema import COUNT, NUMBER, SCHEMAS
+from eraft_analysis.results.rows import COLUMNS, Results
+from eraft_analysis.traces.schema import COUNT, NUMBER, SCHEMAS
 
 SEEDS = ("1", "2", "3", "4", "5")
 Trace = Sequence[Mapping[str, Any]]

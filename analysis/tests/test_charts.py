@@ -12,10 +12,11 @@ from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, overlaps, texts, words
 from studies import RATE
 
-from eraft_analysis import api, theme
-from eraft_analysis.charts import CHARTS, make, render
-from eraft_analysis.charts.view import view
+from eraft_analysis import api
 from eraft_analysis.cli import main
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts import CHARTS, make, render
+from eraft_analysis.plots.charts.view import view
 
 ODD = ["$5 to $10", "$1, 50% spot, $2 cap", "_baseline", "+2 observers", "<b>x</b>|\\"]
 

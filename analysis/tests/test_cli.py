@@ -11,9 +11,9 @@ import pytest
 from synthetic import Synthetic
 
 from eraft_analysis.cli import main
-from eraft_analysis.figures import FIGURES
-from eraft_analysis.outputs import RECORD
-from eraft_analysis.plotting import _plot_side_by_side
+from eraft_analysis.plots.command import _plot_side_by_side
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.plots.outputs import RECORD
 
 SIGNATURES = {"png": b"\x89PNG", "svg": b"<?xml", "pdf": b"%PDF", "csv": b"panel,series,"}
 

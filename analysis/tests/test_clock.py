@@ -11,9 +11,9 @@ from matplotlib.figure import Figure
 from pictures import cut_off, named, overlaps, words
 from synthetic import HEADERS, write_csv
 
-from eraft_analysis.clock import RunClock, Sampling
-from eraft_analysis.run import Run
-from eraft_analysis.totals import Totals
+from eraft_analysis.traces.clock import RunClock, Sampling
+from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.totals import Totals
 
 HOUR = 3600
 #: Five seconds of every hour, for ten hours and two seconds.

@@ -10,9 +10,9 @@ from matplotlib.figure import Figure
 from pictures import legend_entries, named
 from synthetic import HEADERS, write_csv
 
-from eraft_analysis.commits import commits
-from eraft_analysis.run import Run
-from eraft_analysis.summary import summarise
+from eraft_analysis.report.summary import summarise
+from eraft_analysis.traces.commits import commits
+from eraft_analysis.traces.run import Run
 
 VOTERS = ("a", "b", "c", "d", "e")
 DELAYS_MS = {"b": 40.0, "c": 10.0, "d": 20.0, "e": 30.0, "s": 10.0}

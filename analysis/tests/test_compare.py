@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 from synthetic import HEADERS, Synthetic
 
-from eraft_analysis import theme
-from eraft_analysis.alike import spans
 from eraft_analysis.cli import main
-from eraft_analysis.compare import comparisons, figure
-from eraft_analysis.run import Run
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.compare import comparisons, figure
+from eraft_analysis.results.alike import spans
+from eraft_analysis.traces.run import Run
 
 
 def test_a_run_is_as_itself(ordinary: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -10,9 +10,9 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from pictures import cut_off, legend_entries, named, overlaps, words
 from synthetic import HEADERS, SECRETARY, Synthetic, write_csv
 
-from eraft_analysis import egress, theme
 from eraft_analysis.cli import main
-from eraft_analysis.run import Run
+from eraft_analysis.plots import egress, theme
+from eraft_analysis.traces.run import Run
 
 FLEETS = ({}, {SECRETARY: 99.0}, {SECRETARY: 99.0, "us-east-1.2": 99.0})
 

@@ -10,7 +10,7 @@ from benchmark import ERAFT, SUITE, needs_program
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import bound
 from eraft_analysis.evaluate.bound import Charges, Problem, Slot, solve
-from eraft_analysis.evaluate.specs import describe
+from eraft_analysis.program.specs import describe
 
 HOUR = 3600
 

@@ -15,8 +15,8 @@ from eraft_analysis.evaluate.controls import Memory
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.measures import table
 from eraft_analysis.evaluate.runner import Runner
-from eraft_analysis.evaluate.specs import call, loads, minimal_spec, resolve, value_bytes
 from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
+from eraft_analysis.program.specs import call, loads, minimal_spec, resolve, value_bytes
 
 
 @pytest.fixture(scope="module")

@@ -7,10 +7,11 @@ import sys
 
 import pytest
 
-from eraft_analysis import explained, theme
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.run import Run
-from eraft_analysis.sequence import critical_path
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.sequence import critical_path
+from eraft_analysis.program import explained
+from eraft_analysis.traces.run import Run
 
 
 def step(start, end, part, where, in_flight=False):

@@ -7,9 +7,9 @@ from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, named, overlaps, texts, words
 from synthetic import NODES, OPERATIONS, REIGNS, SITES
 
-from eraft_analysis import theme
-from eraft_analysis.figures import FIGURES
-from eraft_analysis.figures.plotted import HEADER, plotted
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.plots.figures.plotted import HEADER, plotted
 
 Figures = dict[str, Figure]
 EVERY = pytest.mark.parametrize("name", list(FIGURES))

@@ -12,10 +12,10 @@ from pictures import cut_off, named, overlaps
 from synthetic import HEADERS, Synthetic, write_csv
 
 from eraft_analysis import api
-from eraft_analysis.fleet import fleet_sizes
 from eraft_analysis.report.panels import panels
-from eraft_analysis.run import Run
-from eraft_analysis.summary import summarise
+from eraft_analysis.report.summary import summarise
+from eraft_analysis.traces.fleet import fleet_sizes
+from eraft_analysis.traces.run import Run
 
 #: For each second of the run.
 EXPECTED = {

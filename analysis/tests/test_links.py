@@ -11,9 +11,9 @@ from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, named, overlaps, words
 from synthetic import HEADERS, RTT_MS, SITES, write_csv
 
-from eraft_analysis.run import Run
-from eraft_analysis.schema import LINKS
-from eraft_analysis.summary import summarise
+from eraft_analysis.report.summary import summarise
+from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.schema import LINKS
 
 Drawn = Callable[[str, Run], Figure]
 FIELDS = HEADERS["links"].split(",")

@@ -10,8 +10,8 @@ import pytest
 from synthetic import HEADERS
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.load import read_trace
-from eraft_analysis.schema import LATENCY, OUTAGES, SCHEMAS, TRAFFIC, Schema
+from eraft_analysis.traces.load import read_trace
+from eraft_analysis.traces.schema import LATENCY, OUTAGES, SCHEMAS, TRAFFIC, Schema
 
 HEADER = HEADERS["outages"]
 GOOD = "g0,read,1.000000,2.500000,1.500000,crash us-east-1.0\n"

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.manifest import read_manifest, seconds
+from eraft_analysis.traces.manifest import read_manifest, seconds
 
 
 @pytest.mark.parametrize(

@@ -10,8 +10,8 @@ from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, named, overlaps, words
 from synthetic import HEADERS, Synthetic, write_csv
 
-from eraft_analysis.figures import FIGURES
-from eraft_analysis.run import Run
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.traces.run import Run
 
 Drawn = Callable[[str, Run], Figure]
 EVERY = pytest.mark.parametrize("name", list(FIGURES))

@@ -10,9 +10,9 @@ from matplotlib.figure import Figure
 from pictures import cut_off, named, overlaps, words
 from synthetic import HEADERS, Synthetic, write_csv
 
-from eraft_analysis.run import Run
-from eraft_analysis.summary import summarise
-from eraft_analysis.totals import Totals
+from eraft_analysis.report.summary import summarise
+from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.totals import Totals
 
 Drawn = Callable[[str, Run], Figure]
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from eraft_analysis.cli import main
-from eraft_analysis.run import Run
-from eraft_analysis.totals import Totals
+from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.totals import Totals
 
 RECORDED = Path(__file__).parents[2] / "Tests/Testbed/TracesTests"
 

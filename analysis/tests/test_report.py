@@ -12,14 +12,14 @@ import pytest
 from sweeps import Sweep
 from synthetic import HEADERS, Synthetic, write_csv
 
-from eraft_analysis import explained
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.program import explained
 from eraft_analysis.report import events, panels
 from eraft_analysis.report.command import report
 from eraft_analysis.report.page import as_data
 from eraft_analysis.report.places import HEIGHT, REGIONS, WIDTH, locate
-from eraft_analysis.run import Run
+from eraft_analysis.traces.run import Run
 
 
 def written(*paths: Path, out: Path) -> str:

@@ -19,9 +19,9 @@ from eraft_analysis.reproduce.controls import controls
 from eraft_analysis.reproduce.experiment import OURS
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e09, e25
 from eraft_analysis.reproduce.goodput import affordable
-from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.searches import ANY_VOTERS, EQUAL, LEADER_READS, STALE_READS
 from eraft_analysis.reproduce.verdicts import kind
+from eraft_analysis.results.rows import Results, RunRow
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"

@@ -22,7 +22,7 @@ from mechanisms import (
 from sweeps import check_figure, verdicts
 
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
-from eraft_analysis.reproduce.results import Results
+from eraft_analysis.results.rows import Results
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
 MAKERS: dict[str, Callable[..., Results]] = {

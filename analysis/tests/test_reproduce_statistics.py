@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from eraft_analysis.reproduce.statistics import Interval, fit, interval, proportion
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed, plotted, within
 from eraft_analysis.reproduce.verdicts import number as digits
+from eraft_analysis.results.statistics import Interval, fit, interval, proportion
 
 
 def test_the_interval_decides_and_not_the_mean() -> None:

@@ -13,10 +13,10 @@ from pictures import cut_off, legend_entries, named, overlaps, words
 from synthetic import HEADERS, NODES, SECRETARY, Synthetic, write_csv
 
 from eraft_analysis.cli import main
-from eraft_analysis.figures import FIGURES
-from eraft_analysis.run import Run
-from eraft_analysis.sequence.frames import Frame
-from eraft_analysis.sequence.thinning import thin
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.plots.sequence.frames import Frame
+from eraft_analysis.plots.sequence.thinning import thin
+from eraft_analysis.traces.run import Run
 
 Drawn = Callable[[str, Run], Figure]
 

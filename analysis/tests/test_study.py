@@ -11,10 +11,11 @@ import pytest
 import studies
 from studies import RATE
 
-from eraft_analysis import api, bins
-from eraft_analysis.cells import csv_text, escaped, unescaped
-from eraft_analysis.quantity import scale
-from eraft_analysis.run import Run
+from eraft_analysis import api
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.cells import csv_text, escaped, unescaped
+from eraft_analysis.traces.quantity import scale
+from eraft_analysis.traces.run import Run
 
 
 @pytest.fixture(scope="module")

@@ -10,10 +10,10 @@ from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, named, overlaps, words
 from sweeps import Sweep
 
-from eraft_analysis import theme
 from eraft_analysis.cli import main
-from eraft_analysis.reproduce.results import Results
-from eraft_analysis.sweep import figure
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.sweep import figure
+from eraft_analysis.results.rows import Results
 
 POLICIES = ("static", "reactive", "budget", "peek", "predictive", "spot-diversified", "geo", "more")
 COLUMNS = ["--x", "cost_usd", "--y", "goodput_per_s", "--by", "policy"]

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from synthetic import HEADERS, Synthetic, write_csv
 
-from eraft_analysis.run import Run
-from eraft_analysis.totals import SHARES, Totals, percentile
+from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.totals import SHARES, Totals, percentile
 
 
 @pytest.mark.parametrize(

@@ -14,16 +14,16 @@ from pictures import cut_off, named, overlaps, words
 from sweeps import Sweep
 from synthetic import HEADERS, write_csv
 
-from eraft_analysis import bins
-from eraft_analysis.comparison import comparisons, rows
 from eraft_analysis.errors import TraceError
 from eraft_analysis.report.single import RunSection
+from eraft_analysis.report.summary import summarise
 from eraft_analysis.report.sweeps import SweepSection
 from eraft_analysis.reproduce.experiments.traces import unserved
-from eraft_analysis.reproduce.results import Results
-from eraft_analysis.run import ALL, Run
-from eraft_analysis.summary import summarise
-from eraft_analysis.totals import Totals, percentile, weighted_percentiles
+from eraft_analysis.results.comparison import comparisons, rows
+from eraft_analysis.results.rows import Results
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.run import ALL, Run
+from eraft_analysis.traces.totals import Totals, percentile, weighted_percentiles
 
 Drawn = Callable[[str, Run], Figure]
 

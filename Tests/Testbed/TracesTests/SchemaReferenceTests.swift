@@ -20,7 +20,7 @@ import Testing
       let columns = schema.columns.map { "    \(json($0))" }.joined(separator: ",\n")
       return "  \"\(schema.file.name.dropLast(".csv".count))\": [\n\(columns)\n  ]"
     }
-    try expectCurrent("analysis/eraft_analysis/schema.json", "{\n\(traces.joined(separator: ",\n"))\n}\n")
+    try expectCurrent("analysis/eraft_analysis/traces/schema.json", "{\n\(traces.joined(separator: ",\n"))\n}\n")
   }
 
   private func json(_ column: Column) -> String {

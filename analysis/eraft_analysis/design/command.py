@@ -10,7 +10,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from eraft_analysis.cells import csv_text
 from eraft_analysis.design import report, specs, tables
 from eraft_analysis.design.design import FAMILIES
 from eraft_analysis.design.question import Goal, Question
@@ -18,8 +17,9 @@ from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.search import Answer, cheapest, closest, search
 from eraft_analysis.design.space import survives
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.inputs import write_inputs
-from eraft_analysis.evaluate.specs import duration
+from eraft_analysis.program.inputs import write_inputs
+from eraft_analysis.program.specs import duration
+from eraft_analysis.traces.cells import csv_text
 
 _RESULTS = (
     *("best.yaml", "closest.yaml", "designs.csv", "report.html"),

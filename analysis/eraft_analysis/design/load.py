@@ -9,9 +9,9 @@ from typing import Any
 
 import numpy as np
 
-from eraft_analysis.evaluate.specs import Spec, duration, steps_of
-from eraft_analysis.quantity import scale
-from eraft_analysis.run import READS
+from eraft_analysis.program.specs import Spec, duration, steps_of
+from eraft_analysis.traces.quantity import scale
+from eraft_analysis.traces.run import READS
 
 #: A peak is a mean over this many seconds, so that the noise of a trace does not size the system.
 _PEAK_SECONDS = 60

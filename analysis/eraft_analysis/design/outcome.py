@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.evaluate.measures import table
-from eraft_analysis.run import ALL, READS
+from eraft_analysis.traces.run import ALL, READS
 
 Row = dict[str, str]
 _ROLES = {"voter": "voters", "learner": "learners", "secretary": "secretaries", "observer": "observers"}

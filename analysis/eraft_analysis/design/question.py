@@ -14,9 +14,9 @@ import yaml
 
 from eraft_analysis.design.load import Load, site_steps
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.inputs import with_texts
-from eraft_analysis.evaluate.specs import Spec, call, duration
-from eraft_analysis.manifest import YAML_LOADER
+from eraft_analysis.program.inputs import with_texts
+from eraft_analysis.program.specs import Spec, call, duration
+from eraft_analysis.traces.manifest import YAML_LOADER
 
 #: The keys that may name files, and the inner key that does so, if any.
 _FILES = {"workload": "trace", "links.matrix": "", "policy.command": ""} | {

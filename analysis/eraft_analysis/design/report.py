@@ -12,13 +12,13 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 
-from eraft_analysis import frame, theme
 from eraft_analysis.design import tables
 from eraft_analysis.design.design import FAMILIES
 from eraft_analysis.design.outcome import ITEMS
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.search import Answer
 from eraft_analysis.design.trial import Trial
+from eraft_analysis.plots import frame, theme
 
 _ASSETS = Path(__file__).parent / "assets"
 _SHARED = _ASSETS.parents[1] / "report" / "assets"

@@ -17,10 +17,10 @@ from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.question import value_of
 from eraft_analysis.design.tasks import T, Task
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.inputs import write_spec
 from eraft_analysis.evaluate.measures import table
-from eraft_analysis.evaluate.specs import Spec, call
-from eraft_analysis.program import PROGRESS_SECONDS, run_to_end
+from eraft_analysis.program.inputs import write_spec
+from eraft_analysis.program.process import PROGRESS_SECONDS, run_to_end
+from eraft_analysis.program.specs import Spec, call
 
 #: Well below the 1 MiB that a spec may have.
 _SWEEP_BYTES = 200_000

@@ -9,7 +9,7 @@ from eraft_analysis.design.design import GEO_RAFT, LEADER_LEASE, READ_LEASES, De
 from eraft_analysis.design.load import Level, base_units
 from eraft_analysis.design.question import Question, value_of, with_values
 from eraft_analysis.design.space import COUNT_KEYS, system_of
-from eraft_analysis.evaluate.specs import Spec, duration
+from eraft_analysis.program.specs import Spec, duration
 
 #: Assumed unless the spec has its own, because spot instances that are never revoked would be a free gain.
 REVOCATION = {"model": "exponential", "mean": "24h"}

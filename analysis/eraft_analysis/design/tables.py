@@ -14,8 +14,8 @@ from eraft_analysis.design.question import CPU_BASELINES, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import Trial
-from eraft_analysis.evaluate.specs import duration
-from eraft_analysis.reproduce.statistics import interval
+from eraft_analysis.program.specs import duration
+from eraft_analysis.results.statistics import interval
 
 
 def record(trial: Trial) -> dict[str, Any]:

@@ -7,7 +7,7 @@ from itertools import islice
 from typing import Any, TypeVar
 
 from eraft_analysis.design.outcome import Outcome
-from eraft_analysis.evaluate.specs import Spec
+from eraft_analysis.program.specs import Spec
 
 T = TypeVar("T")
 Task = Generator[list[Spec], list[Outcome], T]

@@ -16,7 +16,7 @@ from eraft_analysis.design.flows import Flows
 from eraft_analysis.design.outcome import ITEMS, Outcome
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.tasks import Task
-from eraft_analysis.evaluate.specs import duration
+from eraft_analysis.program.specs import duration
 
 PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation"
 #: A few seconds do not show the queue that builds behind a busier NIC.

@@ -39,7 +39,7 @@ import highspy
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.score import usd_per_miss
-from eraft_analysis.evaluate.specs import (
+from eraft_analysis.program.specs import (
     Description,
     Spec,
     duration,

@@ -17,9 +17,9 @@ import yaml
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants
 from eraft_analysis.evaluate.entrants import Entrant
-from eraft_analysis.evaluate.inputs import write_inputs
-from eraft_analysis.evaluate.specs import duration
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
+from eraft_analysis.program.inputs import write_inputs
+from eraft_analysis.program.specs import duration
 
 SEEDS, MOST_SEEDS = 10, 100
 #: The files of an evaluation, and the attributes of `Evaluation` that they hold.

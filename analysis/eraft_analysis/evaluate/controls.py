@@ -10,8 +10,8 @@ from typing import Any
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.bound import read_capacity
 from eraft_analysis.evaluate.entrants import Entrant, module_settings
-from eraft_analysis.evaluate.specs import Spec, describe, duration, loads, read_share, value_at, value_bytes
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Scenario
+from eraft_analysis.program.specs import Spec, describe, duration, loads, read_share, value_at, value_bytes
 
 MEMORISED_SEEDS = TRAINING_SEEDS[:20]
 SLOT_SECONDS = 300

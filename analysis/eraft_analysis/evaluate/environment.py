@@ -17,10 +17,10 @@ from numpy.typing import NDArray
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import hindsight, score
-from eraft_analysis.evaluate.inputs import write_spec
 from eraft_analysis.evaluate.measures import measure
-from eraft_analysis.evaluate.specs import duration
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
+from eraft_analysis.program.inputs import write_spec
+from eraft_analysis.program.specs import duration
 from eraft_policy import Action, Observation
 from eraft_policy.controller import STEP_SECONDS, Controller
 from eraft_policy.encoding import CHOICES, FEATURES

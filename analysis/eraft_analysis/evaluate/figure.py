@@ -7,8 +7,8 @@ from pathlib import Path
 from matplotlib.figure import Figure
 from matplotlib.ticker import NullFormatter
 
-from eraft_analysis import theme
 from eraft_analysis.evaluate.evaluation import Evaluation
+from eraft_analysis.plots import theme
 
 
 def write(evaluation: Evaluation, stem: Path) -> Path:

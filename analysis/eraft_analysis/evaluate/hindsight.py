@@ -11,8 +11,8 @@ from eraft_analysis.evaluate.controls import schedule_settings
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.score import Bound, meets_slo
-from eraft_analysis.evaluate.specs import Spec, describe, duration, with_keys
 from eraft_analysis.evaluate.suite import Suite
+from eraft_analysis.program.specs import Spec, describe, duration, with_keys
 
 #: The schedules that are replayed: the bound's own, and one for nodes that are at most this busy.
 UTILISATIONS = (None, 0.7)

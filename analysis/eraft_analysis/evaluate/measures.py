@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
-from eraft_analysis.cells import unescaped
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.traces.cells import unescaped
 
 _VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
 #: The most decisions of a run that the report lists.

@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from eraft_analysis.evaluate.score import Score
-from eraft_analysis.reproduce.statistics import interval, proportion
+from eraft_analysis.results.statistics import interval, proportion
 
 #: The last two axes are scenarios and seeds.
 Matrix = NDArray[np.float64]

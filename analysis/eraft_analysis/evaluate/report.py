@@ -16,7 +16,7 @@ from eraft_analysis.evaluate import scoreboard, tables
 from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.measures import MOST_DECISIONS, Result
 from eraft_analysis.evaluate.scoreboard import Row
-from eraft_analysis.evaluate.specs import Spec, duration, loads, value_at
+from eraft_analysis.program.specs import Spec, duration, loads, value_at
 
 _ASSETS = Path(__file__).parent / "assets"
 #: The axis of misses is logarithmic, and ends here.

@@ -21,11 +21,11 @@ from pathlib import Path
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.controls import Memory
 from eraft_analysis.evaluate.entrants import Entrant, module_settings
-from eraft_analysis.evaluate.inputs import write_spec
 from eraft_analysis.evaluate.measures import Result, measure, table
-from eraft_analysis.evaluate.specs import Spec, minimal_spec, with_keys
 from eraft_analysis.evaluate.suite import Scenario
-from eraft_analysis.program import run_to_end
+from eraft_analysis.program.inputs import write_spec
+from eraft_analysis.program.process import run_to_end
+from eraft_analysis.program.specs import Spec, minimal_spec, with_keys
 
 #: Results by scenario and policy, in the order of the seeds.
 Results = dict[tuple[str, str], list[Result]]

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from statistics import fmean
 
 from eraft_analysis.evaluate.measures import Result, failures
-from eraft_analysis.evaluate.specs import Spec, duration, loads, mean_between, read_share
+from eraft_analysis.program.specs import Spec, duration, loads, mean_between, read_share
 
 
 @dataclass(frozen=True)

@@ -9,13 +9,13 @@ from pathlib import Path
 from statistics import fmean
 from typing import Any, Literal
 
-from eraft_analysis.cells import escaped
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results
 from eraft_analysis.evaluate.score import meets_slo
 from eraft_analysis.evaluate.suite import Suite
-from eraft_analysis.reproduce.statistics import Interval, interval
+from eraft_analysis.results.statistics import Interval, interval
+from eraft_analysis.traces.cells import escaped
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.specs import (
+from eraft_analysis.program.specs import (
     Spec,
     call,
     describe,

@@ -6,12 +6,13 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.load import Warn
-from eraft_analysis.report import claims, page
-from eraft_analysis.report.claims import ClaimsSection
+from eraft_analysis.report import page
 from eraft_analysis.report.single import RunSection
 from eraft_analysis.report.sweeps import SweepSection
-from eraft_analysis.run import Run
+from eraft_analysis.reproduce import claims
+from eraft_analysis.reproduce.claims import ClaimsSection
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.run import Run
 
 
 def report(paths: Sequence[Path], out: Path | None, warn: Warn) -> Path:

@@ -9,7 +9,7 @@ from typing import Any
 
 import polars as pl
 
-from eraft_analysis.run import Run
+from eraft_analysis.traces.run import Run
 
 #: Up to this many events of a kind are shown individually; more are binned by time.
 MOST = 1500

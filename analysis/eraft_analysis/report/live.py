@@ -12,7 +12,7 @@ from pathlib import Path
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.report import page
 from eraft_analysis.report.single import RunSection
-from eraft_analysis.run import Run
+from eraft_analysis.traces.run import Run
 
 #: Traces are re-read after this many seconds, or this multiple of the CPU time that reading took, whichever is longer.
 _PAUSE_S = 1.0

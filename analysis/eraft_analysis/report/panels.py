@@ -9,9 +9,9 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from eraft_analysis import bins
-from eraft_analysis.fleet import fleet_sizes
-from eraft_analysis.run import ALL, READS, Run
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.fleet import fleet_sizes
+from eraft_analysis.traces.run import ALL, READS, Run
 
 #: More points than this tell nothing more on any screen: neighbours are put together.
 MOST = 4500

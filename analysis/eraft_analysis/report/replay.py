@@ -6,7 +6,7 @@ from typing import Any
 
 from eraft_analysis.report.events import reigns
 from eraft_analysis.report.places import HEIGHT, WIDTH, locate
-from eraft_analysis.run import Run
+from eraft_analysis.traces.run import Run
 
 #: What members that vote are called while they lead, follow or stand for election.
 VOTERS = ("leader", "follower", "pre-candidate", "candidate", "voter")

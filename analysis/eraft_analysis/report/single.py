@@ -11,14 +11,14 @@ from typing import Any
 
 import polars as pl
 
-from eraft_analysis import explained
+from eraft_analysis.plots.timeline import sampled_text
+from eraft_analysis.program import explained
 from eraft_analysis.report import events
 from eraft_analysis.report.events import Event, milliseconds, moment, span
 from eraft_analysis.report.panels import panels
 from eraft_analysis.report.replay import VOTERS, replay
-from eraft_analysis.run import ALL, READS, Run
-from eraft_analysis.timeline import sampled_text
-from eraft_analysis.totals import SHARES, Line, Totals, dollars
+from eraft_analysis.traces.run import ALL, READS, Run
+from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars
 
 #: A table of events has no more rows than this; the file has all.
 _MOST_ROWS = 200

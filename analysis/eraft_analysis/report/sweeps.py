@@ -7,14 +7,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from eraft_analysis import theme
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.load import Warn
+from eraft_analysis.plots import theme
 from eraft_analysis.report.events import milliseconds
 from eraft_analysis.report.single import Figure, RunSection
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.sweep_table import column_scale, remarks_of
-from eraft_analysis.totals import dollars
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.sweep_table import column_scale, remarks_of
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.totals import dollars
 
 #: The maximum number of table rows shown.
 _MOST_ROWS = 400

@@ -11,10 +11,10 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 
-from eraft_analysis import frame, theme
-from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.statistics import Interval
+from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce.verdicts import NotComparableError
+from eraft_analysis.results.rows import Results
+from eraft_analysis.results.statistics import Interval
 
 MARKERS = ("o", "s", "^", "D", "v", "P", "X")
 #: How published values are drawn, next to ours in colour.

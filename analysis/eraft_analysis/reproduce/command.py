@@ -8,16 +8,16 @@ from dataclasses import astuple
 from functools import partial
 from pathlib import Path
 
-from eraft_analysis import theme
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.load import Warn
+from eraft_analysis.plots import theme
 from eraft_analysis.report.command import report as write_page
 from eraft_analysis.reproduce import controls, report, searches
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
+from eraft_analysis.results.rows import Results
+from eraft_analysis.traces.load import Warn
 
 _SEARCHES = {experiment.id: experiment.search for experiment in EXPERIMENTS if experiment.search}
 

@@ -6,9 +6,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from statistics import fmean
 
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import Interval, interval
 from eraft_analysis.reproduce.verdicts import Finding, NoDesignError, NotComparableError, number, within
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import Interval, interval
 
 #: One system's result for each seed.
 Measure = Callable[[Results], dict[str, float]]

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 from eraft_analysis.reproduce.comparison import Comparison
 from eraft_analysis.reproduce.experiment import Row, decide
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.verdicts import REPRODUCED, kind
+from eraft_analysis.results.rows import Results
 
 FILE = "placebo.csv"
 COLUMNS = ("id", "claim", "mode", "verdict", "placebo", "swapped")

@@ -10,9 +10,9 @@ from matplotlib.figure import Figure
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.remarks import remarks
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.searches import Record, Source
 from eraft_analysis.reproduce.verdicts import SEEDS, Finding, NotComparableError, number, spread
+from eraft_analysis.results.rows import Results
 
 #: All systems have the same machines, prices, read path and consistency.
 FAIR = "fair"

@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame, theme
+from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce.comparison import Comparison, Measure
-from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.statistics import Interval, interval
 from eraft_analysis.reproduce.verdicts import NotComparableError, number
+from eraft_analysis.results.rows import Results
+from eraft_analysis.results.statistics import Interval, interval
 
 
 class Panel(NamedTuple):

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 
 import polars as pl
 
-from eraft_analysis.manifest import OLD
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.run import ALL, READS, Run
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.traces.manifest import OLD
+from eraft_analysis.traces.run import ALL, READS, Run
 
 _VOTERS = ("leader", "follower", "candidate", "voter")
 #: Every overloaded run has its own counts, which would make each a remark of its own.

@@ -13,15 +13,15 @@ from typing import IO
 
 import yaml
 
-from eraft_analysis.cells import csv_text
 from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.load import Warn
-from eraft_analysis.manifest import seconds
-from eraft_analysis.program import run_to_end
+from eraft_analysis.program.process import run_to_end
 from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
+from eraft_analysis.traces.cells import csv_text
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.manifest import seconds
 
 #: The runs whose groups fit on one machine as real processes, and a duration that is long enough for real time.
 LOCAL_RUNS = {

@@ -16,10 +16,10 @@ from eraft_analysis.design.question import Goal, Question
 from eraft_analysis.design.search import Answer, closest, search
 from eraft_analysis.design.tasks import Task, together
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.load import Warn
 from eraft_analysis.reproduce.comparison import Measure, per_seed
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.verdicts import NoDesignError
+from eraft_analysis.results.rows import Results
+from eraft_analysis.traces.load import Warn
 
 FILE = "answers.csv"
 COLUMNS = (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from eraft_analysis.reproduce.statistics import Interval
+from eraft_analysis.results.statistics import Interval
 
 REPRODUCED, NOT_REPRODUCED, NOT_COMPARABLE = "reproduced", "not reproduced", "not comparable"
 #: A verdict needs this many seeds.

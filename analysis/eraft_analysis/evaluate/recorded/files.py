@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.inputs import HEADERS
+from eraft_analysis.program.inputs import HEADERS
 
 Steps = list[tuple[float, float]]
 

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from random import Random
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.inputs import InputFile
 from eraft_analysis.evaluate.recorded.files import Series, Steps
 from eraft_analysis.evaluate.recorded.recordings import Recording
-from eraft_analysis.evaluate.specs import Spec, duration, loads, mean_between, value_at
+from eraft_analysis.program.inputs import InputFile
+from eraft_analysis.program.specs import Spec, duration, loads, mean_between, value_at
 
 #: Recorded loads are averaged over this many seconds. Their bursts within it would be over before a node has booted.
 SMOOTHING = 3600

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from functools import partial
 from random import Random
 
-from eraft_analysis.evaluate.inputs import InputFile
 from eraft_analysis.evaluate.recorded.files import Series, Steps
 from eraft_analysis.evaluate.recorded.recordings import Recording
-from eraft_analysis.evaluate.specs import Description, Spec, duration, mean_between, pool_settings
+from eraft_analysis.program.inputs import InputFile
+from eraft_analysis.program.specs import Description, Spec, duration, mean_between, pool_settings
 
 #: The key of `spot.pools` that each kind replaces.
 _KEYS = {"revocations": "revocation", "prices": "price"}

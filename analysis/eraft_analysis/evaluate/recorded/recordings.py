@@ -9,7 +9,7 @@ from functools import cached_property
 from operator import itemgetter
 
 from eraft_analysis.evaluate.recorded.files import DATED, Series, Steps
-from eraft_analysis.evaluate.specs import value_at
+from eraft_analysis.program.specs import value_at
 
 #: Across a longer gap between two files of a price history, the price is unknown rather than unchanged.
 _PAGE_GAP = 2 * 86_400

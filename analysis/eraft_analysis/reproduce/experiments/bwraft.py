@@ -9,13 +9,13 @@ from statistics import fmean, median
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas, published
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain, mean_of, per_seed, reduction
 from eraft_analysis.reproduce.experiment import FAIR, FIGURE, PAPER, Claim, Experiment
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import fit, interval
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, plotted, within
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import fit, interval
 
 #: The group sizes that are run, and the number of clients at the published peak.
 _SIZES, _PEAK = (5, 11, 21, 31), 200

@@ -7,12 +7,12 @@ from functools import partial
 import polars as pl
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame, theme
+from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import FAIR, FIGURE, PAPER, Claim, Experiment
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.verdicts import plotted
+from eraft_analysis.results.rows import Results
 
 #: Each baseline's median over Whitewater's, read off the figure and averaged over its three sizes.
 _PUBLISHED = {"read": {"Raft": 5.6, "Multi-Raft": 1.9}, "write": {"Raft": 3.2, "Multi-Raft": 1.8}}

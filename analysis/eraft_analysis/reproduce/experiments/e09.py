@@ -11,7 +11,6 @@ from eraft_analysis.reproduce import panels, searches
 from eraft_analysis.reproduce.comparison import Comparison, Measure, saving
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
 from eraft_analysis.reproduce.panels import Panel
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.searches import (
     ANY_VOTERS,
     EQUAL,
@@ -25,6 +24,7 @@ from eraft_analysis.reproduce.searches import (
     Variant,
 )
 from eraft_analysis.reproduce.verdicts import HELPS, claimed
+from eraft_analysis.results.rows import Results
 
 _PUBLISHED = 84.5
 ABLATIONS = (

@@ -7,13 +7,13 @@ from statistics import fmean
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, mean_of, reduction
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import interval
 
 
 def _step(row: RunRow) -> float:

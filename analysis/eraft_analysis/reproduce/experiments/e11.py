@@ -11,7 +11,6 @@ from eraft_analysis.reproduce import goodput, panels, searches
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
 from eraft_analysis.reproduce.panels import Panel
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.searches import (
     ABLATIONS,
     EQUAL,
@@ -25,6 +24,7 @@ from eraft_analysis.reproduce.searches import (
     Variant,
 )
 from eraft_analysis.reproduce.verdicts import claimed
+from eraft_analysis.results.rows import Results
 
 _PUBLISHED = 9
 #: The budget, as a multiple of the on-demand price of the spec's voters.

@@ -5,12 +5,12 @@ from __future__ import annotations
 import polars as pl
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame, theme
+from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import ABSTRACT, Claim, Experiment, Headline
 from eraft_analysis.reproduce.experiments.traces import failed_checks
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError
+from eraft_analysis.results.rows import Results
 
 _DAYS = 180
 

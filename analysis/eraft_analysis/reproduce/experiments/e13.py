@@ -8,15 +8,15 @@ from functools import partial
 import polars as pl
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
 from eraft_analysis.design.question import value_of
-from eraft_analysis.manifest import seconds
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain, per_seed
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import interval
+from eraft_analysis.traces.manifest import seconds
 
 _RAFT = ("learners", "relays")
 _SYSTEMS = {FAIR: ("geo-raft", _RAFT), PAPER: ("geo-raft-paper", ("raft-paper",))}

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, gain, mean_of
 from eraft_analysis.reproduce.experiment import FAIR, PAPER, Claim, Experiment
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import HELPS
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import interval
 
 
 def _throughput(row: RunRow) -> float:

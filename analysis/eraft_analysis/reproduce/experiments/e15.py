@@ -6,13 +6,13 @@ from dataclasses import dataclass
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet, counts, leader_site, linear
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import fit, interval
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_most
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import fit, interval
 
 # The prototype's README: with S secretaries and F_rest followers that none of them serves, the leader sends
 # (F_rest + S) x L, L being the bytes of its log; without secretaries F x L. No measurement was published.

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import FAIR, PAPER, Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
-from eraft_analysis.reproduce.results import Results, RunRow
 from eraft_analysis.reproduce.verdicts import HELPS
+from eraft_analysis.results.rows import Results, RunRow
 
 # The scripts of a prototype (Geo-Raft) compare groups of 3 to 9 with simulated delays of 0, 10 and 50 ms and up to 25
 # ms more; no figure is published. There the delay came before calls to followers and not before those to a secretary. A

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import (
@@ -18,9 +18,9 @@ from eraft_analysis.reproduce.experiments.traces import (
     largest_latency_ms,
     unserved,
 )
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_most
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import interval
 
 # The published prototypes have no take-over at all, so the bounds are what their README asks for: no election, nothing
 # lost, a take-over within two heartbeats. A write that began just before the secretary died waits for the whole

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet, failed_checks
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_most
+from eraft_analysis.results.rows import Results
 
 # Nothing may diverge, and no secretary may keep a dead leader's followers quiet, as no election would follow. That
 # known-bad secretaries are caught is shown by `make mutants`.

@@ -5,13 +5,13 @@ from __future__ import annotations
 from matplotlib.artist import Artist
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import fit, interval
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, within
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import fit, interval
 
 # The prototype's README expects reads in proportion to 1 + followers + observers, until the leader has no more read
 # indices to give. No measurement was published. A closed loop of clients keeps all servers busy.

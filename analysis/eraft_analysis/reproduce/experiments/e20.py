@@ -6,14 +6,14 @@ from itertools import pairwise
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet, counts, site_median_ms
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import Interval, interval
 from eraft_analysis.reproduce.verdicts import HELPS, Finding, NotComparableError, number
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import Interval, interval
 
 # The papers and prototypes describe three feeds and measure none. Expected: the leader sends least with a secretary's
 # or a follower's feed, and observers are least behind with the leader's, then a secretary's, then a follower's. A

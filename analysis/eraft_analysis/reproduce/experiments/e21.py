@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
-from eraft_analysis.reproduce.results import Results
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import Finding, at_most, within
+from eraft_analysis.results.rows import Results
+from eraft_analysis.results.statistics import interval
 
 # The published prototypes implement one way of acknowledgements each, and no measurement compares them. Direct ones
 # cost a commit the long way, a short one and the long way back. Carried ones add up to two ticks of 150 ms as the

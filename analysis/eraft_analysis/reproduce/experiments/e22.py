@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import interval
 from eraft_analysis.reproduce.verdicts import HELPS
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import interval
 
 # An early prototype (jiachengh/tender) has a benchmark without published figures: a leader and four followers, no or
 # two secretaries, four threads with 2,000 writes and 2,000 reads of 1 KiB each. It is there to show that secretaries

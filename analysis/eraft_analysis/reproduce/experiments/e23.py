@@ -5,13 +5,13 @@ from __future__ import annotations
 import polars as pl
 from matplotlib.figure import Figure
 
-from eraft_analysis import frame
+from eraft_analysis.plots import frame
 from eraft_analysis.reproduce import canvas
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import failed_checks
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import interval, proportion
 from eraft_analysis.reproduce.verdicts import Finding
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import interval, proportion
 
 # The README of eraft-io/eraft shows two recordings: an election with the replication of its log, and a fourth member
 # that joins a group of three. Both either work or do not.

@@ -6,15 +6,15 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.patches import Rectangle
 
-from eraft_analysis import frame, theme
 from eraft_analysis.design.design import FAMILIES, GEO_RAFT
 from eraft_analysis.design.search import TIE
 from eraft_analysis.design.tasks import Task
+from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce import searches
 from eraft_analysis.reproduce.experiment import Experiment
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.searches import EQUAL, Record, Source
 from eraft_analysis.reproduce.verdicts import NotComparableError, number
+from eraft_analysis.results.rows import Results
 
 #: A cell is named PANEL-ROW-COLUMN. Each panel has a title, and labels for its rows and columns.
 _PANELS = {

@@ -7,11 +7,11 @@ from typing import Any
 
 import polars as pl
 
-from eraft_analysis.manifest import seconds
-from eraft_analysis.reproduce.results import Results, RunRow
-from eraft_analysis.reproduce.statistics import fit, interval, proportion
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_least
-from eraft_analysis.run import ALL, READS, Run
+from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.statistics import fit, interval, proportion
+from eraft_analysis.traces.manifest import seconds
+from eraft_analysis.traces.run import ALL, READS, Run
 
 
 def failed_checks(results: Results) -> Finding:

@@ -1,0 +1,1 @@
+"""Run eraft from Python."""

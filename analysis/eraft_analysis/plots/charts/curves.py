@@ -1,0 +1,133 @@
+"""Charts of means over seeds along an axis: goodput, latency percentiles, latency against throughput, a heat map."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
+from eraft_analysis.plots.charts.view import View
+from eraft_analysis.results import labels
+from eraft_analysis.results.study import Study, latency_metric
+from eraft_analysis.traces.run import READS
+
+#: With fewer successes than this, a p99 of the successful operations is not that of all.
+_COMPLETE = 0.99
+_NO_SUCCESS = "no operation succeeded after the warm-up"
+
+
+def goodput(view: View) -> Chart:
+    """Goodput against the offered load or another axis; bars if there is none."""
+    is_load = view.x is not None and view.study.is_load(view.x)
+    panel = _panel(view, "goodput", "goodput_per_s", "Goodput (ops/s)", "offered_per_s" if is_load else None)
+    if not panel.has_values:
+        raise NothingToDrawError("no operation was offered after the warm-up")
+    if is_load:
+        ends = np.array([function([function(one.x) for one in panel.series]) for function in (np.nanmin, np.nanmax)])
+        panel = replace(panel, series=[*panel.series, Series("offered", "reference", ends, ends)])
+    limits = {tuple(run.manifest.slo_ms.items()) for run in view.study.runs}
+    slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in next(iter(limits)))
+    what = " within their run's SLO" if len(limits) > 1 else f" within the SLO ({slo})" if slo else ""
+    title = "Goodput against offered load" if is_load else "Goodput"
+    return Chart(title, f"Goodput counts the operations that succeeded{what}. {view.statistic}", [panel])
+
+
+def latency_throughput(view: View) -> Chart:
+    """Latency against the throughput that each load achieved."""
+    if view.x is None or not view.study.is_load(view.x):
+        raise NothingToDrawError("the x axis is no load, such as workload[0].rate", is_expected=True)
+    chart = _latencies(view, "Latency against throughput", "throughput_per_s")
+    return replace(chart, caption=f"Points are joined in the order of the offered load. {chart.caption}")
+
+
+def percentiles(view: View) -> Chart:
+    """The median and the 99th percentile against an axis; bars if there is none."""
+    return _latencies(view, "Latency percentiles", None)
+
+
+def heat_map(view: View) -> Chart:
+    """The share of good operations and the tail latency for each pair of values of two axes."""
+    if view.x is None or view.by is None:
+        raise NothingToDrawError("the runs differ on fewer than two axes", is_expected=True)
+    columns = view.study.values(view.x)
+    cells = view.study.split([view.by, view.x])
+    good = "Within the SLO (%)" if any(run.manifest.slo_ms for run in view.study.runs) else "Succeeded (%)"
+    panels = []
+    for title, metric, factor in ((good, "within_slo_ratio", 100), ("p99 of successes (ms)", "p99_ms", 1)):
+        series = []
+        for row in view.study.values(view.by):
+            means = [cells[row, value].mean(metric, factor) if (row, value) in cells else None for value in columns]
+            series.append(Series.of(row, "cells", range(len(columns)), means))
+        panel = Panel(title, labels.short(view.x), title, series, categories=columns, rows_label=labels.short(view.by))
+        panels.append(replace(panel, y_log=is_wide([one.y for one in series])))
+    if not (panels := [panel for panel in panels if panel.has_values]):
+        raise NothingToDrawError("no operation was offered after the warm-up")
+    caption = f"Means of {view.seeds}; darker is higher, and a dash is unknown."
+    return Chart(f"Results by {labels.short(view.by)} and {labels.short(view.x)}", caption, panels)
+
+
+def main_operations(study: Study) -> list[str]:
+    """The most frequent kind of read and kind of write."""
+    kinds = ([name for name in study.operations if (name in READS) == is_read] for is_read in (True, False))
+    return [names[0] for names in kinds if names]
+
+
+def _latencies(view: View, title: str, across: str | None) -> Chart:
+    panels = [
+        _panel(view, f"{operation} {name}", latency_metric(operation, name), "Latency (ms)", across)
+        for operation in main_operations(view.study)
+        for name in ("p50", "p99")
+    ]
+    if not (panels := [panel for panel in panels if panel.has_values]):
+        raise NothingToDrawError(_NO_SUCCESS)
+    is_log = view.x is not None and is_wide([series.y for panel in panels for series in panel.series])
+    caption = f"Latency is that of successful operations. {view.statistic}"
+    if any(any(series.hollow) for panel in panels for series in panel.series):
+        caption += f" Where a mark is hollow, more than {1 - _COMPLETE:.0%} of the operations did not succeed."
+    return Chart(title, caption, [replace(panel, y_log=is_log) for panel in panels])
+
+
+def _panel(view: View, title: str, metric: str, label: str, across: str | None) -> Panel:
+    """A metric of each series: against the metric `across`, else against the values of the x axis, else as bars."""
+
+    def marked(series: Series, parts: list[Study]) -> Series:
+        shares = [part.mean("success_ratio") for part in parts] if metric.endswith("_ms") else []
+        return replace(series, hollow=[share is not None and share.mean < _COMPLETE for share in shares])
+
+    groups = view.groups
+    if view.x is None:
+        bars = [
+            marked(Series.of(group.name, "bars", [place], [group.study.mean(metric)], group.number), [group.study])
+            for place, group in enumerate(groups)
+        ]
+        return Panel(title, view.by or "", label, bars, categories=[group.name for group in groups])
+    scale, values = view.study.scale(view.x), view.study.values(view.x)
+    series = []
+    for group in groups:
+        parts = {value: part for (value,), part in group.study.split([view.x]).items()}
+        if across is not None:
+            parts = dict(
+                sorted(parts.items(), key=lambda item: _mean(item[1], "offered_per_s")) if not scale else parts
+            )
+            x = [_mean(part, across) for part in parts.values()]
+        else:
+            x = [scale.values[value] if scale else values.index(value) for value in parts]
+        means = [part.mean(metric) for part in parts.values()]
+        series.append(marked(Series.of(group.name, "points", x, means, group.number), list(parts.values())))
+    is_log = is_wide([one.x for one in series], 30)
+    if across is not None:
+        name = "Offered load (ops/s)" if across == "offered_per_s" else "Throughput (ops/s)"
+        is_square = is_log and across == "offered_per_s" and is_wide([one.y for one in series], 1)
+        return Panel(
+            title, name, label, series, x_log=is_square or (is_log and across != "offered_per_s"), y_log=is_square
+        )
+    if scale is None:
+        return Panel(title, labels.short(view.x), label, series, categories=values)
+    return Panel(title, scale.label(labels.short(view.x)), label, series, x_log=is_log)
+
+
+def _mean(study: Study, metric: str) -> float:
+    found = study.mean(metric)
+    return np.nan if found is None else found.mean

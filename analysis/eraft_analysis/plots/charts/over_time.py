@@ -1,0 +1,196 @@
+"""Charts on a time axis: means over seeds with confidence bands, and everything about one elastic run."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+import polars as pl
+
+from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots.charts import cost
+from eraft_analysis.plots.charts.curves import main_operations
+from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
+from eraft_analysis.plots.charts.view import View
+from eraft_analysis.plots.timeline import Clock, time_span
+from eraft_analysis.results.statistics import interval
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.fleet import SERVING, STATES, phases, time_averages
+from eraft_analysis.traces.run import ALL, READS, Run
+
+#: A column of a paper has room for this many bins.
+_MOST_BINS = 200
+_MOST_FAULTS = 20
+_MOST_TICKS = 60
+_MOST_PRICES = 6
+#: The series number of each state in which a node does not serve.
+_STATE_NUMBERS = dict(zip(STATES, (6, 2, 1), strict=True))
+
+
+class _Grid:
+    """Equal bins over the load of some runs."""
+
+    def __init__(self, runs: Sequence[Run]) -> None:
+        if any(run.has_gaps for run in runs):
+            raise NothingToDrawError("sampled runs of formats 1 and 2 have no estimates over time", is_expected=True)
+        end = max(run.load_end for run in runs)
+        self.width = bins.round_width(end, max(map(bins.window_length, runs)), _MOST_BINS)
+        self.clock = Clock.of(end)
+        self.edges = np.minimum(np.arange(math.ceil(end / self.width - 1e-9) + 1) * self.width, end)
+        self.x = (self.edges[:-1] + self.edges[1:]) / 2 / self.clock.seconds
+        self.label = f"Time ({self.clock.unit})"
+
+    def place(self, rows: pl.DataFrame, values: pl.Series) -> np.ndarray:
+        """A value for each bin, NaN where the rows have none."""
+        placed = np.full(len(self.x), np.nan)
+        placed[np.floor(rows["start_s"].to_numpy() / self.width + 1e-6).astype(int)] = values.to_numpy()
+        return placed
+
+    def goodput(self, run: Run) -> np.ndarray:
+        """By the time at which operations ended, so that it falls during an outage."""
+        rows = bins.completions(run, ALL, ALL, self.width)
+        return self.place(rows, rows["goodput_per_s"])
+
+    def tail(self, run: Run, operation: str) -> np.ndarray:
+        """The 99th percentile."""
+        rows = bins.latencies(run, ALL, operation, self.width)
+        return self.place(rows, rows["p99_ms"])
+
+    def steps(self, times: np.ndarray, values: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Rows of values that change at `times`, as steps to the end of the load; as bin means if they are many."""
+        is_within = times < self.edges[-1]
+        edges, values = np.append(times[is_within], self.edges[-1]), values[:, is_within]
+        if len(edges) > _MOST_BINS:
+            edges, values = time_averages(edges, values, np.append(edges[0], self.edges[self.edges > edges[0]]))
+        return edges / self.clock.seconds, np.append(values, values[:, -1:], axis=1)
+
+    def faults(self, runs: Sequence[Run]) -> list[Series]:
+        """The lasting faults that all runs have."""
+        spans = [{(fault.kind, fault.start, fault.end) for fault in run.faults if fault.end} for run in runs]
+        common = sorted(set.intersection(*spans))
+        return [
+            Series("fault", "span", np.minimum([start, end], self.edges[-1]) / self.clock.seconds, np.full(2, np.nan))
+            for _, start, end in (common if len(common) <= _MOST_FAULTS else [])
+        ]
+
+
+def time_series(view: View) -> Chart:
+    """Goodput and tail latency after the warm-up."""
+    runs = view.study.runs
+    grid = _Grid(runs)
+    is_shown = grid.edges[1:] > max(run.manifest.warmup_s for run in runs)
+    rates: list[Series] = []
+    tails: list[Series] = []
+    for group in view.groups:
+        measured = []
+        for run in group.study.runs:
+            measured.append((grid.goodput(run)[is_shown], grid.tail(run, ALL)[is_shown]))
+            run.release()
+        for series, values in zip((rates, tails), zip(*measured, strict=True), strict=True):
+            known = [column[np.isfinite(column)] for column in np.array(values).T]
+            means = [interval(column.tolist()) if len(column) else None for column in known]
+            series.append(Series.of(group.name, "line", grid.x[is_shown], means, group.number))
+    if not any(series.has_values for series in tails):
+        raise NothingToDrawError("no operation succeeded after the warm-up")
+    faults = [span for span in grid.faults(runs) if span.x[1] > grid.x[is_shown][0]]
+    panels = [
+        Panel("goodput", grid.label, "Goodput (ops/s)", [*rates, *faults]),
+        Panel("latency", grid.label, "p99 latency (ms)", [*tails, *faults], y_log=is_wide([s.y for s in tails], 8)),
+    ]
+    caption = f"Successful operations, by the bin of {time_span(grid.width)} in which they ended. {view.statistic}"
+    return Chart("Goodput and latency over time", caption, panels, is_stacked=True)
+
+
+def elastic(view: View) -> Chart:
+    """Load, instances by role and market, revocations, spot prices and latency of one run."""
+    if len(view.study) > 1:
+        raise NothingToDrawError("it shows a single run", is_expected=True)
+    (run,) = view.study.runs
+    bill = run.trace("cost", ["kind", "role", "market", "start_s", "end_s"]).filter(pl.col("kind") == "instance")
+    bill = bill.drop_nulls(["start_s", "end_s"])
+    if not ((bill["market"] == "spot").any() or bill["start_s"].n_unique() > 1 or bill["role"].n_unique() > 1):
+        raise NothingToDrawError("the run was billed for no fleet and no spot instance", is_expected=True)
+    grid = _Grid([run])
+    faults = grid.faults([run])
+    asked = bins.availability(run, ALL, ALL, grid.width)
+    offered = grid.place(asked, asked["offered"] / (asked["end_s"] - asked["start_s"]))
+    load = [Series("offered", "reference", grid.x, offered), Series("goodput", "line", grid.x, grid.goodput(run))]
+    tails = [
+        Series(operation, "line", grid.x, grid.tail(run, operation), 0 if operation in READS else 1)
+        for operation in main_operations(view.study)
+    ]
+    panels = [
+        Panel("load", grid.label, "Load (ops/s)", [*load, *faults]),
+        Panel("fleet", grid.label, "Instances", list(_instances(run, bill, grid))),
+        Panel("revocations", grid.label, "Revoked", _revocations(run, grid)),
+        Panel("price", grid.label, "Spot ($/h)", list(_prices(run, grid))),
+        Panel("latency", grid.label, "p99 (ms)", tails, y_log=is_wide([one.y for one in tails], 8)),
+    ]
+    by_role = " by role only while they serve," if run.has("instances") else ""
+    caption = (
+        f"Rates and latencies are in bins of {time_span(grid.width)}. Instances count while they are billed,"
+        f"{by_role} and a price is the mean of a site's zones."
+    )
+    shown = [panel for panel in panels if panel.has_values]
+    return Chart("Load, fleet, prices and latency", caption, shown, is_stacked=True)
+
+
+def _billed_phases(run: Run, bill: pl.DataFrame) -> pl.DataFrame:
+    """The bill's instances, split by `state`. It lists the initial members first, which always count as serving."""
+    initial = bill.head(max(len(bill) - run.trace("instances")["launched_s"].count(), 0))
+    new = phases(run).drop_nulls("launched_s")
+    new = new.with_columns(
+        start_s=pl.max_horizontal("from_s", "launched_s"), end_s=pl.min_horizontal("until_s", "end_s")
+    )
+    columns = ("role", "market", "state", "start_s", "end_s")
+    new = new.filter(pl.col("start_s") < pl.col("end_s"))
+    return pl.concat([initial.with_columns(state=pl.lit(SERVING)).select(columns), new.select(columns)])
+
+
+def _instances(run: Run, bill: pl.DataFrame, grid: _Grid) -> Iterator[Series]:
+    rows = _billed_phases(run, bill)
+    parts = [
+        cost.part(role, market) if state == SERVING else (state, _STATE_NUMBERS[state], False)
+        for role, market, state in rows.select("role", "market", "state").iter_rows()
+    ]
+    start, end = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
+    times = np.unique(np.concatenate([[0.0], start, end]))
+    kinds = cost.ordered({part for part in parts if part[0] not in STATES})
+    kinds += [(state, number, False) for state, number in _STATE_NUMBERS.items() if state in rows["state"]]
+    counts = [
+        np.searchsorted(np.sort(start[same]), times, "right") - np.searchsorted(np.sort(end[same]), times, "right")
+        for same in (np.array([one == kind for one in parts]) for kind in kinds)
+    ]
+    x, heights = grid.steps(times, np.array(counts, dtype=float))
+    for (name, number, is_spot), y in zip(kinds, heights, strict=True):
+        yield Series(name, "area", x, y, number, is_hatched=is_spot)
+
+
+def _revocations(run: Run, grid: _Grid) -> list[Series]:
+    """A tick for each, or their number in each bin if they are many."""
+    times = run.trace("revocations", ["at_s"])["at_s"].to_numpy()
+    name = f"revocations ({len(times):,})"
+    if len(times) <= _MOST_TICKS:
+        return [Series(name, "events", times / grid.clock.seconds, np.ones(len(times)), 1)]
+    counts = np.histogram(times, grid.edges)[0].astype(float)
+    name = f"{name}, per {time_span(grid.width)}"
+    return [Series(name, "area", grid.edges / grid.clock.seconds, np.append(counts, counts[-1]), 1)]
+
+
+def _prices(run: Run, grid: _Grid) -> Iterator[Series]:
+    rows = run.trace("prices").filter((pl.col("market") == "spot") & (pl.col("at_s") < grid.edges[-1]))
+    pools = rows.sort("at_s", maintain_order=True).partition_by("site", "instance", as_dict=True)
+    pools = dict(sorted(pools.items(), key=lambda item: run.site_numbers.get(item[0][0], 0)))
+    has_types = rows["instance"].n_unique() > 1
+    if len(pools) > _MOST_PRICES:
+        run.warn(f"elastic shows the prices of the first {_MOST_PRICES} of {len(pools)} sites and instance types")
+    for place, ((site, instance), same) in enumerate(list(pools.items())[:_MOST_PRICES]):
+        times = np.unique(same["at_s"].to_numpy())
+        zones = []
+        for zone in same.partition_by("zone"):
+            latest = np.searchsorted(zone["at_s"].to_numpy(), times, "right") - 1
+            zones.append(np.where(latest < 0, np.nan, zone["price_per_hour_usd"].to_numpy()[latest]))
+        x, (y,) = grid.steps(times, np.nanmean(zones, axis=0, keepdims=True))
+        number = place if has_types else run.site_numbers.get(site, place)
+        yield Series(f"{instance}, {site}" if has_types else site, "steps", x, y, number)

@@ -1,0 +1,238 @@
+"""`plot`: the diagnostic figures of a run, or the charts and the table of a study."""
+
+from __future__ import annotations
+
+import argparse
+import gc
+import os
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from functools import cache, partial
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from eraft_analysis.errors import AnalysisError, NothingToDrawError
+from eraft_analysis.plots import outputs, theme
+from eraft_analysis.plots.charts import CHARTS
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.traces.cells import csv_text
+
+if TYPE_CHECKING:
+    from eraft_analysis.plots.charts.view import View
+    from eraft_analysis.traces.load import Warn
+    from eraft_analysis.traces.run import Run
+
+#: What a single run gets without options.
+_OF_A_RUN = (*FIGURES, "elastic")
+#: These compare configurations, so one configuration gets them only on request.
+_COMPARING = ("goodput", "percentiles")
+_TABLE = "table"
+#: Not plain `.csv`: figures such as `latency` are named like traces, and `--out` may be a run directory.
+_VALUES = ".values.csv"
+
+#: The files of a figure, or why it has none and whether that is to be expected.
+Result = tuple[list[Path], tuple[str, bool] | None]
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    """Add all arguments but `--out` and `--formats`."""
+    parser.add_argument("paths", metavar="RUN_OR_SWEEP", type=Path, nargs="+", help="run directories and sweeps")
+    parser.add_argument(
+        "--style", choices=list(theme.STYLES), help="fonts and sizes; acm and ieee write PDF by default"
+    )
+    parser.add_argument("--column", choices=("single", "double"), help="the width (default: single for acm and ieee)")
+    names = [*CHARTS, _TABLE, *FIGURES]
+    parser.add_argument("--only", metavar="NAME", action="append", choices=names, default=[], help=", ".join(names))
+    parser.add_argument("--by", metavar="AXIS", help="the axis that gives the series")
+    parser.add_argument("--x", metavar="AXIS", help="the axis to plot against")
+    parser.add_argument(
+        "--at", metavar="VALUE", help="the value of x that distributions show (default: the middle one)"
+    )
+    parser.add_argument(
+        "--where", metavar="AXIS=VALUE", action="append", default=[], help="use only these runs; can be repeated"
+    )
+
+
+def command(options: argparse.Namespace, warn: Warn) -> None:
+    """Write the figures and print their paths. A figure that is asked for and would be empty is an error."""
+    first: Path = options.paths[0]
+    is_run = len(options.paths) == 1 and not any((first / name).exists() for name in ("sweep.csv", "plan.json"))
+    out = options.out or (first / "figures" if len(options.paths) == 1 else first / "figures" / "comparison")
+    style = theme.STYLES.get(options.style, theme.SCREEN)
+    formats = options.formats or style.formats
+    selection = (options.by, options.x, options.at, options.where)
+    is_plain = is_run and not any((options.style, options.column, *selection))
+    names = [name for name in (*FIGURES, *CHARTS, _TABLE) if name in options.only]
+    diagnostic = [name for name in names if name in FIGURES]
+    if diagnostic and not is_plain:
+        raise AnalysisError(f"{diagnostic[0]} is a diagnostic figure: it takes a single run, and no style or axes")
+    with _writing(out):
+        if is_plain and diagnostic == names:
+            results = _plot_run(first, out, formats, names or _OF_A_RUN, warn)
+        else:
+            results = _plot_run(first, out, formats, diagnostic, warn) if diagnostic else []
+            results += _plot_study(options, [name for name in names if name not in FIGURES], out, formats, warn)
+        paths = [path for written, _ in results for path in written]
+        if paths or (out / outputs.RECORD).exists():
+            outputs.replace_stale(out, outputs.fingerprint(options.paths, repr(selection)), paths)
+    for path in paths:
+        print(path)
+    reasons = [why[0] for _, why in results if why is not None and (options.only or not why[1])]
+    if not paths or (reasons and options.only):
+        raise AnalysisError(f"nothing to draw for {'; '.join(reasons) or first}")
+    for reason in reasons:
+        warn(f"nothing to draw for {reason}")
+
+
+def plot(run: Run, out: Path, formats: Sequence[str], only: Sequence[str]) -> list[Path]:
+    """Draw the diagnostic figures that have data (all when none is named) into a directory; returns the figures."""
+    with _writing(out):
+        results = [_draw(run, out, formats, name) for name in FIGURES if not only or name in only]
+    return [path for written, _ in results for path in written if path.suffix != ".csv"]
+
+
+@contextmanager
+def _writing(out: Path) -> Iterator[None]:
+    try:
+        yield
+    except BrokenPipeError:
+        raise
+    except OSError as error:
+        raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
+
+
+def _write(path: Path, text: str) -> Path:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text, encoding="utf-8", newline="")
+    return path
+
+
+def _plot_study(
+    options: argparse.Namespace, names: Sequence[str], out: Path, formats: Sequence[str], warn: Warn
+) -> list[Result]:
+    from eraft_analysis.plots import tables
+    from eraft_analysis.plots.charts.view import view
+    from eraft_analysis.results.study import load
+
+    where: dict[str, list[str]] = {}
+    for text in options.where:
+        axis, equals, value = text.partition("=")
+        if not equals:
+            raise AnalysisError(f"--where: found {text}, expected AXIS=VALUE")
+        where.setdefault(axis, []).append(value)
+    whole = view(load(*options.paths, warn=cache(warn)).where(where).sound(), options.by, options.x, options.at)
+    for remark in whole.study.remarks:
+        warn(f"remark: {remark}")
+    if len(whole.study) == 1 and whole.study.members[0].flaw:
+        warn(f"{whole.study.members[0].name}: {whole.study.members[0].flaw}")
+    names = names or [name for name in (*CHARTS, _TABLE) if whole.study.axes or name not in _COMPARING]
+    style = theme.STYLES.get(options.style, theme.SCREEN)
+    is_double = options.column == "double" if options.column else "pdf" not in style.formats
+    captions: list[tuple[str, str]] = []
+    width = style.double if is_double else style.single
+    results = [_chart(whole, name, out, formats, style, width, captions) for name in names if name != _TABLE]
+    if _TABLE in names and (captions or options.only):
+        table, means = tables.table(whole), whole.study.summary()
+        texts = {"md": table.markdown(), "tex": table.latex(), "csv": csv_text([means.columns, *means.iter_rows()])}
+        results.append(([_write(out / f"{_TABLE}.{kind}", text) for kind, text in texts.items()], None))
+    if captions and not options.only:
+        results.append(([_write(out / "figures.tex", tables.latex_figures(captions, is_double))], None))
+    return results
+
+
+def _chart(
+    whole: View,
+    name: str,
+    out: Path,
+    formats: Sequence[str],
+    style: theme.Style = theme.SCREEN,
+    width: float = theme.WIDTH,
+    captions: list[tuple[str, str]] | None = None,
+) -> Result:
+    """Write a chart for each of its cases, and add their names and captions to a list."""
+    from eraft_analysis.plots.charts import make, render
+
+    try:
+        charts = make(name, whole)
+    except NothingToDrawError as error:
+        return [], (str(error), error.is_expected)
+    paths = []
+    for chart in charts:
+        values = chart.values()
+        table = _write(out / f"{chart.name}{_VALUES}", csv_text([values.columns, *values.iter_rows()]))
+        with theme.applied(style):
+            paths += [*theme.save(render.figure(chart, style, width), out / chart.name, formats), table]
+        if captions is not None:
+            captions.append((chart.name, chart.full_caption))
+    return paths, None
+
+
+def _draw(run: Run, out: Path, formats: Sequence[str], name: str) -> Result:
+    """Write one figure of a run."""
+    from eraft_analysis.plots import frame
+    from eraft_analysis.plots.figures.plotted import HEADER, plotted
+
+    if name in CHARTS:
+        from eraft_analysis.plots.charts.view import view
+        from eraft_analysis.results.study import Member, Study
+
+        return _chart(view(Study([Member(run, run.path.name, {})], run.warn)), name, out, formats)
+    with theme.applied():
+        figure = FIGURES[name](run)
+        if figure is None:
+            return [], (f"{name}: the run did not record what it shows", True)
+        if (reason := frame.why_empty(figure)) is not None:
+            return [], (f"{name}: {reason}", False)
+        table = _write(out / f"{name}{_VALUES}", csv_text([HEADER, *plotted(figure)]))
+        return [*theme.save(figure, out / name, formats), table], None
+
+
+def _plot_run(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn) -> list[Result]:
+    # A process must not be doubled once it has threads, which polars starts.
+    if len(names) > 1 and (os.cpu_count() or 1) > 1 and hasattr(os, "fork") and "polars" not in sys.modules:
+        return _plot_side_by_side(run_dir, out, formats, names, warn)
+    return _plot_in_turn(run_dir, out, formats, names, warn)
+
+
+def _plot_in_turn(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn) -> list[Result]:
+    from eraft_analysis.traces.run import Run
+
+    run = Run(run_dir, warn)
+    return [_draw(run, out, formats, name) for name in names]
+
+
+def _plot_side_by_side(
+    run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn
+) -> list[Result]:
+    """Draw figures on two CPU cores; warnings about the run appear once."""
+    from concurrent.futures import ProcessPoolExecutor
+    from multiprocessing import get_context
+
+    try:
+        # They end after a few figures, and would spend a sixth of their time looking for garbage.
+        processes = ProcessPoolExecutor(2, get_context("fork"), initializer=gc.disable)
+    except OSError:
+        # Their locks lie in /dev/shm, which is read-only in some containers.
+        return _plot_in_turn(run_dir, out, formats, names, warn)
+    results, warn_once = [], cache(warn)
+    with processes:
+        for result, warnings in processes.map(partial(_plot_one, run_dir, out, formats), names):
+            results.append(result)
+            for warning in warnings:
+                warn_once(warning)
+    return results
+
+
+def _plot_one(run_dir: Path, out: Path, formats: Sequence[str], name: str) -> tuple[Result, list[str]]:
+    """Draw one figure in a process that is there for nothing else; returns what was odd about the run so far, too."""
+    run, warnings = _opened(run_dir)
+    return _draw(run, out, formats, name), warnings
+
+
+@cache
+def _opened(run_dir: Path) -> tuple[Run, list[str]]:
+    from eraft_analysis.traces.run import Run
+
+    warnings: list[str] = []
+    return Run(run_dir, warnings.append), warnings

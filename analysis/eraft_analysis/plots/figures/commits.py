@@ -1,0 +1,49 @@
+"""How long leaders waited for a majority, against the round trip to it: what replication costs beyond distance."""
+
+from __future__ import annotations
+
+import numpy as np
+from matplotlib.figure import Figure
+from matplotlib.lines import Line2D
+
+from eraft_analysis.plots import frame, theme
+from eraft_analysis.traces.commits import commits
+from eraft_analysis.traces.run import Run
+
+NAME = "commits"
+TITLE = "Commit latency at the leader, on the wire"
+
+
+def draw(run: Run) -> Figure | None:
+    """Draw the distribution for each leader; no figure for a run whose messages were not read from packets."""
+    if not run.has("wire"):
+        return None
+    rows = commits(run)
+    if rows.is_empty():
+        is_bare = run.trace("wire").is_empty()
+        reason = (
+            run.why_empty("wire")
+            if is_bare
+            else "wire.csv shows no entry that a majority acknowledged after the warm-up"
+        )
+        return frame.without_data(run, TITLE, [reason])
+    made = frame.figure(run, TITLE, height=2.9)
+    panel = made.subplots()
+    handles = []
+    for number, ((leader,), part) in enumerate(rows.group_by("leader", maintain_order=True)):
+        values = part["latency_ms"].sort().to_numpy()
+        style = {"color": theme.colour(number), "linestyle": theme.dash(number)}
+        panel.step(values, np.arange(1, len(values) + 1) / len(values), where="post", gid="cdf", **style)
+        handles.append(Line2D([], [], label=f"{leader} (n = {len(values):,})", **style))
+        trip = part["rtt_ms"].median()
+        if trip is not None:
+            line = panel.axvline(trip, color=theme.colour(number), linewidth=0.9, dashes=(1, 1.2), gid="rtt")
+            line.set_label(f"round trip to its nearest majority: {trip:,.1f} ms")
+            handles.append(line)
+    # The slowest would leave no room for all others.
+    panel.set_xlim(right=1.05 * max(rows["latency_ms"].quantile(0.99), rows["rtt_ms"].max() or 0))
+    panel.set_ylim(0, 1.005)
+    panel.set_xlabel("Time from first send to acknowledgement by a majority (ms)")
+    panel.set_ylabel("Share of batches")
+    frame.legend(made, handles)
+    return made

@@ -1,0 +1,147 @@
+"""A run at a glance: load, fleet size and latency on one time axis."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import numpy as np
+import polars as pl
+from matplotlib.artist import Artist
+from matplotlib.axes import Axes
+from matplotlib.figure import Figure
+from matplotlib.lines import Line2D
+from matplotlib.ticker import MaxNLocator
+
+from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots.figures.windows import lengths, log_milliseconds, rate_axis
+from eraft_analysis.plots.timeline import timeline
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.fleet import fleet_sizes, time_averages
+from eraft_analysis.traces.run import ALL, READS, Run
+
+NAME = "overview"
+TITLE = "Load, fleet and latency"
+
+_OFFERED: dict[str, Any] = {"color": theme.BLACK, "linewidth": 0.9, "linestyle": (0, (4, 1.2))}
+_GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.2}
+_ROLES = {"voters": theme.GREY, "learners": theme.PURPLE, "secretaries": theme.ORANGE, "observers": theme.SKY}
+#: Nodes that do not serve are hatched, above those that do.
+_STATES = {
+    "starting": (theme.GREY, "...."),
+    "catching up": (theme.BLUE, "|||||"),
+    "draining": (theme.VERMILLION, "xxxx"),
+}
+_PERCENTILES: dict[str, dict[str, Any]] = {"p99": {"linewidth": 1.2}, "p50": {"linewidth": 0.7, "alpha": 0.55}}
+#: More revocations than this would hide the fleet: they become a row of ticks above it.
+_MOST_CROSSES = 60
+
+
+def draw(run: Run) -> Figure:
+    """Draw three panels, each with its own legend; the figure's legend names the faults and elections."""
+    if run.trace("availability").is_empty() and run.trace("latency_windows").is_empty():
+        return frame.without_data(run, TITLE, [run.why_empty("availability"), run.why_empty("latency_windows")])
+    made = timeline(run, TITLE, [1.2, 1.05, 1.35])
+    parts = (("load", "Rate (ops/s)", _load), ("fleet", "Nodes", _fleet), ("latency", "Latency (ms)", _latency))
+    for panel, (title, label, part) in zip(made.panels, parts, strict=True):
+        handles = part(panel, run, made.clock.seconds)
+        frame.panel_title(panel, title)
+        panel.set_ylabel(label)
+        if handles:
+            frame.panel_legend(panel, handles)
+        else:
+            frame.say_no_data(panel)
+            panel.set_yticks([])
+    return made.finish()
+
+
+def _load(panel: Axes, run: Run, unit: float) -> list[Artist]:
+    """Both rates are by intended start, so the gap between them is the operations that missed the SLO."""
+    rows = bins.served(run, ALL, bins.printed_width(run)).filter(pl.col("start_s") < run.load_end)
+    if rows.is_empty():
+        return []
+    rows = rows.with_columns(pl.col("end_s").clip(upper_bound=run.load_end))
+    offered = rows["offered"] / lengths(run, rows)
+    good = offered * rows["within_slo_ratio"].fill_null(0)
+    handles: list[Artist] = [
+        frame.handle(run, "offered", **_OFFERED),
+        frame.handle(run, "goodput (within the SLO)" if run.manifest.slo_ms else "goodput", **_GOOD),
+    ]
+    if not run.has_gaps:
+        starts, ends = (rows[name].to_numpy() / unit for name in ("start_s", "end_s"))
+        (x, low), (_, high) = (frame.with_gaps(starts, ends, rate.to_numpy()) for rate in (good, offered))
+        panel.fill_between(x, 0, low, color=theme.GREEN, alpha=0.15, linewidth=0)
+        missed = "failed or too slow" if run.manifest.slo_ms else "failed or stalled"
+        handles.append(panel.fill_between(x, low, high, color=theme.VERMILLION, alpha=0.4, linewidth=0, label=missed))
+    frame.series(panel, run, unit, rows, good, gid="goodput", **_GOOD)
+    frame.series(panel, run, unit, rows, offered, gid="offered", **_OFFERED)
+    rate_axis(panel)
+    return handles
+
+
+def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
+    sizes = fleet_sizes(run)
+    roles = sizes.columns[1:]
+    if not roles:
+        return []
+    changed, counts = sizes["at_s"].to_numpy(), sizes.select(roles).to_numpy().T
+    edges, heights = np.append(changed, max(run.duration, changed[-1])), counts
+    if len(changed) > bins.MOST_PRINTED:
+        edges, heights = time_averages(edges, counts, np.linspace(edges[0], edges[-1], bins.MOST_PRINTED + 1))
+    handles: list[Artist] = []
+    below = np.zeros(heights.shape[1])
+    for role, height in zip(roles, heights, strict=True):
+        style = {"fill": True, "linewidth": 0, **_area(role)}
+        handles.append(panel.stairs(below + height, edges / unit, baseline=below, label=role, gid=role, **style))
+        below = below + height
+    top = below.max()
+    panel.set_ylim(0, top * 1.15)
+    panel.yaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, steps=[1, 2, 5, 10]))
+    revoked = run.trace("revocations", ["at_s"])["at_s"].to_numpy()
+    if len(revoked):
+        mark: dict[str, Any] = {"marker": "x", "markersize": 5, "markeredgewidth": 1.3}
+        # At the size of the fleet just before.
+        places = counts.sum(axis=0)[np.maximum(np.searchsorted(changed, revoked) - 1, 0)]
+        label = f"revocation ({len(revoked):,})"
+        handles.append(Line2D([], [], color=theme.VERMILLION, linestyle="", label=label, **mark))
+        if len(revoked) > _MOST_CROSSES:
+            places = np.full(len(revoked), top * 1.08)
+            mark = {"marker": "|", "markersize": 5, "markeredgewidth": 0.5}
+            handles[-1].set(**mark)
+            mark["alpha"] = float(np.clip(500 / len(revoked), 0.05, 1))
+        panel.plot(revoked / unit, places, color=theme.VERMILLION, linestyle="", gid="revocation", zorder=3, **mark)
+    return handles
+
+
+def _area(name: str) -> dict[str, Any]:
+    if name in _ROLES:
+        return {"facecolor": (_ROLES[name], 0.4 if name == "voters" else 0.65)}
+    colour, hatch = _STATES[name]
+    return {"facecolor": (colour, 0.1), "edgecolor": colour, "hatch": hatch}
+
+
+def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
+    handles: list[Artist] = []
+    for operation in _most_frequent(run):
+        colour = theme.BLUE if operation in READS else theme.VERMILLION
+        rows = bins.latencies(run, ALL, operation, bins.printed_width(run))
+        for name, style in _PERCENTILES.items():
+            if run.has_gaps and name == "p50":
+                style = {"linestyle": "--"}
+            frame.series(panel, run, unit, rows, rows[f"{name}_ms"], gid=name, color=colour, **style)
+            handles.append(frame.handle(run, f"{operation} p99" if name == "p99" else name, color=colour, **style))
+        limit = run.slo_ms(operation)
+        if limit is not None:
+            # Equal limits show through each other's gaps.
+            dotted = (0 if operation in READS else 2, (1.5, 2.5))
+            handles.append(panel.axhline(limit, color=colour, linewidth=1.0, linestyle=dotted, label="SLO", gid="slo"))
+    if handles:
+        log_milliseconds(panel)
+    return handles
+
+
+def _most_frequent(run: Run) -> list[str]:
+    """The kind of read and the kind of write that succeeded most often; the figure `latency` has all kinds."""
+    rows = run.trace("latency_windows").filter((pl.col("site") == ALL) & (pl.col("count") > 0))
+    counts = dict(rows.group_by("operation").agg((pl.col("count") * pl.col("weight")).sum()).iter_rows())
+    kinds = [[name for name in run.operations if name in counts and (name in READS) == read] for read in (True, False)]
+    return [max(names, key=counts.__getitem__) for names in kinds if names]

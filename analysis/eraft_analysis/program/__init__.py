@@ -1,0 +1,1 @@
+"""Calls to the `eraft` program: specs, sweeps and explanations."""

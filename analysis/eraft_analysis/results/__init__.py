@@ -1,0 +1,1 @@
+"""Many runs: their labels, their metrics, and statistics over seeds."""

@@ -1,0 +1,64 @@
+"""The table of a plan whose tasks were run one by one: `eraft run DIR/tasks/NAME.yaml --world local --out DIR/NAME`.
+
+`eraft sweep` leaves a table of its own, of simulated runs.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.traces.run import ALL, READS
+
+PLAN = "plan.json"
+_COUNTS = ("offered", "ok", "failed", "unknown", "goodput_per_s")
+_LATENCIES = ("p50_ms", "p95_ms", "p99_ms")
+
+
+def table(directory: Path, columns: Sequence[str]) -> list[dict[str, str]]:
+    """A row for each task of the plan in a directory that has a run which went on to its end; none without a plan."""
+    path = directory / PLAN
+    if not path.is_file():
+        return []
+    rows = []
+    try:
+        plan = json.loads(path.read_text(encoding="utf-8"))
+        for task in plan["tasks"]:
+            path = directory / task["run"] / "manifest.json"
+            if not path.is_file():
+                continue
+            manifest = json.loads(path.read_text(encoding="utf-8"))
+            if not manifest["complete"]:
+                continue
+            axes = dict(zip(plan["axes"], task["values"], strict=True))
+            neutral = dict.fromkeys(columns, "")
+            rows.append({"run": task["run"], **axes, **{**neutral, **_measures(manifest), "run": task["run"]}})
+    except (OSError, UnicodeDecodeError, ValueError, KeyError, TypeError) as error:
+        raise AnalysisError(f"{path}: cannot be read: {error!r}") from error
+    return rows
+
+
+def _measures(manifest: Mapping[str, Any]) -> dict[str, str]:
+    """What a manifest says of a run, by the names that the table of a sweep has for it."""
+    summary = manifest["summary"]
+    lines = [line for line in summary["operations"] if line["site"] == ALL]
+    every = next(line for line in lines if line["operation"] == ALL)
+    found = {
+        "measured_s": summary["load_s"] - summary["warmup_s"],
+        **{"operations" if name == "offered" else name: every[name] for name in _COUNTS},
+        "elections": summary["elections"],
+        "leaderless_ms": summary["leaderless_ms"],
+        "unavailable_ms": summary["unavailable_ms"],
+        "verdict": manifest["verdict"],
+    }
+    for kind in ("read", "write"):
+        # Percentiles of several kinds of operations do not add up.
+        alike = [
+            line for line in lines if line["operation"] != ALL and (line["operation"] in READS) == (kind == "read")
+        ]
+        if len(alike) == 1:
+            found |= {f"{kind}_{name}": alike[0].get(name) for name in _LATENCIES}
+    return {name: "" if value is None else str(value) for name, value in found.items()}

@@ -1,0 +1,202 @@
+"""Time series for drawing: the window rows of a trace, or their estimates for equal bins of time.
+
+Each series takes the `width` of its bins. Without one, only a weighted run is binned, by `bin_width`.
+
+The windows of a weighted run have any length and weight, and there may be millions. Each is spread over the time that
+it stands for, so bins have the columns of windows, weight 1, and no gaps where time was skipped.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+
+import numpy as np
+import polars as pl
+
+from eraft_analysis.traces.manifest import seconds
+from eraft_analysis.traces.run import ALL, READS, Run
+
+MOST_BINS = 1000
+#: A printed figure has fewer: more than about 50 per inch look like noise.
+MOST_PRINTED = 360
+#: The lengths of printed bins. None is between 3 h and a day, which would turn a daily cycle into a zigzag.
+_ROUND = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800)
+_DAY = 86400
+
+#: The percentiles that a window records, with their shares.
+_RECORDED = {"p50_ms": 0.5, "p90_ms": 0.9, "p95_ms": 0.95, "p99_ms": 0.99, "p999_ms": 0.999, "max_ms": 1.0}
+#: The percentiles that bins have.
+_ESTIMATED = ("p50_ms", "p95_ms", "p99_ms")
+#: Bisection steps on a logarithmic scale: five decades are narrowed to 0.1 %.
+_STEPS = 14
+_LEAST_MS = 1e-3
+
+_LENGTH = pl.col("end_s") - pl.col("start_s")
+
+
+def window_length(run: Run) -> float:
+    """The spec's `record.windows` in seconds."""
+    record = run.manifest.spec.get("record")
+    return (seconds(record.get("windows")) if isinstance(record, Mapping) else None) or 1.0
+
+
+def bin_width(run: Run) -> float:
+    """The length of a bin in seconds: the smallest multiple of `record.windows` that gives at most `MOST_BINS`."""
+    return window_length(run) * max(math.ceil(run.load_end / window_length(run) / MOST_BINS), 1)
+
+
+def round_width(length: float, window: float, most: int) -> float:
+    """A round multiple of a window that cuts a length of time into at most this many bins."""
+    least = length / most
+    if least <= window:
+        return window
+    wanted = next((width for width in _ROUND if width >= least), _DAY * math.ceil(least / _DAY))
+    return window * math.ceil(wanted / window - 1e-9)
+
+
+def printed_width(run: Run) -> float | None:
+    """The length of a bin in a run's figures; None if they can show its windows as recorded."""
+    width = round_width(run.load_end, window_length(run), MOST_PRINTED)
+    return width if run.is_weighted or (width > window_length(run) and not run.has_gaps) else None
+
+
+def _width(run: Run, width: float | None) -> float | None:
+    return width or (bin_width(run) if run.is_weighted else None)
+
+
+def availability(run: Run, site: str, operation: str, width: float | None = None) -> pl.DataFrame:
+    """The operations offered by a site, and the shares of them that succeeded and met the SLO, in order of time."""
+    rows = _of(run.trace("availability"), site, operation)
+    if not (width := _width(run, width)):
+        return rows
+    good = pl.col("within_slo_ratio").fill_null(0) * pl.col("offered")
+    pieces = _pieces(run, rows.with_columns(good=good), width)
+    some = pl.when(pl.col("offered") > 0).then(pl.col("offered"))
+    return _summed(pieces, ("offered", "ok", "failed", "unknown", "good")).with_columns(
+        success_ratio=pl.col("ok") / some, within_slo_ratio=pl.col("good") / some
+    )
+
+
+def served(run: Run, operation: str, width: float | None = None) -> pl.DataFrame:
+    """The `availability` of all sites, but a window that overlaps an outage counts only as many as succeeded in it.
+
+    `availability.csv` counts an operation where it began. Clients that retry until an outage is over would hide it.
+    """
+    rows, ended = availability(run, ALL, operation, width), completions(run, ALL, operation, width)
+    outages = run.trace("outages")
+    if operation != ALL:
+        outages = outages.filter(pl.col("kind") == ("read" if operation in READS else "write"))
+    if rows.is_empty() or outages.is_empty() or not run.has("latency_windows"):
+        return rows
+    start, end = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
+    begun = np.searchsorted(np.sort(outages["start_s"].to_numpy()), end)
+    is_out = begun > np.searchsorted(np.sort(outages["end_s"].to_numpy()), start, side="right")
+    passed = np.append(0.0, ended["count"].cast(pl.Float64).cum_sum().to_numpy())
+    middles = ((ended["start_s"] + ended["end_s"]) / 2).to_numpy()
+    count = passed[np.searchsorted(middles, end)] - passed[np.searchsorted(middles, start)]
+    limit = np.where(is_out, count / np.maximum(rows["offered"].to_numpy(), 1e-9), 1.0)
+    ratios = pl.col("success_ratio", "within_slo_ratio")
+    return rows.with_columns(ratios.clip(upper_bound=pl.Series(limit)))
+
+
+def completions(run: Run, site: str, operation: str, width: float | None = None) -> pl.DataFrame:
+    """The count and the goodput of a site's successful operations by the time of their end."""
+    rows = _of(run.trace("latency_windows"), site, operation)
+    if not (width := _width(run, width)):
+        return rows
+    pieces = _pieces(run, rows.with_columns(good=pl.col("goodput_per_s") * _LENGTH), width)
+    return _summed(pieces, ("count", "good")).with_columns(goodput_per_s=pl.col("good") / _LENGTH)
+
+
+def latencies(run: Run, site: str, operation: str, width: float | None = None) -> pl.DataFrame:
+    """The latency percentiles of a site's operations, wherever any succeeded; bins have p50, p95 and p99."""
+    rows = _of(run.trace("latency_windows"), site, operation).filter(pl.col("count") > 0)
+    if not (width := _width(run, width)):
+        return rows
+    pieces = _pieces(run, rows, width)
+    if pieces.is_empty():
+        return rows.clear()
+    start = pl.col("bin") * width
+    return _summed(pieces, ("count",)).with_columns(
+        *(pl.Series(name, values) for name, values in _pooled_percentiles(pieces).items()),
+        start_s=start,
+        end_s=(start + width).clip(upper_bound=run.load_end),
+    )
+
+
+def node_traffic(run: Run, rows: pl.DataFrame, width: float | None = None) -> pl.DataFrame:
+    """The bytes sent and the CPU load in one node's rows of `traffic.csv`; a bin is a leader's if most of it is."""
+    rows = rows.sort("start_s", maintain_order=True)
+    if not (width := _width(run, width)):
+        return rows
+    rows = rows.with_columns(
+        time=_LENGTH,
+        led=_LENGTH * (pl.col("role") == "leader"),
+        busy=_LENGTH * pl.col("cpu_busy_ratio"),
+        observed=_LENGTH * pl.col("cpu_busy_ratio").is_not_null(),
+    )
+    return _summed(_pieces(run, rows, width), ("bytes_out", "time", "led", "busy", "observed")).with_columns(
+        cpu_busy_ratio=pl.when(pl.col("observed") > 0).then(pl.col("busy") / pl.col("observed")),
+        role=pl.when(2 * pl.col("led") > pl.col("time")).then(pl.lit("leader")),
+    )
+
+
+def _of(rows: pl.DataFrame, site: str, operation: str) -> pl.DataFrame:
+    chosen = rows.filter((pl.col("site") == site) & (pl.col("operation") == operation))
+    return chosen.sort("start_s", maintain_order=True)
+
+
+def _pieces(run: Run, rows: pl.DataFrame, width: float) -> pl.DataFrame:
+    """Cut the time that each row stands for at the bins' edges; `factor` turns a row's counts into those of a piece.
+
+    Bins end with the load: what follows is a few stragglers.
+    """
+    own = rows["start_s"].to_numpy()
+    start, end = run.segments.spans(own, rows["end_s"].to_numpy())
+    weight = rows["weight"].to_numpy()
+    # While a run is being written, a weighted window may be on disk before its segment is.
+    is_placed = (weight == 1) | (end > rows["end_s"].to_numpy())
+    end = np.minimum(end, run.load_end)
+    first = np.floor(start / width + 1e-9).astype(np.int64)
+    last = np.maximum(np.ceil(end / width - 1e-9).astype(np.int64) - 1, first)
+    counts = np.where(is_placed & (end > start), last - first + 1, 0)
+    row = np.repeat(np.arange(len(rows)), counts)
+    number = first[row] + np.arange(len(row)) - np.repeat(np.cumsum(counts) - counts, counts)
+    low, high = np.maximum(start[row], number * width), np.minimum(end[row], (number + 1) * width)
+    columns = {"bin": number, "start_s": low, "end_s": high, "factor": weight[row] * (high - low) / (end - start)[row]}
+    numbers = rows.select(pl.selectors.numeric())
+    return numbers[row].with_columns(pl.Series(name, values) for name, values in columns.items()).sort("bin")
+
+
+def _summed(pieces: pl.DataFrame, counts: Sequence[str]) -> pl.DataFrame:
+    sums = [(pl.col(name) * pl.col("factor")).sum() for name in counts]
+    return pieces.group_by("bin", maintain_order=True).agg(pl.col("start_s").min(), pl.col("end_s").max(), *sums)
+
+
+def _pooled_percentiles(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
+    """Estimate each bin's percentiles from the weighted mixture of its windows' distributions.
+
+    Percentiles cannot be averaged: a short stall would distort a bin of hours, or vanish from it. Each window's CDF is
+    taken as linear between its recorded percentiles. The result lies between the smallest and the largest value that
+    the windows have for the percentile, so it is exact where they agree.
+    """
+    _, firsts, group = np.unique(pieces["bin"].to_numpy(), return_index=True, return_inverse=True)
+    mass = (pieces["count"] * pieces["factor"]).to_numpy()
+    total = np.add.reduceat(mass, firsts)
+    knots = {name: np.maximum(pieces[name].to_numpy(), _LEAST_MS) for name in _RECORDED}
+    # Nothing is recorded below the median: the slope above it continues, down to a latency of 0 at most.
+    least = np.maximum(knots["p50_ms"] - 1.25 * (knots["p90_ms"] - knots["p50_ms"]), 0)
+    upper = np.array(list(knots.values()))
+    spread = np.maximum(np.diff(upper, axis=0, prepend=[least]), 1e-9)
+    shares = np.diff([0.0, *_RECORDED.values()])[:, np.newaxis]
+    found = {}
+    for name in _ESTIMATED:
+        low, high = np.minimum.reduceat(knots[name], firsts), np.maximum.reduceat(knots[name], firsts)
+        for _ in range(_STEPS):
+            middle = np.sqrt(low * high)
+            above = (shares * np.clip((upper - middle[group]) / spread, 0, 1)).sum(axis=0)
+            is_reached = np.add.reduceat(mass * (1 - above), firsts) >= _RECORDED[name] * total
+            low, high = np.where(is_reached, low, middle), np.where(is_reached, middle, high)
+        found[name] = high
+    return found

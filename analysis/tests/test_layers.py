@@ -1,0 +1,54 @@
+"""The packages import in one direction."""
+
+import ast
+from pathlib import Path
+
+import pytest
+
+from eraft_analysis._deprecated import MOVED
+
+ANALYSIS = Path(__file__).parents[1]
+#: Each may import those of earlier rows.
+LAYERS = [
+    ["eraft_policy", "errors", "_deprecated"],
+    ["traces", "__init__"],
+    ["results"],
+    ["program", "plots"],
+    ["report", "api"],
+    ["evaluate", "design"],
+    ["reproduce"],
+    ["cli"],
+    ["__main__", "eraft"],
+]
+LEVELS = {name: level for level, names in enumerate(LAYERS) for name in names}
+SOURCES = {".".join(path.relative_to(ANALYSIS).with_suffix("").parts): path for path in ANALYSIS.glob("eraft*/**/*.py")}
+
+
+def layer(module):
+    return module.removeprefix("eraft_analysis.").split(".")[0]
+
+
+def imports(of):
+    for module, path in SOURCES.items():
+        for node in ast.walk(ast.parse(path.read_bytes())) if layer(module) == of else ():
+            if isinstance(node, ast.Import):
+                yield from ((module, alias.name) for alias in node.names)
+            elif isinstance(node, ast.ImportFrom):
+                assert not node.level, f"{module} has a relative import"
+                yield from ((module, f"{node.module}.{alias.name}") for alias in node.names)
+
+
+def test_every_module_has_a_layer():
+    assert set(map(layer, SOURCES)) == set(LEVELS)
+
+
+@pytest.mark.parametrize("name", LEVELS)
+def test_a_layer_imports_only_lower_ones_and_by_their_current_names(name):
+    ours = [(module, imported) for module, imported in imports(name) if imported.startswith("eraft")]
+    assert not [pair for pair in ours if f"{pair[1]}.".startswith(tuple(f"eraft_analysis.{old}." for old in MOVED))]
+    assert not [pair for pair in ours if layer(pair[1]) != name and LEVELS[layer(pair[1])] >= LEVELS[name]]
+
+
+@pytest.mark.parametrize("name", ["traces", "results", "program"])
+def test_data_is_read_without_matplotlib(name):
+    assert not [pair for pair in imports(name) if pair[1].startswith("matplotlib")]
