@@ -1,0 +1,27 @@
+"""The wheel's `eraft` command, and `python -m eraft`: replaces this process with the binary."""
+
+import os
+import signal
+import sys
+
+from eraft._program import environment, find_program
+from eraft_analysis.errors import AnalysisError
+
+
+def main() -> int:
+    """Execute the binary; return exit code 2 if that fails."""
+    # Python ignores these signals, and the binary would inherit that.
+    for number in (signal.SIGPIPE, signal.SIGXFSZ):
+        signal.signal(number, signal.SIG_DFL)
+    try:
+        program = find_program()
+        os.execve(program, [program, *sys.argv[1:]], environment())
+    except AnalysisError as error:
+        print(f"eraft: {error}", file=sys.stderr)
+    except OSError as error:
+        print(f"eraft: cannot start {error.filename}: {error.strerror}", file=sys.stderr)
+    return 2
+
+
+if __name__ == "__main__":
+    sys.exit(main())
