@@ -46,6 +46,11 @@ struct RunCommand: ParsableCommand {
       """)
   var watch = false
 
+  @Option(help: ProgressFile.help, completion: .file())
+  var progressFile: String?
+
+  func validate() throws { try ProgressFile.validate(progressFile) }
+
   func run() throws {
     let loaded: LoadedSpec
     do {
@@ -94,10 +99,13 @@ struct RunCommand: ParsableCommand {
     var progress = ProgressLine(isTerminal: isatty(STDERR_FILENO) == 1)
     let began = DispatchTime.now().uptimeNanoseconds
     func wallSeconds() -> Double { Double(DispatchTime.now().uptimeNanoseconds - began) / 1e9 }
+    let file = progressFile.map { ProgressFile(path: $0, total: spec.duration.seconds, unit: .seconds, out: directory) }
+    defer { file?.finish() }
     do {
       let isInterrupted = { interruption.wasAsked }
       let report = { (step: RunProgress) in
         page?.update()
+        file?.update(done: step.done.seconds, wallSeconds: wallSeconds())
         if let keys = step.keys {
           return StandardError.write(progress.update(keys: keys.present, of: keys.total, wallSeconds: wallSeconds()))
         }

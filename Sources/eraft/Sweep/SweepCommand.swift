@@ -75,7 +75,11 @@ struct SweepCommand: ParsableCommand {
       "An option for sbatch, such as --sbatch --partition=long. Can be repeated.", valueName: "option"))
   var sbatch: [String] = []
 
+  @Option(help: ProgressFile.help, completion: .file())
+  var progressFile: String?
+
   func validate() throws {
+    try ProgressFile.validate(progressFile)
     if let jobs, !(1...1_024).contains(jobs) { throw ValidationError("--jobs must be between 1 and 1024, not \(jobs)") }
     if !sbatch.isEmpty, !slurm { throw ValidationError("--sbatch requires --slurm") }
     if spec == nil {
@@ -132,15 +136,31 @@ struct SweepCommand: ParsableCommand {
         directory = plan ?? "."
         sweep = try SweepPlan(directory: directory)
       }
+      if let task, task.numbers.upperBound > sweep.tasks.count {
+        throw SweepRefusal("--task: found \(task.numbers.upperBound), expected at most \(sweep.tasks.count)")
+      }
+      let selected = task?.indices ?? sweep.tasks.indices
+      let file = progressFile.map { ProgressFile(path: $0, total: Double(selected.count), unit: .runs, out: directory) }
+      file?.update(
+        done: Double(sweep.results(in: directory)[selected].count(where: \.isComplete)), wallSeconds: seconds())
+      defer { file?.finish(done: Double(sweep.results(in: directory)[selected].count { !$0.isMissing })) }
+      let report = { @Sendable (step: SweepProgress) in
+        file?.update(done: Double(step.ended), wallSeconds: seconds())
+        progress(step, seconds())
+      }
       var outcome =
         if spec != nil, plan != nil {
           CommandOutcome(output: [Self.explanation(of: sweep, in: directory)])
         } else if gather {
           try SweepReport.gather(sweep, sweep.results(in: directory), in: directory).outcome()
+        } else if task != nil {
+          try make(sweep.tasks[selected], of: sweep, in: directory, isInterrupted) {
+            file?.update(done: Double($0), wallSeconds: seconds())
+          }
         } else if slurm {
-          try submit(sweep, in: directory, isInterrupted, { progress($0, seconds()) }, seconds, ask)
+          try submit(sweep, in: directory, isInterrupted, report, seconds, ask)
         } else {
-          try make(sweep, in: directory, isInterrupted, { progress($0, seconds()) }, seconds)
+          try make(sweep, in: directory, isInterrupted, report, seconds)
         }
       outcome.errors = warnings + outcome.errors
       return outcome
@@ -166,19 +186,12 @@ struct SweepCommand: ParsableCommand {
       """
   }
 
-  /// Executes the selected tasks, or all, on this machine.
+  /// Executes all tasks on this machine.
   private func make(
     _ plan: SweepPlan, in directory: String, _ isInterrupted: @escaping @Sendable () -> Bool,
     _ progress: @escaping @Sendable (SweepProgress) -> Void, _ seconds: () -> Double
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
-    if let task {
-      guard task.numbers.upperBound <= plan.tasks.count else {
-        throw SweepRefusal("--task: found \(task.numbers.upperBound), expected at most \(plan.tasks.count)")
-      }
-      return make(
-        plan.tasks[task.numbers.lowerBound - 1..<task.numbers.upperBound], of: plan, in: directory, isInterrupted)
-    }
     let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
     // Other processes may be executing the same plan; a random start reduces duplicate work.
     let results = plan.execute(
@@ -187,12 +200,16 @@ struct SweepCommand: ParsableCommand {
       .outcome(wallSeconds: seconds(), wasInterrupted: isInterrupted())
   }
 
+  /// Executes the tasks of `--task` in order. `progress` receives the number that have ended.
   private func make(
-    _ tasks: ArraySlice<SweepTask>, of plan: SweepPlan, in directory: String, _ isInterrupted: () -> Bool
-  ) -> CommandOutcome {
+    _ tasks: ArraySlice<SweepTask>, of plan: SweepPlan, in directory: String, _ isInterrupted: () -> Bool,
+    progress: (Int) -> Void
+  ) throws -> CommandOutcome {
+    try plan.refuseOtherProgram(in: directory)
     var (outcome, results) = (CommandOutcome(), [SweepResult]())
     for task in tasks where !isInterrupted() {
-      let result = task.make(of: plan, in: directory, isInterrupted: isInterrupted, passed: { _ in })
+      let result = task.make(
+        of: plan, in: directory, isInterrupted: isInterrupted, passed: { _ in progress(results.count) })
       results.append(result)
       switch result {
       case .complete(let measures):

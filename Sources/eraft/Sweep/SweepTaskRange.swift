@@ -4,6 +4,9 @@ import ArgumentParser
 struct SweepTaskRange: ExpressibleByArgument, Hashable {
   var numbers: ClosedRange<Int>
 
+  /// The positions of these tasks in a plan.
+  var indices: Range<Int> { numbers.lowerBound - 1..<numbers.upperBound }
+
   init?(argument: String) {
     let ends = argument.split(separator: ".", omittingEmptySubsequences: false).map { Int($0) }
     switch ends.count {
