@@ -27,6 +27,7 @@ struct EraftCommand: AsyncParsableCommand {
 
   /// Runs the command that the process was started with.
   static func main() async {
+    PolicyLibrary.export()
     do {
       var command = try parseAsRoot()
       if var command = command as? any AsyncParsableCommand {

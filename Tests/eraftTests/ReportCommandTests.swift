@@ -13,18 +13,28 @@ struct ReportCommandTests {
       atPath: "\(scratch.path)/analysis/eraft_analysis", withIntermediateDirectories: true)
     _ = try scratch.file("analysis/eraft_analysis/__main__.py", "")
     let python = "\(scratch.path)/.venv/bin/python"
-    let found = Analysis.find(from: ["/", "\(scratch.path)/.build/release"], path: "") { $0 == python }
+    let found = Analysis.find(programDirectory: "\(scratch.path)/.build/release", workingDirectory: "/", path: "") {
+      $0 == python
+    }
     #expect(found == Analysis(command: [python, "-m", "eraft_analysis"]))
+
+    // An installation ignores the checkout that it is called in.
+    for (interpreter, command) in [(nil, ["/lib/eraft-analysis"]), ("/py", ["/py", "-P", "-m", "eraft_analysis"])] {
+      let own = Analysis.find(
+        interpreter: interpreter, programDirectory: "/lib", workingDirectory: scratch.path, path: ""
+      ) { _ in true }
+      #expect(own?.command == command)
+    }
   }
 
   @Test("An environment without the analysis beside it is passed over for the installed one")
   func passesOver() throws {
     let scratch = try Scratch()
-    let found = Analysis.find(from: [scratch.path], path: "/a:/b") {
+    let found = Analysis.find(programDirectory: "/", workingDirectory: scratch.path, path: "/a:/b") {
       $0 == "\(scratch.path)/.venv/bin/python" || $0 == "/b/eraft-analysis"
     }
     #expect(found == Analysis(command: ["/b/eraft-analysis"]))
-    #expect(Analysis.find(from: [scratch.path], path: "/a") { _ in false } == nil)
+    #expect(Analysis.find(programDirectory: "/", workingDirectory: scratch.path, path: "/a") { _ in false } == nil)
   }
 
   @Test("Names that begin with a dash stay names of directories")

@@ -5,7 +5,7 @@ import Testing
 
 /// The analysis of this checkout; nil before `make python`.
 private let analysis = Analysis.find(
-  from: [URL(fileURLWithPath: #filePath).deletingLastPathComponent().path], path: "")
+  programDirectory: URL(fileURLWithPath: #filePath).deletingLastPathComponent().path, workingDirectory: "/", path: "")
 
 @Suite("Runs that are watched", .enabled(if: analysis != nil, "make python installs the analysis"))
 struct WatchTests {

@@ -1,6 +1,7 @@
 import Foundation
 import RaftBase
 import RaftExperiment
+import RaftExperimentEngine
 import RaftTraces
 
 /// A sweep as stored in its directory: numbered tasks, each with its own spec.
@@ -56,7 +57,7 @@ package struct SweepPlan: Hashable, Sendable {
     var inputs = PolicyInputs()
     return sweep.runs.map(\.spec.policy).map { policy in
       guard case .external(let command, _, _) = policy.choice else { return PolicyInputs.Fingerprint() }
-      return inputs.fingerprint(of: command, parameters: policy.parameters)
+      return inputs.fingerprint(of: PythonInterpreter.substitute(in: command), parameters: policy.parameters)
     }
   }
 

@@ -1,32 +1,39 @@
 import Foundation
 import RaftBase
+import RaftExperimentEngine
 
-/// The package `eraft_analysis` as it is installed here: a command that runs it.
+/// The command that runs the Python package `eraft_analysis`.
 struct Analysis: Hashable {
-  /// The program, and the arguments that come before all others.
+  /// The program and its leading arguments.
   var command: [String]
 
-  /// What is said when there is none.
+  /// The error message if none is found.
   static let refusal = """
-    eraft: found no Python environment with eraft_analysis: there is no checkout with a .venv at or above the current \
-    directory or the program's, and no eraft-analysis on the PATH; in a checkout of eraft, make python makes it
+    eraft: found no Python environment with eraft_analysis; set ERAFT_PYTHON to an interpreter that has it, add \
+    eraft-analysis to PATH, or run make python in a checkout of eraft
     """
 
-  /// The one that this program finds from where it is and where it was called.
+  /// The analysis for this process.
   static var installed: Analysis? {
-    let program = URL(fileURLWithPath: CurrentExecutable.path).deletingLastPathComponent().path
-    // An installed eraft has its analysis in the same directory, which may not be on the PATH.
-    let path = "\(program):\(ProcessInfo.processInfo.environment["PATH"] ?? "")"
-    return find(from: [FileManager.default.currentDirectoryPath, program], path: path)
+    find(
+      interpreter: PythonInterpreter.selected,
+      programDirectory: URL(fileURLWithPath: CurrentExecutable.path).deletingLastPathComponent().path,
+      workingDirectory: FileManager.default.currentDirectoryPath,
+      path: ProcessInfo.processInfo.environment["PATH"] ?? "")
   }
 
-  /// The environment `.venv` of the nearest directory from these on upwards, else `eraft-analysis` on the search path.
+  /// The first of: `interpreter`; the installation's own analysis; the `.venv` of a checkout around the working directory or
+  /// the program; `eraft-analysis` on `path`. Installations come first because a checkout may have another version.
   static func find(
-    from places: [String], path: String = ProcessInfo.processInfo.environment["PATH"] ?? "",
+    interpreter: String? = nil, programDirectory: String, workingDirectory: String, path: String,
     isProgram: (String) -> Bool = FileManager.default.isExecutableFile
   ) -> Analysis? {
-    for place in places {
-      var folder = URL(fileURLWithPath: place, isDirectory: true).standardizedFileURL
+    // -P keeps modules in the working directory from shadowing installed ones.
+    if let interpreter { return Analysis(command: [interpreter, "-P", "-m", "eraft_analysis"]) }
+    let own = "\(programDirectory)/eraft-analysis"
+    if isProgram(own) { return Analysis(command: [own]) }
+    for start in [workingDirectory, programDirectory] {
+      var folder = URL(fileURLWithPath: start, isDirectory: true).standardizedFileURL
       while true {
         let python = folder.appendingPathComponent(".venv/bin/python").path
         // An unrelated `.venv` may not contain the analysis package.

@@ -26,7 +26,8 @@ enum PolicyFactory {
     case .none: return nil
     case .registered(let name): return try policies.makePolicy(named: name)
     case .external(let command, let timeout, let lookahead):
-      var settings = ExternalPolicy.Settings(command: command, timeout: timeout, lookahead: lookahead)
+      var settings = ExternalPolicy.Settings(
+        command: PythonInterpreter.substitute(in: command), timeout: timeout, lookahead: lookahead)
       settings.wakeUps = spec.policy.wakeUps
       return managed(ExternalPolicy(settings), fallsBackByDefault: false)
     case .shipped(.fixed(var settings)):
