@@ -4,24 +4,35 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Literal
+from typing import Literal
 
 import numpy as np
 import polars as pl
+from numpy.typing import ArrayLike
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.results.statistics import Interval
+from eraft_analysis.results.statistics import Interval, frontier
 
 #: * `points`: markers with error bars; joined, unless x is categories
 #: * `line`: with a band; `steps`: each value holds until the next x; `area`: steps, stacked on the areas before
 #: * `bars`: horizontal, x being the category; `stack`: the same, after the parts before; `total`: its interval
 #: * `cells`: a row of a heat map; `reference`: a thin grey line; `events`: ticks at x; `span`: shading from x to x
-Mark = Literal["points", "line", "steps", "area", "bars", "stack", "total", "cells", "reference", "events", "span"]
+#: * `dots`: like `bars`, with a marker; `columns`: vertical bars, side by side in each category
+#: * `scatter`: markers that are not joined, with error bars in x and y; `frontier`: grey steps
+#: * `x-rule`, `y-rule`: a line across the panel at a value of x or y. With `bars` and `dots`, a `y-rule` is vertical.
+Mark = Literal[
+    "points", "line", "steps", "area", "bars", "stack", "total", "cells", "reference", "events", "span",
+    "dots", "columns", "scatter", "frontier", "x-rule", "y-rule",
+]  # fmt: skip
+#: How the variation over seeds is drawn: as confidence intervals, as a thin mark for each seed, or both.
+Spread = Literal["intervals", "seeds", "both"]
+#: The ends of an axis; None is automatic.
+Limits = tuple[float | None, float | None]
 
 
 @dataclass(frozen=True)
 class Series:
-    """Values with one look; NaN is a value that is unknown."""
+    """Values with one look; NaN is a value that is unknown. One without a name is not in the legend."""
 
     name: str
     mark: Mark
@@ -33,21 +44,47 @@ class Series:
     low: np.ndarray | None = None
     high: np.ndarray | None = None
     runs: np.ndarray | None = None
-    #: Points whose latency omits many operations, because they failed.
+    #: The points to draw hollow; `Chart.hollow_label` says what that means.
     hollow: Sequence[bool] = ()
     is_hatched: bool = False
+    #: The 95 % confidence interval of x.
+    x_low: np.ndarray | None = None
+    x_high: np.ndarray | None = None
+    #: Text next to each point of `scatter`, `bars`, `dots` and `total`.
+    notes: Sequence[str] = ()
+    #: For each point, the y of each run, and its x if that varies too.
+    samples: Sequence[Sequence[float]] = ()
+    x_samples: Sequence[Sequence[float]] = ()
 
     @classmethod
-    def of(cls, name: str, mark: Mark, x: Any, means: Sequence[Interval | None], number: int = 0) -> Series:
+    def of(cls, name: str, mark: Mark, x: ArrayLike, means: Sequence[Interval | None], number: int = 0) -> Series:
         """A series of means over seeds."""
         rows = [(one.mean, one.low, one.high, one.count) if one else (None, None, None, 0) for one in means]
         y, low, high, runs = np.array(rows, dtype=float).reshape(-1, 4).T
-        return cls(name, mark, np.array(x, dtype=float), y, number, low, high, runs)
+        samples = [one.values if one else () for one in means]
+        return cls(name, mark, np.array(x, dtype=float), y, number, low, high, runs, samples=samples)
+
+    @classmethod
+    def scatter(cls, name: str, xs: Sequence[Interval], ys: Sequence[Interval], number: int = 0) -> Series:
+        """Points whose coordinates are both means over the same runs."""
+        x = cls.of(name, "scatter", range(len(xs)), xs)
+        return replace(cls.of(name, "scatter", x.y, ys, number), x_low=x.low, x_high=x.high, x_samples=x.samples)
+
+    @classmethod
+    def frontier(cls, points: Sequence[tuple[float, float]], maximize_y: bool = False) -> Series:
+        """The Pareto frontier of points: the best y at each x or less."""
+        x, y = np.array([points[index] for index in frontier(points, maximize_y)], dtype=float).reshape(-1, 2).T
+        return cls("Pareto frontier", "frontier", x, y)
+
+    @classmethod
+    def rule(cls, name: str, *, x: float = np.nan, y: float = np.nan, number: int = 0) -> Series:
+        """A reference line across the panel, at either x or y; `number` selects the dash."""
+        return cls(name, "y-rule" if np.isnan(x) else "x-rule", np.array([x], float), np.array([y], float), number)
 
     @property
     def has_values(self) -> bool:
         """Whether it shows any result."""
-        return self.mark not in ("reference", "span") and bool(np.isfinite(self.y).any())
+        return self.mark not in ("reference", "span", "y-rule") and bool(np.isfinite(self.y).any())
 
 
 @dataclass(frozen=True)
@@ -64,6 +101,22 @@ class Panel:
     categories: Sequence[str] = ()
     #: The name of the axis whose values are the rows of a heat map.
     rows_label: str = ""
+    #: Whether a linear y axis includes 0.
+    has_zero: bool = True
+    x_limits: Limits = (None, None)
+    y_limits: Limits = (None, None)
+    #: Where a numeric x axis is labelled, if not automatically.
+    x_ticks: Sequence[float] = ()
+
+    @property
+    def is_horizontal(self) -> bool:
+        """Whether x is drawn down the left side, as rows."""
+        return any(series.mark in ("bars", "stack", "total", "dots") for series in self.series)
+
+    @property
+    def is_ticks(self) -> bool:
+        """Whether it only marks times."""
+        return {series.mark for series in self.series} == {"events"}
 
     @property
     def has_values(self) -> bool:
@@ -73,7 +126,10 @@ class Panel:
 
 @dataclass(frozen=True)
 class Chart:
-    """Panels that belong together, with the caption that says how to read them."""
+    """Panels that belong together, with the caption that says how to read them.
+
+    Panels share an axis if they have the same label, scale and categories on it.
+    """
 
     title: str
     caption: str
@@ -83,11 +139,24 @@ class Chart:
     #: The name of its files, and the values of the axes that it does not show.
     name: str = ""
     context: str = ""
+    #: What the series differ in.
+    legend_title: str = ""
+    hollow_label: str = "over 1% failed"
+    spread: Spread = "intervals"
+    #: The panels in a row; 0 chooses by the width.
+    columns: int = 0
+    #: The height of a panel in a paper, in inches; 0 chooses by its marks.
+    panel_height: float = 0
+
+    @property
+    def full_title(self) -> str:
+        """The title and the case."""
+        return f"{self.title} ({self.context})" if self.context else self.title
 
     @property
     def full_caption(self) -> str:
         """The title, the case and how to read the chart."""
-        return f"{self.title}{f' ({self.context})' if self.context else ''}. {self.caption}"
+        return f"{self.full_title}. {self.caption}"
 
     def only(self, title: str) -> Chart:
         """The chart with one of its panels."""
@@ -99,21 +168,43 @@ class Chart:
 
     def values(self) -> pl.DataFrame:
         """A row for each plotted value; `x` is text if any panel has categories."""
-        frames = []
-        for panel in self.panels:
-            for one in panel.series:
-                unknown = np.full(len(one.x), np.nan)
-                numbers = {"y": one.y, "y_low": one.low, "y_high": one.high, "runs": one.runs}
-                x = [panel.categories[round(place)] for place in one.x] if panel.categories else one.x.astype(float)
-                rows = pl.DataFrame(
-                    {"x": x} | {name: unknown if part is None else part.astype(float) for name, part in numbers.items()}
-                )
-                texts = {"panel": panel.title, "series": one.name, "x_axis": panel.x_label, "y_axis": panel.y_label}
-                frames.append(
-                    rows.fill_nan(None).with_columns(pl.lit(text).alias(name) for name, text in texts.items())
-                )
-        order = ("panel", "series", "x_axis", "x", "y_axis", "y", "y_low", "y_high")
-        return pl.concat(frames, how="vertical_relaxed").select(*order, pl.col("runs").cast(pl.Int64))
+        frames = [self._rows(panel, one) for panel in self.panels for one in panel.series]
+        return pl.concat(frames, how="diagonal_relaxed")
+
+    def _rows(self, panel: Panel, one: Series) -> pl.DataFrame:
+        def numbers(values: np.ndarray | None) -> pl.Series:
+            return pl.Series(np.full(len(one.x), np.nan) if values is None else values.astype(float), nan_to_null=True)
+
+        def texts(values: Sequence[str | None]) -> pl.Series:
+            return pl.Series(values, dtype=pl.String)
+
+        x = numbers(one.x)
+        columns = {
+            "panel": texts([panel.title] * len(x)),
+            "series": texts([one.name] * len(x)),
+            "x_axis": texts([panel.x_label] * len(x)),
+            "x": texts([None if at is None else panel.categories[round(at)] for at in x]) if panel.categories else x,
+            "y_axis": texts([panel.y_label] * len(x)),
+            "y": numbers(one.y),
+            "y_low": numbers(one.low),
+            "y_high": numbers(one.high),
+            "runs": numbers(one.runs).cast(pl.Int64),
+        }
+        if one.x_low is not None:
+            columns |= {"x_low": numbers(one.x_low), "x_high": numbers(one.x_high)}
+        if one.notes:
+            columns["label"] = texts(one.notes)
+        for name, samples in (("x_seeds", one.x_samples), ("y_seeds", one.samples)):
+            if samples and self.spread != "intervals":
+                columns[name] = texts([" ".join(f"{value:.10g}" for value in values) or None for values in samples])
+        return pl.DataFrame(columns)
+
+
+def extent(values: Sequence[np.ndarray]) -> tuple[float, float]:
+    """The least and the greatest known value; both 1 if there is none."""
+    known = np.concatenate([np.empty(0), *values])
+    known = known[np.isfinite(known)]
+    return (float(known.min()), float(known.max())) if len(known) else (1.0, 1.0)
 
 
 def is_wide(values: Sequence[np.ndarray], ratio: float = 20) -> bool:
