@@ -36,6 +36,7 @@ MOVED = {
     "quantity": "traces.quantity",
     "remarks": "traces.remarks",
     "report.claims": "reproduce.claims",
+    "report.command": "report_command",
     "reproduce.planned": "results.planned",
     "reproduce.results": "results.rows",
     "reproduce.statistics": "results.statistics",

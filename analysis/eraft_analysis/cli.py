@@ -45,7 +45,7 @@ def _summary(options: argparse.Namespace) -> None:
 
 
 def _report(options: argparse.Namespace) -> None:
-    from eraft_analysis.report.command import report
+    from eraft_analysis.report_command import report
 
     print(report(options.paths, options.out, _warn))
 

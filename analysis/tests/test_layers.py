@@ -17,6 +17,7 @@ LAYERS = [
     ["report", "api"],
     ["evaluate", "design"],
     ["reproduce"],
+    ["report_command"],
     ["cli"],
     ["__main__", "eraft"],
 ]

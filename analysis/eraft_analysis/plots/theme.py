@@ -9,6 +9,9 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from eraft_analysis.results.series import SYSTEMS as SYSTEMS
+from eraft_analysis.results.series import numbers as numbers
+
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
@@ -28,8 +31,6 @@ DASHES = ("-", (0, (4, 1.5)), (0, (1, 1)))
 _LINES = ("-", (0, (4, 1.5)), (0, (1, 1)), (0, (5, 1.2, 1, 1.2)), (0, (2, 2)), (0, (7, 1.2, 1, 1.2, 1, 1.2)))
 _MARKERS = ("o", "s", "^", "D", "v", "P", "X", "<", ">", "p", "*", "d")
 
-#: The systems have the same look in every figure.
-SYSTEMS = ("raft", "multi-raft", "geo-raft", "bw-raft")
 
 #: No text is smaller, in points.
 SMALLEST_TEXT = 7.0
@@ -168,13 +169,6 @@ def line_style(number: int) -> dict[str, Any]:
 def marker(number: int) -> str:
     """The marker of the series with this number."""
     return _MARKERS[number % len(_MARKERS)]
-
-
-def numbers(names: Sequence[str]) -> dict[str, int]:
-    """A series number for each name: a system has its own, and other names take the free ones in order."""
-    fixed = {name: SYSTEMS.index(name) for name in names if name in SYSTEMS}
-    free = (number for number in range(len(names) + len(SYSTEMS)) if number not in fixed.values())
-    return {name: fixed[name] if name in fixed else next(free) for name in names}
 
 
 def fault_style(kind: str) -> tuple[str, str]:

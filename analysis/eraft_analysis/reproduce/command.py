@@ -10,8 +10,9 @@ from pathlib import Path
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
-from eraft_analysis.report.command import report as write_page
+from eraft_analysis.report import document
 from eraft_analysis.reproduce import controls, report, searches
+from eraft_analysis.reproduce.claims import ClaimsSection
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
@@ -52,7 +53,7 @@ def reproduce(
         failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
         if runner is not None and check:
             failures += _repeat(runner, chosen, directory, table, warn)
-        print(write_page([directory], None, warn))
+        print(document.write([ClaimsSection(directory, 1)], directory / document.FILE))
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
         return 130

@@ -1,48 +1,21 @@
-"""A sweep's output: its table and its run directories."""
+"""About to be removed: use `results.study.load_table`."""
 
 from __future__ import annotations
 
-import csv
-import io
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import takewhile
 from pathlib import Path
 
-from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.verdicts import NotComparableError
 from eraft_analysis.results import planned
+from eraft_analysis.results.loading import row_member
 from eraft_analysis.results.statistics import Interval, interval
-from eraft_analysis.traces.cells import unescaped
+from eraft_analysis.results.sweep_table import COLUMNS, read_rows
 from eraft_analysis.traces.load import Warn
-from eraft_analysis.traces.resaved import as_written, is_as_written
+from eraft_analysis.traces.remarks import Remark, grouped
 from eraft_analysis.traces.run import Run
-
-#: The columns that every sweep.csv has. The axes of the sweep follow the first; later versions add results at the end.
-COLUMNS = (
-    "run",
-    "measured_s",
-    "operations",
-    "ok",
-    "failed",
-    "unknown",
-    "goodput_per_s",
-    "read_p50_ms",
-    "read_p95_ms",
-    "read_p99_ms",
-    "write_p50_ms",
-    "write_p95_ms",
-    "write_p99_ms",
-    "elections",
-    "leaderless_ms",
-    "outages",
-    "unavailable_ms",
-    "leader_egress_bytes_per_s",
-    "revocations",
-    "cost_usd",
-    "verdict",
-)
 
 
 @dataclass(frozen=True)
@@ -109,29 +82,9 @@ class Results:
     ) -> Results | None:
         """Read a sweep's table; None when there is none, or none of its runs was complete."""
         path = directory / table
-        try:
-            data = path.read_bytes()
-            # People look at this table in a spreadsheet, and save it there.
-            if not is_as_written(data.split(b"\n", 1)[0]):
-                data = as_written(data)
-            with io.StringIO(data.decode(), newline="") as file:
-                reader = csv.DictReader(file, strict=True)
-                header = reader.fieldnames or []
-                for name in columns:
-                    if name not in header:
-                        raise AnalysisError(f"{path}: line 1: the column {name} is missing from the header")
-                rows = []
-                for cells in reader:
-                    if None in cells or None in cells.values():
-                        raise AnalysisError(f"{path}: line {reader.line_num}: not as many fields as the header names")
-                    # Sweeps are escaped since they have this column.
-                    if "within_slo_ratio" in header or columns is not COLUMNS:
-                        cells = {unescaped(name): unescaped(text) for name, text in cells.items()}
-                    rows.append(RunRow(directory, cells))
-        except FileNotFoundError:
+        if not path.exists():
             return None
-        except (OSError, UnicodeDecodeError, csv.Error) as error:
-            raise AnalysisError(f"{path}: cannot be read: {error}") from error
+        rows = [RunRow(directory, cells) for cells in read_rows(path, columns)]
         if not rows:
             warn(f"{path} has no rows: no run was complete")
         return cls(directory, rows) if rows else None
@@ -145,6 +98,11 @@ class Results:
     def __iter__(self) -> Iterator[RunRow]:
         """Go through the runs."""
         return iter(self.rows)
+
+    @property
+    def remarks(self) -> list[Remark]:
+        """The caveats of the runs."""
+        return grouped((row["run"], text) for row in self for text in row_member(row.directory, row.cells).remarks)
 
     def __len__(self) -> int:
         """How many runs there are."""

@@ -1,0 +1,57 @@
+"""Writes sections as one HTML page."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Protocol
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.report import page
+from eraft_analysis.report.single import RunSection
+from eraft_analysis.report.sweeps import SweepSection
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.run import Run
+
+FILE = "report.html"
+
+
+class Section(Protocol):
+    """A part of the page. Its template reads its other attributes."""
+
+    template: str
+
+    @property
+    def title(self) -> str:
+        """Its heading."""
+
+
+def section_of(path: Path, number: int, warn: Warn) -> Section:
+    """The section on a sweep or a run."""
+    return SweepSection(path, number, warn) if (path / "sweep.csv").exists() else RunSection(Run(path, warn), number)
+
+
+def write(sections: Sequence[Section], path: Path) -> Path:
+    """Write the page; returns its path."""
+    runs = [section for section in sections if isinstance(section, RunSection)]
+    if len(sections) == len(runs) == 1:
+        runs[0].explain_spikes()
+    text = page.render(title=_title(sections), sections=sections, runs=runs, beside=_side_by_side(runs))
+    try:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text, encoding="utf-8")
+    except OSError as error:
+        raise AnalysisError(f"{path}: cannot be written: {error.strerror}") from error
+    return path
+
+
+def _title(sections: Sequence[Section]) -> str:
+    first, *others = (section.title for section in sections)
+    return first if not others else f"{first} and {others[0] if len(others) == 1 else f'{len(others)} more'}"
+
+
+def _side_by_side(runs: Sequence[RunSection]) -> list[tuple[str, list[str]]]:
+    """The main numbers of each run, those with the same name in a row."""
+    values = [{figure.label: figure.value for figure in run.figures} for run in runs]
+    labels = dict.fromkeys(label for figures in values for label in figures)
+    return [(label, [figures.get(label, "-") for figures in values]) for label in labels]

@@ -1,0 +1,138 @@
+"""One run of a study: its labels and its results."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.results import sweep_table
+from eraft_analysis.results.selection import as_text
+from eraft_analysis.traces.manifest import Manifest, read_manifest
+from eraft_analysis.traces.run import ALL, Run
+from eraft_analysis.traces.totals import SHARES, Totals
+
+
+def latency_metric(operation: str, percentile: str) -> str:
+    """The name of a metric such as `read_p99_ms`; `p99_ms` is that of all operations."""
+    return f"{percentile}_ms" if operation == ALL else f"{operation.replace('-', '_')}_{percentile}_ms"
+
+
+class Member:
+    """A run, its value on each axis, and its row of `sweep.csv` if it has one."""
+
+    def __init__(
+        self, run: Run | Path, name: str, labels: Mapping[str, str], cells: Mapping[str, str] | None = None
+    ) -> None:
+        """With a path in place of an open run, results come from `cells` alone, and the directory need not exist."""
+        self._source = run
+        self.path = run if isinstance(run, Path) else run.path
+        #: The name of its directory; its path if another run has that name.
+        self.name = name
+        self.labels = labels
+        self.cells = cells or {}
+
+    def __repr__(self) -> str:
+        """Its name and labels."""
+        return f"Member({self.name!r}, {dict(self.labels)})"
+
+    def __getitem__(self, column: str) -> str:
+        """Its label on an axis, or else the text in a column; raises AnalysisError if it has no such column."""
+        if (text := self.get(column)) is None:
+            raise AnalysisError(f"the sweep has no column {column}")
+        return text
+
+    def get(self, column: str) -> str | None:
+        """The same text, which is empty for an unknown value; None if it has no such column."""
+        for axis in (column, column.removeprefix("axis.")):
+            if axis in self.labels:
+                return self.labels[axis]
+        if column == "run":
+            return self.name
+        if column in self.cells:
+            return self.cells[column]
+        if column in ("seed", "verdict", "complete"):
+            return as_text(getattr(self, column))
+        if column == "remarks":
+            return "; ".join(self.remarks)
+        return as_text(self.metrics[column]) if column in self.metrics else None
+
+    def number(self, column: str) -> float:
+        """The number in a column; raises AnalysisError if there is none."""
+        try:
+            return float(self[column])
+        except ValueError:
+            raise AnalysisError(f"{self.name} has no {column}") from None
+
+    @cached_property
+    def run(self) -> Run:
+        """The run directory."""
+        return self._source if isinstance(self._source, Run) else Run(self.path)
+
+    @cached_property
+    def _manifest(self) -> Manifest:
+        """For facts that the row lacks. It is empty if the directory is gone."""
+        if isinstance(self._source, Run):
+            return self._source.manifest
+        return read_manifest(self.path / "manifest.json") or Manifest(self.name)
+
+    @property
+    def seed(self) -> int | None:
+        """Its seed, if known."""
+        return int(self.cells["seed"]) if self.cells.get("seed", "").isdecimal() else self._manifest.seed
+
+    @property
+    def verdict(self) -> str | None:
+        """The result of its checks."""
+        return self._manifest.verdict if isinstance(self._source, Run) else self.cells.get("verdict")
+
+    @property
+    def complete(self) -> bool:
+        """Whether it ran to its end."""
+        return self._manifest.complete if isinstance(self._source, Run) else self.verdict != "error"
+
+    @property
+    def remarks(self) -> Sequence[str]:
+        """Its caveats."""
+        if isinstance(self._source, Run) or "remarks" not in self.cells:
+            return self._manifest.remarks
+        return [self.cells["remarks"]] if self.cells["remarks"] else []
+
+    @property
+    def flaw(self) -> str | None:
+        """Why its results must not be averaged with those of others, if there is a reason."""
+        if self.verdict in ("fail", "invalid", "error"):
+            return f"its verdict is {self.verdict}"
+        return None if self.complete else "it is incomplete"
+
+    @cached_property
+    def operations(self) -> dict[str, Mapping[str, Any]]:
+        """The summary's row for each kind of operation, and for all; counted again only if none was recorded."""
+        summary = self.run.manifest.summary
+        rows: list[Mapping[str, Any]]
+        rows = [vars(line) | dict(line.latencies) for line in Totals(self.run).lines] if summary is None else []
+        rows += (summary or {}).get("operations", [])
+        return {row["operation"]: row for row in rows if row["site"] == ALL and row["offered"]}
+
+    @cached_property
+    def metrics(self) -> dict[str, float | None]:
+        """Its results after the warm-up, weighted; None where one is unknown."""
+        recorded = sweep_table.metrics(self.cells)
+        if not isinstance(self._source, Run):
+            return recorded
+        run, totals, whole = self.run, Totals(self.run), self.operations.get(ALL)
+        found: dict[str, float | None] = {}
+        for name, count in (("offered_per_s", "offered"), ("throughput_per_s", "ok"), ("goodput_per_s", "good")):
+            found[name] = whole[count] / run.measured if whole and run.measured > 0 else None
+        for name, count in (("success_ratio", "ok"), ("within_slo_ratio", "good")):
+            found[name] = whole[count] / whole["offered"] if whole else None
+        for operation, row in self.operations.items():
+            found |= {latency_metric(operation, name.removesuffix("_ms")): row.get(name) for name in SHARES}
+        found["unavailable_ms"] = 1000 * totals.unavailable("read", "write") if run.has("outages") else None
+        found["elections"] = totals.elections if run.has("elections") else None
+        found["revocations"] = len(run.trace("revocations", ["at_s"])) if run.has("revocations") else None
+        found["cost_usd"] = None if totals.cost is None else totals.cost[0]
+        run.release()
+        return found | {name: value for name, value in recorded.items() if name not in found}
