@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import shutil
+from contextlib import nullcontext
 from pathlib import Path
 
 import matplotlib.pyplot as plt
@@ -10,8 +12,10 @@ import polars as pl
 import pytest
 import studies
 from studies import RATE
+from sweeps import Sweep
 
 from eraft_analysis import api
+from eraft_analysis.results.study import load_table
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.cells import csv_text, escaped, unescaped
 from eraft_analysis.traces.quantity import scale
@@ -82,8 +86,70 @@ def test_a_table_has_types_and_no_cost_of_0(study: api.Study) -> None:
 
 def test_a_summary_has_intervals(study: api.Study) -> None:
     (row,) = study.summary().filter(pl.col(RATE) == 400, case="raft", metric="goodput_per_s").iter_rows(named=True)
-    # By hand: 41, 42 and 43 have a deviation of 1, and t(2) = 4.303.
-    assert (row["mean"], row["high"], row["runs"]) == (42, pytest.approx(42 + 4.303 / 3**0.5), 3)
+    # By hand: 41, 42 and 43 have a deviation of 1, and t(2) = 4.303. The limits m solve (m - 42)² = half² m / 42.
+    assert (row["mean"], row["runs"]) == (42, 3)
+    assert (row["high"] - 42) ** 2 == pytest.approx(4.303**2 / 3 * row["high"] / 42)
+
+
+def test_the_interval_of_a_share_stays_below_100_percent(tmp_path: Path) -> None:
+    study = api.load(*(studies.run(tmp_path / str(good), {}, good, good) for good in (1800, 1990)))
+    share = study.mean("within_slo_ratio", 100)
+    assert 0 < share.low < share.mean == pytest.approx(94.75)
+    assert share.mean < share.high < 100
+
+
+def test_every_value_of_the_table_selects_its_rows(study: api.Study) -> None:
+    table = study.table()
+    for column in table:
+        for value in column.unique():
+            expected = table.filter(column.eq_missing(value))["run"].to_list()
+            for wanted in (value, "" if value is None else str(value)):
+                assert [one.name for one in study.where({column.name: wanted})] == expected, (column.name, wanted)
+
+
+@pytest.mark.parametrize(
+    ("column", "wanted", "count"),
+    [
+        (RATE, 400, 9),
+        (RATE, "24000/min", 9),
+        (RATE, "400ms", 0),
+        ("seed", range(1, 3), 18),
+        ("seed", [1, 4], 0),
+        ("success_ratio", 0.100833, 1),
+        ("verdict", "fail", 0),
+        ("sed", 1, 0),
+    ],
+)
+def test_other_spellings_of_a_value(study: api.Study, column: str, wanted: object, count: int) -> None:
+    with nullcontext() if count else pytest.raises(api.AnalysisError, match=r"found no .*, expected"):
+        assert len(study.where({column: wanted})) == count
+
+
+def test_large_seeds_are_told_apart(tmp_path: Path) -> None:
+    study = api.load(*(studies.run(tmp_path / str(n), {}, 2**60 + n) for n in (0, 1)))
+    assert len(study.where(seed=2**60 + 1)) == 1
+    with pytest.raises(api.AnalysisError):
+        study.where(seed=2**60 + 2)
+
+
+def test_every_column_of_a_sweep_is_in_the_table(tmp_path: Path) -> None:
+    sweep = Sweep(tmp_path)
+    for seed in (1, 2):
+        sweep.add({"delay": "50ms", "seed": str(seed)}, {}, manifest={"seed": seed}, leaderless_ms=10 * seed)
+    sweep.write()
+    study = api.load(tmp_path)
+    assert set(sweep.rows[0]) <= set(study.table().columns)
+    assert study.where(delay="50ms").where(delay=0.05).mean("leaderless_ms").mean == 15
+    for member in study:
+        shutil.rmtree(member.path)
+    assert load_table(tmp_path, print).where(seed=2).table()["leaderless_ms"].item() == 20
+
+
+def test_parts_keep_the_class_and_its_attributes(study: api.Study) -> None:
+    mine = type("Mine", (api.Study,), {})(study.members, print)
+    mine.title = "mine"
+    for part in (mine.where(seed=1), mine.split(["seed"])[("2",)]):
+        assert (type(part), part.title, len(part), len(mine)) == (type(mine), "mine", 9, 27)
 
 
 def test_traces_come_with_their_labels_and_weights(study: api.Study) -> None:

@@ -15,7 +15,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results import frames, labels, loading, series, sweep_table
 from eraft_analysis.results.member import Member, latency_metric
 from eraft_analysis.results.selection import as_text, matching
-from eraft_analysis.results.statistics import Interval, interval
+from eraft_analysis.results.statistics import Interval, bounds_of, interval
 from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.quantity import Scale, scale
 from eraft_analysis.traces.remarks import Remark, grouped
@@ -148,9 +148,9 @@ class Study:
         return grouped((member.name, text) for member in self.members for text in member.remarks)
 
     def mean(self, metric: str, factor: float = 1) -> Interval | None:
-        """The mean of a metric over the runs that have it, with its 95 % confidence interval."""
-        values = [factor * value for member in self.members if (value := member.metrics.get(metric)) is not None]
-        return interval(values) if values else None
+        """The mean of a metric over the runs that have it, with a 95 % confidence interval within its bounds."""
+        values = [value for member in self.members if (value := member.metrics.get(metric)) is not None]
+        return interval(values, bounds_of(metric)).scaled(factor) if values else None
 
     def table(self) -> pl.DataFrame:
         """A row for each run: `run`, the axes, `seed`, the metrics, `verdict`, `complete` and `remarks`.
