@@ -56,21 +56,36 @@ extension Policy {
       try replies.write(contentsOf: Data((line + "\n").utf8))
     }
     do {
-      let arguments = CommandLine.arguments
-      guard let directory = arguments.drop(while: { $0 != "--replay" }).dropFirst().first else {
+      guard let request = try ReplayRequest(arguments: CommandLine.arguments) else {
         var policy = Self()
         while let line = readLine() { try send(try policy.reply(to: line)) }
         return
       }
-      guard let decision = arguments.drop(while: { $0 != "--decision" }).dropFirst().first.flatMap({ Int($0) }) else {
-        throw PolicyCommandError(description: "--replay needs --decision N")
-      }
-      try send(try replay(decision: decision, inRun: directory))
+      try send(try replay(decision: request.decision, inRun: request.directory))
     } catch {
       fflush(nil)
       FileHandle.standardError.write(Data("\(error)\n".utf8))
       exit(2)
     }
+  }
+}
+
+/// The options `--replay RUN_DIRECTORY --decision N`. Other arguments are the policy's own.
+struct ReplayRequest {
+  let directory: String
+  let decision: Int
+
+  /// Nil without `--replay`.
+  init?(arguments: [String]) throws {
+    func value(of option: String) -> String? {
+      if let index = arguments.firstIndex(of: option) { return arguments.dropFirst(index + 1).first ?? "" }
+      return arguments.first { $0.hasPrefix(option + "=") }.map { String($0.dropFirst(option.count + 1)) }
+    }
+    guard let directory = value(of: "--replay") else { return nil }
+    guard !directory.isEmpty, let decision = value(of: "--decision").flatMap({ Int($0) }) else {
+      throw PolicyCommandError(description: "--replay needs a run directory and --decision N")
+    }
+    (self.directory, self.decision) = (directory, decision)
   }
 }
 

@@ -3,8 +3,9 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 import RaftPolicies
-import RaftPolicyKit
 import Testing
+
+@testable import RaftPolicyKit
 
 /// The library reads what the engine writes, and the engine reads what the library writes.
 struct PolicyKitTests {
@@ -69,6 +70,13 @@ struct PolicyKitTests {
     let actions = try ActionJSON.decode(Array(try policy.reply(to: Self.line()).utf8), in: Self.observation)
     #expect(actions.map(\.action.kind) == RaftPolicies.Action.Kind.allCases)
     #expect(try policy.reply(to: Self.line(.notice)) == "[]")
+  }
+
+  @Test func replayOptionsAreNeverIgnored() throws {
+    #expect(try ReplayRequest(arguments: ["policy", "--own"]) == nil)
+    #expect(try ReplayRequest(arguments: ["--replay=run", "--decision=3"])?.decision == 3)
+    #expect(try ReplayRequest(arguments: ["--decision", "3", "--replay", "run"])?.directory == "run")
+    #expect(throws: (any Error).self) { try ReplayRequest(arguments: ["--decision", "3", "--replay"]) }
   }
 
   @Test func aReplayRebuildsThePolicysState() throws {

@@ -101,11 +101,12 @@ package final class ExperimentRun {
     traces.recorder.rows.actions += context.actions.rows
     traces.recorder.rows.instances += instances
     context.faults.finish(at: now, in: traces)
+    let policyRemarks = isComplete ? try policy?.checkUnusedCommand() ?? [] : []
     let (report, worldRemarks) = try world.check()
     let remarks =
       [
         plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks, deployment.bill.remarks,
-        deployment.budget.remarks,
+        deployment.budget.remarks, policyRemarks,
       ].flatMap { $0 }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue

@@ -120,6 +120,14 @@ final class PolicyDriver {
     try deployment.advanceMarkets()
   }
 
+  /// Called at the end of a complete run. Throws if a command that was never asked cannot run; otherwise returns a remark on it.
+  func checkUnusedCommand() throws(PolicyStartFailure) -> [String] {
+    guard let command = policy.external, !command.wasAsked else { return [] }
+    command.probe()
+    try requireStarted()
+    return ["the run ended before the first decision of policy.command"]
+  }
+
   /// Throws if the policy never ran: the results would pass for its own.
   private func requireStarted() throws(PolicyStartFailure) {
     guard let fault = policy.external?.startFailure else { return }

@@ -66,6 +66,8 @@ package final class ExternalPolicy: MembershipPolicy {
   package var replySink: ([ProposedAction], Observation) -> Void = { _, _ in }
   /// Why the command could not be started, or ended before its first reply.
   package private(set) var startFailure: PolicyFault?
+  /// Whether the command has been sent an observation.
+  package private(set) var wasAsked = false
   private var wakeUpFilter = WakeUpFilter()
   private var hasReplied = false
   private var state = State.toStart
@@ -92,10 +94,18 @@ package final class ExternalPolicy: MembershipPolicy {
   /// The command's actions; empty if it does not respond.
   package func decide(_ observation: Observation) -> [ProposedAction] {
     guard let view = wakeUpFilter.filter(observation, wakeUps: wakeUps) else { return [] }
+    wasAsked = true
     observationSink(view)
     let actions = ask(view)
     replySink(actions, view)
     return actions
+  }
+
+  /// Starts the command without asking it, to set ``startFailure`` if it or its script is missing.
+  ///
+  /// Its input stays open meanwhile, because a working policy may exit with an error at the end of its input.
+  package func probe() {
+    do { try conversation()?.requireRunning(milliseconds: 1_000) } catch { record(error) }
   }
 
   private func ask(_ observation: Observation) -> [ProposedAction] {

@@ -47,6 +47,17 @@ final class LineExchange {
     return child.finish(within: Self.grace)
   }
 
+  /// Sends nothing, and throws if the command ends by itself within this time.
+  func requireRunning(milliseconds: Int) throws(PolicyFault) {
+    let deadline = ContinuousClock.now + .milliseconds(milliseconds)
+    while ContinuousClock.now < deadline {
+      wait(milliseconds: 10)
+      readErrors()
+      if !readOutput() { throw endOfChild() }
+      incoming.removeAll()
+    }
+  }
+
   /// Sends a line and waits for the line that answers it.
   func ask(_ line: [UInt8], milliseconds: Int) throws(PolicyFault) -> [UInt8] {
     let clock = ContinuousClock()
