@@ -22,10 +22,12 @@ package enum SpecReference {
     ]
     let keys = keys
     var section = ""
-    for key in keys {
-      var top = String(key.path.prefix { $0 != "." && $0 != "[" })
-      // Keys without keys inside them share one table.
-      if !keys.contains(where: { $0.path.hasPrefix(top + ".") || $0.path.hasPrefix(top + "[") }) { top = "The run" }
+    func topLevelKey(of key: SpecKey) -> String { String(key.path.prefix { $0 != "." && $0 != "[" }) }
+    let sections = Dictionary(grouping: keys, by: topLevelKey)
+    // Top-level keys without keys inside them share the first table.
+    let single = keys.filter { sections[$0.path]?.count == 1 }
+    for key in single + keys.filter({ !single.contains($0) }) {
+      let top = single.contains(key) ? "The run" : topLevelKey(of: key)
       if top != section {
         lines += ["", "## \(top)", "", "| key | value | default | meaning |", "| --- | --- | --- | --- |"]
         section = top
