@@ -7,7 +7,7 @@ import RaftExperiment
 struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init",
-    abstract: "Write a commented study to start from, and the JSON Schema that editors complete its keys with.",
+    abstract: "Write a commented study to start from, and a JSON Schema for completion and checks in editors.",
     discussion: "An existing spec is never overwritten. \(schemaFile) next to it is."
   )
 
@@ -40,29 +40,29 @@ struct InitCommand: ParsableCommand {
   static let study = """
     # yaml-language-server: $schema=./\(schemaFile)
     #
-    # Compares three systems at three loads, with three seeds each.
+    # How much read load can three systems serve on small machines? A t3.micro sends 64 Mbps, or about 240 values of
+    # 32 KiB per second. Raft's three nodes saturate first. Multi-Raft adds six voters, and Geo-Raft six observers on
+    # spot instances. Compare goodput, latency and cost.
     #   eraft validate FILE   checks this file, and estimates what it needs
     #   eraft sweep FILE      runs it into runs/study-sweep/
     #   eraft list keys       describes every key
 
     name: study
-    duration: 20s
+    duration: 15s
     warmup: 5s                   # excluded from the results: the first election, and the fleet's start
 
     sites: [us-east-1, us-west-2, eu-central-1]   # regions of the latency matrix
+    resources: t3.micro          # the voters' machine; see eraft list machines
 
     group:
       voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      count: 3                   # Raft groups; multi-raft only
-
-    fleet:                       # geo-raft only
-      observers: {us-west-2: 1, eu-central-1: 1}
-    spot: {start_up: 1s, boot: 1s}   # shortened to fit the run
 
     workload:
-      - mix: ycsb-b              # 95 % reads
+      - mix: {read: 99, update: 1}
         rate: 300/s              # open loop, all sites together
-        # diurnal: {amplitude: 50%, period: 15s}
+        value: 32KiB
+        keys: {count: 50}
+        # diurnal: {amplitude: 50%, period: 10s}
 
     clients: {read_from: nearest}    # followers serve reads too, for a fair baseline
     slo: {read: 300ms, write: 500ms} # slower operations do not count as goodput
@@ -71,8 +71,19 @@ struct InitCommand: ParsableCommand {
     #   - {at: 10s, crash: leader, restart_after: 3s}
 
     sweep:                       # one run per combination; remove it to use eraft run
-      system: [raft, multi-raft, geo-raft]
-      workload[0].rate: [100/s, 300/s, 1000/s]
+      system:                    # named cases, each of which sets several keys
+        raft:
+          system: raft
+          group.leader: us-east-1
+        multi-raft:
+          system: multi-raft
+          group.count: 3         # one leader per site, so some are far from the clients
+        geo-raft:
+          system: geo-raft
+          group.leader: us-east-1
+          fleet: {instance: t3.micro, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}}
+          spot: {start_up: 500ms, boot: 500ms}   # shortened to fit the run
+      workload[0].rate: [300/s, 600/s, 900/s]
       seed: 1..3
 
     """

@@ -26,12 +26,31 @@ struct FirstStepsTests {
     let path = "\(scratch.path)/study.yaml"
     #expect(try InitCommand.parse([path]).outcome().code == .success)
     #expect(try SpecLoader.loadSweep(path: path)?.runs.count == 27)
+    #expect(try ValidateCommand.parse([path]).outcome().errors == [])
     #expect(FileManager.default.fileExists(atPath: "\(scratch.path)/\(InitCommand.schemaFile)"))
     let whole = InitCommand.study.replacing(/# (diurnal:|faults:|  - \{)/) { $0.1 }
     #expect(try SpecLoader.parseSweep(whole)?.runs[0].spec.faults.count == 1)
+    #expect(try SpecLoader.parseSweep(whole)?.warnings == [])
+    #expect(try SpecLoader.parse(String(whole.split(separator: "\nsweep:")[0])).warnings == [])
     _ = try scratch.file("study.yaml", "mine")
     #expect(try InitCommand.parse([path]).outcome().code == .unusable)
     #expect(try String(contentsOfFile: path, encoding: .utf8) == "mine")
+  }
+
+  @Test("At the study's highest load, Raft has less than half the goodput of the others")
+  func systemsDiffer() throws {
+    let scratch = try Scratch()
+    let sweep = try #require(try SpecLoader.parseSweep(InitCommand.study, overrides: ["sweep.seed=[1]"]))
+    let good = try [2, 5, 8].map {
+      try ExperimentRun(sweep.runs[$0].spec, directory: "\(scratch.path)/\($0)").run().summary.total?.good ?? 0
+    }
+    #expect(min(good[1], good[2]) > 2 * good[0], "\(good)")
+  }
+
+  @Test("No two sections of the spec reference have the same title")
+  func referenceSections() {
+    let titles = SpecReference.markdown.split(separator: "\n").filter { $0.hasPrefix("## ") }
+    #expect(Set(titles).count == titles.count)
   }
 
   @Test("The JSON Schema has every key of the reference")
