@@ -5,10 +5,11 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSweeps
 import RaftTraces
 import RaftVerification
 
-/// `eraft run SPEC`: runs an experiment, writes its traces and prints what it came to.
+/// `eraft run SPEC`: runs an experiment, writes its traces and prints its summary.
 struct RunCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run",
@@ -18,7 +19,8 @@ struct RunCommand: ParsableCommand {
       each process has its own network namespace, behind a switch that delays its packets. With world: remote, they \
       run on the spec's hosts, which need only sshd. All of them are cleaned up when the run ends.
 
-      Traces are written to runs/<name>-<world>-<seed>/, or to --out. Ctrl-C ends the run early and leaves valid \
+      Traces are written to runs/<name>-<world>-<seed>/, or to --out. An earlier run with other settings is kept \
+      in .previous/ there. Ctrl-C ends the run early and leaves valid \
       traces up to that point. Exit codes: 0 every check passed; 1 a check or the run failed; 2 invalid spec or \
       command line, or a check could not finish.
       """
@@ -67,7 +69,7 @@ struct RunCommand: ParsableCommand {
     let page: RunPage?
     let directory: String
     do {
-      // Before the next line, which may begin this program again in a network that no browser reaches.
+      // Before the next line, which may re-execute this program in a network namespace that no browser can reach.
       let listener = watch ? try LoopbackListener() : nil
       if let refusal = RealRun.refusal(of: loaded.spec.world) {
         throw CommandProblem(text: "eraft: \(refusal)", code: .unusable)
@@ -88,7 +90,7 @@ struct RunCommand: ParsableCommand {
     try execute(loaded.spec, in: directory, showing: page, unless: interruption).deliver()
   }
 
-  /// What is said of a spec that is many runs.
+  /// The error for a spec with a sweep.
   static func refusal(of spec: ExperimentSpec, in path: String) -> String {
     "\(path): sweep: found a sweep of \(spec.sweep.runCount) runs, expected a spec of one run; use eraft sweep"
   }
@@ -102,6 +104,9 @@ struct RunCommand: ParsableCommand {
     let file = progressFile.map { ProgressFile(path: $0, total: spec.duration.seconds, unit: .seconds, out: directory) }
     defer { file?.finish() }
     do {
+      if let note = try PreviousResults.keepRun(in: directory, before: spec) {
+        try CommandOutcome(errors: [note]).deliver()
+      }
       let isInterrupted = { interruption.wasAsked }
       let report = { (step: RunProgress) in
         page?.update()
@@ -150,7 +155,7 @@ struct RunCommand: ParsableCommand {
       case .fail: .violation
       case .unknown: .unusable
       }
-    // The numbers of a run stand for nothing whose links were not what it says.
+    // The results are invalid if the links did not behave as configured.
     if links?.areWrong == true { code = .violation }
     return CommandOutcome(output: lines, errors: links?.remarks ?? [], code: code)
   }

@@ -97,7 +97,7 @@ struct SweepPlanTests {
     #expect(try sweep(spec, "--out", out, "--set", "workload[0].rate=50/s").code == .success)
     #expect(try table(out) != old)
     #expect(try Manifest(directory: "\(out)/1-seed-1").spec.contains("50/s"))
-    #expect(try FileManager.default.contentsOfDirectory(atPath: out).count == 4 + 3)
+    #expect(try FileManager.default.contentsOfDirectory(atPath: out).count { $0 != ".previous" } == 4 + 3)
   }
 
   private func runs(in directory: String) throws -> [String] {

@@ -17,7 +17,7 @@ struct PolicyInputs {
   struct Fingerprint {
     /// The name, size and modification time of each file.
     var text = ""
-    /// False if the command may run code from other files, as a shell or a container does.
+    /// False if the command may run code from other files, as a shell or a container does, or a directory cannot be listed.
     var isComplete = true
 
     static func += (sum: inout Fingerprint, part: Fingerprint) {
@@ -72,7 +72,10 @@ struct PolicyInputs {
   private mutating func fingerprint(around named: String) -> Fingerprint {
     if let known = neighbours[named] { return known }
     let directory = URL(fileURLWithPath: named).deletingLastPathComponent().path
-    let (names, kind) = (Self.names(in: directory), Self.kind(of: named))
+    guard let names = Self.names(in: directory) else {
+      return Fingerprint(text: Self.tree(at: named).text, isComplete: false)
+    }
+    let kind = Self.kind(of: named)
     let sources = names.filter { Self.kind(of: $0) == kind && !Self.texts.contains(kind) }.map { "\(directory)/\($0)" }
       .filter { Self.facts(of: $0)?.st_size ?? .max <= Self.largestSource }.compactMap(FileManager.default.contents)
     func isMentioned(_ text: String) -> Bool { sources.contains { $0.range(of: Data(text.utf8)) != nil } }
@@ -103,7 +106,10 @@ struct PolicyInputs {
         sum.text += "\(name) \(facts.st_size) \(facts.st_mtim.tv_sec).\(facts.st_mtim.tv_nsec)\n"
         continue
       }
-      let names = names(in: path)
+      guard let names = names(in: path) else {
+        sum.isComplete = false
+        continue
+      }
       if names.contains(SweepPlan.fileName), names.contains(SweepPlan.specs) { continue }
       count += names.count
       guard count <= mostEntries else { return Fingerprint(isComplete: false) }
@@ -127,8 +133,11 @@ struct PolicyInputs {
     }
   }
 
-  private static func names(in directory: String) -> [String] {
-    ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
+  /// Empty if the path is no directory; nil if it cannot be listed, although a policy may still be able to open its files.
+  private static func names(in directory: String) -> [String]? {
+    guard let stream = opendir(directory) else { return errno == ENOENT || errno == ENOTDIR ? [] : nil }
+    closedir(stream)
+    return try? FileManager.default.contentsOfDirectory(atPath: directory).sorted()
   }
 
   private static func isInput(_ path: String) -> Bool { facts(of: path) != nil && !outputs.contains(kind(of: path)) }

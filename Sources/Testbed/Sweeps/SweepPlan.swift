@@ -81,7 +81,8 @@ package struct SweepPlan: Hashable, Sendable {
 
   /// Writes the plan, keeping the completed runs of an earlier plan with the same specs and binary.
   ///
-  /// Removes the old table. With `fresh`, all runs are repeated, and otherwise those of policies with unknown inputs.
+  /// Removes the old table, after backing up a sweep with other settings as ``PreviousResults``.
+  /// With `fresh`, all runs are repeated, and otherwise those of policies with unknown inputs.
   package static func write(
     _ sweep: LoadedSweep, to directory: String, fresh: Bool = false, warn: (String) -> Void = { _ in }
   ) throws -> SweepPlan {
@@ -92,16 +93,24 @@ package struct SweepPlan: Hashable, Sendable {
     let files = FileManager.default
     let specs = "\(directory)/\(Self.specs)"
     try files.createDirectory(atPath: specs, withIntermediateDirectories: true)
-    let table = "\(directory)/\(SweepTable.fileName)"
-    if files.fileExists(atPath: table) { try files.removeItem(atPath: table) }
+    // Concurrent commands must not both make the backup. A file system without locks must not prevent a sweep.
+    let lock = open(specs, O_RDONLY | O_CLOEXEC)
+    defer { close(lock) }
+    flock(lock, LOCK_EX)
     let old = try? SweepPlan(directory: directory)
+    let isChanged = old != plan
+    if isChanged {
+      if let note = try plan.keepPreviousSweep(in: directory, specs: texts, after: old) { warn(note) }
+      // Now, because the new table may be written much later, or never.
+      if old != nil { try DerivedOutputs.remove(from: directory) }
+    }
+    try files.removeIfPresent("\(directory)/\(SweepTable.fileName)")
     try plan.renameRuns(in: directory, specs: texts, after: old)
     let unknown = zip(plan.tasks, policies).filter { !$1.isComplete }.map(\.0)
     for task in fresh ? plan.tasks : try plan.tasksToRepeat(among: unknown, in: directory, warn: warn) {
       // Only the marker is removed; the run is replaced when its task executes.
-      try? files.removeItem(atPath: "\(directory)/\(task.run)/\(SweepMeasures.fileName)")
+      try files.removeIfPresent("\(directory)/\(task.run)/\(SweepMeasures.fileName)")
     }
-    let isChanged = old != plan
     // Write the specs first, so that a reader of the plan always finds them.
     try inputs.write(to: specs)
     for (task, text) in zip(plan.tasks, texts) where isChanged || !task.hasSpec(in: directory) {

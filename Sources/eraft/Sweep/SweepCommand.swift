@@ -21,7 +21,8 @@ struct SweepCommand: ParsableCommand {
     discussion: """
       Each run gets its own directory under runs/<name>-sweep/ or --out, and a row in sweep.csv there. Rows are in \
       the order of the combinations, regardless of --jobs. Ctrl-C stops the runs in progress and keeps the \
-      completed ones and their rows; repeat the command to resume.
+      completed ones and their rows; repeat the command to resume. An earlier sweep with other settings is kept in \
+      .previous/ there.
 
       --plan writes the runs as numbered tasks, which any machines that share the directory can execute: as a job \
       array with --slurm, or from another scheduler with --task. Exit codes: 0 every check of every run passed; 1 a \
@@ -124,8 +125,8 @@ struct SweepCommand: ParsableCommand {
   ) -> CommandOutcome {
     let began = DispatchTime.now().uptimeNanoseconds
     let seconds = { @Sendable in Double(DispatchTime.now().uptimeNanoseconds - began) / 1e9 }
+    var warnings: [String] = []
     do {
-      var warnings: [String] = []
       let (sweep, directory): (SweepPlan, String)
       if let spec {
         let loaded = try SweepPlan.load(spec: spec, overrides: values.all, seed: values.seed)
@@ -167,9 +168,9 @@ struct SweepCommand: ParsableCommand {
     } catch let error as SpecRefusal {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     } catch let error as SweepRefusal {
-      return CommandOutcome(errors: [error.isAboutSpec ? "\(error)" : "eraft: \(error)"], code: .unusable)
+      return CommandOutcome(errors: warnings + [error.isAboutSpec ? "\(error)" : "eraft: \(error)"], code: .unusable)
     } catch {
-      return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .violation)
+      return CommandOutcome(errors: warnings + ["eraft: \(ErrorText.message(error))"], code: .violation)
     }
   }
 
