@@ -23,6 +23,8 @@ struct ExplainCommandTests {
     """
   private static let crash = "faults=[{at: 1500ms, crash: leader}]"
   private static let fleet = ["system=geo-raft", "spot={start_up: 0s, boot: 0s}", "group.relay.timeout=150ms"]
+  private static let twoSites = ["sites=[us-east-1, us-west-2]", "links={}", "duration=8s"]
+  private static let remoteObserver = fleet + twoSites + ["fleet.observers={us-west-2: 1}"]
 
   private let scratch: Scratch
   private var directory: String { "\(scratch.path)/run" }
@@ -50,6 +52,7 @@ struct ExplainCommandTests {
   private func expectNoGaps(in explanation: Explanation, upTo duration: TimeSpan) {
     #expect([0] + explanation.steps.map(\.end) == explanation.steps.map(\.start) + [duration.nanoseconds / 1_000])
     #expect(explanation.parts.reduce(0) { $0 + $1.length } == duration.nanoseconds / 1_000)
+    #expect(explanation.causes.reduce(0) { $0 + $1.length } == duration.nanoseconds / 1_000)
   }
 
   private func length(of part: DelayPart, in explanation: Explanation) -> Int64 {
@@ -90,7 +93,8 @@ struct ExplainCommandTests {
       "resources={preset: m5.large, egress: 4Mbps}", "workload[0].value=4KiB", "workload[0].mix=ycsb-c",
       "workload[0].rate=115/s", "clients.sessions=4",
     ])
-    #expect(explanation.cause?.part == .nicQueue && explanation.cause?.step.location == "us-east-1.0")
+    #expect(explanation.cause?.part == .nicQueue && explanation.bottleneck?.resource == "the NIC of us-east-1.0")
+    #expect(explanation.bottleneck?.flows.first?.kind == "replies")
     let queued = length(of: .clientQueue, in: explanation)
     #expect(queued > 0 && explanation.partsAhead.reduce(0) { $0 + $1.length } == queued)
   }
@@ -116,7 +120,7 @@ struct ExplainCommandTests {
   @Test("An election, which lasts as long as elections.csv says")
   func election() throws {
     let explanation = try slowest([Self.crash, "clients.timeout=100ms"])
-    #expect(explanation.cause?.part == .election)
+    #expect(explanation.cause?.part == .crash && explanation.parts.first?.part == .election)
     let row = try CSVReader<ElectionRow>.readAll(path: "\(directory)/elections.csv").rows[1]
     #expect(length(of: .election, in: explanation) == (row.won - max(row.lost, explanation.start)).nanoseconds / 1_000)
 
@@ -164,6 +168,54 @@ struct ExplainCommandTests {
     #expect(explanation.steps.allSatisfy { $0.isInFlight && $0.length == 1_000 })
   }
 
+  // MARK: Root causes
+
+  @Test("Reads time out at an observer behind a partition, which is an outage of its site")
+  func partitionedObserver() throws {
+    let explanation = try slowest(
+      Self.remoteObserver + [
+        "workload[0].mix=ycsb-c",
+        "faults=[{at: 2900ms, pause: follower, for: 2s}, {at: 3s, partition: [[us-east-1], [us-west-2]], for: 2s}]",
+      ])
+    #expect(explanation.cause?.part == .partition)
+    #expect(explanation.steps.contains { $0.part == .readIndex && $0.cause == .partition })
+    #expect(!explanation.causes.contains { $0.part == .retry })
+    #expect(explanation.siteOutage?.site == "us-west-2" && explanation.siteOutage?.servedSites == ["us-east-1"])
+  }
+
+  @Test("A read has its read index, and waits for the observer to catch up")
+  func catchUp() throws {
+    let explanation = try slowest(
+      Self.remoteObserver + [
+        "duration=11s", "faults=[{at: 4s, pause: observer, for: 6s}]",
+        "workload=[{sites: [us-east-1], mix: ycsb-a, rate: 100/s, value: 16KiB, keys: {count: 1000}}, "
+          + "{from: 10s, sites: all, mix: ycsb-c, rate: 20/s}]",
+      ])
+    #expect(explanation.cause?.part == .catchUp && explanation.cause?.step.location == "us-west-2.o0")
+  }
+
+  @Test("The crash of a whole region is one cause, and of a part of it is not", arguments: [true, false])
+  func regionOutage(isWhole: Bool) throws {
+    let faults = (0..<(isWhole ? 3 : 2)).map { "{at: 3s, crash: us-east-1.\($0), restart_after: 2s}" }
+    let explanation = try slowest(Self.twoSites + ["faults=[\(faults.joined(separator: ", "))]"])
+    #expect(explanation.cause?.part == (isWhole ? .regionOutage : .crash) && explanation.siteOutage == nil)
+    #expect(Render.cause(of: explanation).hasSuffix("all 3 machines in us-east-1 went down") == isWhole)
+  }
+
+  @Test("A full link's traffic is split by bytes: each write goes to a learner, and as many values go to readers")
+  func fullLink() throws {
+    let explanation = try slowest(
+      Self.twoSites + [
+        "links.overrides=[{from: [us-east-1], to: [us-west-2], bandwidth: 3Mbps}]", "group.learners={us-west-2: 1}",
+        "workload[0].sites=[us-west-2]", "workload[0].value=4KiB",
+      ])
+    let link = try #require(explanation.bottleneck)
+    #expect(explanation.cause?.part == .linkQueue && link.resource == "the link from us-east-1 to us-west-2")
+    let replies = try #require(link.flows.first { $0.kind == "replies" })
+    #expect(replies.sender == "us-east-1.0" && (30...70).contains(replies.bytes * 100 / link.bytes))
+    #expect(Int64(link.bytes) * 8 / 3 <= explanation.duration * 11 / 10)
+  }
+
   // MARK: The replay
 
   @Test("Tracing does not change the run")
@@ -184,7 +236,7 @@ struct ExplainCommandTests {
   func sampled() throws {
     try run(["duration=2h", "sampling={epoch: 1h, window: 1s}", "faults=[{at: 90min, crash: leader}]"])
     let explanation = try #require(try command("--at", "5400.2s").explain().first)
-    #expect(explanation.cause?.part == .election && abs(explanation.start.seconds - 5_400) < 0.2)
+    #expect(explanation.cause?.part == .crash && abs(explanation.start.seconds - 5_400) < 0.2)
   }
 
   @Test("The files hold the critical path, and a rerun removes them")

@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperimentEngine
+import RaftTraces
 
 /// Explanations as JSON. Times in milliseconds count from `start_s`.
 enum ExplanationJSON {
@@ -49,6 +50,17 @@ enum ExplanationJSON {
     json.fixed("latency_ms", explanation.duration, decimals: 3)
     json.string("cause", explanation.cause?.part.rawValue)
     json.string("summary", Render.cause(of: explanation))
+    json.object("causes_ms") { json in
+      for (cause, length) in explanation.causes { json.fixed(cause.rawValue, length, decimals: 3) }
+    }
+    if let bottleneck = explanation.bottleneck { write(bottleneck, to: &json) }
+    if let outage = explanation.siteOutage {
+      json.object("site_outage") { json in
+        json.string("site", outage.site)
+        json.string("kind", outage.kind.rawValue)
+        json.fixed("duration_ms", outage.duration.nanoseconds / 1_000, decimals: 3)
+      }
+    }
     json.object("parts_ms") { json in
       for (part, length) in explanation.parts { json.fixed(part.rawValue, length, decimals: 3) }
     }
@@ -63,6 +75,20 @@ enum ExplanationJSON {
         json.string("where", step.location)
         json.bool("in_flight", step.isInFlight)
         json.string("what", step.detail)
+        json.string("root_cause", step.cause.rawValue)
+        json.string("why", step.reason)
+      }
+    }
+  }
+
+  private static func write(_ bottleneck: Bottleneck, to json: inout JSONWriter) {
+    json.string("bottleneck", bottleneck.resource)
+    json.array("traffic", lined: true, bottleneck.flows) { json, flow in
+      json.object { json in
+        json.string("sender", flow.sender)
+        json.string("kind", flow.kind)
+        json.integer("bytes", flow.bytes)
+        json.fixed("share", Int64((flow.bytes * 1_000 + bottleneck.bytes / 2) / bottleneck.bytes), decimals: 3)
       }
     }
   }

@@ -53,7 +53,7 @@ enum PerfettoTrace {
       phase: "X", name: Render.title(of: explanation), process: 0, time: 0, duration: explanation.duration)
     add(whole, to: "critical path")
     for step in explanation.steps {
-      let arguments = [("where", step.location), ("what", step.detail)]
+      let arguments = [("where", step.location), ("what", Render.detail(of: step)), ("cause", step.cause.rawValue)]
       add(
         Event(
           phase: "X", name: step.part.rawValue, process: 0, time: step.start, duration: step.length,

@@ -21,11 +21,36 @@ extension Render {
     var path = TextTable([.right("at ms"), .right("ms"), .left("part"), .left("where"), .left("what")])
     for step in explanation.steps {
       path.add([
-        exactMilliseconds(step.start), exactMilliseconds(step.length), step.part.rawValue, step.location, step.detail,
+        exactMilliseconds(step.start), exactMilliseconds(step.length), step.part.rawValue, step.location,
+        detail(of: step),
       ])
     }
-    return [title(of: explanation), "cause: \(cause(of: explanation))", "", parts.text, "", path.text]
-      .joined(separator: "\n")
+    var lines = [title(of: explanation), "cause: \(cause(of: explanation))"]
+    if let outage = explanation.siteOutage {
+      lines.append(
+        "outage of \(outage.site): none of its \(outage.kind.rawValue)s succeeded for \(seconds(outage.duration, decimals: 3)) s, "
+          + "unlike those of \(outage.servedSites.joined(separator: ", "))")
+    }
+    if let bottleneck = explanation.bottleneck { lines += ["", traffic(at: bottleneck)] }
+    return (lines + ["", parts.text, "", path.text]).joined(separator: "\n")
+  }
+
+  private static func traffic(at bottleneck: Bottleneck) -> String {
+    var table = TextTable([.left("sender"), .left("traffic"), .right("bytes"), .right("share"), .left("to")])
+    for flow in bottleneck.flows {
+      let more = flow.receivers.count > 4 ? " and \(flow.receivers.count - 4) more" : ""
+      table.add([
+        flow.sender, flow.kind, count(flow.bytes), share(flow, of: bottleneck),
+        flow.receivers.prefix(4).joined(separator: ", ") + more,
+      ])
+    }
+    return table.text
+  }
+
+  /// What a step did, and why, unless that is evident.
+  static func detail(of step: Explanation.Step) -> String {
+    guard let reason = step.reason, step.part != .nicQueue else { return step.detail }
+    return "\(step.detail), because \(reason)"
   }
 
   static func title(of explanation: Explanation) -> String {
@@ -41,14 +66,20 @@ extension Render {
     }
   }
 
-  /// The largest part, and its longest step.
+  /// The root cause, and its longest step or the traffic behind it.
   static func cause(of explanation: Explanation) -> String {
     guard let (part, length, step) = explanation.cause else { return "none, since it took no time" }
-    let hasFailover = part == .election && explanation.steps.contains { $0.part == .failover }
-    let isQueued = part != .clientQueue && explanation.stepsAhead.contains { $0.part == part }
-    return "\(part.rawValue)\(hasFailover ? " and failover" : ""), \(share(length, of: explanation))"
-      + "\(isQueued ? " with the client queue behind it" : ""); longest at "
-      + "\(step.location): \(step.detail)"
+    let isQueued = part != .clientQueue && explanation.stepsAhead.contains { $0.cause == part }
+    let head =
+      "\(part.rawValue), \(share(length, of: explanation))\(isQueued ? " with the client queue behind it" : "")"
+    if let bottleneck = explanation.bottleneck, let flow = bottleneck.flows.first {
+      return "\(head); \(bottleneck.resource) carried \(share(flow, of: bottleneck)) \(flow.kind) from \(flow.sender)"
+    }
+    return "\(head); \(step.reason ?? "longest at \(step.location): \(step.detail)")"
+  }
+
+  private static func share(_ flow: Bottleneck.Flow, of bottleneck: Bottleneck) -> String {
+    fraction(Int128(flow.bytes) * 100, of: Int128(bottleneck.bytes), decimals: 1) + " %"
   }
 
   private static func exactMilliseconds(_ microseconds: Int64) -> String {

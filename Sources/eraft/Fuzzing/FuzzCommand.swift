@@ -70,6 +70,12 @@ struct FuzzCommand: ParsableCommand {
     help: "With --experiments: check that the intervals of sampled runs cover the full runs; seeds 1..100 by default.")
   var sampling = false
 
+  @Flag(
+    help:
+      "With --experiments: plant a cause of latency in each spec, and check that eraft explain names it; seeds 1..100 by default."
+  )
+  var causes = false
+
   @Option(
     help: ArgumentHelp(
       "Where --experiments writes failing specs after shrinking them; runs/fuzz by default.", valueName: "dir"),
@@ -94,6 +100,9 @@ struct FuzzCommand: ParsableCommand {
     if sampling, !experiments || mutants || mutant != nil || time != nil || json != nil {
       throw ValidationError("--sampling requires --experiments, and takes only --seeds, --jobs and --out")
     }
+    if causes, !experiments || sampling || mutants || mutant != nil || time != nil || json != nil {
+      throw ValidationError("--causes requires --experiments, and takes only --seeds, --jobs and --out")
+    }
     if out != nil, !experiments || mutants { throw ValidationError("--out requires --experiments without --mutants") }
     if mutants, mutant != nil || seeds != nil || time != nil || profile != nil {
       throw ValidationError(
@@ -110,6 +119,8 @@ struct FuzzCommand: ParsableCommand {
     let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
     if sampling {
       try CoveragePrinter(jobs: jobs, directory: out ?? "runs/fuzz").run(seeds: seeds?.range ?? 1...100).deliver()
+    } else if causes {
+      try CausePrinter(jobs: jobs, directory: out ?? "runs/fuzz").run(seeds: seeds?.range ?? 1...100).deliver()
     } else if experiments {
       let printer = ExperimentFuzzPrinter(jobs: jobs, directory: out ?? "runs/fuzz", json: json)
       if mutants { return try printer.runMutants(most: most ?? 2_000).deliver() }

@@ -16,13 +16,21 @@ extension CriticalPath {
     let (clients, queued) = (
       Party.clients(operation.site), "waits for a session, or for the client's concurrency limit"
     )
-    var ahead = CriticalPath(trace, names: names, from: floor, to: cursor)
+    var ahead = CriticalPath(obstacles, from: floor, to: cursor)
     for other in trace.operations.reversed() where other.site == operation.site && other.attempts > 0 {
       guard other.ended <= ahead.cursor, other.ended > floor else { continue }
+      // Across a gap in the chain, another kind of operation may have used another server.
+      guard other.ended == ahead.cursor || other.kind == operation.kind else { continue }
       ahead.add(.clientQueue, since: other.ended, at: clients, queued)
       ahead.explainAttempts(of: other, among: requests[other.client] ?? [])
     }
     ahead.add(.clientQueue, since: floor, at: clients, queued)
+    // Clients limit their concurrency in response to a bottleneck, so it also accounts for the ordinary round trips ahead.
+    if let (cause, length) = ahead.mainObstacle(in: ahead.steps[...]), length * 10 >= cursor - floor {
+      for index in ahead.steps.indices where ahead.obstacle(in: ahead.steps[index]) == nil {
+        ahead.steps[index].cause = RootCause(cause.kind, cause.reason)
+      }
+    }
     stepsAhead = ahead.steps
     add(.clientQueue, since: floor, at: clients, queued)
   }
@@ -31,6 +39,7 @@ extension CriticalPath {
   private mutating func explainAttempts(of operation: OperationRecord, among requests: [Int]) {
     let (trace, start) = (trace, floor)
     let own = requests.filter { trace.messages[$0].sequence >= operation.sequence }
+    var attempts: [Range<Int>] = []
     while cursor > max(start, operation.started) {
       let earlier = own.filter { trace.messages[$0].sent < cursor }
       // The reply that ends a command may answer any of its attempts.
@@ -40,15 +49,21 @@ extension CriticalPath {
       }
       guard let attempt = answered ?? earlier.last else { break }
       floor = max(start, trace.messages[attempt].sent)
+      let first = steps.count
       explainAttempt(attempt)
+      attempts.append(first..<steps.count)
       floor = start
     }
+    traceRetries(attempts.reversed())
     add(.clientQueue, since: operation.started, at: .clients(operation.site), "its request was not traced")
   }
 
   private mutating func explainAttempt(_ id: Int) {
     let request = trace.messages[id]
-    leaderless = leaderlessSpans(of: request.group)
+    if leaderless.isEmpty || group != request.group {
+      group = request.group
+      leaderless = leaderlessSpans()
+    }
     messages.insert(id)
     phase = .network
     if let replyID = request.reply, let answer = trace.messages[replyID].answer {
@@ -67,103 +82,56 @@ extension CriticalPath {
     addTransit(of: id)
   }
 
-  private mutating func explainRejection(_ id: Int, _ replyID: Int, _ answer: TracedMessage.Answer, at arrived: Instant)
-  {
-    let request = trace.messages[id]
-    let reply = "\(name(request.to)) replied \(answer.rawValue)"
-    messages.insert(replyID)
-    if answer == .redirect || answer == .unknown {
-      let wasElecting = leaderless.contains { $0.part == .election && $0.start <= arrived && request.sent < $0.end }
-      let part: DelayPart = wasElecting ? .failover : .retry
-      add(part, since: arrived, at: request.from, "backoff after \(reply)", unless: leaderless)
-      add(part, since: floor, at: request.from, "a round trip in which \(reply)", unless: leaderless)
-    } else {
-      add(.retry, since: arrived, at: request.from, "backoff after \(reply)")
-      phase = .retry
-      addTransit(of: replyID)
-      if let turn = request.receivedIn { add(.retry, since: trace.turns[turn].at, at: request.to, reply) }
-      addTransit(of: id)
-    }
-  }
-
-  /// Explains why an attempt had no reply, back to when its server received it.
-  private mutating func explainSilence(of id: Int) {
-    let request = trace.messages[id]
-    let (clients, server) = (request.from, name(request.to))
-    let lossInTransit = request.loss ?? request.reply.flatMap { trace.messages[$0].loss }
-    let down = loss(of: request.to).flatMap { request.loss == .receiverDown || $0.start >= request.sent ? $0 : nil }
-    if let election = leaderless.last(where: { $0.start < cursor }), election.oldLeader.map(Party.node) == request.to,
-      down != nil || lossInTransit != nil || request.receivedIn == nil || request.sent < election.end
-    {
-      let detail = "no reply from the old leader \(server), while there is a new one"
-      add(.failover, since: election.start, at: clients, detail, unless: leaderless)
-    } else if let down {
-      add(down.part, since: down.start, at: clients, "no reply from \(down.detail)")
-    }
-    switch lossInTransit {
-    case .partition: add(.partition, since: floor, at: clients, "no reply from \(server), which is unreachable")
-    case .link: add(.retry, since: floor, at: clients, "no reply from \(server): the link lost a message")
-    case .inboxFull: add(.cpu, since: floor, at: clients, "no reply from \(server), whose input queue was full")
-    case .receiverDown, nil: break
-    }
-    if let turn = request.receivedIn {
-      if isUnderLease(id, until: cursor) { return waitForConflict(since: trace.turns[turn].at, at: request.to) }
-      wait(request.isRead ? .readIndex : .quorumWait, since: trace.turns[turn].at, at: request.to, "no quorum in time")
-    }
-  }
-
   // MARK: At the server
 
-  /// Explains the time from the turn that received a request to the turn that answered it.
-  private mutating func explainService(of id: Int, until turn: Int) {
+  /// Explains the time since a server received a request; `turn` is the one that completed it, if any did.
+  mutating func explainService(of id: Int, until turn: Int?) {
     let request = trace.messages[id]
     guard let first = request.receivedIn, first != turn else { return }
     let (trace, since, server) = (trace, trace.turns[first].at, request.to)
+    func explainApplying(_ index: LogIndex) -> (inout CriticalPath) -> Void {
+      { if let turn { $0.explainApplying(index, in: turn) } }
+    }
     guard request.isRead else {
-      return explainWait(.quorumWait, since: since, at: server, "waits for the entry to commit") {
-        $0.explainApplying(request.after.last, in: turn)
-      }
+      return explainWait(
+        .quorumWait, since: since, at: server, "waits for the entry to commit",
+        findCauses: explainApplying(request.after.last))
     }
     let applying = "waits to apply the read index"
-    let confirming = "waits for the next ReadIndex round"
+    let confirming = turn == nil ? "waits for a read index" : "waits for the next ReadIndex round"
     if trace.turns[first].role == .leader {
       // A leader's read index is its commit index on receipt.
-      if trace.turns[turn].before.applied < request.after.commit {
-        return explainWait(.applyWait, since: since, at: server, applying) {
-          $0.explainApplying(request.after.commit, in: turn)
-        }
+      let last = turn.map { trace.turns[$0] } ?? obstacles.turn(of: trace.turns[first].node, at: cursor)
+      if let last, last.before.applied < request.after.commit {
+        return explainWait(
+          .applyWait, since: since, at: server, applying, findCauses: explainApplying(request.after.commit))
       }
-      return explainWait(.readIndex, since: since, at: server, confirming) { $0.explainConfirmation(in: turn) }
+      return explainWait(.readIndex, since: since, at: server, confirming) {
+        if let turn { $0.explainConfirmation(in: turn) }
+      }
     }
-    if isUnderLease(id, until: trace.turns[turn].at) { return waitForConflict(since: since, at: server) }
-    // Other replicas use the next read index that they ask for.
-    let asked = trace.messages[id...].first {
-      $0.kind == .readIndexRequest && $0.from == server && $0.sentIn ?? -1 >= first
+    let end = turn.map { trace.turns[$0].at } ?? cursor
+    let meanwhile = trace.messages[id...].prefix { $0.sent <= end }
+    // Other replicas use the next read index that they ask for, unless they hold a lease.
+    let asked = meanwhile.first {
+      [.readIndexRequest, .quorumReadRequest].contains($0.kind) && $0.from == server && $0.sentIn ?? -1 >= first
     }
-    let response = latestInput(upTo: turn) { $0.kind == .readIndexResponse && $0.round == asked?.round }
+    if asked == nil,
+      trace.messages.contains(where: { [.leaseGrant, .invalidation].contains($0.kind) && $0.to == server })
+    {
+      return explainWait(
+        .conflictWait, since: since, at: server, "waits under its read lease for a conflicting write to be applied")
+    }
+    let response = meanwhile.firstIndex {
+      $0.kind == .readIndexResponse && $0.to == server && $0.index != nil && $0.round ?? 0 >= asked?.round ?? .max
+        && $0.receivedIn.map { trace.turns[$0].at <= end } == true
+    }
     if let response, let index = trace.messages[response].index, let received = trace.messages[response].receivedIn {
-      explainWait(.applyWait, since: trace.turns[received].at, at: server, applying) {
-        $0.explainApplying(index, in: turn)
-      }
+      explainWait(.applyWait, since: trace.turns[received].at, at: server, applying, findCauses: explainApplying(index))
     }
     explainWait(.readIndex, since: since, at: server, confirming) { path in
-      let cause = response ?? trace.turns[turn].inputs.last { trace.messages[$0].kind != .request }
+      let cause = response ?? turn.flatMap { trace.turns[$0].inputs.last { trace.messages[$0].kind != .request } }
       if let cause { path.follow(cause, for: .response) }
     }
-  }
-
-  /// Whether a read waited at the holder of a lease, which asked for no read index.
-  private func isUnderLease(_ id: Int, until end: Instant) -> Bool {
-    let request = trace.messages[id]
-    guard request.isRead, let first = request.receivedIn, trace.turns[first].role != .leader else { return false }
-    let hasAsked = trace.messages[id...].prefix { $0.sent <= end }.contains {
-      [.readIndexRequest, .quorumReadRequest].contains($0.kind) && $0.from == request.to && $0.sentIn ?? -1 >= first
-    }
-    return !hasAsked
-      && trace.messages.contains { [.leaseGrant, .invalidation].contains($0.kind) && $0.to == request.to }
-  }
-
-  private mutating func waitForConflict(since: Instant, at server: Party) {
-    wait(.conflictWait, since: since, at: server, "waits under its read lease for a conflicting write to be applied")
   }
 }

@@ -67,7 +67,7 @@ extension CriticalPath {
     }
     // Only the expiry of a read lease lets a leader commit without an input.
     if cause == nil, turn.role == .leader, turn.hadTimeout, turn.before.durable >= index {
-      return wait(
+      return explainWait(
         .holderWait, since: floor, at: .node(turn.node), "waits for the read lease of a silent holder to expire")
     }
     guard let cause = cause ?? feed else { return explainDurability(of: index, in: id) }
@@ -193,8 +193,15 @@ extension CriticalPath {
       guard lost.loss == .receiverDown, lost.sent < cursor, let down = loss(of: lost.to),
         lost.to != message.to
       else { continue }
-      add(down.part, since: max(lost.sent, down.start), at: message.from, "no ack through \(down.detail)")
+      add(
+        down.part, since: max(lost.sent, down.start), at: message.from, "no ack through \(down.detail)",
+        cause: down.cause)
     }
-    wait(holdingPart, since: floor, at: message.from, detail)
+    // A follower that was unreachable delayed the commit only if the others did too, so the waiter's diagnosis comes first.
+    var cause = causeOfWait(since: floor)
+    if cause == nil, case .node(let follower) = message.to {
+      cause = diagnosis(since: floor).cause(between: turn.node, and: follower, needsDisk: isEntry)
+    }
+    wait(holdingPart, since: floor, at: message.from, detail, cause: cause)
   }
 }

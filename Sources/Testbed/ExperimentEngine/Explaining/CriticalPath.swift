@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 import RaftNetworkModel
 import RaftSimulation
 
@@ -16,6 +17,8 @@ struct CriticalPath {
     var location: Party
     var detail: String
     var isInFlight = false
+    /// Nil if the part is its own cause.
+    var cause: RootCause?
   }
 
   /// A span that explains any wait within it.
@@ -24,14 +27,18 @@ struct CriticalPath {
     var end = Instant.distantFuture
     var part: DelayPart
     var detail: String
+    var cause: RootCause?
     /// The leader whose loss it followed.
     var oldLeader: NodeID?
+
+    var rootCause: RootCause { cause ?? RootCause(part, "the group had been without a leader") }
   }
 
-  let trace: SimulationTrace
-  let names: ReplayNames
+  let obstacles: Obstacles
+  var trace: SimulationTrace { obstacles.trace }
+  var names: ReplayNames { obstacles.names }
   /// Latest first.
-  private(set) var steps: [Step] = []
+  var steps: [Step] = []
   /// The same for the time in the client's queue: what the operations ahead were waiting for.
   var stepsAhead: [Step] = []
   /// The messages on the path.
@@ -40,13 +47,21 @@ struct CriticalPath {
   var floor: Instant
   /// The part that propagation delay counts toward.
   var phase = DelayPart.network
+  /// The node whose wait in that phase is being explained.
+  private var waiter: NodeID?
+  var group = GroupID.first
   /// The spans in which the group had no working leader.
   var leaderless: [Disruption] = []
   /// How many messages the present chain of causes has.
   var depth = 0
 
-  init(_ trace: SimulationTrace, names: ReplayNames, from start: Instant, to end: Instant) {
-    (self.trace, self.names, floor, cursor) = (trace, names, start, end)
+  init(_ obstacles: Obstacles, from start: Instant, to end: Instant) {
+    (self.obstacles, floor, cursor) = (obstacles, start, end)
+  }
+
+  /// Diagnoses the time from `since` to the cursor.
+  func diagnosis(since: Instant) -> WaitDiagnosis {
+    WaitDiagnosis(obstacles: obstacles, group: group, span: TraceSpan(max(since, floor), cursor))
   }
 
   func name(_ party: Party) -> String { names.name(of: party, at: cursor) }
@@ -56,17 +71,21 @@ struct CriticalPath {
   /// Attributes the time from `since` to the cursor, except what falls into `disruptions`, the first of which wins.
   mutating func add(
     _ part: DelayPart, since: Instant, at location: Party, _ detail: String, unless disruptions: [Disruption] = [],
-    isInFlight: Bool = false
+    isInFlight: Bool = false, cause: RootCause? = nil
   ) {
     let start = max(since, floor)
     while cursor > start {
-      var step = Step(start: start, end: cursor, part: part, location: location, detail: detail, isInFlight: isInFlight)
+      var step = Step(
+        start: start, end: cursor, part: part, location: location, detail: detail, isInFlight: isInFlight, cause: cause)
       if let found = disruptions.first(where: { $0.start < cursor && cursor <= $0.end }) {
         (step.start, step.part, step.detail) = (max(start, found.start), found.part, found.detail)
+        step.cause = found.cause
       } else if let end = disruptions.map(\.end).filter({ $0 < cursor }).max() {
         step.start = max(start, end)
       }
-      if let last = steps.last, (last.part, last.location, last.detail) == (step.part, step.location, step.detail) {
+      if let last = steps.last, (last.part, last.location, last.detail) == (step.part, step.location, step.detail),
+        last.cause?.reason == step.cause?.reason
+      {
         steps[steps.count - 1].start = step.start
       } else {
         steps.append(step)
@@ -75,20 +94,37 @@ struct CriticalPath {
     }
   }
 
-  /// Attributes a wait at a node for other nodes.
-  mutating func wait(_ part: DelayPart, since: Instant, at node: Party, _ detail: String) {
-    add(part, since: since, at: node, detail, unless: pauses(of: node) + leaderless)
+  /// Attributes a wait at a node for other nodes. Without a `cause`, it is diagnosed from what the waiter depends on.
+  mutating func wait(_ part: DelayPart, since: Instant, at node: Party, _ detail: String, cause: RootCause? = nil) {
+    let cause = cause ?? causeOfWait(since: since) ?? election(since: max(since, floor))?.rootCause
+    add(part, since: since, at: node, detail, unless: pauses(of: node) + leaderless, cause: cause)
   }
+
+  func causeOfWait(since: Instant) -> RootCause? { waiter.flatMap { diagnosis(since: since).cause(of: phase, at: $0) } }
+
+  /// The last time without a leader between `since` and the cursor.
+  func election(since: Instant) -> Disruption? { leaderless.last { $0.start < cursor && since < $0.end } }
 
   /// Has `findCauses` explain a wait at a node that began at `since`. What it leaves open was spent there.
   mutating func explainWait(
-    _ phase: DelayPart, since: Instant, at node: Party, _ detail: String, findCauses: (inout CriticalPath) -> Void
+    _ phase: DelayPart, since: Instant, at node: Party, _ detail: String,
+    findCauses: (inout CriticalPath) -> Void = { _ in }
   ) {
-    let outer = (floor, self.phase)
+    let outer = (floor, self.phase, waiter)
     (floor, self.phase) = (max(floor, since), phase)
+    if case .node(let id) = node {
+      waiter = id
+      // The many round trips and fsyncs that work off a backlog would hide it.
+      if obstacles.turn(of: id, at: floor)?.backlog ?? 0 > 0,
+        let cause = diagnosis(since: floor).cause(of: phase, at: id),
+        cause.kind == .catchUp
+      {
+        wait(phase, since: floor, at: node, detail, cause: cause)
+      }
+    }
     if cursor > floor { findCauses(&self) }
     wait(phase, since: floor, at: node, detail)
-    (floor, self.phase) = outer
+    (floor, self.phase, waiter) = outer
   }
 
   /// Attributes the time from the turn that sent a message to the turn that received it, as far as it came.
@@ -101,15 +137,20 @@ struct CriticalPath {
     }
     if let left = message.left {
       if message.wasQueued {
-        let detail = "\(route): link queue, congestion window or retransmission"
-        add(.linkQueue, since: left + message.propagation, at: message.from, detail, isInFlight: true)
+        add(
+          .linkQueue, since: left + message.propagation, at: message.from, "\(route) is delayed", isInFlight: true,
+          cause: obstacles.causeOnLink(message))
+      }
+      if let (extra, cause) = obstacles.addedDelay(of: message) {
+        add(phase, since: left + (message.propagation - extra), at: message.from, route, isInFlight: true, cause: cause)
       }
       add(phase, since: left, at: message.from, route, isInFlight: true)
     }
+    let nic = obstacles.causeAtNIC(message)
     if let leaving = message.leaving {
-      add(.nicQueue, since: leaving, at: message.from, "\(route): \(message.bytes) bytes are transmitted")
+      add(.nicQueue, since: leaving, at: message.from, "\(route): \(message.bytes) bytes are transmitted", cause: nic)
     }
-    add(.nicQueue, since: message.ready, at: message.from, "\(route) waits for the NIC")
+    add(.nicQueue, since: message.ready, at: message.from, "\(route) waits for the NIC", cause: nic)
     add(.cpu, since: message.sent, at: message.from, "\(kind) is prepared")
     if cursor < end { messages.insert(id) }
   }
@@ -134,30 +175,56 @@ struct CriticalPath {
   /// The last time before the cursor that a node went down, and whether its provider revoked it.
   func loss(of party: Party) -> Disruption? {
     guard let crash = trace.crashes.last(where: { party == .node($0.node) && $0.at < cursor }) else { return nil }
-    let (name, isRevoked) = names.loss(of: crash.node, at: crash.at)
+    let cause = obstacles.cause(of: crash)
     return Disruption(
-      start: crash.at, part: isRevoked ? .revocation : .crash,
-      detail: "\(name), which \(isRevoked ? "was revoked" : "went down")")
+      start: crash.at, part: cause.kind == .revocation ? .revocation : .crash,
+      detail: names.name(of: party, at: crash.at), cause: cause)
   }
 
-  /// The spans in which a group had no leader that reached a quorum.
-  func leaderlessSpans(of group: GroupID) -> [Disruption] {
+  /// The spans in which the group had no leader that reached a quorum.
+  func leaderlessSpans() -> [Disruption] {
     var spans = [Disruption(start: .zero, part: .election, detail: "the group has no leader yet")]
-    var cause = LeaderLoss.crash
+    var loss = LeaderLoss.crash
     for entry in trace.leadership where entry.group == group {
       let last = spans.count - 1
       switch entry.change {
       case .lost(let node, let why, let at):
-        cause = why
-        let detail = "no leader since \(names.name(of: .node(node), at: at)) was lost (\(why))"
-        spans.append(Disruption(start: at, part: .election, detail: detail, oldLeader: node))
+        loss = why
+        spans.append(
+          Disruption(
+            start: at, part: .election, detail: "the group has no leader", cause: cause(of: why, leader: node, at: at),
+            oldLeader: node))
       case .elected(_, _, let at): spans[last].end = min(spans[last].end, at)
       case .resumed(_, let at):
         // The same leader goes on, so there was no election.
-        let part: DelayPart = cause == .pause ? .pause : cause == .partition ? .partition : .crash
-        spans[last] = Disruption(start: spans[last].start, end: at, part: part, detail: "the leader has no quorum")
+        let part: DelayPart = loss == .pause ? .pause : loss == .partition ? .partition : .crash
+        spans[last] = Disruption(
+          start: spans[last].start, end: at, part: part, detail: "the leader cannot commit", cause: spans[last].cause)
       }
     }
     return spans
+  }
+
+  /// Why a leader was lost. The node that failed may also be a follower that its quorum needed.
+  private func cause(of loss: LeaderLoss, leader: NodeID, at time: Instant) -> RootCause {
+    let name = obstacles.name(leader, at: time)
+    switch loss {
+    case .crash:
+      let crashes = trace.crashes.filter { $0.at == time }
+      return (crashes.first { $0.node == leader } ?? crashes.last).map(obstacles.cause)
+        ?? RootCause(.crash, "\(name) lost its quorum")
+    case .pause:
+      let paused = trace.pauses.filter { $0.start == time }.map(\.node)
+      return RootCause(
+        .pause, "\(obstacles.name(paused.contains(leader) ? leader : paused.last ?? leader, at: time)) was paused")
+    case .partition: return RootCause(.partition, "a partition cut \(name) off from its quorum")
+    case .transfer where time >= trace.start && obstacles.turn(of: leader, at: time)?.isDiskFull == true:
+      return RootCause(.diskFull, "the disk of \(name) was full")
+    case .transfer: return RootCause(.transfer, "\(name) transferred leadership")
+    case .removal: return RootCause(.election, "\(name) was removed from the group")
+    case .stepDown:
+      let before = WaitDiagnosis(obstacles: obstacles, group: group, span: TraceSpan(time - Obstacles.aftermath, time))
+      return before.cause(of: .quorumWait, at: leader) ?? RootCause(.election, "\(name) stepped down")
+    }
   }
 }

@@ -16,7 +16,8 @@ extension Explanation {
       steps.reversed().map { step in
         Step(
           start: offset(step.start), end: offset(step.end), part: step.part,
-          location: names.name(of: step.location, at: step.end), detail: step.detail, isInFlight: step.isInFlight)
+          location: names.name(of: step.location, at: step.end), detail: step.detail, isInFlight: step.isInFlight,
+          cause: step.cause?.kind ?? step.part, reason: step.cause?.reason)
       }.filter { $0.length > 0 }
     }
 
@@ -57,5 +58,9 @@ extension Explanation {
       subject: subject, steps: convert(path.steps), stepsAhead: convert(path.stepsAhead), messages: messages,
       omittedMessages: omitted,
       syncs: syncs, marks: marks.sorted { $0.at < $1.at })
+    bottleneck = cause.flatMap { Bottleneck(of: $0.part, on: path) }
+    if case .operation(let row) = subject {
+      siteOutage = SiteOutage(during: row, TraceSpan(start, end), in: trace, names: names.names)
+    }
   }
 }

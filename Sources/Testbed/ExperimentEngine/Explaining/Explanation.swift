@@ -1,6 +1,6 @@
 import Raft
 
-/// What a part of a critical path was spent on; `docs/explain.md` defines each.
+/// What a part of a critical path was spent on, or what caused that; `docs/explain.md` defines each.
 package enum DelayPart: String, Sendable, CaseIterable {
   case network, cpu, fsync, pause, retry, election, failover, revocation, crash, partition, voting
   case clientQueue = "client-queue"
@@ -14,9 +14,13 @@ package enum DelayPart: String, Sendable, CaseIterable {
   case conflictWait = "conflict-wait"
   case electionTimeout = "election-timeout"
   case failedCampaigns = "failed-campaigns"
-
-  /// The time that clients need to find a new leader is a consequence of its election.
-  var cause: DelayPart { self == .failover ? .election : self }
+  // These are only causes.
+  case loss, transfer
+  case catchUp = "catch-up"
+  case diskFull = "disk-full"
+  case linkDelay = "link-delay"
+  case regionOutage = "region-outage"
+  case tcpWindow = "tcp-window"
 }
 
 /// Why an operation or an election took as long as it did. Times are whole microseconds since ``start``.
@@ -31,6 +35,10 @@ package struct Explanation: Sendable {
     package var detail: String
     /// Whether it was spent between two locations.
     package var isInFlight: Bool
+    /// The root cause; the part itself if nothing else is behind it.
+    package var cause: DelayPart
+    /// The evidence for the cause, as a clause.
+    package var reason: String?
 
     package var length: Int64 { end - start }
   }
@@ -67,6 +75,9 @@ package struct Explanation: Sendable {
   package var omittedMessages: Int
   package var syncs: [(node: String, start: Int64, end: Int64)]
   package var marks: [Mark]
+  /// Nil unless the cause is a NIC or a link.
+  package var bottleneck: Bottleneck?
+  package var siteOutage: SiteOutage?
 
   /// On the run's clock.
   package var start: Instant { subject.start }
@@ -74,23 +85,34 @@ package struct Explanation: Sendable {
   package var duration: Int64 { steps.last?.end ?? 0 }
 
   /// The steps summed by part, largest first.
-  package var parts: [(part: DelayPart, length: Int64)] { Self.totals(of: steps) { $0 } }
+  package var parts: [(part: DelayPart, length: Int64)] { Self.totals(of: steps, by: \.part) }
 
   /// The same for ``stepsAhead``.
-  package var partsAhead: [(part: DelayPart, length: Int64)] { Self.totals(of: stepsAhead) { $0 } }
+  package var partsAhead: [(part: DelayPart, length: Int64)] { Self.totals(of: stepsAhead, by: \.part) }
 
-  /// The largest part and its longest step; nil if nothing took time. `failover` counts as `election`, and `client-queue` as what
-  /// the operations ahead were waiting for.
+  /// The steps summed by root cause, largest first.
+  package var causes: [(part: DelayPart, length: Int64)] { Self.totals(of: causalSteps, by: \.cause) }
+
+  /// The steps, with those of the operations ahead in place of the client's queue.
+  private var causalSteps: [Step] {
+    stepsAhead
+      + steps.compactMap { step in
+        var rest = step
+        rest.start = max(step.start, stepsAhead.last?.end ?? 0)
+        return rest.length > 0 ? rest : nil
+      }
+  }
+
+  /// The root cause of most of the time, and its longest step; nil if nothing took time.
   package var cause: (part: DelayPart, length: Int64, step: Step)? {
-    let steps = stepsAhead + steps.filter { $0.part != .clientQueue || stepsAhead.isEmpty }
-    guard let (part, length) = Self.totals(of: steps, by: \.cause).first,
-      let step = steps.filter({ $0.part.cause == part }).max(by: { $0.length < $1.length })
+    guard let (part, length) = causes.first,
+      let step = causalSteps.filter({ $0.cause == part }).max(by: { $0.length < $1.length })
     else { return nil }
     return (part, length, step)
   }
 
-  private static func totals(of steps: [Step], by key: (DelayPart) -> DelayPart) -> [(part: DelayPart, length: Int64)] {
-    let sums = Dictionary(steps.map { (key($0.part), $0.length) }, uniquingKeysWith: +)
+  private static func totals(of steps: [Step], by key: (Step) -> DelayPart) -> [(part: DelayPart, length: Int64)] {
+    let sums = Dictionary(steps.map { (key($0), $0.length) }, uniquingKeysWith: +)
     return sums.map { (part: $0.key, length: $0.value) }
       .sorted { ($1.length, $0.part.rawValue) < ($0.length, $1.part.rawValue) }
   }

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftKeyValue
 import RaftNetworkModel
@@ -17,6 +18,7 @@ package final class Replay {
   private let subjects: [ReplaySubject]
   private var explanations: [Explanation?]
   private let revocations: [RevocationRow]
+  private let initialDelays: [[TimeSpan]]
 
   /// Prepares a replay that writes its own traces to `directory`; `revocations` are those of the recorded run.
   package init(
@@ -35,6 +37,8 @@ package final class Replay {
     (self.world, self.trace, self.subjects) = (world!, trace, subjects)
     explanations = subjects.map { _ in nil }
     self.revocations = revocations
+    let (network, sites) = (world!.simulation.network, spec.sites.compactMap { spec.siteID(of: $0) })
+    initialDelays = sites.map { from in sites.map { network.link(from: from, to: $0).delay } }
   }
 
   /// Runs until all subjects are explained, or with `toEnd` as long as the recorded run.
@@ -65,12 +69,17 @@ package final class Replay {
       history: world.naming.history ?? [:])
   }
 
+  private var obstacles: Obstacles {
+    Obstacles(trace, until: world.simulation.now, names: names, initialDelays: initialDelays)
+  }
+
   private var pending: [Int] { subjects.indices.filter { explanations[$0] == nil } }
 
   /// Called between two steps of the engine, which are at most a slice apart.
   private func poll(isOver: Bool) throws(RunRefusal) {
     let (now, clock) = (world.simulation.now, run.traces.clock)
-    let isFull = trace.messages.count + trace.turns.count > Self.recordLimit
+    // A transfer takes about a quarter of the memory of the other records.
+    let isFull = trace.messages.count + trace.turns.count + trace.traffic.transfers.count / 4 > Self.recordLimit
     for index in pending {
       let end = subjects[index].end(by: clock)
       guard isOver || now > end + (isFull ? .microseconds(1) : subjects[index].margin) else { continue }
@@ -106,7 +115,7 @@ package final class Replay {
         "the recorded \(row.operation.rawValue) took \(row.latency) and \(row.attempts) attempts, and in the replay it "
           + (found ?? "did not occur"))
     }
-    var path = CriticalPath(trace, names: names, from: match.intended, to: match.ended)
+    var path = CriticalPath(obstacles, from: match.intended, to: match.ended)
     path.explain(match)
     return path
   }
@@ -120,7 +129,7 @@ package final class Replay {
       throw Self.mismatch("in the replay, \(row.newLeader) did not win term \(row.term.rawValue) at the recorded time")
     }
     let (winner, end) = (TracedMessage.Party.node(trace.turns[won].node), trace.turns[won].at)
-    var path = CriticalPath(trace, names: names, from: min(names.clock.simulated(row.lost), end), to: end)
+    var path = CriticalPath(obstacles, from: min(names.clock.simulated(row.lost), end), to: end)
     path.explainCampaign(wonIn: won)
     let started = names.clock.simulated(row.started)
     // The recorded time is rounded, and may be that of the winning campaign.

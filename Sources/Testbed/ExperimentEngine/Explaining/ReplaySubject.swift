@@ -46,6 +46,13 @@ struct ReplayNames {
     }
   }
 
+  func name(of resource: RootCause.Resource, at time: Instant) -> String {
+    switch resource {
+    case .nic(let host): "the NIC of \(name(of: .node(host), at: time))"
+    case .link(let link): "the link from \(names.site(link.from)) to \(names.site(link.to))"
+    }
+  }
+
   /// The name of a node that went down, and whether the run recorded a revocation then.
   func loss(of node: NodeID, at time: Instant) -> (name: String, isRevoked: Bool) {
     let (name, at) = (name(of: .node(node), at: time), clock.run(time).inMicroseconds)

@@ -115,7 +115,7 @@ extension Simulation {
   mutating func transmit(
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
   ) {
-    if isTracing { traceTransmission(from: from, to: to, at: departure) }
+    if isTracing { traceTransfer(message, from: from, to: to, bytes, at: departure) }
     if usesTCP {
       switch tcp.send(bytes: bytes, from: from, to: to, turn: now, at: departure, over: &network) {
       case .deliver(let arrival): return queue.schedule(at: arrival, message)

@@ -31,6 +31,26 @@ extension Simulation {
     }
   }
 
+  /// See ``SimulationTrace/Turn/backlog``.
+  private func backlog(of node: NodeID) -> Int {
+    if case .secretary = machines[node.slot].process { return 0 }
+    let (group, applied) = (machines[node.slot].group, logState(node.slot).applied)
+    guard applied < groups[group.slot].commits.older || !hasCaughtUp(node) else { return 0 }
+    return max(0, Int(highestCommitIndex(of: group).rawValue) - Int(applied.rawValue))
+  }
+
+  private func tracedPeers(_ slot: Int) -> SimulationTrace.Peers {
+    switch machines[slot].process {
+    case .secretary: return .init()
+    case .observer(let server): return .init(upstream: server.pointee.node.source)
+    case .member(let server):
+      guard server.pointee.node.role == .leader else { return .init(upstream: server.pointee.node.leader) }
+      let configuration = server.pointee.node.configuration
+      return .init(
+        voters: configuration.members.filter(configuration.isVoter), leaseHolders: leaseHolders(of: machines[slot].id))
+    }
+  }
+
   // MARK: Turns
 
   /// Delivers a message like `deliver`, and records what it changed.
@@ -68,12 +88,16 @@ extension Simulation {
     var state = trace.nodes[slot] ?? .init()
     let (turn, log) = (trace.turns.count, logState(slot))
     let isSyncReported = machines[slot].reported == machines[slot].durable
+    var peers = tracedPeers(slot)
+    // Equal arrays share their storage.
+    if let last = state.lastTurn, trace.turns[last].peers == peers { peers = trace.turns[last].peers }
     trace.turns.append(
       SimulationTrace.Turn(
         node: machines[slot].id, at: now, previous: state.lastTurn, inputs: state.inputs,
         sync: isSyncReported ? state.sync.take() : nil, hadTimeout: state.hadTimeout,
         role: machines[slot].process.isFleet ? nil : machines[slot].process.server.node.role, before: state.log,
-        after: log))
+        after: log, peers: peers, backlog: backlog(of: machines[slot].id), isDiskFull: machines[slot].disk.isNearlyFull)
+    )
     for id in state.inputs { trace.messages[id].receivedIn = turn }
     // A retry that is rejected on receipt overtakes the attempt that waits; all other replies keep the order of requests.
     for (position, addressed) in machines[slot].process.effects.replies.enumerated() {
@@ -108,7 +132,7 @@ extension Simulation {
     func message(to receiver: TracedMessage.Party) -> TracedMessage {
       TracedMessage(
         kind: .reply, from: .node(machines[slot].id), to: receiver, group: machines[slot].group, bytes: bytes,
-        sentIn: trace.nodes[slot]?.lastTurn, sent: now, ready: ready)
+        sentIn: trace.nodes[slot]?.lastTurn, sent: now, ready: ready, host: machines[machines[slot].host].id)
     }
     var traced: TracedMessage
     switch event {
@@ -159,6 +183,37 @@ extension Simulation {
     if let trace, let id = trace.sending { change(&trace.messages[id]) }
   }
 
+  /// Logs any message that enters the network, traced or not.
+  @inline(never)
+  func traceTransfer(_ event: SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant) {
+    traceTransmission(from: from, to: to, at: departure)
+    let link = TrafficLog.Link(from: network.sites[from.slot], to: network.sites[to.slot])
+    func transfer(_ kind: TrafficLog.Kind, from sender: NodeID?, to receiver: NodeID?) -> TrafficLog.Transfer {
+      TrafficLog.Transfer(
+        from: sender.map { .node($0) } ?? .clients(link.from), to: receiver.map { .node($0) } ?? .clients(link.to),
+        host: sender.map { machines[machines[$0.slot].host].id }, link: link, kind: kind, bytes: bytes, left: departure)
+    }
+    let logged: TrafficLog.Transfer? =
+      switch event {
+      case .deliver(let envelope, _, _):
+        transfer(trafficKind(of: envelope), from: envelope.sender, to: envelope.receiver)
+      case .request(_, let server, _, _, _): transfer(.requests, from: nil, to: server)
+      case .reply(_, let server, _): transfer(.replies, from: server, to: nil)
+      default: nil
+      }
+    trace?.traffic.recordDeparture(logged, slot: queue.nextSlot, over: network, at: now)
+  }
+
+  private func trafficKind(of envelope: Envelope) -> TrafficLog.Kind {
+    var isBehind: Bool { machines[envelope.receiver.slot].isUp && backlog(of: envelope.receiver) > 0 }
+    switch envelope.message {
+    case .appendEntries, .relayAppend: return isBehind ? .catchUp : .replication
+    case .feedEntries: return isBehind ? .catchUp : .feed
+    case .installSnapshot, .feedSnapshot: return .snapshot
+    default: return .control
+    }
+  }
+
   /// Records that the message being sent enters the network, and takes the next slot of the event queue.
   @inline(never)
   func traceTransmission(from: EndpointID, to: EndpointID, at departure: Instant) {
@@ -167,11 +222,13 @@ extension Simulation {
     if from == move?.endpoint { trace.sending = nil }
     trace.inFlight[queue.nextSlot] = trace.sending
     let (source, target) = (network.sites[from.slot], network.sites[to.slot])
-    let delay = network.link(from: source, to: target).delay
-    let isLinkBusy = network.wait(from: source, to: target, at: departure) > .zero
+    let model = network.link(from: source, to: target)
+    let wait = network.wait(from: source, to: target, at: departure)
     let isBlocked = network.isBlocked(from: from, to: to)
     traceSending { message in
-      (message.left, message.propagation, message.wasQueued) = (departure, delay, isLinkBusy)
+      (message.left, message.propagation, message.wasQueued) = (departure, model.delay, wait > .zero)
+      message.link = TrafficLog.Link(from: source, to: target)
+      message.linkTime = wait + (model.bandwidth?.time(forBytes: message.bytes) ?? .zero)
       if isBlocked { message.loss = message.loss ?? .partition }
     }
   }
@@ -179,6 +236,7 @@ extension Simulation {
   /// Records that the message in a slot of the event queue reached its receiver, or why it did not.
   @inline(never)
   func traceArrival(_ place: Int, loss: TracedMessage.Loss? = nil) {
+    trace?.traffic.recordArrival(slot: place, over: network, at: now)
     guard let trace, let id = trace.inFlight[place] else { return }
     if loss == .inboxFull || trace.messages[id].arrived == nil {
       (trace.messages[id].arrived, trace.messages[id].loss) = (loss == nil ? now : nil, loss)
@@ -189,13 +247,21 @@ extension Simulation {
   func traceOperations(of slot: Int) {
     guard let trace else { return }
     trace.operations += clients[slot].records.filter { trace.records($0.client, at: $0.site) }
+    for record in clients[slot].records where record.outcome == .ok {
+      trace.successes.append((record.ended, record.site, record.kind))
+    }
   }
 
   // MARK: Rare events, recorded whenever there is a trace
 
   func traceCrash(of node: NodeID) {
     guard let trace else { return }
-    trace.crashes.append((node, now))
+    let site = machines[node.slot].site
+    trace.crashes.append(
+      SimulationTrace.Crash(
+        node: node, at: now, site: site, host: machines[machines[node.slot].host].id,
+        wasLeaving: machines[node.slot].isLeaving,
+        wasLastAtSite: !(memberIDs + fleet).contains { machines[$0.slot].site == site && machines[$0.slot].isUp }))
     trace.endPause(of: node, at: now)
     trace.nodes[node.slot] = nil
   }

@@ -22,6 +22,27 @@ package final class SimulationTrace {
     package var end: Instant
   }
 
+  /// The nodes that a node depends on.
+  package struct Peers: Equatable, Sendable {
+    /// Of a leader.
+    package var voters: [NodeID] = []
+    package var leaseHolders: [NodeID] = []
+    /// The leader that a member knows, or the source of an observer's feed.
+    package var upstream: NodeID?
+  }
+
+  /// A node that went down.
+  package struct Crash: Sendable {
+    package var node: NodeID
+    package var at: Instant
+    package var site: SiteID
+    /// Its machine, which the replicas of several groups may share.
+    package var host: NodeID
+    /// Whether it had been told to leave.
+    package var wasLeaving: Bool
+    package var wasLastAtSite: Bool
+  }
+
   /// One turn of a node.
   package struct Turn: Sendable {
     package var node: NodeID
@@ -38,6 +59,10 @@ package final class SimulationTrace {
     package var role: Role?
     package var before: LogState
     package var after: LogState
+    package var peers: Peers
+    /// How many committed entries it has not applied, if it is new or more than a second behind; otherwise zero.
+    package var backlog: Int
+    package var isDiskFull: Bool
   }
 
   /// The clients, and the sites of further clients, whose requests and operations are recorded; others would only fill memory.
@@ -48,10 +73,13 @@ package final class SimulationTrace {
   package internal(set) var messages: [TracedMessage] = []
   package internal(set) var turns: [Turn] = []
   package internal(set) var operations: [OperationRecord] = []
+  /// The operations of all clients that succeeded, in order.
+  package internal(set) var successes: [(at: Instant, site: SiteID, kind: OperationKind)] = []
+  package internal(set) var traffic = TrafficLog()
 
   // These are rare, and recorded for the whole run.
   package internal(set) var leadership: [(group: GroupID, change: LeadershipChange)] = []
-  package internal(set) var crashes: [(node: NodeID, at: Instant)] = []
+  package internal(set) var crashes: [Crash] = []
   package internal(set) var pauses: [(node: NodeID, start: Instant, end: Instant)] = []
 
   /// What is collected for a node's next turn.
@@ -87,6 +115,7 @@ package final class SimulationTrace {
   func reset(at now: Instant) {
     discarded += messages.count
     (start, messages, turns, operations) = (now, [], [], [])
+    (successes, traffic) = ([], TrafficLog())
     (nodes, sending, inFlight) = ([:], nil, [:])
   }
 

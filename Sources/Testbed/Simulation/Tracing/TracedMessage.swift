@@ -83,8 +83,13 @@ package struct TracedMessage: Sendable {
   package var ready: Instant
   package var leaving: Instant?
   package var left: Instant?
+  /// The machine whose NIC sends it; nil for a request.
+  package var host: NodeID?
+  package var link: TrafficLog.Link?
   /// The configured one-way delay of its link at that time.
   package var propagation = TimeSpan.zero
+  /// How long the link needed for what it had begun to send, and for this message.
+  package var linkTime = TimeSpan.zero
   /// Whether it waited in a TCP connection or for the link.
   package var wasQueued = false
   package var arrived: Instant?
