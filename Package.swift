@@ -141,8 +141,7 @@ let modules: [Target] = [
       "Workload",
     ], and: ["COpenSSL"], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
-    "TraceImport", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"],
-    settings: unoptimised),
+    "TraceImport", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"]),
   module(
     "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
     testsUse: ["Workload"]),

@@ -1,11 +1,11 @@
 import ArgumentParser
 import Foundation
 import RaftBase
-import RaftCloud
 import RaftExperiment
 import RaftTraceImport
+import RaftWorkload
 
-/// `eraft import`: makes trace files for specs of what others recorded.
+/// `eraft import`: converts recordings to trace files for specs.
 struct ImportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "import",
@@ -20,12 +20,18 @@ struct ImportCommand: ParsableCommand {
       Instance availability, from a trace in skypilot-org/spot-traces:
         eraft import us-west-2a_v100_1.json --out us-west-2a.csv
 
+      Loads, from Prometheus, Grafana, CloudWatch, World Cup 98, Alibaba or any table:
+        eraft import query_range.json --values rate --sum --out load.csv
+        eraft import wc_day66_*.gz --step 1min --out load.csv
+        eraft import hits.csv --time-column when --value-column hits --values count --out load.csv
+
       Specs can use the output directly. docs/recorded-traces.md lists more data sources.
       """
   )
 
   @Argument(
-    help: "The input files. Several files are treated as pages of one price history, in any order.", completion: .file()
+    help: "The input files, which may be .gz or .tar.gz. Several are parts of one price history or load, in any order.",
+    completion: .file()
   )
   var files: [String]
 
@@ -61,28 +67,50 @@ struct ImportCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The end of the range, in the same format as --from.", valueName: "time"))
   var to: String?
 
-  @Option(help: "The time unit of a headerless table of counts: milliseconds, seconds or hours.")
+  @Option(help: ArgumentHelp("The column with the times: its name, or its number from 1.", valueName: "column"))
+  var timeColumn: String?
+
+  @Option(
+    help: ArgumentHelp("The column with the values, or the metric or statistic of an export.", valueName: "column"))
+  var valueColumn: String?
+
+  @Option(help: ArgumentHelp("The unit of times that are plain numbers: \(TraceImport.unitNames)."))
   var unit: String?
+
+  @Option(help: "What a load's values are: requests per second, per period, in total, or one per row.")
+  var values: LoadMeaning?
+
+  @Option(
+    help: ArgumentHelp("The time that one value of a load covers. The default is their spacing.", valueName: "duration")
+  )
+  var period: String?
+
+  @Option(help: "The load where values are missing: none, the previous rate, or a share of the previous count.")
+  var gaps: PeriodicSamples.GapRule?
+
+  @Option(
+    name: .customLong("where"),
+    help: ArgumentHelp("Import only the load with this label or field. Can be repeated.", valueName: "label=value"))
+  var filters: [String] = []
+
+  @Flag(help: "Add up several series of load.")
+  var sum = false
+
+  @Option(help: ArgumentHelp("Average the load over steps of this length.", valueName: "duration"))
+  var step: String?
 
   func run() throws { try outcome().deliver() }
 
   func outcome() -> CommandOutcome {
     do {
-      let sources = try files.map(read)
-      var work = TraceImport()
-      (work.instances, work.products, work.zones) = (Set(instance), Set(product), Set(zone))
-      (work.from, work.to) = (from, to)
-      if let unit {
-        guard let known = TraceReplay.TimeUnit(rawValue: unit) else {
-          throw ImportProblem(text: "--unit: found \(unit), expected milliseconds, seconds or hours")
-        }
-        work.unit = known
-      }
-      let kind = try kind ?? TraceKind.detect(in: sources)
-      let trace = try work.convert(sources, as: kind, provenance: source, licence: licence)
       guard out.hasSuffix(".csv") else {
         throw ImportProblem(text: "--out: found \(out), expected a name that ends in .csv")
       }
+      let load = try LoadOptions(meaning: values, period: period, gaps: gaps, filters: filters, sums: sum, step: step)
+      var work = try TraceImport(timeColumn: timeColumn, valueColumn: valueColumn, unit: unit, load: load)
+      (work.instances, work.products, work.zones) = (Set(instance), Set(product), Set(zone))
+      (work.from, work.to) = (from, to)
+      let (trace, kind) = try work.convert(files, as: kind, provenance: source, licence: licence)
       let text = trace.text
       try NewFile.write(text, to: out)
       return CommandOutcome(
@@ -99,14 +127,8 @@ struct ImportCommand: ParsableCommand {
       return CommandOutcome(errors: ["--out: \(out): \(ErrorText.reason(error))"], code: .unusable)
     }
   }
-
-  private func read(_ path: String) throws -> TraceImport.Source {
-    do {
-      return TraceImport.Source(path: path, bytes: [UInt8](try Data(contentsOf: URL(fileURLWithPath: path))))
-    } catch {
-      throw ImportProblem(text: "\(path): found no readable file, expected one: \(ErrorText.reason(error))")
-    }
-  }
 }
 
 extension TraceKind: ExpressibleByArgument {}
+extension LoadMeaning: ExpressibleByArgument {}
+extension PeriodicSamples.GapRule: ExpressibleByArgument {}

@@ -227,7 +227,7 @@ struct ImportCommandTests {
       ),
       ([prices, zone], "\(zone): found revocations, expected prices as before it"),
       ([zone, "--zone", "a"], "--zone: found for revocations, expected for prices only"),
-      ([zone, zone], "found 2 files of revocations, expected one: only pages of prices are put together"),
+      ([zone, zone], "found 2 files of revocations, expected one: only prices and loads can have several"),
     ]
     for (arguments, message) in cases {
       let outcome = try run(arguments + ["--out", out])

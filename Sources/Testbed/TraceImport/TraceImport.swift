@@ -10,26 +10,38 @@ package struct ImportProblem: Error {
   package let text: String
 
   package init(text: String) { self.text = text }
+
+  /// The first distinct names, for a message.
+  static func list(_ names: [String], atMost limit: Int = 6) -> String {
+    var seen: Set = [""]
+    let names = names.filter { seen.insert($0).inserted }
+    return names.prefix(limit).map(UserFileError.excerpt).joined(separator: ", ") + (names.count > limit ? ", …" : "")
+  }
 }
 
 /// Converts third-party recordings to a trace file.
 package struct TraceImport {
-  package struct Source {
+  struct Source {
     let path: String
-    let bytes: [UInt8]
-
-    package init(path: String, bytes: [UInt8]) { (self.path, self.bytes) = (path, bytes) }
+    /// The unpacked content; empty for a log, which is streamed.
+    var bytes: [UInt8] = []
+    var isLog = false
+    var checksum = ""
 
     /// The file's name without its directory.
     var name: String { path.split(separator: "/").last.map(String.init) ?? path }
   }
 
+  private static let units: KeyValuePairs<String, TimeSpan> = [
+    "microseconds": .microseconds(1), "milliseconds": .milliseconds(1), "seconds": .seconds(1), "minutes": .seconds(60),
+    "hours": .seconds(3_600),
+  ]
+  package static let unitNames = units.map(\.key).joined(separator: ", ")
+
   /// Filters for prices; an empty set selects all.
   package var instances: Set<String> = []
   package var products: Set<String> = []
   package var zones: Set<String> = []
-  /// The unit of times without a header.
-  package var unit: TraceReplay.TimeUnit?
   /// The time range to import.
   package var from: String?
   package var to: String?
@@ -37,19 +49,76 @@ package struct TraceImport {
   /// Warnings for the user.
   package private(set) var remarks: [String] = []
 
-  package init() {}
+  private let choice: ColumnChoice
+  private let unit: String?
+  private let loadOptions: LoadOptions
+  private var log: StreamedLog?
 
-  /// Converts the sources to a trace whose header records their provenance and checksums.
+  package init(timeColumn: String?, valueColumn: String?, unit: String?, load: LoadOptions) throws {
+    choice = ColumnChoice(time: timeColumn, value: valueColumn, unit: Self.units.first { $0.key == unit }?.value)
+    (self.unit, loadOptions) = (unit, load)
+    if let unit, choice.unit == nil {
+      throw ImportProblem(text: "--unit: found \(unit), expected one of \(Self.unitNames)")
+    }
+  }
+
+  /// Converts files to a trace whose header records their provenance and checksums. A nil `kind` is detected.
   package mutating func convert(
-    _ sources: [Source], as kind: TraceKind, provenance: String?, licence: String?
-  ) throws -> TraceText {
+    _ paths: [String], as kind: TraceKind?, provenance: String?, licence: String?
+  ) throws -> (trace: TraceText, kind: TraceKind) {
+    let sources = try paths.map { try open($0, mayBeLog: kind ?? .load == .load) }
+    let kind = try kind ?? detectKind(of: sources)
     var trace = try read(sources, as: kind)
     var head: [(name: String, text: String)] = [
       ("eraft trace", kind.rawValue), ("source", provenance ?? "not stated"), ("licence", licence ?? "not stated"),
     ]
-    for source in sources { head.append(("made of", "\(source.name), sha256 \(sha256Hex(source.bytes))")) }
+    for source in sources { head.append(("made of", "\(source.name), sha256 \(source.checksum)")) }
+    if !interpretation.isEmpty { head.append(("options", interpretation.joined(separator: " "))) }
     trace.head = head + trace.head
-    return trace
+    return (trace, kind)
+  }
+
+  /// The options that say which values were read, and how.
+  private var interpretation: [String] {
+    guard choice.choosesColumns || !loadOptions.arguments.isEmpty else { return [] }
+    let options = [
+      ("--time-column", choice.time), ("--value-column", choice.value), ("--unit", unit), ("--from", from),
+      ("--to", to),
+    ]
+    return options.flatMap { option, value in value.map { [option, $0] } ?? [] } + loadOptions.arguments.joined()
+  }
+
+  /// Reads a file into memory or, if it is a log, adds it to ``log``.
+  private mutating func open(_ path: String, mayBeLog: Bool) throws -> Source {
+    var source = Source(path: path)
+    var log = log.take()
+    try reading(source) { [choice, loadOptions] _, noting in
+      let stream = try SourceStream(path: path)
+      if mayBeLog, let format = StreamedLog.Format(head: stream.head) {
+        if let log, log.format != format {
+          throw UserFileError(found: "\(format)", expected: "\(log.format) as before it")
+        }
+        if log == nil { log = try StreamedLog(format, choice, loadOptions) }
+        try log?.read(stream, noting: noting)
+        source.isLog = true
+      } else {
+        source.bytes = try stream.readAll()
+      }
+      source.checksum = stream.checksum()
+    }
+    self.log = log
+    return source
+  }
+
+  private func detectKind(of sources: [Source]) throws -> TraceKind {
+    if log != nil || loadOptions.meaning != nil { return .load }
+    if !loadOptions.arguments.isEmpty { return (try? TraceKind.detect(in: sources)) ?? .load }
+    let kind = try TraceKind.detect(in: sources)
+    guard kind != .revocations || !choice.choosesColumns else {
+      throw ImportProblem(
+        text: "\(sources[0].path): found counts of requests or of instances, expected --kind load or revocations")
+    }
+    return kind
   }
 
   private mutating func read(_ sources: [Source], as kind: TraceKind) throws -> TraceText {
@@ -58,26 +127,30 @@ package struct TraceImport {
       if let (option, _) = selections.first(where: { !$0.1.isEmpty }) {
         throw ImportProblem(text: "\(option): found for \(kind.rawValue), expected for prices only")
       }
-      guard sources.count == 1 else {
+      guard sources.count == 1 || kind == .load else {
         throw ImportProblem(
-          text: "found \(sources.count) files of \(kind.rawValue), expected one: only pages of prices are put together")
+          text: "found \(sources.count) files of \(kind.rawValue), expected one: only prices and loads can have several"
+        )
       }
     }
-    if unit != nil, kind != .revocations {
-      remarks.append("--unit: found for \(kind.rawValue), not used: it is for revocations only")
+    if kind != .load, let option = loadOptions.arguments.first {
+      throw ImportProblem(text: "\(option[0]): found for \(kind.rawValue), expected with --kind load only")
     }
     switch kind {
     case .prices: return try prices(sources)
     case .revocations: return try revocations(sources[0])
-    case .load: return try load(sources[0])
+    case .load: return try load(sources)
     case .latencies: return try latencies(sources[0])
     }
   }
 
   private mutating func prices(_ sources: [Source]) throws -> TraceText {
     var records: [SpotPriceRecord] = []
+    var pages: [PricePage] = []
     for source in sources {
-      switch try reading(source, { try RecordedPrices($0, noting: $1) }) {
+      let page = try reading(source) { [choice] in try PricePage($0, choice: choice, noting: $1) }
+      pages.append(page)
+      switch page.prices {
       case .history(let history):
         records += history.records
         report(history.contradictions, in: source.name)
@@ -92,8 +165,10 @@ package struct TraceImport {
         return table(part, ["at_s", "usd_per_hour"]) { FixedDecimals.shortText($0.nanoUSDPerHour, decimals: 9) }
       }
     }
+    if unit != nil { remarks.append("--unit: not used, since a price history has timestamps") }
+    records += try combining(sources) { try PricePage.machinePrices(in: pages, noting: $0) }
     let all = SpotPriceHistory(records)
-    if sources.count > 1 { report(all.contradictions, in: "the files together") }
+    report(all.contradictions, in: sources.count > 1 ? "the files together" : sources[0].name)
     let history = SpotPriceHistory(try chosen(all)).cut(from: try time(from, "--from"), to: try time(to, "--to"))
     guard let first = history.records.first, let last = history.records.last else {
       throw ImportProblem(
@@ -141,18 +216,65 @@ package struct TraceImport {
   }
 
   private mutating func revocations(_ source: Source) throws -> TraceText {
-    let series = try reading(source) { [unit] in try TraceReplay.counts($0, unit: unit, noting: $1) }
+    // Without a chosen time column, the unit is that of a headerless table, as in a spec.
+    var choice = choice
+    var unit: TraceReplay.TimeUnit?
+    if choice.time == nil, let name = self.unit {
+      (unit, choice.unit) = (TraceReplay.TimeUnit(rawValue: name), nil)
+      guard unit != nil else { throw ImportProblem(text: "--unit: found \(name), expected --time-column with it") }
+    }
+    let series = try reading(source) { try TraceReplay.counts($0, unit: unit, choice: choice, noting: $1) }
     // Where a trace ends shows only when it repeats; one that lasts no time cannot.
-    let end = (try? TraceReplay.counts(source.bytes, unit: unit, repeats: true))?.period
+    let end = (try? TraceReplay.counts(source.bytes, unit: unit, repeats: true, choice: choice))?.period
     return table(try cut(series, end: end), ["at_s", "count"]) { "\($0)" }
   }
 
-  private mutating func load(_ source: Source) throws -> TraceText {
-    let points = try reading(source) { try RateTrace.points(csv: $0, noting: $1) }
+  private mutating func load(_ sources: [Source]) throws -> TraceText {
+    var curve = try loadCurve(sources)
+    if let step = loadOptions.step { curve = try curve.averaged(over: step) }
     // Nothing arrives before the first row. Of two steps at zero the second holds, and the points are sorted.
-    let series = StepSeries<Double>([.init(at: .zero, value: 0)] + points.map { .init(at: $0.time, value: $0.rate) })!
-    return table(try cut(series, end: nil), ["time_s", "rate_per_s"]) { rate in
-      rate == rate.rounded() && abs(rate) < 1e15 ? "\(Int64(rate))" : "\(rate)"
+    let series = StepSeries<Double>(
+      [.init(at: .zero, value: 0)] + curve.points.map { .init(at: $0.time, value: $0.rate) })!
+    let part = try cut(series, end: nil)
+    guard part.steps.count <= RateTrace.maximumPoints else {
+      throw ImportProblem(
+        text: "found \(part.steps.count) rows of load, expected at most \(RateTrace.maximumPoints): average them with "
+          + "--step, or cut them with --from and --to")
+    }
+    if let step = part.steps.first(where: { $0.value > RateTrace.largestNumber }) {
+      throw ImportProblem(
+        text:
+          "found \(step.value) requests per second at \(DurationText.format(step.at)), expected at most 1e9: check --values"
+      )
+    }
+    return table(part, ["time_s", "rate_per_s"]) { $0 == $0.rounded() ? "\(Int64($0))" : "\($0)" }
+  }
+
+  private mutating func loadCurve(_ sources: [Source]) throws -> LoadCurve {
+    var series: [LoadSeries] = []
+    var paths: [String: String] = [:]
+    for source in sources {
+      // The first four days of the World Cup are empty files.
+      if !source.isLog, source.bytes.isEmpty, sources.count > 1 {
+        remarks.append("\(source.name): the file is empty")
+        continue
+      }
+      if let other = paths.updateValue(source.path, forKey: source.checksum) {
+        throw ImportProblem(text: "\(source.path): found the same content as in \(other), expected each file once")
+      }
+      if source.isLog { continue }
+      if let log {
+        throw ImportProblem(text: "\(source.path): found another format, expected \(log.format) like the others")
+      }
+      series += try reading(source) { [choice, loadOptions] bytes, noting in
+        let text = try UserText(bytes)
+        if text.isJSON { return try MetricJSON.read(text, choice, loadOptions, noting: noting) }
+        return try MetricTable.read(text, choice, loadOptions, noting: noting)
+      }
+    }
+    return try combining(sources) { [log, loadOptions] noting in
+      if let log { return try log.curve(noting: noting) }
+      return try series.combined(loadOptions, noting: noting)
     }
   }
 
@@ -160,6 +282,10 @@ package struct TraceImport {
     if from != nil || to != nil {
       throw ImportProblem(text: "--from, --to: found for latencies, which have no times, expected neither")
     }
+    guard !choice.choosesColumns else {
+      throw ImportProblem(text: "--time-column, --value-column: found for latencies, expected for time series only")
+    }
+    if unit != nil { remarks.append("--unit: not used, since latencies have no times") }
     let latencies = try reading(source) { try LatencyTable(name: source.name, csv: $0, noting: $1) }
     var trace = TraceText(columns: ["from", "to", "rtt_ms"], rows: [])
     let sites = latencies.sites.sorted()
@@ -174,6 +300,20 @@ package struct TraceImport {
     return trace
   }
 
+  /// Runs a step that concerns all files.
+  private mutating func combining<Value>(
+    _ sources: [Source], _ combine: @escaping ((TableNote) -> Void) throws -> Value
+  ) throws -> Value {
+    let all = sources.count == 1 ? sources[0] : Source(path: "the \(sources.count) files")
+    return try reading(all) { _, noting in
+      do {
+        return try combine(noting)
+      } catch let error as UserFileError {
+        throw ImportProblem(text: "\(all.path): found \(error.found), expected \(error.expected)")
+      }
+    }
+  }
+
   /// Runs a reader; its notes and its error get the file's name.
   private mutating func reading<Value>(
     _ source: Source, _ read: ([UInt8], (TableNote) -> Void) throws -> Value
@@ -185,6 +325,8 @@ package struct TraceImport {
       return value
     } catch let problem as ImportProblem {
       throw problem
+    } catch let error as SystemError {
+      throw ImportProblem(text: "cannot read \(source.path): \(SystemError.reason(error.code))")
     } catch {
       throw ImportProblem(text: "\(source.path): \(error)")
     }

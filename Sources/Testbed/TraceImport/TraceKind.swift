@@ -47,7 +47,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
   /// The kinds that a file may be of by the names at its head; none when it has no names.
   static func recognized(in text: String) -> [TraceKind] {
     let isJSON = text.first { !$0.isWhitespace }.map { "{[".contains($0) } ?? false
-    let lines = text.split(separator: "\n").lazy.filter { !$0.hasPrefix("#") }
+    let lines = text.prefix(1 << 20).split(separator: "\n").lazy.filter { !$0.hasPrefix("#") }
     // JSON keys can be anywhere, even all on one line; column names are at the top.
     let head = isJSON ? String(text.prefix(20_000) + text.suffix(1_000)) : lines.prefix(12).joined(separator: "\n")
     let names = Set(head.split { isJSON ? $0 == "\"" : ",;|\t\n:".contains($0) }.map(folded))
@@ -61,7 +61,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
   }
 
   /// Detects the kind of the sources; throws unless it is unambiguous and the same for all.
-  package static func detect(in sources: [TraceImport.Source]) throws -> TraceKind {
+  static func detect(in sources: [TraceImport.Source]) throws -> TraceKind {
     let all = allCases.map(\.rawValue).joined(separator: ", ")
     var found: TraceKind?
     for source in sources {
@@ -71,7 +71,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
       } catch {
         throw ImportProblem(text: "\(source.path): \(error)")
       }
-      let kinds = SquareTable(text) != nil ? [.latencies] : recognized(in: text.string)
+      let kinds = isLoadExport(text) ? [.load] : SquareTable(text) != nil ? [.latencies] : recognized(in: text.string)
       guard kinds.count == 1 else {
         let names = kinds.map(\.rawValue).joined(separator: " or ")
         throw ImportProblem(
@@ -85,6 +85,11 @@ package enum TraceKind: String, CaseIterable, Sendable {
       found = kinds[0]
     }
     return found!
+  }
+
+  private static func isLoadExport(_ text: UserText) -> Bool {
+    if text.isJSON { return MetricJSON.recognizes(String(decoding: text.utf8.prefix(20_000), as: UTF8.self)) }
+    return CloudWatchHeader(text) != nil || MetricTable.isWorldCup(text)
   }
 
   private static func folded(_ name: Substring) -> String {

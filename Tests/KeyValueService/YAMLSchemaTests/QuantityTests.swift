@@ -9,6 +9,7 @@ struct QuantityTests {
     arguments: [
       ("150ms", 150_000_000), ("10s", 10_000_000_000), ("1.5h", 5_400_000_000_000), ("0", 0), ("0.5us", 500),
       ("-5ms", -5_000_000), ("2min", 120_000_000_000), ("1d", 86_400_000_000_000), ("7 ns", 7),
+      ("0.30000000000000004s", 300_000_000), ("0.6666666666666666s", 666_666_667), ("5e-05s", 50_000),
     ] as [(String, Int64)])
   func durations(text: String, nanoseconds: Int64) throws {
     let span = try DurationText.parse(text)
@@ -20,7 +21,7 @@ struct QuantityTests {
     "texts that are no duration",
     arguments: [
       "5", "ms", "", "1e3s", "1.2.3s", "0.1ns", "5 parsecs", "∞s", "１s", "99999999999999999999999999999999999999999s",
-      "4000d", ".", "-", "1.", "0x10s", "1s2",
+      "4000d", ".", "-", "1.", "0x10s", "1s2", "1e-s", "1e-99s", "0.30000000000000004ns",
     ])
   func badDurations(text: String) {
     #expect(throws: QuantityError.self) { try DurationText.parse(text) }
@@ -56,7 +57,9 @@ struct QuantityTests {
     #expect(try RateText.parse(RateText.format(perSecond)) == perSecond)
   }
 
-  @Test("fractions", arguments: [("0.1%", 0.001), ("0.001", 0.001), ("1000ppm", 0.001), ("-2%", -0.02), ("1", 1)])
+  @Test(
+    "fractions",
+    arguments: [("0.1%", 0.001), ("0.001", 0.001), ("1000ppm", 0.001), ("-2%", -0.02), ("1", 1), ("1e-05", 0.00001)])
   func fractions(text: String, value: Double) throws {
     #expect(try FractionText.parse(text) == value)
   }

@@ -11,11 +11,19 @@ struct MoneyTests {
     #expect(Money(nanoUSD: .min) - Money(nanoUSD: 1) == Money(microUSD: .min))
   }
 
-  @Test("Rates are read as they are written, up to nine decimals")
+  @Test("Rates are read as they are written, rounded to nine decimals")
   func rates() {
     #expect(HourlyRate(usdPerHour: "0.0312")?.description == "0.031200000 USD/h")
     #expect(HourlyRate(usdPerHour: "0.0000000010") == HourlyRate(nanoUSDPerHour: 1))
-    for text in ["0.0000000011", "-1", "1000.000000001", "1.", ".5", "", "+1", "1e3", "1.2.3", "9999999999999999999"] {
+    for (text, nanoUSD) in [
+      ("0.036500000000000005", 36_500_000), ("0.06666666666666667", 66_666_667), ("5e-05", 50_000),
+    ] {
+      #expect(HourlyRate(usdPerHour: text)?.nanoUSDPerHour == Int64(nanoUSD))
+    }
+    for text in [
+      "0.0000000001", "0x1p-3", "nan", "-1", "1000.000000001", "1.", ".5", "", "+1", "1e3", "1.2.3",
+      "9999999999999999999",
+    ] {
       #expect(HourlyRate(usdPerHour: text) == nil, "\(text)")
     }
     #expect(HourlyRate(nanoUSDPerHour: 1_001).microUSDPerHour == 2 && HourlyRate.microUSD(2).microUSDPerHour == 2)

@@ -65,7 +65,7 @@ import Testing
       (#"{"SpotPriceHistory": {}}"#, "line 1, character 22, SpotPriceHistory: found '{}}', expected an array"),
       (
         #"{"SpotPriceHistory": [{"SpotPrice": "a lot"}]}"#,
-        "line 1, character 44, SpotPrice: found 'a lot', expected USD per hour in 0 ... 1000 with at most nine decimals"
+        "line 1, character 44, SpotPrice: found 'a lot', expected USD per hour in 1e-9 ... 1000, or 0"
       ),
       (
         "{\"SpotPriceHistory\": [\n{\"Timestamp\": \"yesterday\"}]}",

@@ -88,7 +88,7 @@ import Testing
 
   @Test("Faults of a table of prices name place, found and expected")
   func tableErrors() {
-    let rate = "expected USD per hour in 0 ... 1000 with at most nine decimals"
+    let rate = "expected USD per hour in 1e-9 ... 1000, or 0"
     let cases: [(String, String)] = [
       ("", "the file: found nothing, expected a header line with the columns at_s or timestamp, usd_per_hour"),
       ("at_s,usd_per_hour\n", "the file: found no row, expected a row or more"),

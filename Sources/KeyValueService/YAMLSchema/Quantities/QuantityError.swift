@@ -47,18 +47,29 @@ struct QuantityText {
       rest.removeFirst()
     }
     guard count > 0, !text.hasSuffix(".") else { return nil }
+    // Programs write small numbers as 5e-05.
+    if rest.hasPrefix("e-") || rest.hasPrefix("E-") {
+      let exponent = rest.dropFirst(2).prefix { $0.isNumber }
+      guard let places = Int(exponent), places < 38 - fractionDigits else { return nil }
+      fractionDigits += places
+      rest = rest[exponent.endIndex...]
+    }
     number = text[..<rest.startIndex]
     unit = rest
     while unit.first == " " { unit.removeFirst() }
   }
 
   /// The number times `scale` when that is whole and fits, with its sign.
+  ///
+  /// A number of 15 digits or more is a computed float, such as 0.30000000000000004, and is rounded, but never to zero.
   func scaled(by scale: Int64) -> Int64? {
     var divisor: Int128 = 1
     for _ in 0..<fractionDigits { divisor *= 10 }
     let (product, overflow) = digits.multipliedReportingOverflow(by: Int128(scale))
     let (quotient, remainder) = product.quotientAndRemainder(dividingBy: divisor)
-    guard !overflow, remainder == 0, let magnitude = Int64(exactly: quotient) else { return nil }
+    guard !overflow, let magnitude = Int64(exactly: quotient + (remainder >= divisor - remainder ? 1 : 0)),
+      remainder == 0 || (digits >= 100_000_000_000_000 && magnitude > 0)
+    else { return nil }
     return isNegative ? -magnitude : magnitude
   }
 

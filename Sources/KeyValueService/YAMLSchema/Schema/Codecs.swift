@@ -58,8 +58,14 @@ extension Codec<Double> {
 }
 
 extension Codec<Bool> {
-  /// `true` or `false`.
-  package static let flag = choice([("true", true), ("false", false)])
+  /// `true` or `false`, in any case: spreadsheets write `TRUE`, and Python `True`.
+  package static let flag: Codec = {
+    var codec = choice([("true", true), ("false", false)])
+    codec.read = { [read = codec.read] node, key, reading in
+      node.text.flatMap { Bool($0.lowercased()) } ?? read(node, key, reading)
+    }
+    return codec
+  }()
 }
 
 extension Codec<String> {

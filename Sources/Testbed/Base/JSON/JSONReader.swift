@@ -112,9 +112,16 @@ package struct JSONReader {
     }
   }
 
-  /// Reads `true` or `false`.
+  /// Reads `true` or `false`; in a user's file, in any case.
   package mutating func bool() throws(UserFileError) -> Bool {
     let first = peek()
+    if !isStrict {
+      var ahead = self
+      if let flag = Bool(ahead.spelling().lowercased()) {
+        self = ahead
+        return flag
+      }
+    }
     guard first == UInt8(ascii: "t") || first == UInt8(ascii: "f") else { throw error(expected: "true or false") }
     try expect(first == UInt8(ascii: "t") ? "true" : "false")
     return first == UInt8(ascii: "t")
@@ -142,6 +149,7 @@ package struct JSONReader {
       return .array(elements)
     case "\"": return .string(try string())
     case "t", "f": return .bool(try bool())
+    case "T" where !isStrict, "F" where !isStrict: return .bool(try bool())
     case "n":
       try expect("null")
       return .null

@@ -20,13 +20,25 @@ package struct HourlyRate: Hashable, Comparable, Sendable, CustomStringConvertib
   /// Free of charge.
   package static let free = HourlyRate(nanoUSDPerHour: 0)
 
-  /// The rate written as a decimal number of USD per hour with at most nine decimals, such as `0.0312`; nil when the
-  /// text is something else, negative or above ``highest``.
+  /// Parses USD per hour, such as `0.0312` or `5e-05`, rounded to nine decimals. Nil if the text is something else,
+  /// negative or above ``highest``, or if rounding would make it free.
   package init?(usdPerHour text: some StringProtocol) {
-    guard let rate = FixedDecimals.value(text, decimals: 9), rate >= 0, rate <= Self.highest.nanoUSDPerHour else {
-      return nil
-    }
+    guard let rate = FixedDecimals.value(text, decimals: 9) ?? Self.rounded(String(text)),
+      (0...Self.highest.nanoUSDPerHour).contains(rate)
+    else { return nil }
     self.init(nanoUSDPerHour: rate)
+  }
+
+  private static func rounded(_ text: String) -> Int64? {
+    // `Double` also parses forms such as `0x1p-3`.
+    let parts = text.lowercased().split(separator: "e-").flatMap {
+      $0.split(separator: ".", omittingEmptySubsequences: false)
+    }
+    let isDecimal = parts.allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isNumber) }
+    guard isDecimal, let number = Double(text),
+      let rate = Int64(exactly: (number * 1e9).rounded()), rate > 0
+    else { return nil }
+    return rate
   }
 
   /// The rate in USD per hour, for display and plots.

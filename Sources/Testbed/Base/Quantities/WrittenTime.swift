@@ -69,7 +69,7 @@ enum WrittenTime: Hashable {
       nanoseconds: 0)
   }
 
-  /// Other ten digits are seconds since 1970 (and may have decimals), thirteen are milliseconds.
+  /// Other ten digits are seconds since 1970, and thirteen are milliseconds. Both may have decimals.
   private static func sinceEpoch(_ text: [UInt8]) -> CalendarTime? {
     let parts = text.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
     guard (1...2).contains(parts.count), [10, 13].contains(parts[0].count),
@@ -78,10 +78,9 @@ enum WrittenTime: Hashable {
     else { return nil }
     let seconds = parts[0].count == 13 ? whole / 1_000 : whole
     guard seconds < 7_289_654_400 else { return nil }
-    if parts[0].count == 13 { return parts.count == 1 ? CalendarTime(nanoseconds: whole * 1_000_000) : nil }
-    let decimals = parts.count == 1 ? [] : Array(parts[1].prefix(9))
-    let fraction = decimals + [UInt8](repeating: 0x30, count: 9 - decimals.count)
-    return CalendarTime(
-      nanoseconds: whole * 1_000_000_000 + (Int64(String(decoding: fraction, as: UTF8.self)) ?? 0))
+    let (places, scale): (Int, Int64) = parts[0].count == 13 ? (6, 1_000_000) : (9, 1_000_000_000)
+    let decimals = parts.count == 1 ? [] : Array(parts[1].prefix(places))
+    let fraction = decimals + [UInt8](repeating: 0x30, count: places - decimals.count)
+    return CalendarTime(nanoseconds: whole * scale + (Int64(String(decoding: fraction, as: UTF8.self)) ?? 0))
   }
 }

@@ -35,7 +35,7 @@ package struct SquareTable {
         if starts.count < TableRecords.mostTitles { starts.append(records) }
       }
       for place in starts.indices {
-        guard let names = Self.header(at: place, of: rows) else { continue }
+        guard let names = Self.header(at: place, of: rows, separator: separator) else { continue }
         self.names = names
         self.records = starts[place]
         title = rows[..<place].joined().joined(separator: " ")
@@ -46,7 +46,7 @@ package struct SquareTable {
   }
 
   /// The names of a record, the corner first, if it is the header of a matrix.
-  private static func header(at place: Int, of rows: [[String]]) -> [String]? {
+  private static func header(at place: Int, of rows: [[String]], separator: UInt8) -> [String]? {
     func isWord(_ name: String) -> Bool { name.first?.isLetter == true }
     var names = rows[place]
     let body = rows[(place + 1)...]
@@ -57,6 +57,9 @@ package struct SquareTable {
     // R writes no corner.
     if names.allSatisfy(isWord), labels.contains(names[0]) { names.insert("", at: 0) }
     let columns = Set(names.dropFirst()).subtracting([""])
+    // With the wrong separator, `New York,London,70` would pass for the names `New` and `York,London,70`.
+    let separators = separator == 0x20 ? "\t;|," : "\t;|"
+    guard !columns.joined().contains(where: separators.contains) else { return nil }
     let isSquare = place == 0 && labels.isSubset(of: columns)
     guard columns.count > 1, isSquare || (columns.allSatisfy(isWord) && !labels.isDisjoint(with: columns)),
       !body.contains(where: { $0.dropFirst().contains { isWord($0) && labels.contains($0) } })
@@ -64,8 +67,10 @@ package struct SquareTable {
     return names
   }
 
-  /// All cells with a number, row by row. `units` are those that a cell may state.
-  package func cells<Unit>(units: [String: Unit], expected: String) throws(UserFileError) -> [Cell<Unit>] {
+  /// All cells with a number, row by row. `units` are those that a cell may state; `summaries` are left out.
+  package func cells<Unit>(units: [String: Unit], expected: String, summaries: inout SummaryLabels)
+    throws(UserFileError) -> [Cell<Unit>]
+  {
     var numbers = NumberConventions(separator: records.separator)
     var rows = records
     while try rows.next() {
@@ -75,11 +80,12 @@ package struct SquareTable {
     rows = records
     while try rows.next() {
       let texts = rows.strings
+      if summaries.excludes(texts[0]) { continue }
       let filled = texts.indices.dropFirst().filter { texts[$0].contains(where: \.isNumber) }
       guard filled.allSatisfy({ $0 < names.count && !names[$0].isEmpty }), rows.canAlign(with: names) else {
         throw UserFileError(.line(rows.line, column: nil), found: "\(texts.count) fields", expected: "\(names.count)")
       }
-      for place in filled {
+      for place in filled where !summaries.excludes(names[place]) {
         let (number, unit) = try numbers.quantity(
           rows.fields[place], of: rows, column: names[place], units: units, expected: expected)
         cells.append(Cell(line: rows.line, row: texts[0], column: names[place], number: number, unit: unit))

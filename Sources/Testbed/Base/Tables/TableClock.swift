@@ -12,6 +12,8 @@ package struct TableClock<Column: TableColumn> {
     "h": .seconds(3_600),
   ]
   private var isCalendar: Bool?
+  /// The user's unit, if the column has numbers and its name states none.
+  private var statedUnit: TimeSpan?
   /// Whether a column such as `time` has a number without a unit.
   private var assumesSeconds = false
 
@@ -26,26 +28,34 @@ package struct TableClock<Column: TableColumn> {
     if isCalendar == nil {
       // Eight digits or more are a date, or a time since 1970.
       let number = try? table.quantity(column, units: units, expected: "").number.double
-      isCalendar = column.content == .time && (number ?? .infinity) >= 1e7
+      if column.content == .time, number != nil { statedUnit = table.timeUnit }
+      isCalendar = column.content == .time && statedUnit == nil && (number ?? .infinity) >= 1e7
     }
     if isCalendar == true { return TimeSpan(nanoseconds: try table.time(column).nanoseconds) }
     let quantity = try table.quantity(column, units: units, expected: Self.expectation)
-    guard WrittenTime.compact(quantity.number.description) == nil else {
+    guard statedUnit != nil || WrittenTime.compact(quantity.number.description) == nil else {
       throw table.error(column, expected: "a column named timestamp for times of the form YYYYMMDDHH")
     }
-    guard let span = Self.span(quantity.number, of: quantity.unit ?? unit) else {
+    guard let span = Self.span(quantity.number, of: quantity.unit ?? statedUnit ?? unit) else {
       throw table.error(column, expected: Self.expectation)
     }
-    if column.content == .time, quantity.unit == nil { assumesSeconds = true }
+    if column.content == .time, quantity.unit == nil, statedUnit == nil { assumesSeconds = true }
     return span
   }
 
-  /// Where the series starts: at its `earliest` time if times count from 1970, as those of 1e9 s or more do, else at zero.
+  /// Where the series starts: at its `earliest` time if times count from 1970, as those of 5e8 s or more do, else at zero.
   package func origin(
     earliest: TimeSpan, in table: UserTable<Column>, noting: (TableNote) -> Void
   ) throws(UserFileError) -> TimeSpan {
+    if table.timeUnit != nil, statedUnit == nil {
+      noting(
+        TableNote(
+          found: "the column \(table.name(of: column))", readAs: isCalendar == true ? "timestamps" : "seconds",
+          advice: "--unit is not used"))
+    }
     if assumesSeconds {
       let found = "numbers without a unit in the column \(table.name(of: column))"
+      guard !table.isVague(column) else { throw UserFileError(found: found, expected: "--unit") }
       // Years, and the day numbers of spreadsheets, are not seconds.
       guard earliest < .seconds(1_000) else {
         throw UserFileError(
@@ -53,13 +63,14 @@ package struct TableClock<Column: TableColumn> {
       }
       noting(TableNote(found: found, readAs: "seconds", advice: "name the column time_s"))
     }
-    return isCalendar == true || earliest >= .seconds(1_000_000_000) ? earliest : .zero
+    return isCalendar == true || earliest >= .seconds(500_000_000) ? earliest : .zero
   }
 
   /// A number of units, rounded to the nanosecond; nil when it is negative or too long.
   private static func span(_ number: DecimalNumber, of unit: TimeSpan) -> TimeSpan? {
     let nanoseconds = number.double * Double(unit.nanoseconds)
     guard (0...9e18).contains(nanoseconds) else { return nil }
+    if let count = number.integer { return unit * Int64(count) }
     // Exact where the number has at most nine decimals.
     guard let count = FixedDecimals.value(number.description, decimals: 9) else {
       return TimeSpan(nanoseconds: Int64(nanoseconds.rounded()))

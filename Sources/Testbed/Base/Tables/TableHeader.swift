@@ -10,26 +10,32 @@ struct TableHeader<Column: TableColumn> {
   var names: [String] = []
   /// Columns whose names say that their times are in UTC.
   var inUTC: Set<Column> = []
-  /// Columns that were found by a vague name.
+  /// Columns that were found by a vague name, or that the user chose and whose name is unknown.
   var vague: Set<Column> = []
+  /// Columns that the user chose by number, whose names need not be unique.
+  private var numbered: Set<Column> = []
 
   /// Finds the header of a table: the first record that names a column of each group in `needed`.
   ///
   /// A table without any known name is read by the order of its columns when `mayLackHeader` says so.
   static func find(
-    in text: [UInt8], needed: [[Column]], mayLackHeader: Bool
+    in text: [UInt8], needed: [[Column]], mayLackHeader: Bool, choice: ColumnChoice
   ) throws(UserFileError) -> TableHeader {
+    if choice.choosesColumns, needed.indices.allSatisfy({ choice[$0].flatMap { Int($0) } != nil }) {
+      return try positional(text, needed, choice)
+    }
     var nearest: TableHeader?
-    if let header = try search(text, needed, nearest: &nearest) { return header }
-    let wanted = needed.map { $0.map(\.rawValue).joined(separator: " or ") }.joined(separator: ", ")
+    if let header = try search(text, needed, choice, nearest: &nearest) { return header }
+    let wanted = needed.indices.map { choice[$0] ?? needed[$0].map(\.rawValue).joined(separator: " or ") }.joined(
+      separator: ", ")
     if let nearest {
       throw UserFileError(
         .line(nearest.line, column: nil),
         found: "the columns " + nearest.names.filter { !$0.isEmpty }.joined(separator: ", "), expected: wanted)
     }
     // Some programs write the header as a comment.
-    if let bare = withoutMark(text), let header = try search(bare, needed, nearest: &nearest) { return header }
-    if mayLackHeader { return try plain(text) }
+    if let bare = withoutMark(text), let header = try search(bare, needed, choice, nearest: &nearest) { return header }
+    if mayLackHeader, !choice.choosesColumns { return try plain(text) }
     var records = TableRecords(text, separator: UInt8(ascii: ","))
     guard try records.next() else {
       throw UserFileError(.file, found: "nothing", expected: "a header line with the columns \(wanted)")
@@ -42,7 +48,7 @@ struct TableHeader<Column: TableColumn> {
 
   /// The header among the first records, by whichever separator shows it; `nearest` gets one that has a part of it.
   private static func search(
-    _ text: [UInt8], _ needed: [[Column]], nearest: inout TableHeader?
+    _ text: [UInt8], _ needed: [[Column]], _ choice: ColumnChoice, nearest: inout TableHeader?
   ) throws(UserFileError) -> TableHeader? {
     for separator in [",", ";", "\t", "|", " "] as [Unicode.Scalar] {
       var records = TableRecords(text, separator: UInt8(ascii: separator))
@@ -51,7 +57,8 @@ struct TableHeader<Column: TableColumn> {
       while count < TableRecords.mostTitles, (try? records.next()) == true {
         count += 1
         var header = TableHeader(names: records)
-        if needed.allSatisfy({ $0.contains { header.places[$0] != nil } }) {
+        header.apply(choice, to: needed)
+        if header.has(needed) {
           header.skipRowNames()
           header.dropAlternatives(needed)
           try header.check(needed)
@@ -91,6 +98,54 @@ struct TableHeader<Column: TableColumn> {
     for (place, column) in columns.enumerated() { header.places[column] = place }
     header.names = columns.map(\.rawValue)
     return header
+  }
+
+  /// A table whose columns are all chosen by number. Its first record is a header if the time in it has no digit.
+  private static func positional(
+    _ text: [UInt8], _ needed: [[Column]], _ choice: ColumnChoice
+  ) throws(UserFileError) -> TableHeader {
+    var header = TableHeader(records: try plain(text).records)
+    var first = header.records
+    _ = try first.next()
+    header.names = first.fields.indices.map { "\($0 + 1)" }
+    if let time = header.names.firstIndex(of: choice.time ?? ""), !first.strings[time].contains(where: \.isNumber) {
+      header = TableHeader(names: first)
+    }
+    header.apply(choice, to: needed)
+    guard header.has(needed) else {
+      throw UserFileError(
+        .line(first.line, column: nil), found: "\(header.names.count) columns",
+        expected: "the columns " + needed.indices.compactMap { choice[$0] }.joined(separator: " and "))
+    }
+    return header
+  }
+
+  private func has(_ needed: [[Column]]) -> Bool { needed.allSatisfy { $0.contains { places[$0] != nil } } }
+
+  /// Replaces the columns that were found by name with those that the user chose.
+  private mutating func apply(_ choice: ColumnChoice, to needed: [[Column]]) {
+    for (index, group) in needed.enumerated() {
+      guard let name = choice[index] else { continue }
+      for column in group { places[column] = nil }
+      if let place = names.firstIndex(of: name) ?? names.firstIndex(where: { FoldedName($0) == FoldedName(name) }) {
+        assign(place, to: group)
+      } else if let number = Int(name), number > 0, number <= names.count {
+        assign(number - 1, to: group)
+        numbered.formUnion(group)
+      }
+    }
+  }
+
+  /// Makes the column at `place` the only one of its group: the one that its name says, or else the last.
+  mutating func assign(_ place: Int, to group: [Column]) {
+    let name = FoldedName(names[place])
+    func matches(_ known: [String]) -> Bool { known.contains { FoldedName($0) == name } }
+    let exact = group.first { matches([$0.rawValue] + $0.synonyms) }
+    guard let column = exact ?? group.first(where: { matches($0.vagueNames) }) ?? group.last else { return }
+    places = places.filter { $0.value != place && !group.contains($0.key) }
+    places[column] = place
+    if exact == nil { vague.insert(column) } else { vague.remove(column) }
+    if name.withoutZone != nil { inUTC.insert(column) } else { inUTC.remove(column) }
   }
 
   private init(records: TableRecords) { self.records = records }
@@ -137,7 +192,7 @@ struct TableHeader<Column: TableColumn> {
   /// Refuses a column that stands there twice, and two that say the same in other units.
   private func check(_ needed: [[Column]]) throws(UserFileError) {
     let folded = names.map { FoldedName($0) }
-    for (column, place) in places.sorted(by: { $0.value < $1.value }) {
+    for (column, place) in places.sorted(by: { $0.value < $1.value }) where !numbered.contains(column) {
       guard let again = folded[(place + 1)...].firstIndex(of: folded[place]) else { continue }
       throw UserFileError(
         .line(line, column: column.rawValue), found: "the column twice, as number \(place + 1) and \(again + 1)",

@@ -1,3 +1,5 @@
+import Raft
+
 /// Reads a table that a user brought, forgiving in form and strict in content.
 ///
 /// It finds by itself the encoding, the separator (comma, semicolon, tab, bar or spaces), the decimal mark, the header below
@@ -22,8 +24,10 @@ package struct UserTable<Column: TableColumn> {
   let header: TableHeader<Column>
   private(set) var records: TableRecords
   /// The indices of unused columns, and of those that identify a series.
-  let ignoredPlaces: [Int]
-  let labelPlaces: [Int]
+  package let ignoredPlaces: [Int]
+  package let labelPlaces: [Int]
+  /// The unit that the user stated for numbers in the time column.
+  let timeUnit: TimeSpan?
   private let conventions: TableConventions<Column>
   private let isUTC: Bool
 
@@ -35,33 +39,58 @@ package struct UserTable<Column: TableColumn> {
   ///   - mayLackHeader: Whether a table without any known name is read by the order of its columns, which is that of
   ///     the enumeration.
   ///   - isUTC: Whether times without a zone are in UTC, as where only the time between rows counts.
+  ///   - choice: The user's columns for the first two lists of `needs`, which are then the time and the value.
   package init(
-    _ text: UserText, needs: [[Column]], mayLackHeader: Bool = false, isUTC: Bool = false
+    _ text: UserText, needs: [[Column]], mayLackHeader: Bool = false, isUTC: Bool = false,
+    choice: ColumnChoice = ColumnChoice()
   ) throws(UserFileError) {
     var text = text.utf8
     Self.dropSeparatorLine(&text)
-    let header = try TableHeader.find(in: text, needed: needs, mayLackHeader: mayLackHeader)
+    let header = try TableHeader.find(in: text, needed: needs, mayLackHeader: mayLackHeader, choice: choice)
+    try self.init(header, isUTC: isUTC, timeUnit: choice.unit)
+  }
+
+  private init(_ header: TableHeader<Column>, isUTC: Bool, timeUnit: TimeSpan?) throws(UserFileError) {
+    self.timeUnit = timeUnit
     self.header = header
     ignoredPlaces = header.names.indices.filter { !header.places.values.contains($0) && !header.names[$0].isEmpty }
-    labelPlaces = header.names.indices.filter { FoldedName.seriesLabels.contains(FoldedName(header.names[$0])) }
+    let values = header.places.filter { $0.key.content != .text }.values
+    labelPlaces = header.names.indices.filter {
+      FoldedName.seriesLabels.contains(FoldedName(header.names[$0])) && !values.contains($0)
+    }
     records = header.records
     conventions = try TableConventions(header)
     self.isUTC = isUTC
   }
 
+  /// The table from its start, with the column at `place` as the one of `group`.
+  package func assigning(_ place: Int, to group: [Column]) throws(UserFileError) -> UserTable {
+    var header = header
+    header.assign(place, to: group)
+    return try UserTable(header, isUTC: isUTC, timeUnit: timeUnit)
+  }
+
+  /// The names of all columns as the file has them.
+  package var names: [String] { header.names }
+
+  /// A column's index in ``names``.
+  package func place(of column: Column) -> Int? { header.places[column] }
+
   /// The unused columns, for a warning.
   package var ignored: [String] { ignoredPlaces.map { header.names[$0] } }
 
   /// Those of them that hold a number in the current row.
-  package var ignoredNumbers: [String] {
-    ignoredPlaces.filter { WrittenNumber(WrittenNumber.splitUnit(Array(text(at: $0).utf8)).number) != nil }
-      .map { header.names[$0] }
+  package var ignoredNumbers: [String] { ignoredPlaces.filter(hasNumber).map { header.names[$0] } }
+
+  /// Whether a field of the current row is a number, with or without a unit.
+  package func hasNumber(at place: Int) -> Bool {
+    WrittenNumber(WrittenNumber.splitUnit(Array(text(at: place).utf8)).number) != nil
   }
 
   /// A column's name as the file has it.
   package func name(of column: Column) -> String { header.places[column].map { header.names[$0] } ?? column.rawValue }
 
-  /// Whether a column was found by one of its ``TableColumn/vagueNames``.
+  /// Whether a column was found by one of its ``TableColumn/vagueNames``, or chosen by an unknown name.
   package func isVague(_ column: Column) -> Bool { header.vague.contains(column) }
 
   /// Whether the columns have names of their own.
@@ -83,7 +112,9 @@ package struct UserTable<Column: TableColumn> {
   /// The text of a field, without quotes and blanks around it; empty where the table lacks the column.
   package func text(_ column: Column) -> String { header.places[column].map(text) ?? "" }
 
-  func text(at place: Int) -> String { place < records.fields.count ? records.string(of: records.fields[place]) : "" }
+  package func text(at place: Int) -> String {
+    place < records.fields.count ? records.string(of: records.fields[place]) : ""
+  }
 
   /// The number in a field.
   package func number(_ column: Column, expected: String = "a decimal number") throws(UserFileError) -> DecimalNumber {
@@ -96,7 +127,7 @@ package struct UserTable<Column: TableColumn> {
   ) throws(UserFileError) -> (number: DecimalNumber, unit: Unit?) {
     guard let field = header.field(column, of: records) else { throw error(column, expected: expected) }
     return try conventions.numbers.quantity(
-      field, of: records, column: column.rawValue, units: units, expected: expected)
+      field, of: records, column: label(of: column), units: units, expected: expected)
   }
 
   /// The point of the calendar in a field.
@@ -122,8 +153,11 @@ package struct UserTable<Column: TableColumn> {
 
   /// An error in the current row.
   package func error(_ column: Column?, found: String, expected: String) -> UserFileError {
-    UserFileError(.line(line, column: column?.rawValue), found: found, expected: expected)
+    UserFileError(.line(line, column: column.map(label)), found: found, expected: expected)
   }
+
+  /// A column's name in errors. The documented name would not identify one that the user chose.
+  private func label(of column: Column) -> String { isVague(column) ? name(of: column) : column.rawValue }
 
   /// Blanks a first line such as `sep=;`, which is for spreadsheets.
   private static func dropSeparatorLine(_ text: inout [UInt8]) {

@@ -11,6 +11,8 @@ struct GooglePrices {
     var price: HourlyRate
     /// How many regions the item is for: one of a region's own precedes one of a continent.
     var regions: Int
+    /// The description of its item.
+    var item = ""
   }
 
   /// A family in a region.
@@ -27,15 +29,17 @@ struct GooglePrices {
     "n2d": [("standard", 400), ("highmem", 800), ("highcpu", 100)],
   ]
 
-  private var cores: [Place: Part] = [:]
-  private var gibibytes: [Place: Part] = [:]
+  private var cores: [Place: [Part]] = [:]
+  private var gibibytes: [Place: [Part]] = [:]
 
-  /// Whether no item of a price list was there.
-  private(set) var isEmpty = true
+  /// Adds the parts of another page, or of a list from another day.
+  mutating func merge(_ other: GooglePrices) {
+    cores.merge(other.cores, uniquingKeysWith: +)
+    gibibytes.merge(other.gibibytes, uniquingKeysWith: +)
+  }
 
   /// Reads an item, and keeps it when it is the spot price of a part.
   mutating func readItem(_ reader: inout JSONReader) throws(UserFileError) {
-    isEmpty = false
     var description = ""
     var regions: [String] = []
     var part: Part?
@@ -55,12 +59,12 @@ struct GooglePrices {
     else { return }
     let family = words[2].lowercased()
     guard Self.memory[family] != nil else { return }
-    part.regions = regions.count
+    (part.regions, part.item) = (regions.count, description)
     for region in regions {
       let place = Place(family: family, region: region)
       switch words[instance + 1] {
-      case "Core": if part.regions < cores[place]?.regions ?? .max { cores[place] = part }
-      case "Ram": if part.regions < gibibytes[place]?.regions ?? .max { gibibytes[place] = part }
+      case "Core": cores[place, default: []].append(part)
+      case "Ram": gibibytes[place, default: []].append(part)
       default: return
       }
     }
@@ -68,16 +72,49 @@ struct GooglePrices {
 
   /// The prices of machines for which there are both parts.
   var records: [SpotPriceRecord] {
-    cores.flatMap { place, core -> [SpotPriceRecord] in
-      guard let memory = gibibytes[place] else { return [] }
-      return Self.memory[place.family, default: []].flatMap { kind, hundredths in
-        ([2, 4, 8, 16] as [Int64]).map { count in
-          let perCPU = (memory.price.nanoUSDPerHour * hundredths + 50) / 100
-          let pool = PricePool(type: InstanceTypeName("\(place.family)-\(kind)-\(count)"), zone: place.region)
-          return SpotPriceRecord(
-            time: max(core.time, memory.time), pool: pool,
-            price: HourlyRate(nanoUSDPerHour: count * (core.price.nanoUSDPerHour + perCPU)))
+    var records: [SpotPriceRecord] = []
+    for (place, parts) in cores {
+      let (cores, memories) = (Self.mostSpecific(parts), Self.mostSpecific(gibibytes[place] ?? []))
+      for time in Set((cores + memories).map(\.time)) {
+        for core in Self.current(cores, at: time) {
+          for memory in Self.current(memories, at: time) { records += Self.machines(in: place, core, memory) }
         }
+      }
+    }
+    return records
+  }
+
+  /// A warning about the machines for which one part is missing, if any.
+  var incompleteNote: TableNote? {
+    let places = Set(cores.keys).symmetricDifference(gibibytes.keys).map { "\($0.family) (\($0.region))" }
+    guard let first = places.min() else { return nil }
+    return TableNote(
+      found: "only the vCPU price or the memory price of \(first)"
+        + (places.count > 1 ? " and \(places.count - 1) more" : ""),
+      readAs: "no price", advice: "give all pages of the list")
+  }
+
+  /// The prices of the item that is for the fewest regions.
+  private static func mostSpecific(_ parts: [Part]) -> [Part] {
+    let item = parts.min { $0.regions < $1.regions }?.item
+    return parts.filter { $0.item == item }
+  }
+
+  /// The distinct prices in force at a time. Several are a contradiction, which the history reports.
+  private static func current(_ parts: [Part], at time: CalendarTime) -> [Part] {
+    let latest = parts.map(\.time).filter { $0 <= time }.max()
+    var seen: Set<HourlyRate> = []
+    return parts.filter { $0.time == latest && seen.insert($0.price).inserted }
+  }
+
+  private static func machines(in place: Place, _ core: Part, _ gibibyte: Part) -> [SpotPriceRecord] {
+    memory[place.family, default: []].flatMap { kind, hundredths in
+      ([2, 4, 8, 16] as [Int64]).map { count in
+        let perCPU = (gibibyte.price.nanoUSDPerHour * hundredths + 50) / 100
+        let pool = PricePool(type: InstanceTypeName("\(place.family)-\(kind)-\(count)"), zone: place.region)
+        return SpotPriceRecord(
+          time: max(core.time, gibibyte.time), pool: pool,
+          price: HourlyRate(nanoUSDPerHour: count * (core.price.nanoUSDPerHour + perCPU)))
       }
     }
   }

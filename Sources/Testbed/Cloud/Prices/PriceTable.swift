@@ -46,8 +46,10 @@ enum PriceTable {
     })
 
   /// Reads a history when the table has zones, or regions and more than one pool; else a series.
-  static func read(_ text: UserText, noting: (TableNote) -> Void) throws(UserFileError) -> RecordedPrices {
-    var table = try UserTable(text, needs: [[Column.seconds, .time], [.price]])
+  static func read(_ text: UserText, choice: ColumnChoice, noting: (TableNote) -> Void) throws(UserFileError)
+    -> RecordedPrices
+  {
+    var table = try UserTable(text, needs: [[Column.seconds, .time], [.price]], choice: choice)
     var place: Column? = table.has(.zone) ? .zone : nil
     if place == nil, table.has(.region), try hasSeveralPools(table) { place = .region }
     let unusedRegion = place == nil && table.has(.region) ? [table.name(of: .region)] : []
@@ -58,7 +60,7 @@ enum PriceTable {
           found: "the column \(table.name(of: .price))", readAs: "USD per hour", advice: "name it usd_per_hour"))
     }
     guard let place else { return .series(try series(&table, noting)) }
-    return .history(try history(&table, by: place))
+    return .history(try history(&table, by: place, noting))
   }
 
   private static func hasSeveralPools(_ table: UserTable<Column>) throws(UserFileError) -> Bool {
@@ -69,7 +71,7 @@ enum PriceTable {
   }
 
   private static func history(
-    _ table: inout UserTable<Column>, by place: Column
+    _ table: inout UserTable<Column>, by place: Column, _ noting: (TableNote) -> Void
   ) throws(UserFileError) -> SpotPriceHistory {
     guard table.has(.time) else {
       throw UserFileError(
@@ -78,7 +80,9 @@ enum PriceTable {
     }
     var records: [SpotPriceRecord] = []
     var labels: [PricePool: [String]] = [:]
+    var summaries = SummaryLabels()
     while try table.next() {
+      if [place, .time].contains(where: { summaries.excludes(table.text($0)) }) { continue }
       let (zone, product) = (table.text(place), table.text(.product))
       let type = table.has(.type) ? table.text(.type) : unnamedType
       guard !zone.isEmpty else { throw table.error(place, expected: "a zone or region such as us-east-1b") }
@@ -89,6 +93,7 @@ enum PriceTable {
       if let earlier = labels[pool] { try table.requireLabels(earlier) } else { labels[pool] = table.labels }
       records.append(SpotPriceRecord(time: try table.time(.time), pool: pool, price: try price(table)))
     }
+    if let note = summaries.note { noting(note) }
     return SpotPriceHistory(records)
   }
 
@@ -124,5 +129,5 @@ enum PriceTable {
 
 extension HourlyRate {
   /// What a text must be to be a rate, for errors.
-  static let expectation = "USD per hour in 0 ... 1000 with at most nine decimals"
+  static let expectation = "USD per hour in 1e-9 ... 1000, or 0"
 }

@@ -36,10 +36,14 @@ extension TraceReplay {
   /// what was ignored or assumed. Throws `UserFileError` at the first fault.
   package static func counts(
     _ bytes: some Collection<UInt8>, unit: TimeUnit? = nil, repeats: Bool = false,
+    choice: ColumnChoice = ColumnChoice(),
     noting: (TableNote) -> Void = { _ in }
   ) throws(UserFileError) -> StepSeries<Int> {
     let text = try UserText(bytes)
-    guard text.isJSON else { return try counts(table: text, unit: unit, repeats: repeats, noting: noting) }
+    guard text.isJSON else {
+      return try counts(table: text, unit: unit, repeats: repeats, choice: choice, noting: noting)
+    }
+    try choice.requireNone(in: "JSON")
     if let unit, unit != .seconds {
       noting(TableNote(found: "gap_seconds", readAs: "seconds", advice: "the unit \(unit.rawValue) is not used"))
     }
@@ -64,9 +68,10 @@ extension TraceReplay {
   }
 
   private static func counts(
-    table text: UserText, unit: TimeUnit?, repeats: Bool, noting: (TableNote) -> Void
+    table text: UserText, unit: TimeUnit?, repeats: Bool, choice: ColumnChoice, noting: (TableNote) -> Void
   ) throws(UserFileError) -> StepSeries<Int> {
-    var table = try UserTable(text, needs: [[Column.seconds, .time], [.count]], mayLackHeader: true, isUTC: true)
+    var table = try UserTable(
+      text, needs: [[Column.seconds, .time], [.count]], mayLackHeader: true, isUTC: true, choice: choice)
     let column: Column = table.has(.seconds) ? .seconds : .time
     if let unit, table.hasHeader, unit != .seconds {
       throw UserFileError(
@@ -74,15 +79,16 @@ extension TraceReplay {
         expected: "the unit of the column, seconds")
     }
     if let note = TableNote(ignored: table.ignored) { noting(note) }
-    if unit == nil, !table.hasHeader {
+    if unit == nil, choice.time == nil, !table.hasHeader {
       noting(
         TableNote(
           found: "times without a header", readAs: "seconds", advice: "set the unit to milliseconds, seconds or hours"))
     }
     let clock = TableClock(column, unit: (unit ?? .seconds).span)
     var steps = try table.series(clock: clock, repeatsTimes: true, noting: noting) { row throws(UserFileError) in
-      guard let count = try row.number(.count, expected: expectedCount).integer, (0...mostInstances).contains(count)
-      else { throw row.error(.count, expected: expectedCount) }
+      guard let count = instances(try row.number(.count, expected: expectedCount)) else {
+        throw row.error(.count, expected: expectedCount)
+      }
       return count
     }.map { StepSeries<Int>.Step(at: $0.at, value: $0.value) }
     var period: TimeSpan?
@@ -94,6 +100,13 @@ extension TraceReplay {
       throw UserFileError(.file, found: "no row", expected: "rows of two instants")
     }
     return series
+  }
+
+  /// A valid count, which may have the rounding error of a computed float.
+  private static func instances(_ number: DecimalNumber) -> Int? {
+    let value = number.double
+    guard let count = Int(exactly: value.rounded()), abs(value - Double(count)) < 1e-9 else { return nil }
+    return (0...mostInstances).contains(count) ? count : nil
   }
 
   private static let expectedCount = "a whole number in 0 ... \(mostInstances)"
@@ -111,7 +124,7 @@ extension TraceReplay {
       case "data":
         try reader.array { reader throws(UserFileError) in
           let number = try reader.number(expected: expectedCount)
-          guard let count = number.integer, (0...mostInstances).contains(count) else {
+          guard let count = instances(number) else {
             throw reader.error(found: "'\(number)' as value \(values.count + 1)", expected: expectedCount)
           }
           values.append(count)

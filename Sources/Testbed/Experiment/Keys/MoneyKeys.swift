@@ -2,7 +2,7 @@ import RaftBase
 import RaftCloud
 
 extension Codec<HourlyRate> {
-  private static let expectedRate = "US dollars per hour with at most nine decimals, such as 0.036"
+  private static let expectedRate = "US dollars per hour, such as 0.036"
 
   /// US dollars per hour.
   static let usdPerHour = Codec.scalar(
@@ -15,7 +15,7 @@ extension Codec<HourlyRate> {
 }
 
 extension Codec<Money> {
-  private static let expectedMoney = "US dollars with at most nine decimals, such as 2.50"
+  private static let expectedMoney = "US dollars, such as 2.50"
 
   /// US dollars, not negative.
   static let usd = Codec.scalar(

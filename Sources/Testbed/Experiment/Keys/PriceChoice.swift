@@ -15,12 +15,15 @@ struct PriceChoice {
   func read(_ paths: [String], _ fileKey: String, _ reading: SpecReading) -> RecordedPrices? {
     var records: [SpotPriceRecord] = []
     var contradictions: [SpotPriceHistory.Contradiction] = []
+    var pages: [PricePage] = []
     for (position, path) in paths.enumerated() {
       let pathKey = paths.count > 1 ? "\(fileKey)[\(position)]" : fileKey
-      let prices = reading.readTable(path, pathKey) { bytes, noting throws(UserFileError) in
-        try RecordedPrices(bytes, noting: noting)
+      let page = reading.readTable(path, pathKey) { bytes, noting throws(UserFileError) in
+        try PricePage(bytes, noting: noting)
       }
-      switch prices {
+      guard let page else { return nil }
+      pages.append(page)
+      switch page.prices {
       case .series(let series):
         if type != nil || product != nil || zones != nil || from != nil {
           reading.warn(pathKey, "found one series in \(path), for which instance, product, zones and from are not used")
@@ -31,8 +34,13 @@ struct PriceChoice {
       case .history(let history):
         records += history.records
         contradictions += history.contradictions
-      case nil: return nil
       }
+    }
+    do throws(UserFileError) {
+      records += try PricePage.machinePrices(in: pages) { reading.warn(fileKey, $0.description(of: name(of: paths))) }
+    } catch {
+      reading.refuse(fileKey, "found \(error.found) in \(name(of: paths)), expected \(error.expected)")
+      return nil
     }
     let history = SpotPriceHistory(records)
     contradictions += history.contradictions

@@ -10,7 +10,7 @@ extension LatencyTable {
   ///
   /// Milliseconds are 0 ... 120000 (`rtt_ms`) or 0 ... 60000 (`one_way_ms`). A row holds for its own direction; where the
   /// reverse direction has no row of its own, it gets the same delay. A site without a row to itself gets
-  /// ``defaultWithinSite``. Site names are normalized by `SiteName`.
+  /// ``defaultWithinSite``. Site names are normalized by `SiteName`. Totals and averages are left out.
   ///
   /// `noting` is told what was ignored or assumed. Throws `UserFileError` at the first fault.
   package init(
@@ -19,6 +19,7 @@ extension LatencyTable {
     let text = try UserText(bytes, atMost: Self.mostBytes)
     var pairs = LatencyPairs()
     if let matrix = SquareTable(text) { try pairs.read(matrix, noting) } else { try pairs.read(text, noting) }
+    if let note = pairs.summaries.note { noting(note) }
     self = try pairs.table(named: name)
   }
 }
@@ -50,7 +51,7 @@ private enum LatencyColumn: String, TableColumn {
 
 /// What the rows say about pairs of sites.
 private struct LatencyPairs {
-  /// A figure of the file.
+  /// One measured delay.
   private struct Row {
     var line: Int
     var from: Int
@@ -61,6 +62,7 @@ private struct LatencyPairs {
   private var sites: [String] = []
   private var slots: [String: Int] = [:]
   private var rows: [Row] = []
+  private(set) var summaries = SummaryLabels()
 
   /// Reads a list of pairs.
   mutating func read(_ text: UserText, _ noting: (TableNote) -> Void) throws(UserFileError) {
@@ -69,6 +71,7 @@ private struct LatencyPairs {
     var meaning = LatencyMeaning(isOneWay: column == .oneWay)
     if table.isVague(column) { meaning = try LatencyMeaning(heading: table.name(of: column), title: "") }
     while try table.next() {
+      if summaries.excludes(table.text(.from)) || summaries.excludes(table.text(.to)) { continue }
       let from = try site(table.text(.from), at: .line(table.line, column: "from"))
       let to = try site(table.text(.to), at: .line(table.line, column: "to"))
       let rowUnit = LatencyMeaning.units[table.text(.unit).lowercased()]
@@ -86,7 +89,7 @@ private struct LatencyPairs {
   /// Reads a matrix.
   mutating func read(_ matrix: SquareTable, _ noting: (TableNote) -> Void) throws(UserFileError) {
     var meaning = try LatencyMeaning(heading: matrix.corner, title: matrix.title)
-    for cell in try matrix.cells(units: LatencyMeaning.units, expected: meaning.expectation) {
+    for cell in try matrix.cells(units: LatencyMeaning.units, expected: meaning.expectation, summaries: &summaries) {
       let place = UserFileError.Place.line(cell.line, column: cell.column)
       let (from, to) = (try site(cell.row, at: place), try site(cell.column, at: place))
       guard let delay = meaning.oneWay(cell.number, in: cell.unit) else {

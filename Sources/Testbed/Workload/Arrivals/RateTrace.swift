@@ -3,21 +3,21 @@ import RaftBase
 
 /// Reads a recorded load from a table in any form that `UserTable` knows.
 ///
-/// The table has `time_s` or `timestamp`, and `rate_per_s` or `requests`: how many there were until the next row, where the
-/// last row lasts as long as the one before it. Without either, each row is one request.
+/// The table has `time_s` or `timestamp`, and `rate_per_s` or `requests` per period (see ``PeriodicSamples``).
+/// Without either, each row is one request.
 package enum RateTrace {
   /// The most points that a trace may have.
   package static let maximumPoints = 1_000_000
   /// The largest time in seconds and the largest rate in operations per second.
   package static let largestNumber = 1e9
 
-  enum Column: String, TableColumn {
+  package enum Column: String, TableColumn {
     case seconds = "time_s"
     case time = "timestamp"
     case rate = "rate_per_s"
     case requests
 
-    var synonyms: [String] {
+    package var synonyms: [String] {
       switch self {
       case .seconds: ["at_s", "seconds", "time_seconds", "elapsed_s"]
       case .time: ["time", "date", "datetime", "ts", "t", "arrival_time"]
@@ -26,13 +26,13 @@ package enum RateTrace {
       }
     }
 
-    var vagueNames: [String] { self == .rate ? ["rate", "request_rate", "throughput"] : [] }
-    var isFallback: Bool { self == .time || self == .requests }
-    var content: TableContent { self == .time ? .time : .number }
+    package var vagueNames: [String] { self == .rate ? ["rate", "request_rate", "throughput"] : [] }
+    package var isFallback: Bool { self == .time || self == .requests }
+    package var content: TableContent { self == .time ? .time : .number }
   }
 
   /// Seconds per unit of a rate.
-  private static let rateUnits: [String: Double] = [
+  package static let rateUnits: [String: Double] = [
     "/s": 1, "req/s": 1, "ops/s": 1, "rps": 1, "qps": 1, "/min": 60, "req/min": 60, "rpm": 60, "/h": 3_600,
   ]
 
@@ -103,11 +103,6 @@ package enum RateTrace {
     guard rows.count > 1 else {
       throw UserFileError(.file, found: "requests at one time", expected: "two rows or more, for the time between them")
     }
-    return rows.indices.map { index in
-      let next = min(index + 1, rows.count - 1)
-      let length = rows[next].at - rows[next - 1].at
-      // More digits than a millionth would only make an imported file larger.
-      return RatePoint(time: rows[index].at, rate: (rows[index].value / length.seconds * 1e6).rounded() / 1e6)
-    }
+    return PeriodicSamples(rows).points(areCounts: true, noting: noting)
   }
 }

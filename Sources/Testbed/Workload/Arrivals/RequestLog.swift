@@ -2,8 +2,7 @@ import Raft
 import RaftBase
 
 /// Converts a table with one row per request, in any order, to a rate trace.
-enum RequestLog {
-  /// The rate in each second, or in each step of a coarser clock, and zero after the last request.
+package enum RequestLog {
   static func points(
     _ table: inout UserTable<RateTrace.Column>, _ clock: TableClock<RateTrace.Column>, _ noting: (TableNote) -> Void
   ) throws(UserFileError) -> [RatePoint] {
@@ -15,16 +14,22 @@ enum RequestLog {
       if numbers.isEmpty { numbers = table.ignoredNumbers }
     }
     times.sort()
-    let gaps = zip(times.dropFirst(), times).map { $0 - $1 }.filter { $0 > 0 }.sorted()
     // A series of measurements under an unknown name must not pass for a few requests.
-    guard numbers.isEmpty || isIrregular(gaps) else {
+    guard numbers.isEmpty || isIrregular(times) else {
       throw UserFileError(
         .file, found: "times and the numbers \(numbers.joined(separator: ", "))",
-        expected: "a column named rate_per_s, or requests for counts until the next row; if each row is one request, "
+        expected: "a column named rate_per_s, or requests for counts per period; if each row is one request, "
           + "keep only the times")
     }
+    let origin = try clock.origin(earliest: TimeSpan(nanoseconds: times.first ?? 0), in: table, noting: noting)
+    return try points(at: times.map { $0 - origin.nanoseconds }, noting: noting)
+  }
+
+  /// The rate in each second, or in each step of a coarser clock, and zero after the last request. `times` are sorted
+  /// nanoseconds since the start.
+  package static func points(at times: [Int64], noting: (TableNote) -> Void) throws(UserFileError) -> [RatePoint] {
+    let gaps = gaps(between: times)
     guard !gaps.isEmpty else { throw UserFileError(.file, found: "no two times", expected: "two requests or more") }
-    let origin = try clock.origin(earliest: TimeSpan(nanoseconds: times[0]), in: table, noting: noting).nanoseconds
     let step = TimeSpan(nanoseconds: max(gaps.reduce(0, greatestCommonDivisor), 1_000_000_000))
     noting(
       TableNote(
@@ -33,8 +38,8 @@ enum RequestLog {
     var points: [RatePoint] = []
     var first = 0
     while first < times.count {
-      let start = step * ((times[first] - origin) / step.nanoseconds)
-      let count = times[first...].prefix { $0 - origin - start.nanoseconds < step.nanoseconds }.count
+      let start = step * (times[first] / step.nanoseconds)
+      let count = times[first...].prefix { $0 - start.nanoseconds < step.nanoseconds }.count
       first += count
       guard start.seconds + step.seconds <= RateTrace.largestNumber else {
         throw UserFileError(.file, found: "a request after \(start)", expected: "at most 1e9 seconds")
@@ -46,11 +51,16 @@ enum RequestLog {
     return points
   }
 
-  /// Whether there are many sorted gaps, and fewer than a third lie within 10 % of their median. Of exponential gaps 7 % do.
-  private static func isIrregular(_ gaps: [Int64]) -> Bool {
+  /// Whether sorted times have many gaps, and fewer than a third lie within 10 % of their median. Of exponential gaps 7 % do.
+  package static func isIrregular(_ times: [Int64]) -> Bool {
+    let gaps = gaps(between: times).sorted()
     guard gaps.count >= 100 else { return false }
     let median = gaps[gaps.count / 2]
     return gaps.count { abs($0 - median) <= median / 10 } * 3 < gaps.count
+  }
+
+  private static func gaps(between times: [Int64]) -> [Int64] {
+    zip(times.dropFirst(), times).map { $0 - $1 }.filter { $0 > 0 }
   }
 
   private static func greatestCommonDivisor(_ left: Int64, _ right: Int64) -> Int64 {

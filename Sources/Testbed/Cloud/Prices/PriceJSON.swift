@@ -1,6 +1,12 @@
 import RaftBase
 
-extension SpotPriceHistory {
+/// The prices in a JSON file.
+struct PriceJSON {
+  private(set) var records: [SpotPriceRecord] = []
+  private(set) var google = GooglePrices()
+  /// The provider, if the file is a price list.
+  private(set) var provider: String?
+
   /// Reads prices in JSON, one page or several behind each other or in a list:
   ///
   /// * what `aws ec2 describe-spot-price-history` prints, or the list in it:
@@ -9,24 +15,14 @@ extension SpotPriceHistory {
   /// * Azure's retail prices and Google's price list.
   ///
   /// Other keys are skipped. Throws `UserFileError` at the first fault.
-  package init(json text: UserText) throws(UserFileError) {
+  init(_ text: UserText) throws(UserFileError) {
     var reader = JSONReader(text)
-    var pages = PricePages()
-    repeat { try pages.read(&reader) } while reader.peek().map { "{[".utf8.contains($0) } ?? false
+    repeat { try read(&reader) } while reader.peek().map { "{[".utf8.contains($0) } ?? false
     try reader.end()
-    self.init(try pages.finished())
   }
-}
-
-/// Collects the records of pages.
-private struct PricePages {
-  private var records: [SpotPriceRecord] = []
-  private var google = GooglePrices()
-  /// What the last price list without a spot price was.
-  private var emptyList: String?
 
   /// Reads a page, a record, or a list of such.
-  mutating func read(_ reader: inout JSONReader) throws(UserFileError) {
+  private mutating func read(_ reader: inout JSONReader) throws(UserFileError) {
     if reader.peek() == UInt8(ascii: "[") {
       return try reader.array { reader throws(UserFileError) in try read(&reader) }
     }
@@ -46,8 +42,9 @@ private struct PricePages {
         try reader.array { reader throws(UserFileError) in
           if let record = try AzurePrice.read(&reader) { records.append(record) }
         }
-        if records.isEmpty { emptyList = "Azure's price list without a spot price" }
+        provider = "Azure"
       case "skus":
+        provider = "Google"
         isPage = true
         try reader.array { reader throws(UserFileError) in try google.readItem(&reader) }
       default: try record.readMember(key, &reader)
@@ -58,14 +55,6 @@ private struct PricePages {
       throw reader.error(found: "an object without SpotPriceHistory", expected: "that key with a list of prices")
     }
     records.append(try record.finished(reader))
-  }
-
-  /// All records; throws when there are price lists, but no spot price in them.
-  func finished() throws(UserFileError) -> [SpotPriceRecord] {
-    let all = records + google.records
-    let list = google.isEmpty ? emptyList : "Google's price list without a spot price of machines"
-    if all.isEmpty, let list { throw UserFileError(.file, found: list, expected: "the pages that have one") }
-    return all
   }
 }
 

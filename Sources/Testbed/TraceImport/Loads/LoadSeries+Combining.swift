@@ -1,0 +1,95 @@
+import Raft
+import RaftBase
+import RaftWorkload
+
+extension [LoadSeries] {
+  /// The load of these series, from all files: pages are joined, and what remains is one series or is summed.
+  func combined(_ options: LoadOptions, noting: (TableNote) -> Void) throws -> LoadCurve {
+    var series = try joiningPages(noting)
+    guard !series.isEmpty else {
+      throw UserFileError(
+        found: "no values", expected: options.filters.isEmpty ? "at least one" : "some that match --where")
+    }
+    if series.count > 1 {
+      guard options.sums else { throw series.ambiguity }
+      series = try series.summands(noting)
+    }
+    if series.allSatisfy({ $0.samples.count == 1 && options.meaning ?? $0.meaning == .counter }) {
+      throw UserFileError(found: "one value of a counter", expected: "at least two")
+    }
+    let origin = series.map { $0.isRelative ? TimeSpan.zero : $0.samples[0].at }.min() ?? .zero
+    var notes: [TableNote] = []
+    let curves = try series.map { try $0.curve(since: origin, options) { notes.append($0) } }
+    notes.prefix(5).forEach(noting)
+    if notes.count > 5 {
+      noting(
+        TableNote(
+          found: "\(notes.count - 5) more gaps or restarts", readAs: "above",
+          advice: "--where shows those of one series"))
+    }
+    return LoadCurve.sum(curves)
+  }
+
+  private func joiningPages(_ noting: (TableNote) -> Void) throws -> [LoadSeries] {
+    var pages = filter { !$0.samples.isEmpty }
+    for index in pages.indices { try pages[index].sort() }
+    var series: [LoadSeries] = []
+    var places: [LoadSeries.Identity: Int] = [:]
+    var repeated = 0
+    for page in pages.sorted(by: { $0.samples[0].at < $1.samples[0].at }) {
+      if let place = places[page.identity], let shared = series[place].join(page) {
+        repeated += shared
+      } else {
+        places[page.identity] = series.count
+        series.append(page)
+      }
+    }
+    if repeated > 0 {
+      noting(
+        TableNote(found: "\(repeated) of the values twice", readAs: "overlapping pages", advice: "each counts once"))
+    }
+    return series
+  }
+
+  /// The labels whose values differ between the series.
+  private var distinctLabels: [String] {
+    Set(flatMap(\.identity.labels.keys)).sorted().filter { label in Set(map { $0.identity.labels[label] }).count > 1 }
+  }
+
+  private var ambiguity: UserFileError {
+    var choices = distinctLabels.prefix(3).map { label in
+      "--where \(label)=VALUE (\(ImportProblem.list(compactMap { $0.identity.labels[label] })))"
+    }
+    let names = map(\.identity.name)
+    if Set(names).count > 1 { choices.insert("--value-column NAME (\(ImportProblem.list(names)))", at: 0) }
+    guard !choices.isEmpty else {
+      return UserFileError(
+        found: "different values for the same times", expected: "pages of one series, or --sum to add them up")
+    }
+    return UserFileError(
+      found: "\(count) series", expected: "--sum to add them up, or " + choices.joined(separator: " or "))
+  }
+
+  /// The series without totals, which would count every request twice.
+  private func summands(_ noting: (TableNote) -> Void) throws -> [LoadSeries] {
+    let labels = distinctLabels
+    guard !labels.contains("le") else {
+      throw UserFileError(found: "the cumulative buckets of a histogram", expected: "--where le=+Inf")
+    }
+    var summaries = SummaryLabels()
+    let namesDiffer = Set(map(\.identity.name)).count > 1
+    var parts = filter { series in
+      let words = labels.compactMap { series.identity.labels[$0] } + (namesDiffer ? [series.identity.name] : [])
+      return !words.contains { summaries.excludes($0) }
+    }
+    guard !parts.isEmpty else {
+      throw UserFileError(
+        found: "statistics that cannot be added up", expected: "--value-column or --where to select one")
+    }
+    if let note = summaries.note { noting(note) }
+    // A sparse series, such as that of errors, does not show the period that it shares with the others.
+    let periods = parts.filter { $0.samples.count > 1 }.compactMap { PeriodicSamples($0.samples).period }
+    for index in parts.indices { parts[index].period = parts[index].period ?? periods.min() }
+    return parts
+  }
+}

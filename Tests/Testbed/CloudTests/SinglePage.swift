@@ -1,0 +1,16 @@
+import RaftBase
+
+@testable import RaftCloud
+
+extension RecordedPrices {
+  /// All prices of a file that is the only page.
+  init(_ bytes: some Collection<UInt8>, noting: (TableNote) -> Void = { _ in }) throws(UserFileError) {
+    let page = try PricePage(bytes, noting: noting)
+    let machines = try PricePage.machinePrices(in: [page], noting: noting)
+    self = machines.isEmpty ? page.prices : .history(SpotPriceHistory(machines))
+  }
+}
+
+extension SpotPriceHistory {
+  init(json text: UserText) throws(UserFileError) { self.init(try PriceJSON(text).records) }
+}
