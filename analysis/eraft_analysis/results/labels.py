@@ -5,14 +5,21 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from contextlib import suppress
 
 import yaml
 
+from eraft_analysis.traces.quantity import Scale, scale, spaced
 from eraft_analysis.traces.run import Run
 
 #: The keys that say how much load is offered.
 LOAD = re.compile(r"workload\[\d+\]\.(rate|clients|think)\b.*")
+#: The keys that say how much is asked of a system. Runs that differ in one have costs that cannot be compared.
+DEMAND = re.compile(r"(workload\[\d+\]\.(rate|clients|think|trace|mix|value)|duration|slo)\b.*")
+#: The keys that describe what a system faces, rather than a choice in its design.
+CONDITION = re.compile(r"(workload|duration|warmup|slo|faults|links|costs|world|spot\.(revocation|price|shock)s?)\b.*")
+#: The values of these keys are clear without the key.
+_NAMING = ("name", "model", "preset", "distribution")
 #: These name a run best, if they differ.
 _FIRST = ("system", "world", "policy.name")
 #: Specs that differ in more keys than this are different experiments, and are known by their names.
@@ -76,6 +83,58 @@ def named(axis: str, value: str) -> str:
     return f"{short(axis)} {value}" if is_bare else value
 
 
+def readable(values: Sequence[str]) -> dict[str, str]:
+    """A distinct label for each value of an axis: `mean 3 h` for `{model: exponential, mean: 3h}` if all are exponential.
+
+    Scalars stay as they are.
+    """
+    labels = {value: value for value in values}
+    for value, fields in _differing_fields(values).items():
+        labels[value] = ", ".join(_field(key, text) for key, text in fields.items()) or _ABSENT
+    shown = list(labels.values())
+    return {value: label if shown.count(label) == 1 else value for value, label in labels.items()}
+
+
+def inner_scale(values: Sequence[str]) -> tuple[str, Scale] | None:
+    """The key and its numbers, if the values are mappings that differ only in one number."""
+    fields = _differing_fields(values)
+    keys = {key for own in fields.values() for key in own}
+    if len(keys) != 1 or not all(fields.get(value) for value in values):
+        return None
+    (key,) = keys
+    if (found := scale(own[key] for own in fields.values())) is None:
+        return None
+    return key, Scale(found.unit, {value: found.values[own[key]] for value, own in fields.items()}, found.factor)
+
+
+def _differing_fields(values: Sequence[str]) -> dict[str, dict[str, str]]:
+    """The fields of each value that is a YAML collection, without those that all have in common."""
+    fields = {}
+    for value in values:
+        with suppress(yaml.YAMLError):
+            if value.startswith(("{", "[")):
+                # BaseLoader gives only strings, and so keeps the spelling of `1.10` and `on`.
+                parsed = yaml.load(value, yaml.BaseLoader)
+                is_wrapped = isinstance(parsed, list) and len(parsed) == 1 and isinstance(parsed[0], dict)
+                fields[value] = dict(_flattened(parsed[0] if is_wrapped else parsed))
+    keys = differences(list(fields.values()))
+    differing = {value: {key: text for key, text in own.items() if key in keys} for value, own in fields.items()}
+    # If one is a subset of the others, only the common fields can name it.
+    return differing if all(differing.values()) else fields
+
+
+def _field(key: str, text: str) -> str:
+    if text.startswith("[") and text.endswith("]"):
+        text = ", ".join(spaced(item.strip("'")) for item in text[1:-1].split(", "))
+    key = re.sub(r"\[(\d+)\]", lambda index: f" #{int(index[1]) + 1}", key).replace(".", " ").strip()
+    return text if not key or key in _NAMING else f"{key}{':' * key[-1].isdigit()} {spaced(text)}"
+
+
+def last_key(axis: str) -> str:
+    """The name of an axis without its section, such as `observers` for `fleet.observers`."""
+    return axis.partition(".")[2] or axis
+
+
 def short(axis: str) -> str:
     """The name of an axis without the first phase of the workload."""
     return axis.removeprefix("workload[0].")
@@ -98,7 +157,7 @@ def _count(columns: Iterable[Sequence[str]]) -> int:
     return len(set(zip(*columns, strict=True))) or 1
 
 
-def _flattened(value: Any, key: str = "") -> Iterable[tuple[str, str]]:
+def _flattened(value: object, key: str = "") -> Iterable[tuple[str, str]]:
     if isinstance(value, Mapping):
         for name, member in value.items():
             yield from _flattened(member, f"{key}.{name}" if key else str(name))

@@ -94,6 +94,8 @@ class Study:
         texts, found = self._texts(column), set()
         if column in self.members[0].labels:
             found = {index for index, text in enumerate(texts) if text == wanted}
+            shown = {} if found else labels.readable(self.whole.values(column))
+            found |= {index for index, text in enumerate(texts) if shown.get(text) == wanted}
         if found := found or matching(wanted, texts, frames.column(self, column).to_list()):
             return found
         known = [value or "an empty value" for value in self.values(column)]

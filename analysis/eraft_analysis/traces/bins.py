@@ -119,7 +119,7 @@ def latencies(run: Run, site: str, operation: str, width: float | None = None) -
         return rows.clear()
     start = pl.col("bin") * width
     return _summed(pieces, ("count",)).with_columns(
-        *(pl.Series(name, values) for name, values in _pooled_percentiles(pieces).items()),
+        *(pl.Series(name, values) for name, values in pooled_percentiles(pieces).items()),
         start_s=start,
         end_s=(start + width).clip(upper_bound=run.load_end),
     )
@@ -174,7 +174,7 @@ def _summed(pieces: pl.DataFrame, counts: Sequence[str]) -> pl.DataFrame:
     return pieces.group_by("bin", maintain_order=True).agg(pl.col("start_s").min(), pl.col("end_s").max(), *sums)
 
 
-def _pooled_percentiles(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
+def pooled_percentiles(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
     """Estimate each bin's percentiles from the weighted mixture of its windows' distributions.
 
     Percentiles cannot be averaged: a short stall would distort a bin of hours, or vanish from it. Each window's CDF is

@@ -33,6 +33,12 @@ class Scale:
         return f"{name} ({unit})" if unit else name
 
 
+def spaced(text: str) -> str:
+    """A quantity as prose has it, such as `3 h` for `3h`; any other text unchanged."""
+    match = _QUANTITY.fullmatch(text)
+    return f"{match[1]} {match[2]}" if match and match[2].isalpha() and scale([text]) else text
+
+
 def scale(texts: Iterable[str]) -> Scale | None:
     """Read texts in the unit of the smallest one above 0; None unless all are numbers of one dimension."""
     parsed = {}

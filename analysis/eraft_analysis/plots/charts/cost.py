@@ -9,7 +9,7 @@ import polars as pl
 from eraft_analysis.errors import NothingToDrawError
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.charts.view import View
-from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.statistics import NON_NEGATIVE, interval
 from eraft_analysis.traces.run import Run
 
 #: The name and the series number of each role.
@@ -45,13 +45,13 @@ def cost(view: View) -> Chart:
     places = range(len(groups))
     series = []
     for one in ordered({one for same in bills for bill in same for one, amount in bill.items() if amount}):
-        means = [interval([bill.get(one, 0.0) for bill in same]) if same else None for same in bills]
+        means = [interval([bill.get(one, 0.0) for bill in same], NON_NEGATIVE) if same else None for same in bills]
         made = Series.of(one[0], "stack", places, means, one[1])
         series.append(replace(made, is_hatched=one[2]))
     series.append(Series.of("total", "total", places, [group.study.mean("cost_usd") for group in groups]))
     panel = Panel("cost", view.by or "", "Cost of the run (USD)", series, categories=[group.name for group in groups])
-    caption = f"The bill of the whole run, minimum charges included. {view.statistic}"
-    return Chart("Cost", caption, [panel])
+    chart = view.chart("Cost", "The bill of the whole run, minimum charges included.", [panel])
+    return replace(chart, legend_title="billed for")
 
 
 def _bill(run: Run) -> dict[Part, float]:

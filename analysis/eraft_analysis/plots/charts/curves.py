@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 import numpy as np
 
 from eraft_analysis.errors import NothingToDrawError
-from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
+from eraft_analysis.plots.charts.model import Chart, Panel, Series, extent, is_wide
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.results import labels
 from eraft_analysis.results.study import Study, latency_metric
 from eraft_analysis.traces.run import READS
 
 #: With fewer successes than this, a p99 of the successful operations is not that of all.
-_COMPLETE = 0.99
+COMPLETE = 0.99
 _NO_SUCCESS = "no operation succeeded after the warm-up"
 
 
@@ -27,11 +28,8 @@ def goodput(view: View) -> Chart:
     if is_load:
         ends = np.array([function([function(one.x) for one in panel.series]) for function in (np.nanmin, np.nanmax)])
         panel = replace(panel, series=[*panel.series, Series("offered", "reference", ends, ends)])
-    limits = {tuple(run.manifest.slo_ms.items()) for run in view.study.runs}
-    slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in next(iter(limits)))
-    what = " within their run's SLO" if len(limits) > 1 else f" within the SLO ({slo})" if slo else ""
     title = "Goodput against offered load" if is_load else "Goodput"
-    return Chart(title, f"Goodput counts the operations that succeeded{what}. {view.statistic}", [panel])
+    return view.chart(title, f"Goodput counts the operations that succeeded{view.slo_clause}.", [panel])
 
 
 def latency_throughput(view: View) -> Chart:
@@ -53,25 +51,47 @@ def heat_map(view: View) -> Chart:
         raise NothingToDrawError("the runs differ on fewer than two axes", is_expected=True)
     columns = view.study.values(view.x)
     cells = view.study.split([view.by, view.x])
-    good = "Within the SLO (%)" if any(run.manifest.slo_ms for run in view.study.runs) else "Succeeded (%)"
+    across, down = view.names(view.x), view.names(view.by)
+    names = [across[value] for value in columns]
     panels = []
-    for title, metric, factor in ((good, "within_slo_ratio", 100), ("p99 of successes (ms)", "p99_ms", 1)):
+    for title, metric, factor in ((view.slo_label, "within_slo_ratio", 100), ("p99 of successes (ms)", "p99_ms", 1)):
         series = []
         for row in view.study.values(view.by):
             means = [cells[row, value].mean(metric, factor) if (row, value) in cells else None for value in columns]
-            series.append(Series.of(row, "cells", range(len(columns)), means))
-        panel = Panel(title, labels.short(view.x), title, series, categories=columns, rows_label=labels.short(view.by))
+            series.append(Series.of(down[row], "cells", range(len(columns)), means))
+        panel = Panel(title, labels.short(view.x), title, series, categories=names, rows_label=labels.short(view.by))
         panels.append(replace(panel, y_log=is_wide([one.y for one in series])))
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError("no operation was offered after the warm-up")
     caption = f"Means of {view.seeds}; darker is higher, and a dash is unknown."
-    return Chart(f"Results by {labels.short(view.by)} and {labels.short(view.x)}", caption, panels)
+    is_flat = all(len(set(extent([one.y for one in panel.series]))) == 1 for panel in panels)
+    title = f"Results by {labels.short(view.by)} and {labels.short(view.x)}"
+    return Chart(title, caption, panels, degenerate="all cells are equal" if is_flat else "")
 
 
 def main_operations(study: Study) -> list[str]:
     """The most frequent kind of read and kind of write."""
     kinds = ([name for name in study.operations if (name in READS) == is_read] for is_read in (True, False))
     return [names[0] for names in kinds if names]
+
+
+def has_failures(study: Study) -> bool:
+    """Whether so many operations failed that the latency of the others is misleading."""
+    share = study.mean("success_ratio")
+    return share is not None and share.mean < COMPLETE
+
+
+def hollow_sentence(panels: Sequence[Panel]) -> str:
+    """What a caption appends if any mark is hollow."""
+    if not any(any(series.hollow) for panel in panels for series in panel.series):
+        return ""
+    return f" Where a mark is hollow, more than {1 - COMPLETE:.0%} of the operations did not succeed."
+
+
+def slo_rule(study: Study, operation: str) -> list[Series]:
+    """A line at an operation's SLO, if all runs have the same."""
+    limit, *others = {run.slo_ms(operation) for run in study.runs}
+    return [] if others or limit is None else [Series.rule("SLO", y=limit)]
 
 
 def _latencies(view: View, title: str, across: str | None) -> Chart:
@@ -83,18 +103,15 @@ def _latencies(view: View, title: str, across: str | None) -> Chart:
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError(_NO_SUCCESS)
     is_log = view.x is not None and is_wide([series.y for panel in panels for series in panel.series])
-    caption = f"Latency is that of successful operations. {view.statistic}"
-    if any(any(series.hollow) for panel in panels for series in panel.series):
-        caption += f" Where a mark is hollow, more than {1 - _COMPLETE:.0%} of the operations did not succeed."
-    return Chart(title, caption, [replace(panel, y_log=is_log) for panel in panels])
+    caption = f"Latency is that of successful operations.{hollow_sentence(panels)}"
+    return view.chart(title, caption, [replace(panel, y_log=is_log) for panel in panels])
 
 
 def _panel(view: View, title: str, metric: str, label: str, across: str | None) -> Panel:
     """A metric of each series: against the metric `across`, else against the values of the x axis, else as bars."""
 
     def marked(series: Series, parts: list[Study]) -> Series:
-        shares = [part.mean("success_ratio") for part in parts] if metric.endswith("_ms") else []
-        return replace(series, hollow=[share is not None and share.mean < _COMPLETE for share in shares])
+        return replace(series, hollow=[has_failures(part) for part in parts if metric.endswith("_ms")])
 
     groups = view.groups
     if view.x is None:
@@ -103,29 +120,23 @@ def _panel(view: View, title: str, metric: str, label: str, across: str | None) 
             for place, group in enumerate(groups)
         ]
         return Panel(title, view.by or "", label, bars, categories=[group.name for group in groups])
-    scale, values = view.study.scale(view.x), view.study.values(view.x)
-    series = []
+    along, series = view.along(view.x), []
     for group in groups:
-        parts = {value: part for (value,), part in group.study.split([view.x]).items()}
+        placed = along.parts(group.study)
+        x, parts = list(placed), list(placed.values())
         if across is not None:
-            parts = dict(
-                sorted(parts.items(), key=lambda item: _mean(item[1], "offered_per_s")) if not scale else parts
-            )
-            x = [_mean(part, across) for part in parts.values()]
-        else:
-            x = [scale.values[value] if scale else values.index(value) for value in parts]
-        means = [part.mean(metric) for part in parts.values()]
-        series.append(marked(Series.of(group.name, "points", x, means, group.number), list(parts.values())))
+            if along.categories:
+                parts.sort(key=lambda part: _mean(part, "offered_per_s"))
+            x = [_mean(part, across) for part in parts]
+        means = [part.mean(metric) for part in parts]
+        series.append(marked(Series.of(group.name, "points", x, means, group.number), parts))
+    if across is None:
+        return along.panel(title, label, series)
     is_log = is_wide([one.x for one in series], 30)
-    if across is not None:
-        name = "Offered load (ops/s)" if across == "offered_per_s" else "Throughput (ops/s)"
-        is_square = is_log and across == "offered_per_s" and is_wide([one.y for one in series], 1)
-        return Panel(
-            title, name, label, series, x_log=is_square or (is_log and across != "offered_per_s"), y_log=is_square
-        )
-    if scale is None:
-        return Panel(title, labels.short(view.x), label, series, categories=values)
-    return Panel(title, scale.label(labels.short(view.x)), label, series, x_log=is_log)
+    if across != "offered_per_s":
+        return Panel(title, "Throughput (ops/s)", label, series, x_log=is_log)
+    is_log = is_log and is_wide([one.y for one in series], 1)
+    return Panel(title, "Offered load (ops/s)", label, series, x_log=is_log, y_log=is_log)
 
 
 def _mean(study: Study, metric: str) -> float:

@@ -16,12 +16,14 @@ from eraft_analysis.traces.run import Run
 #: Latencies are rounded up to powers of this, so a curve has a bounded number of points however many rows there are.
 _BUCKET = 1.002
 _LEAST_MS = 1e-3
+#: Every run has a first election. Only a study of them has this many seeds.
+_ENOUGH_FIRST_ELECTIONS = 10
 _FAILED = "An operation that did not succeed counts as infinitely slow."
 
 
 def latency_distribution(view: View) -> Chart:
     """The CDF of each kind of operation."""
-    return Chart("Latency distribution", f"{_pooled(view)} {_FAILED}", _latencies(view))
+    return Chart("Latency distribution", f"{_pooled(view)} {_FAILED}", _latencies(view), legend_title=_legend(view))
 
 
 def latency_tail(view: View) -> Chart:
@@ -31,7 +33,7 @@ def latency_tail(view: View) -> Chart:
         # The last step, to none at all, is off a logarithmic axis.
         series = [replace(one, y=np.where(one.y < 1, 1 - one.y, np.nan)) for one in panel.series]
         panels.append(replace(panel, series=series, y_label="Share that is slower", y_log=True))
-    return Chart("Latency tail", f"{_pooled(view)} {_FAILED}", panels)
+    return Chart("Latency tail", f"{_pooled(view)} {_FAILED}", panels, legend_title=_legend(view))
 
 
 def election_cdf(view: View) -> Chart:
@@ -55,7 +57,16 @@ def election_cdf(view: View) -> Chart:
         raise NothingToDrawError("one or two elections give no distribution", is_expected=True)
     title = "Time to replace a lost leader" if is_later else "Time to elect the first leader"
     panel = Panel("elections", f"{title} (ms)", "Share of elections", series, x_log=is_wide([s.x for s in series]))
-    return Chart(title, f"The elections that were won in {view.seeds} ({', '.join(counts)}).", [panel])
+    caption = f"The elections that were won in {view.seeds} ({', '.join(counts)})."
+    most = max(len(one.x) - 1 for one in series)
+    reason = "no series has more than two elections" if most < 3 else ""
+    if not is_later and most < _ENOUGH_FIRST_ELECTIONS:
+        reason = "no leader was lost"
+    return Chart(title, caption, [panel], legend_title=view.legend_title, degenerate=reason)
+
+
+def _legend(view: View) -> str:
+    return view.legend_title or "client site"
 
 
 def _pooled(view: View) -> str:

@@ -39,7 +39,7 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
                 x = one.x + 0.6 * offset
                 _spread(axes, panel, one, x, chart.spread, colour)
                 marker = _points(axes, panel, one, x)
-                if one.mark != "dots" or one.name not in panel.categories:
+                if one.name not in panel.categories:
                     entries[one.name] = marker
             case "line":
                 entries[one.name] = _line(axes, one, chart.spread)

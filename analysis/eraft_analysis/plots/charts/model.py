@@ -11,7 +11,7 @@ import polars as pl
 from numpy.typing import ArrayLike
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.results.statistics import Interval, frontier
+from eraft_analysis.results.statistics import NON_NEGATIVE, Bounds, Interval, frontier, interval
 
 #: * `points`: markers with error bars; joined, unless x is categories
 #: * `line`: with a band; `steps`: each value holds until the next x; `area`: steps, stacked on the areas before
@@ -63,6 +63,16 @@ class Series:
         y, low, high, runs = np.array(rows, dtype=float).reshape(-1, 4).T
         samples = [one.values if one else () for one in means]
         return cls(name, mark, np.array(x, dtype=float), y, number, low, high, runs, samples=samples)
+
+    @classmethod
+    def of_curves(
+        cls, name: str, x: np.ndarray, curves: Sequence[np.ndarray], number: int, bounds: Bounds = NON_NEGATIVE, factor: float = 1
+    ) -> Series:
+        """The mean of a curve of each run, over the runs that have a value at each x."""
+        columns = np.array(curves).T
+        known = [column[np.isfinite(column)].tolist() for column in columns]
+        means = [interval(values, bounds).scaled(factor) if values else None for values in known]
+        return replace(cls.of(name, "line", x, means, number), samples=(factor * columns).tolist())
 
     @classmethod
     def scatter(cls, name: str, xs: Sequence[Interval], ys: Sequence[Interval], number: int = 0) -> Series:
@@ -147,6 +157,9 @@ class Chart:
     columns: int = 0
     #: The height of a panel in a paper, in inches; 0 chooses by its marks.
     panel_height: float = 0
+    has_panel_titles: bool = True
+    #: Why the chart says too little to be drawn unless it is requested; empty if it says enough.
+    degenerate: str = ""
 
     @property
     def full_title(self) -> str:
@@ -192,7 +205,7 @@ class Chart:
         }
         if one.x_low is not None:
             columns |= {"x_low": numbers(one.x_low), "x_high": numbers(one.x_high)}
-        if one.notes:
+        if any(one.notes):
             columns["label"] = texts(one.notes)
         for name, samples in (("x_seeds", one.x_samples), ("y_seeds", one.samples)):
             if samples and self.spread != "intervals":

@@ -1,9 +1,10 @@
-"""Charts on a time axis: means over seeds with confidence bands, and everything about one elastic run."""
+"""Charts on a time axis: means over seeds, and everything about one elastic run."""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 import polars as pl
@@ -14,7 +15,6 @@ from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.plots.timeline import Clock, time_span
-from eraft_analysis.results.statistics import interval
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.fleet import SERVING, STATES, phases, time_averages
 from eraft_analysis.traces.run import ALL, READS, Run
@@ -88,9 +88,7 @@ def time_series(view: View) -> Chart:
             measured.append((grid.goodput(run)[is_shown], grid.tail(run, ALL)[is_shown]))
             run.release()
         for series, values in zip((rates, tails), zip(*measured, strict=True), strict=True):
-            known = [column[np.isfinite(column)] for column in np.array(values).T]
-            means = [interval(column.tolist()) if len(column) else None for column in known]
-            series.append(Series.of(group.name, "line", grid.x[is_shown], means, group.number))
+            series.append(Series.of_curves(group.name, grid.x[is_shown], values, group.number))
     if not any(series.has_values for series in tails):
         raise NothingToDrawError("no operation succeeded after the warm-up")
     faults = [span for span in grid.faults(runs) if span.x[1] > grid.x[is_shown][0]]
@@ -98,8 +96,11 @@ def time_series(view: View) -> Chart:
         Panel("goodput", grid.label, "Goodput (ops/s)", [*rates, *faults]),
         Panel("latency", grid.label, "p99 latency (ms)", [*tails, *faults], y_log=is_wide([s.y for s in tails], 8)),
     ]
-    caption = f"Successful operations, by the bin of {time_span(grid.width)} in which they ended. {view.statistic}"
-    return Chart("Goodput and latency over time", caption, panels, is_stacked=True)
+    caption = f"Successful operations, by the bin of {time_span(grid.width)} in which they ended."
+    chart = replace(view.chart("Goodput and latency over time", caption, panels), is_stacked=True)
+    if is_shown.sum() < 3:
+        return replace(chart, degenerate="there are fewer than three windows; see record.windows in the spec")
+    return chart
 
 
 def elastic(view: View) -> Chart:

@@ -17,6 +17,7 @@ from eraft_analysis.plots.charts import marks, scales
 from eraft_analysis.plots.charts.marks import Entries
 from eraft_analysis.plots.charts.model import Chart, Panel
 from eraft_analysis.plots.charts.text import WRAP, row_name, small_size, text_width, wrapped, zoom
+from eraft_analysis.traces.quantity import spaced
 
 
 def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
@@ -63,7 +64,8 @@ def draw_onto(chart: Chart, places: Sequence[Axes]) -> None:
         entries = _draw(chart, places, places[0].bbox.width / places[0].figure.dpi + 0.5)
         for axes, own in zip(places, entries if _has_own_legends(entries) else [_merged(entries)], strict=False):
             if own:
-                axes.legend(own.values(), own.keys(), title=chart.legend_title, handlelength=2.2, labelspacing=0.25)
+                names = _names(own, chart.legend_title)
+                axes.legend(own.values(), names, title=chart.legend_title, handlelength=2.2, labelspacing=0.25)
 
 
 def _columns(chart: Chart, is_narrow: bool) -> int:
@@ -113,9 +115,10 @@ def _hide_repeated_labels(chart: Chart, places: Sequence[Axes], across: int) -> 
 
 def _draw(chart: Chart, places: Sequence[Axes], width: float) -> list[Entries]:
     """Draw the panels, each this many inches wide; returns the entries that each needs in a legend."""
+    has_titles = chart.has_panel_titles and len(places) > 1 and not chart.is_stacked
     entries = [marks.draw(axes, panel, chart) for axes, panel in zip(places, chart.panels, strict=True)]
     for axes, panel in zip(places, chart.panels, strict=True):
-        if panel.rows_label or (len(places) > 1 and not chart.is_stacked and panel.title != panel.y_label):
+        if panel.rows_label or (has_titles and panel.title != panel.y_label):
             axes.set_title(panel.title, pad=3)
         scales.apply(axes, panel, chart, width)
     return entries
@@ -125,7 +128,7 @@ def _legend(parent: Axes | Figure, entries: Entries, title: str, width: float) -
     """Add a legend above axes or below a figure, with as many columns as fit; returns its lines of text."""
     if not entries:
         return 0
-    names = [wrapped(name, 2 * WRAP) for name in entries]
+    names = [wrapped(name, 2 * WRAP) for name in _names(entries, title)]
     widths = [1.06 * text_width(name) + 0.4 * zoom() for name in names]
     columns = next(
         count
@@ -149,6 +152,11 @@ def _legend(parent: Axes | Figure, entries: Entries, title: str, width: float) -
         labelspacing=0.25,
     )
     return rows + bool(title) + sum(name.count("\n") for name in names)
+
+
+def _names(entries: Entries, title: str) -> list[str]:
+    """The names in a legend, which do not repeat its title."""
+    return [spaced(name.removeprefix(f"{title} ")) for name in entries]
 
 
 def _has_own_legends(entries: Sequence[Entries]) -> bool:

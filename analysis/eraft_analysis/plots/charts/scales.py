@@ -106,6 +106,9 @@ def _y_range(panel: Panel, chart: Chart) -> tuple[float, float]:
         return low / 1.4, high * 1.4 * (high / low) ** (0.2 * has_notes)
     if not panel.has_zero:
         margin = 0.1 * (high - low) or 0.01 * abs(high) or 1
+        if panel.y_label.endswith("(%)") and 0 <= low <= high <= 100:
+            # Room for a marker at a bound, but not for a tick beyond it.
+            return max(low - margin, -margin / 2), min(high + margin, 100 + margin / 2)
         return low - margin, high + margin * (1 + 2 * has_notes)
     is_signed = least < 0 or any(one.mark == "y-rule" and one.y[0] == 0 for one in series)
     low, high = min(low, 0) if is_signed else 0, max(high, 0)

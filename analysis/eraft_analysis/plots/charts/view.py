@@ -3,19 +3,43 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts.along import Along
+from eraft_analysis.plots.charts.model import Chart, Panel, Spread, extent
 from eraft_analysis.results import labels
 from eraft_analysis.results.study import Study
+from eraft_analysis.traces.manifest import seconds
 
 #: Axes with these names give the series.
 _COMPARED = ("system", "policy", "policy.name", "world")
 _MOST_CASES = 24
 #: Up to this many values of the only axis are the series of a distribution.
 _MOST_VALUES = 8
+#: With fewer seeds, an interval is wider than the range of the seeds, and hides more than it shows.
+_ENOUGH_SEEDS = 5
+
+
+def spread_of(counts: Sequence[int]) -> Spread:
+    """How to draw the variation of means over these numbers of seeds."""
+    return "seeds" if min(counts) < _ENOUGH_SEEDS and max(counts) > 1 else "intervals"
+
+
+def seed_count(counts: Sequence[int]) -> str:
+    """Such as `5 seeds` or `3 to 5 seeds`."""
+    return "1 seed" if max(counts) == 1 else f"{' to '.join(map(str, sorted({min(counts), max(counts)})))} seeds"
+
+
+def marks_sentence(counts: Sequence[int], spread: Spread | None = None) -> str:
+    """What the marks stand for, as a sentence of a caption."""
+    if max(counts) == 1:
+        return "One run each, so there are no intervals over seeds."
+    if (spread or spread_of(counts)) == "seeds":
+        return f"Means of {seed_count(counts)}; faint marks are single seeds."
+    return f"Means of {seed_count(counts)}, with 95% confidence intervals."
 
 
 @dataclass(frozen=True)
@@ -38,13 +62,33 @@ class View:
     at: str | None
     #: The values that tell its files from those of other cases.
     suffix: tuple[str, ...] = ()
+    #: The value that paired differences are relative to.
+    baseline: str | None = None
+    #: The seconds to show before and after an event.
+    span: float | None = None
+
+    def names(self, axis: str) -> dict[str, str]:
+        """The label of each value of an axis, which is the same in every part of a study."""
+        return labels.readable(self.study.whole.values(axis))
+
+    def along(self, axis: str | None) -> Along:
+        """The positions of an axis's values in a panel."""
+        if axis is None:
+            return Along(None, "", {}, [self.groups[0].name])
+        name, values, numbers = labels.short(axis), self.study.values(axis), self.study.scale(axis)
+        if inner := labels.inner_scale(self.study.whole.values(axis)):
+            name, numbers = f"{name}.{inner[0]}", inner[1]
+        if numbers and len(set(numbers.values.values())) == len(numbers.values):
+            return Along(axis, numbers.label(name), numbers.values)
+        names = self.names(axis)
+        return Along(axis, name, {value: index for index, value in enumerate(values)}, [names[one] for one in values])
 
     @property
     def context(self) -> str:
         """The values of the axes on which these runs are all alike, in words."""
         varied = (*self.study.axes, self.by, self.x)
         values = self.study.members[0].labels
-        return ", ".join(f"{labels.short(axis)} {value}" for axis, value in values.items() if axis not in varied)
+        return ", ".join(f"{labels.short(axis)} {self.names(axis)[values[axis]]}" for axis in values if axis not in varied)
 
     @property
     def groups(self) -> list[Group]:
@@ -54,25 +98,63 @@ class View:
             system = str(first.spec.get("system", first.name))
             name = system if all(run.manifest.spec.get("system") == system for run in self.study.runs) else first.name
             return [Group(name, theme.numbers([name])[name], self.study)]
+        names = self.names(self.by)
         return [
-            Group(labels.named(self.by, value), self.study.number(self.by, value), part)
+            Group(labels.named(self.by, names[value]), self.study.number(self.by, value), part)
             for (value,), part in self.study.split([self.by]).items()
         ]
 
     @property
+    def legend_title(self) -> str:
+        """What the series differ in."""
+        return labels.short(self.by or "")
+
+    @property
+    def _counts(self) -> list[int]:
+        return [len(part) for part in self.study.split([*self.study.axes, *filter(None, (self.by, self.x))]).values()]
+
+    @property
     def seeds(self) -> str:
         """How many runs each configuration has, such as `5 seeds`."""
-        counts = sorted({len(part) for part in self.study.split(self.study.axes).values()})
-        return "1 seed" if counts == [1] else f"{' to '.join(map(str, sorted({counts[0], counts[-1]})))} seeds"
+        return seed_count(self._counts)
 
     @property
     def statistic(self) -> str:
-        """What a mark stands for, as a sentence of a caption."""
-        if self.seeds == "1 seed":
-            return "One run each, so there are no intervals over seeds."
-        return f"Means of {self.seeds}, with 95% confidence intervals."
+        """What a mean with its interval stands for, as a sentence of a caption."""
+        return marks_sentence(self._counts, "intervals")
 
-    def cases(self, is_at_one_value: bool) -> Iterator[View]:
+    @property
+    def slo_label(self) -> str:
+        """The label of `within_slo_ratio` in percent."""
+        return "Within the SLO (%)" if any(run.manifest.slo_ms for run in self.study.runs) else "Succeeded (%)"
+
+    @property
+    def slo_clause(self) -> str:
+        """What follows `succeeded` in a caption; empty without an SLO."""
+        limits = {tuple(run.manifest.slo_ms.items()) for run in self.study.runs}
+        slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in next(iter(limits)))
+        return " within their run's SLO" if len(limits) > 1 else f" within the SLO ({slo})" if slo else ""
+
+    @property
+    def is_closed_loop(self) -> bool:
+        """Whether any run has clients that wait for each response, so that its load depends on its latency."""
+        keys = {key for run in self.study.runs for key in labels.settings(run)}
+        return any(re.fullmatch(r"workload\[\d+\]\.clients\b.*", key) for key in keys)
+
+    def chart(self, title: str, caption: str, panels: Sequence[Panel]) -> Chart:
+        """A chart of means over the seeds of these runs."""
+        counts = self._counts
+        low, high = extent([one.y for panel in panels for one in panel.series if one.has_values])
+        return Chart(
+            title,
+            f"{caption} {marks_sentence(counts)}",
+            panels,
+            legend_title="" if panels[0].series[0].mark == "bars" else self.legend_title,
+            spread=spread_of(counts),
+            degenerate=f"{panels[0].y_label} is {low:,.6g} everywhere" if low == high else "",
+        )
+
+    def cases(self, is_at_one_value: bool, is_limited: bool = True) -> Iterator[View]:
         """A view for each combination of the axes that a chart does not show."""
         view = self
         if is_at_one_value and self.x is not None:
@@ -80,18 +162,35 @@ class View:
                 view = replace(self, study=self.study.where({self.x: self.at}), x=None)
             else:
                 view = replace(self, by=self.by or self.x, x=None)
-        others = [axis for axis in view.study.axes if axis not in (view.by, view.x)]
-        parts = view.study.split(others)
-        if len(parts) > _MOST_CASES:
+        return view._split([axis for axis in view.study.axes if axis not in (view.by, view.x)], is_limited)
+
+    def alternatives(self, is_limited: bool = True) -> Iterator[View]:
+        """A view for each load and environment, with all the designs that faced it."""
+        conditions = [axis for axis in self.study.axes if self._is_condition(axis)]
+        designs = [axis for axis in self.study.axes if axis not in conditions]
+        if not designs:
+            return self.cases(False, is_limited)
+        study = self.study.where({self.x: self.at}) if self.x in conditions and self.x and self.at else self.study
+        view = replace(self, study=study, by=None if self.by in conditions else self.by, x=None)
+        return view._split([axis for axis in conditions if axis in study.axes], is_limited)
+
+    def _is_condition(self, axis: str) -> bool:
+        parts = self.study.split([other for other in self.study.axes if other != axis]).values()
+        keys = {key for part in parts for key in labels.differences([labels.settings(run) for run in part.runs])}
+        return all(map(labels.CONDITION.fullmatch, keys or [axis]))
+
+    def _split(self, others: Sequence[str], is_limited: bool) -> Iterator[View]:
+        parts = self.study.split(others)
+        if is_limited and len(parts) > _MOST_CASES:
             raise AnalysisError(f"{', '.join(others)} give {len(parts)} cases of each figure: select some with --where")
         suffixes = [tuple(re.sub(r"[^A-Za-z0-9]+", "-", value).strip("-")[:30] for value in key) for key in parts]
         if len({"-".join(suffix).lower() for suffix in suffixes}) < len(suffixes):
             suffixes = [(str(number), *suffix) for number, suffix in enumerate(suffixes, 1)]
         for part, suffix in zip(parts.values(), suffixes, strict=True):
-            yield replace(view, study=part, suffix=suffix)
+            yield replace(self, study=part, suffix=suffix)
 
 
-def view(study: Study, by: str | None = None, x: str | None = None, at: str | None = None) -> View:
+def view(study: Study, by: str | None = None, x: str | None = None, at: str | None = None, baseline: str | None = None, span: str | None = None) -> View:
     """Give axes the roles that the user left open: a load or another number goes on x, and names give the series."""
     for axis in (by, x):
         if axis is not None:
@@ -118,4 +217,10 @@ def view(study: Study, by: str | None = None, x: str | None = None, at: str | No
             counts = [len(study.where({x: value}).split([by] if by else [])) for value in values]
             values = [value for value, count in zip(values, counts, strict=True) if count == max(counts)]
             at = values[(len(values) - 1) // 2]
-    return View(study, by, x, at)
+    if baseline is not None:
+        if (compared := by or x) is None:
+            raise AnalysisError(f"found --baseline {baseline}, but these runs differ only in their seeds")
+        baseline = study.where({compared: baseline}).values(compared)[0]
+    if span is not None and not (seconds(span) or 0) > 0:
+        raise AnalysisError(f"--span: found {span}, expected a positive duration such as 30s")
+    return View(study, by, x, at, baseline=baseline, span=seconds(span))

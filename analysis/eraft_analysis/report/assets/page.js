@@ -727,86 +727,9 @@
     }
   }
 
-  /** What the runs of a sweep came to: a chart for each group of them, with the same axes. */
-  class ScoreView {
-    constructor(data, place) {
-      this.data = data;
-      const panels = [...new Set(data.scores.map((score) => score.panel))];
-      const spread = (name, index) => data.scores.flatMap((score) => [score[name], ...score.runs.map((run) => run[index])]);
-      const [xs, ys] = [spread("x", 0), spread("y", 1)];
-      const fit = (values, before, after) => {
-        const [least, most] = [Math.min(...values), Math.max(...values)];
-        const length = most - least || Math.abs(most) || 1;
-        return new Bokeh.Range1d({ start: least - before * length, end: most + after * length });
-      };
-      this.x_range = fit(xs, 0.05, data.frontier ? 0.2 : 0.05);
-      this.y_range = fit(ys, 0.08, 0.1);
-      const page = new Bokeh.Document();
-      const places = [];
-      for (const panel of panels) {
-        page.add_root(this.figure(data.scores.filter((score) => score.panel === panel)));
-        const told = data.scores.filter((score) => score.panel === panel).map((score) => `${score.name} ${number(score.x)}, ${number(score.y)}`);
-        const plot = make("div", { class: "plot", role: "img", "aria-label": `${data.y} over ${data.x}: ${told.join("; ")}` });
-        place.append(make("figure", {}, make("figcaption", {}, make("strong", {}, panel || data.y)), plot));
-        places.push(plot);
-      }
-      place.after(make("p", { class: "legend hint" }, ...data.names.map((name) => key(series(data.numbers[name]), name, "block"))));
-      this.ready = embed(page, places);
-    }
-
-    figure(scores) {
-      const { data } = this;
-      const figure = Bokeh.Plotting.figure({ height: 380, sizing_mode: "stretch_width", x_range: this.x_range, y_range: this.y_range, tools: [],
-        toolbar_location: null, outline_line_width: 0, min_border_left: 70 });
-      dress(figure);
-      figure.xaxis.axis_label = data.x.replaceAll("$$", "$ $");
-      figure.yaxis.axis_label = data.y;
-      scores.sort((one, other) => one.x - other.x);
-      const tone = (score) => series(data.numbers[score.name]);
-      if (data.frontier) {
-        const best = scores.filter((score) => score.best);
-        const line = figure.line(best.map((score) => score.x), best.map((score) => score.y), { line_width: 5, line_alpha: 0.25 });
-        paint(line.glyph, { line_color: "mark" });
-      }
-      for (const name of new Set(scores.map((score) => score.name))) {
-        const mine = scores.filter((score) => score.name === name);
-        for (const score of mine)
-          for (const [x, y] of score.runs) paint(figure.line([score.x, x], [score.y, y], { line_width: 1 }).glyph, { line_color: tone(score) });
-        if (!data.frontier) paint(figure.line(mine.map((score) => score.x), mine.map((score) => score.y), { line_width: 2 }).glyph, { line_color: tone(mine[0]) });
-        const index = data.numbers[name];
-        const source = new Bokeh.ColumnDataSource({ data: { x: mine.map((score) => score.x), y: mine.map((score) => score.y), name: mine.map(() => name) } });
-        const marks = figure.scatter({ x: { field: "x" }, y: { field: "y" }, source, size: 13, marker: ["circle", "square", "triangle", "diamond", "inverted_triangle"][index % 5] });
-        paint(marks.glyph, { fill_color: tone(mine[0]), line_color: "surface" });
-        figure.add_tools(new Bokeh.HoverTool({ renderers: [marks], tooltips: (_, { index: at }) => explanation(name, [
-          `${data.x}: ${number(mine[at].x)}`, `${data.y}: ${number(mine[at].y)}`,
-          `${mine[at].runs.length} runs${mine[at].best ? "; on the Pareto frontier" : ""}`]) }));
-      }
-      if (data.frontier) this.name(figure, scores);
-      return figure;
-    }
-
-    /** Writes the names beside the marks; of those that lie together one below the other. */
-    name(figure, scores) {
-      const [wide, high] = [(this.x_range.end - this.x_range.start) / 7, (this.y_range.end - this.y_range.start) / 20];
-      const labels = { x: [], y: [], text: [] };
-      for (const score of [...scores].sort((one, other) => other.y - one.y)) {
-        let y = score.y;
-        while (labels.x.some((x, place) => Math.abs(x - score.x) < wide && Math.abs(labels.y[place] - y) < high * 0.99)) y -= high;
-        labels.x.push(score.x);
-        labels.y.push(y);
-        labels.text.push(score.name);
-      }
-      const source = new Bokeh.ColumnDataSource({ data: labels });
-      const names = figure.text({ x: { field: "x" }, y: { field: "y" }, text: { field: "text" }, source, x_offset: 9, y_offset: -3, text_baseline: "bottom", text_font_size: "12px" });
-      paint(names.glyph, { text_color: "mark" });
-    }
-  }
-
   // The page
 
   function sweep(data) {
-    const article = document.getElementById(data.id);
-    if (data.scores.length) views.push(new ScoreView(data, article.querySelector(".scores")));
     // The charts of a story are made when it is opened.
     for (const story of data.stories) {
       const details = document.getElementById(story.id);

@@ -1,0 +1,151 @@
+"""Goodput and latency around scale-outs, scale-ins, revocations and failovers, aligned on the event."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from statistics import median
+
+import numpy as np
+
+from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
+from eraft_analysis.plots.charts.view import View, marks_sentence, spread_of
+from eraft_analysis.plots.timeline import Clock, time_span
+from eraft_analysis.results.statistics import bounds_of
+from eraft_analysis.traces import bins, events
+from eraft_analysis.traces.events import Event
+from eraft_analysis.traces.run import Run
+
+_LEAST_SPAN_S = 15
+_MOST_BINS = 120
+#: Of a run with more events, an evenly spaced sample is used.
+_MOST_EVENTS = 500
+
+
+@dataclass(frozen=True)
+class _Kind:
+    name: str
+    find: Callable[[Run], list[Event]]
+    #: What happens at time 0, and after the event's lag.
+    origin: str
+    then: str
+
+
+def around_scale_outs(view: View) -> Chart:
+    """Around requests for instances, including replacements."""
+    return _chart(view, _Kind("scale-out", events.scale_outs, "request", "ready"))
+
+
+def around_scale_ins(view: View) -> Chart:
+    """Around dismissals of serving nodes."""
+    return _chart(view, _Kind("scale-in", events.scale_ins, "dismissal", "release"))
+
+
+def around_revocations(view: View) -> Chart:
+    """Around terminations of revoked instances."""
+    return _chart(view, _Kind("revocation", events.revocations, "termination", "notice"))
+
+
+def around_failovers(view: View) -> Chart:
+    """Around losses of a leader."""
+    return _chart(view, _Kind("failover", events.failovers, "loss of the leader", "new leader"))
+
+
+def _chart(view: View, kind: _Kind) -> Chart:
+    if any(run.has_gaps for run in view.study.runs):
+        raise NothingToDrawError("sampled runs of formats 1 and 2 have no estimates over time", is_expected=True)
+    found = {run: kind.find(run) for run in view.study.runs}
+    if not any(found.values()):
+        raise NothingToDrawError(f"no {kind.name} was recorded after the warm-up", is_expected=True)
+    simulated = {run: [one for one in own if one.weight == 1] for run, own in found.items()}
+    if not any(simulated.values()):
+        raise NothingToDrawError(f"every {kind.name} is in a steady window of a sampled run, next to skipped time")
+    window = max(map(bins.window_length, found))
+    span = view.span or max(_LEAST_SPAN_S, 1.5 * abs(_lag(simulated) or 0))
+    edges = _edges(simulated, view.span or max(span, 5 * window), window, is_exact=view.span is not None)
+    used = {run: _covered(run, own, edges) for run, own in simulated.items()}
+    if not any(used.values()):
+        needed = f"{time_span(-edges[0])} of measured time before it and {time_span(edges[-1])} after it"
+        raise NothingToDrawError(f"no {kind.name} has {needed}; see --span and record.windows")
+    counts = [
+        f"{group.name}: {sum(len(used[run]) for run in runs)} of {sum(one.weight for run in runs for one in found[run])}"
+        for group in view.groups
+        for runs in [group.study.runs]
+    ]
+    seeds = [count for group in view.groups if (count := sum(bool(used[run]) for run in group.study.runs))]
+    caption = (
+        f"Each run's {kind.name}s are pooled in bins of {time_span(edges[1] - edges[0])}; time 0 is the start of the"
+        f" recorded window of the {kind.origin}. Events used: {'; '.join(counts)}. {marks_sentence(seeds)}"
+    )
+    coarse = f"windows of {time_span(window)} are too long to show a {kind.name}; see record.windows in the spec"
+    return Chart(
+        f"Goodput and latency around {kind.name}s",
+        caption,
+        _panels(view, kind, used, edges),
+        is_stacked=True,
+        legend_title=view.legend_title,
+        spread=spread_of(seeds),
+        panel_height=0.9,
+        degenerate=coarse if window > span / 2 else "",
+    )
+
+
+def _origin(run: Run, event: Event) -> float:
+    """The start of the event's window, so that none of its effects appears before time 0."""
+    window = bins.window_length(run)
+    return window * math.floor(event.at / window + 1e-9)
+
+
+def _lag(found: Mapping[Run, Sequence[Event]]) -> float | None:
+    """The median time of the related moment, on the chart's axis."""
+    lags = [one.at + one.lag - _origin(run, one) for run, own in found.items() for one in own if one.lag is not None]
+    return median(lags) if lags else None
+
+
+def _edges(found: Mapping[Run, Sequence[Event]], span: float, window: float, is_exact: bool) -> np.ndarray:
+    """Bins from `span` before time 0 to as long after it; unless exact, only as far as 3 in 4 events were measured."""
+    width = bins.round_width(2 * span, window, _MOST_BINS)
+    before = after = math.ceil(span / width - 1e-9)
+    if not is_exact:
+        origins = [(run, _origin(run, one)) for run, own in found.items() for one in own]
+        measured = [(at - run.manifest.warmup_s, run.load_end - at) for run, at in origins]
+        before, after = np.clip(np.floor(np.quantile(measured, 0.25, axis=0, method="lower") / width + 1e-9), 2, after)
+    return np.arange(-before, after + 1) * float(width)
+
+
+def _covered(run: Run, found: Sequence[Event], edges: np.ndarray) -> list[Event]:
+    """The events that have all bins: a curve would jump where one of the others began or ceased to count."""
+    first, last = run.manifest.warmup_s - edges[0] - 1e-9, run.load_end - edges[-1] + 1e-9
+    kept = [one for one in found if first <= _origin(run, one) <= last]
+    return kept[:: math.ceil(len(kept) / _MOST_EVENTS) or 1]
+
+
+def _panels(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], edges: np.ndarray) -> list[Panel]:
+    results = {}
+    for run, own in used.items():
+        if own:
+            results[run] = events.aligned(run, [_origin(run, one) for one in own], edges)
+        run.release()
+    clock = Clock.of(edges[-1])
+    x = (edges[:-1] + edges[1:]) / 2 / clock.seconds
+    rules = [Series.rule("", x=0)]
+    if (lag := _lag(used)) and edges[0] < lag < edges[-1]:
+        rules.append(Series.rule(f"{kind.then} (median)", x=lag / clock.seconds, number=1))
+    panels = []
+    for title, metric, label, factor in (
+        ("goodput", "goodput_per_s", "Goodput (ops/s)", 1),
+        ("SLO", "within_slo_ratio", view.slo_label, 100),
+        ("latency", "p99_ms", "p99 (ms)", 1),
+    ):
+        series = [
+            Series.of_curves(group.name, x, curves, group.number, bounds_of(metric), factor)
+            for group in view.groups
+            if (curves := [results[run][metric] for run in group.study.runs if run in results])
+        ]
+        is_log = title == "latency" and is_wide([one.y for one in series], 8)
+        panels.append(Panel(title, f"Time since the {kind.origin} ({clock.unit})", label, series + rules, y_log=is_log))
+    if not (panels := [panel for panel in panels if panel.has_values]):
+        raise NothingToDrawError(f"no window was recorded around a {kind.name}")
+    return panels

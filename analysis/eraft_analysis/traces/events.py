@@ -1,0 +1,93 @@
+"""The events of a run, and its results on a time axis that is relative to them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+import polars as pl
+
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.run import ALL, Run
+
+
+@dataclass(frozen=True)
+class Event:
+    """A time in seconds. Simultaneous events of one kind are one event."""
+
+    at: float
+    #: The seconds from it to a related moment, such as the end of an election; negative if that came first.
+    lag: float | None
+    #: Above 1 in a steady window of a sampled run, where the time around it was partly skipped.
+    weight: int = 1
+
+
+def scale_outs(run: Run) -> list[Event]:
+    """The requests that launched an instance, with the time until it was ready."""
+    return _events(run, run.trace("instances").drop_nulls("launched_s").select(at="requested_s", then="ready_s"))
+
+
+def scale_ins(run: Run) -> list[Event]:
+    """When a serving node was dismissed without a warning from the provider, with the time until it was released."""
+    rows = run.trace("instances").drop_nulls("ready_s").filter(pl.col("warned_s").is_null(), ended_by="user")
+    return _events(run, rows.select(at=pl.coalesce("draining_s", "end_s"), then="end_s"))
+
+
+def revocations(run: Run) -> list[Event]:
+    """The terminations of revoked instances, with their notice."""
+    return _events(run, run.trace("revocations").select(at="at_s", then="noticed_s"))
+
+
+def failovers(run: Run) -> list[Event]:
+    """The losses of a leader, with the time until the next was elected."""
+    rows = run.trace("elections").drop_nulls("old_leader").filter(pl.col("trigger") != "transfer")
+    return _events(run, rows.select("weight", at="lost_s", then="won_s"))
+
+
+def _events(run: Run, rows: pl.DataFrame) -> list[Event]:
+    weight = pl.col("weight").max() if "weight" in rows.columns else pl.lit(1)
+    rows = rows.filter(pl.col("at").is_between(run.manifest.warmup_s, run.load_end, "none"))
+    merged = rows.group_by("at").agg(lag=(pl.col("then") - pl.col("at")).median(), weight=weight)
+    return [Event(*row) for row in merged.sort("at").iter_rows()]
+
+
+def aligned(run: Run, origins: Sequence[float], edges: np.ndarray) -> dict[str, np.ndarray]:
+    """`goodput_per_s`, `within_slo_ratio` and `p99_ms` in each bin, pooled over all origins; NaN where unknown.
+
+    The `edges` of the bins are seconds after an origin, and must lie within the load.
+    """
+    ended, begun = (_pieces(run, name, origins, edges) for name in ("latency_windows", "availability"))
+
+    def total(pieces: pl.DataFrame, count: pl.Expr) -> np.ndarray:
+        counts = pieces.select(count * pl.col("factor")).to_series().to_numpy()
+        return np.bincount(pieces["bin"].to_numpy(), counts, len(edges) - 1)
+
+    length, offered = pl.col("end_s") - pl.col("start_s"), pl.col("offered")
+    with np.errstate(invalid="ignore"):
+        goodput = total(ended, pl.col("goodput_per_s") * length) / total(ended, length)
+        share = total(begun, pl.col("within_slo_ratio").fill_null(0) * offered) / total(begun, offered)
+    tail = np.full(len(edges) - 1, np.nan)
+    if len(succeeded := ended.filter(pl.col("count") > 0)):
+        tail[np.unique(succeeded["bin"].to_numpy())] = bins.pooled_percentiles(succeeded)["p99_ms"]
+    return {"goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
+
+
+def _pieces(run: Run, trace: str, origins: Sequence[float], edges: np.ndarray) -> pl.DataFrame:
+    """The windows in each `bin`, in its order; `factor` turns a window's counts into those in the bin.
+
+    A steady window of a sampled run is spread over the whole time that it stands for.
+    """
+    rows = run.trace(trace).filter(pl.col("end_s") > pl.col("start_s"), site=ALL, operation=ALL).sort("start_s")
+    start, end = run.segments.spans(rows["start_s"].to_numpy(), rows["end_s"].to_numpy())
+    density = rows["weight"].to_numpy() / (end - start)
+    parts = []
+    for origin in origins:
+        times = origin + edges
+        near = np.arange(np.searchsorted(end, times[0]), np.searchsorted(start, times[-1]))
+        overlap = np.minimum.outer(end[near], times[1:]) - np.maximum.outer(start[near], times[:-1])
+        row, number = np.nonzero(overlap > 1e-7)
+        factor = overlap[row, number] * density[near[row]]
+        parts.append(pl.DataFrame({"row": near[row], "bin": number, "factor": factor}))
+    pieces = pl.concat(parts).sort("bin", "row", maintain_order=True)
+    return rows[pieces["row"]].with_columns(pieces["bin"], pieces["factor"])
