@@ -15,7 +15,7 @@ from matplotlib.figure import FigureBase
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import frame, theme
-from eraft_analysis.plots.charts import CHARTS, make
+from eraft_analysis.plots.charts import CHARTS, check_options, make
 from eraft_analysis.plots.charts.model import Chart
 from eraft_analysis.plots.charts.render import draw_onto, figure
 from eraft_analysis.plots.charts.view import view
@@ -39,18 +39,20 @@ def draw(
     by: str | None = None,
     x: str | None = None,
     at: str | None = None,
+    baseline: str | None = None,
+    span: str | None = None,
 ) -> FigureBase:
     """Draw a built-in figure onto one Axes per panel, or onto a new figure; returns the figure.
 
-    `panel` selects one panel by its title. `by`, `x` and `at` are the options of `eraft plot`. A diagnostic figure of a
+    `panel` selects one panel by its title. The other options are those of `eraft plot`. A diagnostic figure of a
     single run replaces its one Axes with a subfigure. Raises AnalysisError, with the reason, if it would be empty.
     """
     places = [] if axes is None else list(np.ravel(np.array(axes, dtype=object)))
     if name in FIGURES:
-        if len(study) > 1 or len(places) > 1 or any((panel, by, x, at)):
+        if len(study) > 1 or len(places) > 1 or any((panel, by, x, at, baseline, span)):
             raise AnalysisError(f"{name} takes a single run, at most one Axes, and no options")
         return _diagnostic(study, name, places[0] if places else None)
-    chart = _chart(study, name, panel, by, x, at)
+    chart = _chart(study, name, panel, by, x, at, baseline, span)
     if not places:
         with theme.applied():
             return figure(chart, theme.SCREEN, theme.SCREEN.double)
@@ -69,9 +71,11 @@ def values(
     by: str | None = None,
     x: str | None = None,
     at: str | None = None,
+    baseline: str | None = None,
+    span: str | None = None,
 ) -> pl.DataFrame:
     """The values that a chart plots, as in its CSV file."""
-    return _chart(study, name, panel, by, x, at).values()
+    return _chart(study, name, panel, by, x, at, baseline, span).values()
 
 
 def style(name: str) -> AbstractContextManager[None]:
@@ -97,10 +101,20 @@ def to_pandas(rows: pl.DataFrame) -> pd.DataFrame:
     return pd.DataFrame({column.name: converted(column) for column in rows})
 
 
-def _chart(study: Study, name: str, panel: str | None, by: str | None, x: str | None, at: str | None) -> Chart:
+def _chart(
+    study: Study,
+    name: str,
+    panel: str | None,
+    by: str | None,
+    x: str | None,
+    at: str | None,
+    baseline: str | None,
+    span: str | None,
+) -> Chart:
     if name not in CHARTS:
         raise AnalysisError(f"found no chart {name}, expected one of {', '.join(CHARTS)}")
-    chart, *others = make(name, view(study.sound(), by, x, at))
+    check_options([name], baseline, span)
+    chart, *others = make(name, view(study.sound(), by, x, at, baseline, span))
     if others:
         raise AnalysisError(f"{name} has {len(others) + 1} cases, such as {chart.context}: select one with where()")
     return chart if panel is None else chart.only(panel)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from eraft_analysis.errors import AnalysisError, NothingToDrawError
 from eraft_analysis.plots import outputs, theme
-from eraft_analysis.plots.charts import CHARTS
+from eraft_analysis.plots.charts import CHARTS, check_options, defaults
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.traces.cells import csv_text
 
@@ -25,8 +25,6 @@ if TYPE_CHECKING:
 
 #: What a single run gets without options.
 _OF_A_RUN = (*FIGURES, "elastic")
-#: These compare configurations, so one configuration gets them only on request.
-_COMPARING = ("goodput", "percentiles")
 _TABLE = "table"
 #: Not plain `.csv`: figures such as `latency` are named like traces, and `--out` may be a run directory.
 _VALUES = ".values.csv"
@@ -52,17 +50,20 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--where", metavar="AXIS=VALUE", action="append", default=[], help="use only these runs; can be repeated"
     )
+    parser.add_argument("--baseline", metavar="VALUE", help="the series that differences subtracts from the others")
+    parser.add_argument("--span", metavar="DURATION", help="the time to show before and after an event, such as 30s")
 
 
 def command(options: argparse.Namespace, warn: Warn) -> None:
     """Write the figures and print their paths. A figure that is asked for and would be empty is an error."""
+    check_options(options.only or list(CHARTS), options.baseline, options.span)
     first: Path = options.paths[0]
     is_run = len(options.paths) == 1 and not any((first / name).exists() for name in ("sweep.csv", "plan.json"))
     out = options.out or (first / "figures" if len(options.paths) == 1 else first / "figures" / "comparison")
     style = theme.STYLES.get(options.style, theme.SCREEN)
     formats = options.formats or style.formats
     selection = (options.by, options.x, options.at, options.where)
-    is_plain = is_run and not any((options.style, options.column, *selection))
+    is_plain = is_run and not any((options.style, options.column, options.baseline, options.span, *selection))
     names = [name for name in (*FIGURES, *CHARTS, _TABLE) if name in options.only]
     diagnostic = [name for name in names if name in FIGURES]
     if diagnostic and not is_plain:
@@ -121,17 +122,20 @@ def _plot_study(
         if not equals:
             raise AnalysisError(f"--where: found {text}, expected AXIS=VALUE")
         where.setdefault(axis, []).append(value)
-    whole = view(load(*options.paths, warn=cache(warn)).where(where).sound(), options.by, options.x, options.at)
+    study = load(*options.paths, warn=cache(warn)).where(where).sound()
+    whole = view(study, options.by, options.x, options.at, options.baseline, options.span)
     for remark in whole.study.remarks:
         warn(f"remark: {remark}")
     if len(whole.study) == 1 and whole.study.members[0].flaw:
         warn(f"{whole.study.members[0].name}: {whole.study.members[0].flaw}")
-    names = names or [name for name in (*CHARTS, _TABLE) if whole.study.axes or name not in _COMPARING]
+    names = names or [*defaults(whole), _TABLE]
     style = theme.STYLES.get(options.style, theme.SCREEN)
     is_double = options.column == "double" if options.column else "pdf" not in style.formats
     captions: list[tuple[str, str]] = []
     width = style.double if is_double else style.single
-    results = [_chart(whole, name, out, formats, style, width, captions) for name in names if name != _TABLE]
+    results = [
+        _chart(whole, name, out, formats, style, width, captions, not options.only) for name in names if name != _TABLE
+    ]
     if _TABLE in names and (captions or options.only):
         table, means = tables.table(whole), whole.study.summary()
         texts = {"md": table.markdown(), "tex": table.latex(), "csv": csv_text([means.columns, *means.iter_rows()])}
@@ -149,12 +153,13 @@ def _chart(
     style: theme.Style = theme.SCREEN,
     width: float = theme.WIDTH,
     captions: list[tuple[str, str]] | None = None,
+    skips_degenerate: bool = False,
 ) -> Result:
     """Write a chart for each of its cases, and add their names and captions to a list."""
     from eraft_analysis.plots.charts import make, render
 
     try:
-        charts = make(name, whole)
+        charts = make(name, whole, skips_degenerate)
     except NothingToDrawError as error:
         return [], (str(error), error.is_expected)
     paths = []

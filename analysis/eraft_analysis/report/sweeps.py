@@ -130,7 +130,11 @@ class SweepSection:
         remarked = {run for remark in self.remarks for run in remark.runs}
         verdicts = {row["run"]: row["verdict"] + ", with remarks" * (row["run"] in remarked) for row in self.results}
         return [
-            [*(self._names[axis][row[axis]] for axis in self.axes), verdicts[row["run"]], *(_short(row, name) for name in shown)]
+            [
+                *(self._names[axis][row[axis]] for axis in self.axes),
+                verdicts[row["run"]],
+                *(_short(row, name) for name in shown),
+            ]
             for row in self.results.members[:_MOST_ROWS]
         ]
 

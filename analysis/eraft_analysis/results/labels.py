@@ -84,9 +84,9 @@ def named(axis: str, value: str) -> str:
 
 
 def readable(values: Sequence[str]) -> dict[str, str]:
-    """A distinct label for each value of an axis: `mean 3 h` for `{model: exponential, mean: 3h}` if all are exponential.
+    """A distinct label for each value of an axis: `mean 3 h` for `{model: exponential, mean: 3h}`.
 
-    Scalars stay as they are.
+    Fields that all values share are omitted. Scalars stay as they are.
     """
     labels = {value: value for value in values}
     for value, fields in _differing_fields(values).items():

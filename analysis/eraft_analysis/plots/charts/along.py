@@ -33,4 +33,4 @@ class Along:
         if sum(map(len, self.categories)) > _MOST_CHARACTERS:
             series = [replace(one, mark="dots") if one.mark == "points" else one for one in series]
         is_log = not self.categories and is_wide([one.x for one in series], 30)
-        return Panel(title, self.label, y_label, series, x_log=is_log, categories=self.categories)
+        return Panel(title, self.label, y_label, series, x_log=is_log, categories=self.categories, labels_rows=True)

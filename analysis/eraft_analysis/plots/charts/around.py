@@ -58,7 +58,7 @@ def _chart(view: View, kind: _Kind) -> Chart:
         raise NothingToDrawError("sampled runs of formats 1 and 2 have no estimates over time", is_expected=True)
     found = {run: kind.find(run) for run in view.study.runs}
     if not any(found.values()):
-        raise NothingToDrawError(f"no {kind.name} was recorded after the warm-up", is_expected=True)
+        raise NothingToDrawError(f"no {kind.name} was recorded after the warm-up", is_expected=not view.span)
     simulated = {run: [one for one in own if one.weight == 1] for run, own in found.items()}
     if not any(simulated.values()):
         raise NothingToDrawError(f"every {kind.name} is in a steady window of a sampled run, next to skipped time")
@@ -69,15 +69,15 @@ def _chart(view: View, kind: _Kind) -> Chart:
     if not any(used.values()):
         needed = f"{time_span(-edges[0])} of measured time before it and {time_span(edges[-1])} after it"
         raise NothingToDrawError(f"no {kind.name} has {needed}; see --span and record.windows")
-    counts = [
-        f"{group.name}: {sum(len(used[run]) for run in runs)} of {sum(one.weight for run in runs for one in found[run])}"
-        for group in view.groups
-        for runs in [group.study.runs]
-    ]
+    counts = []
+    for group in view.groups:
+        total = sum(one.weight for run in group.study.runs for one in found[run])
+        counts.append(f"{sum(len(used[run]) for run in group.study.runs):,} of {total:,} ({group.name})")
     seeds = [count for group in view.groups if (count := sum(bool(used[run]) for run in group.study.runs))]
     caption = (
         f"Each run's {kind.name}s are pooled in bins of {time_span(edges[1] - edges[0])}; time 0 is the start of the"
-        f" recorded window of the {kind.origin}. Events used: {'; '.join(counts)}. {marks_sentence(seeds)}"
+        f" recorded window of the {kind.origin}. Changes of load and other events at those times show too."
+        f" Events used: {', '.join(counts)}. {marks_sentence(seeds)}"
     )
     coarse = f"windows of {time_span(window)} are too long to show a {kind.name}; see record.windows in the spec"
     return Chart(
@@ -132,7 +132,7 @@ def _panels(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], edges:
     x = (edges[:-1] + edges[1:]) / 2 / clock.seconds
     rules = [Series.rule("", x=0)]
     if (lag := _lag(used)) and edges[0] < lag < edges[-1]:
-        rules.append(Series.rule(f"{kind.then} (median)", x=lag / clock.seconds, number=1))
+        rules.append(Series.rule(f"{kind.then} (median)", x=lag / clock.seconds, number=2))
     panels = []
     for title, metric, label, factor in (
         ("goodput", "goodput_per_s", "Goodput (ops/s)", 1),

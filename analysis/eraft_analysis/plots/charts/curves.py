@@ -102,7 +102,10 @@ def _latencies(view: View, title: str, across: str | None) -> Chart:
     ]
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError(_NO_SUCCESS)
-    is_log = view.x is not None and is_wide([series.y for panel in panels for series in panel.series])
+    is_log = is_wide([series.y for panel in panels for series in panel.series])
+    if is_log and view.x is None:
+        # A bar has no length on a logarithmic axis.
+        panels = [replace(panel, series=[replace(one, mark="dots") for one in panel.series]) for panel in panels]
     caption = f"Latency is that of successful operations.{hollow_sentence(panels)}"
     return view.chart(title, caption, [replace(panel, y_log=is_log) for panel in panels])
 

@@ -30,7 +30,9 @@ def differences(view: View) -> Chart:
     others = view.study.part(member for group in groups for member in group.study)
     along = view.along(view.x) if view.x else replace(view, study=others).along(view.by)
     bases = along.parts(base.study) if view.x else dict.fromkeys(along.parts(others), base.study)
-    if not view.x and not along.categories:
+    if not view.x and along.categories:
+        groups = [replace(group, name=name) for group, name in zip(groups, along.categories, strict=True)]
+    elif not view.x:
         groups = [replace(groups[0], name="", study=others)]
     pairs = [{x: (part, bases[x]) for x, part in along.parts(group.study).items() if x in bases} for group in groups]
     panels, counts = [], []
@@ -49,7 +51,9 @@ def differences(view: View) -> Chart:
         caption += f"Means of {seed_count(counts)}, with 95% confidence intervals; faint marks are single seeds."
     else:
         caption += "One pair each, so there are no intervals over seeds."
-    paired = sum(one.seed in {twin.seed for twin in twins} for own in pairs for part, twins in own.values() for one in part)
+    paired = sum(
+        one.seed in {twin.seed for twin in twins} for own in pairs for part, twins in own.values() for one in part
+    )
     if paired < len(others):
         caption += f" Runs without such a partner are omitted: {len(others) - paired} of {len(others)}."
     is_same = not any(any(seeds) for panel in panels for one in panel.series for seeds in one.samples)
@@ -58,7 +62,7 @@ def differences(view: View) -> Chart:
         f"Paired differences from {base.name}",
         caption + curves.hollow_sentence(panels),
         panels,
-        legend_title=f"{view.legend_title}, minus {base.name}" if view.x else "",
+        legend_title=f"{view.legend_title} (baseline: {view.names(view.by)[baseline]})" if view.x else "",
         spread="both",
         columns=2 if len(panels) == 4 and not panels[0].is_horizontal else 0,
         has_panel_titles=False,

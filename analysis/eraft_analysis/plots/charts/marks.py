@@ -88,6 +88,9 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
                 _spread(axes, panel, one, one.x, chart.spread, theme.BLACK)
         if one.mark in ("bars", "total", "dots"):
             _row_notes(axes, one, one.x + 0.6 * offset)
+    if any(one.mark != "columns" and slot(panel, one)[1] < 1 for one in panel.series):
+        for between in np.arange(1, len(panel.categories)) - 0.5:
+            (axes.axhline if panel.is_horizontal else axes.axvline)(between, color="#D0D0D0", lw=_thin(), zorder=0.6)
     if any(one.mark == "scatter" and any(one.notes) for one in panel.series):
         axes.add_artist(PointNotes(axes, panel))
     if hollow := [one.mark for one in panel.series if any(one.hollow)]:

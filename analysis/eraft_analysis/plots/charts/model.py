@@ -66,7 +66,13 @@ class Series:
 
     @classmethod
     def of_curves(
-        cls, name: str, x: np.ndarray, curves: Sequence[np.ndarray], number: int, bounds: Bounds = NON_NEGATIVE, factor: float = 1
+        cls,
+        name: str,
+        x: np.ndarray,
+        curves: Sequence[np.ndarray],
+        number: int,
+        bounds: Bounds = NON_NEGATIVE,
+        factor: float = 1,
     ) -> Series:
         """The mean of a curve of each run, over the runs that have a value at each x."""
         columns = np.array(curves).T
@@ -117,6 +123,8 @@ class Panel:
     y_limits: Limits = (None, None)
     #: Where a numeric x axis is labelled, if not automatically.
     x_ticks: Sequence[float] = ()
+    #: Whether horizontal marks show `x_label` too, because the names of their rows are not clear alone.
+    labels_rows: bool = False
 
     @property
     def is_horizontal(self) -> bool:

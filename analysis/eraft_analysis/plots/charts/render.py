@@ -51,7 +51,7 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
         title = textwrap.wrap(chart.full_title, int(width * 105 / style.size))
         made.suptitle("\n".join(title), x=0.01, ha="left", fontweight="bold", fontsize=style.size * 1.1)
         lines += len(title) + 1
-    if chart.is_stacked:
+    if len(heights) > 1:
         made.align_ylabels(places)
     titles = len(heights) * (0.2 if any(axes.get_title() for axes in places) else 0.08)
     made.set_size_inches(width, style.zoom * (sum(heights) + titles + 0.36 * labelled_rows + 0.15 * lines))
@@ -84,10 +84,11 @@ def _height(chart: Chart, panel: Panel, width: float) -> float:
     if names := scales.rows(panel):
         lines = max(row_name(name, width).count("\n") + 1 for name in names)
         slots = max(1 / marks.slot(panel, one)[1] for one in panel.series)
-        return 0.1 + len(names) * (0.08 + max(0.13 * lines, 0.08 * slots))
+        label = 1.1 * text_width(panel.x_label) / zoom() if panel.labels_rows else 0
+        return max(0.1 + len(names) * (0.08 + max(0.13 * lines, 0.08 * slots)), label)
     if chart.is_stacked:
         return 0.22 if panel.is_ticks else 0.7 if len(chart.panels) > 2 else 1.0
-    return 1.2 if width < 2.5 * zoom() else 2.0 if any(one.mark == "scatter" for one in panel.series) else 1.55
+    return 1.2 if width < 2.5 * zoom() else 1.8 if any(one.mark == "scatter" for one in panel.series) else 1.55
 
 
 def _left(panel: Panel) -> tuple[object, ...]:

@@ -40,6 +40,7 @@ def apply(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
         axes.tick_params(axis="y", length=0)
         axes.grid(axis="y", visible=False)
     if panel.is_horizontal:
+        axes.set_ylabel(panel.x_label if panel.labels_rows else "")
         axes.set(xlabel=panel.y_label, xscale="log" if panel.y_log else "linear", xlim=_y_range(panel, chart))
         axes.set_xlim(*panel.y_limits)
         _numbers(axes.xaxis, panel.y_log, width / 1.1)
@@ -135,7 +136,7 @@ def _categories(axes: Axes, names: Sequence[str], width: float) -> None:
     """Name the positions along x; rotated if they would touch."""
     names = [wrapped(name) for name in names]
     axes.set_xticks(range(len(names)), names, parse_math=False)
-    if max(map(text_width, names)) * 1.1 * len(names) > width - 0.9 * zoom():
+    if max(map(text_width, names)) * 1.1 * len(names) > max(width - 0.9 * zoom(), 0.7 * width):
         for label in axes.get_xticklabels():
             label.set(rotation=40, ha="right", rotation_mode="anchor")
     axes.set_xlim(-0.5, len(names) - 0.5)

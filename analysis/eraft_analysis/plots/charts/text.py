@@ -15,7 +15,11 @@ WRAP = 24
 
 def wrapped(text: str, length: int = WRAP) -> str:
     """The text in lines of at most this many characters."""
-    return text if len(text) <= length else textwrap.fill(text, length)
+    return (
+        text
+        if len(text) <= length
+        else textwrap.fill(text, length, break_on_hyphens=max(map(len, text.split(" "))) > length)
+    )
 
 
 def row_name(text: str, width: float) -> str:

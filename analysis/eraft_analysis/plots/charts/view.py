@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -12,7 +13,7 @@ from eraft_analysis.plots.charts.along import Along
 from eraft_analysis.plots.charts.model import Chart, Panel, Spread, extent
 from eraft_analysis.results import labels
 from eraft_analysis.results.study import Study
-from eraft_analysis.traces.manifest import seconds
+from eraft_analysis.traces.quantity import scale
 
 #: Axes with these names give the series.
 _COMPARED = ("system", "policy", "policy.name", "world")
@@ -88,7 +89,9 @@ class View:
         """The values of the axes on which these runs are all alike, in words."""
         varied = (*self.study.axes, self.by, self.x)
         values = self.study.members[0].labels
-        return ", ".join(f"{labels.short(axis)} {self.names(axis)[values[axis]]}" for axis in values if axis not in varied)
+        return ", ".join(
+            f"{labels.short(axis)} {self.names(axis)[values[axis]]}" for axis in values if axis not in varied
+        )
 
     @property
     def groups(self) -> list[Group]:
@@ -149,7 +152,7 @@ class View:
             title,
             f"{caption} {marks_sentence(counts)}",
             panels,
-            legend_title="" if panels[0].series[0].mark == "bars" else self.legend_title,
+            legend_title="" if panels[0].series[0].name in panels[0].categories else self.legend_title,
             spread=spread_of(counts),
             degenerate=f"{panels[0].y_label} is {low:,.6g} everywhere" if low == high else "",
         )
@@ -190,7 +193,14 @@ class View:
             yield replace(self, study=part, suffix=suffix)
 
 
-def view(study: Study, by: str | None = None, x: str | None = None, at: str | None = None, baseline: str | None = None, span: str | None = None) -> View:
+def view(
+    study: Study,
+    by: str | None = None,
+    x: str | None = None,
+    at: str | None = None,
+    baseline: str | None = None,
+    span: str | None = None,
+) -> View:
     """Give axes the roles that the user left open: a load or another number goes on x, and names give the series."""
     for axis in (by, x):
         if axis is not None:
@@ -221,6 +231,12 @@ def view(study: Study, by: str | None = None, x: str | None = None, at: str | No
         if (compared := by or x) is None:
             raise AnalysisError(f"found --baseline {baseline}, but these runs differ only in their seeds")
         baseline = study.where({compared: baseline}).values(compared)[0]
-    if span is not None and not (seconds(span) or 0) > 0:
+    return View(study, by, x, at, baseline=baseline, span=None if span is None else _seconds(span))
+
+
+def _seconds(span: str) -> float:
+    # A second value fixes the dimension.
+    found = scale([str(span), "0s"])
+    if found is None or not 0 < found.values[span] < math.inf:
         raise AnalysisError(f"--span: found {span}, expected a positive duration such as 30s")
-    return View(study, by, x, at, baseline=baseline, span=seconds(span))
+    return found.values[span] * found.factor
