@@ -74,12 +74,14 @@ def write_csv(compared: Sequence[Comparison], path: Path) -> None:
         raise AnalysisError(f"{path}: cannot be written: {error.strerror}") from error
 
 
-def draw_comparisons(compared: Sequence[Comparison], out: Path, formats: Sequence[str]) -> list[Path]:
+def draw_comparisons(
+    compared: Sequence[Comparison], out: Path, formats: Sequence[str], style: theme.Style = theme.SCREEN
+) -> list[Path]:
     """Draw the distributions of latency, a figure for each spec; returns the files."""
     try:
         out.mkdir(parents=True, exist_ok=True)
         paths = []
-        with theme.applied():
+        with theme.applied(style):
             for comparison in compared:
                 stem = "comparison" if len(compared) == 1 else f"comparison-{comparison.spec}"
                 paths += theme.save(figure(comparison), out / stem, formats)
@@ -89,7 +91,7 @@ def draw_comparisons(compared: Sequence[Comparison], out: Path, formats: Sequenc
 
 
 def figure(comparison: Comparison) -> Figure:
-    """Make the figure: a panel for each operation, a colour for each site, a dash for each pool."""
+    """Make the figure: a panel for each operation, a colour and marker for each site, a dash for each pool."""
     pools, operations = comparison.pools, comparison.operations
     title = _title(comparison)
     if not comparison.has_latencies:
@@ -98,21 +100,29 @@ def figure(comparison: Comparison) -> Figure:
     if not comparison.has_latencies:
         names = " and ".join(str(run.path) for run in comparison.runs)
         raise AnalysisError(f"{names}: nothing to draw: their latency.csv files share no kind of successful operation")
-    made = Figure(figsize=(theme.WIDTH, 3.9 + 0.2 * len(comparison.runs)), layout="constrained")
-    made.suptitle(title, x=0.012, ha="left", fontsize=10, fontweight="bold")
+    made = frame.titled(title, "", height=3.9 + 0.2 * len(comparison.runs))
     above, below = made.subfigures(2, 1, height_ratios=[0.2 * len(comparison.runs) + 0.55, 2.9])
     account.strip(above.subplots(), comparison)
     panels = below.subplots(1, len(operations), sharey=True, squeeze=False)[0]
     colours = account.site_colours(comparison)
+    looks: dict[str, dict[str, Any]] = {
+        site: {"color": colour, "marker": theme.marker(number), "markersize": 3.5}
+        for number, (site, colour) in enumerate(colours.items())
+    }
     styles = list(_TWO) if len(pools) == 2 else [_MORE[number % len(_MORE)] for number in range(len(pools))]
     for panel, operation in zip(panels, operations, strict=True):
         for number, style in enumerate(styles):
-            for site, colour in colours.items():
+            for site, look in looks.items():
                 ordered = comparison.weighted_latencies(number, operation, site).sort("latency_ms")
                 if len(ordered):
                     passed = ordered["weight"].cum_sum().to_numpy()
                     panel.step(
-                        ordered["latency_ms"].to_numpy(), passed / passed[-1], where="post", color=colour, **style
+                        ordered["latency_ms"].to_numpy(),
+                        passed / passed[-1],
+                        where="post",
+                        markevery=0.25,
+                        **look,
+                        **style,
                     )
         frame.panel_title(panel, operation)
         if not panel.has_data():
@@ -122,12 +132,12 @@ def figure(comparison: Comparison) -> Figure:
         log_numbers(panel.xaxis)
         panel.set_xlabel("Latency (ms)")
     panels[0].set_ylabel("Share of operations")
-    handles = [Line2D([], [], color=colour, label=f"at {site}") for site, colour in colours.items()]
+    handles = [Line2D([], [], label=f"at {site}", **look) for site, look in looks.items()]
     handles += [
         Line2D([], [], color=theme.GREY, label=_column(pool), **style)
         for pool, style in zip(pools, styles, strict=True)
     ]
-    frame.legend(made, handles)
+    frame.legend(made, handles, "Client site and runs")
     return made
 
 

@@ -72,15 +72,15 @@ def measure(run: Run) -> Egress:
         .join(_receivers(carrying), on=["group", "second"], how="left")
         .with_columns((pl.col("log") * (pl.col("secretaries") + pl.col("unassigned"))).alias("formula"))
     )
-    log = seconds["log"].sum()
+    log = float(seconds["log"].sum())
     return Egress(
         run=run,
         duration_s=max(run.duration - run.manifest.warmup_s, 1e-9),
-        secretaries=(seconds["log"] * seconds["secretaries"]).sum() / log,
-        unassigned=(seconds["log"] * seconds["unassigned"]).sum() / log,
+        secretaries=float((seconds["log"] * seconds["secretaries"]).sum()) / log,
+        unassigned=float((seconds["log"] * seconds["unassigned"]).sum()) / log,
         log_bytes=log,
-        formula_bytes=seconds["formula"].sum(),
-        wire_bytes=sent["bytes"].sum(),
+        formula_bytes=float(seconds["formula"].sum()),
+        wire_bytes=int(sent["bytes"].sum()),
     )
 
 
@@ -133,7 +133,7 @@ def as_text(rows: Sequence[Egress]) -> str:
     return "\n".join(lines)
 
 
-def write(rows: Sequence[Egress], out: Path, formats: Sequence[str]) -> list[Path]:
+def write(rows: Sequence[Egress], out: Path, formats: Sequence[str], style: theme.Style = theme.SCREEN) -> list[Path]:
     """Write the table as CSV and the figure; returns the files."""
     table = out / f"{_STEM}.csv"
     try:
@@ -148,7 +148,7 @@ def write(rows: Sequence[Egress], out: Path, formats: Sequence[str]) -> list[Pat
                 sizes = [round(row.log_bytes), round(row.formula_bytes), row.wire_bytes]
                 place = [escaped(manifest.name), manifest.world, manifest.seed, f"{row.duration_s:.6f}"]
                 writer.writerow([*place, *counts, *sizes, f"{row.ratio:.6f}"])
-        with theme.applied():
+        with theme.applied(style):
             return [table, *theme.save(figure(rows), out / _STEM, formats)]
     except OSError as error:
         raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
@@ -173,7 +173,7 @@ def figure(rows: Sequence[Egress]) -> Figure:
         Patch(facecolor=theme.BLUE, label="on the wire"),
         Patch(label="formula: (S secretaries + U followers that none serves) × log bytes", **_FORMULA),
     ]
-    frame.legend(made, handles)
+    frame.legend(made, handles, "Egress")
     return made
 
 
@@ -188,9 +188,12 @@ def _bars(panel: Axes, rows: Sequence[Egress], scales: Sequence[float]) -> None:
         bars = panel.bar([place + side for place in places], heights, 0.36, **style)
         if len(rows) <= _MOST_NUMBERED:
             panel.bar_label(
-                bars, [f"{height:,.{2 if height < 100 else 0}f}" for height in heights], fontsize=7, padding=1.5
+                bars,
+                [f"{height:,.{2 if height < 100 else 0}f}" for height in heights],
+                fontsize=frame.scaled(7),
+                padding=1.5,
             )
-    panel.set_xticks(places, _names(rows, theme.WIDTH / (2 if len(rows) <= _MOST_NUMBERED else 1)))
+    panel.set_xticks(places, _names(rows, frame.full_width() / (2 if len(rows) <= _MOST_NUMBERED else 1)))
     panel.tick_params(axis="x", length=0)
     panel.grid(axis="x", visible=False)
     panel.margins(y=0.12)

@@ -1,25 +1,31 @@
-"""The frame that figures share: title, run name, panels, legend, and the text that stands where data is missing."""
+"""The frame that figures share: title, run name, panels, legend, and the placeholder for missing data.
+
+Lengths and font sizes are given as on the screen. A style with larger type scales both by the same factor.
+"""
 
 from __future__ import annotations
 
+import math
 import re
 from bisect import bisect
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache
-from typing import Any
+from typing import Any, cast
 
 import numpy as np
 import polars as pl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
-from matplotlib.figure import Figure
+from matplotlib.figure import Figure, FigureBase
 from matplotlib.font_manager import FontProperties
 from matplotlib.lines import Line2D
 from matplotlib.textpath import text_to_path
 
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
+from eraft_analysis.plots.layout import FittedLayout
 from eraft_analysis.traces.run import Run
 
 _INCH = 72.0
@@ -29,6 +35,8 @@ _UNLABELLED = re.compile(r"|_(child\d+|container\d+|nolegend_|alone)")
 _PLACE: ContextVar[Axes | None] = ContextVar("place", default=None)
 #: A panel's legend with more entries is set more tightly, to leave room for the title.
 _MOST_SPACED = 6
+#: The heights of the title and of a legend's row, in inches.
+_TITLE, _ROW = 0.25, 0.145
 
 
 @contextmanager
@@ -47,23 +55,51 @@ def label_of(artist: Artist) -> str | None:
     return None if _UNLABELLED.fullmatch(label) else label
 
 
-def figure(run: Run, title: str, height: float, width: float = theme.WIDTH) -> Figure:
-    """Make an empty figure with its title at the left and the run's name at the right of the same line."""
+def scaled(size: float) -> float:
+    """A font size or a length of the screen in the current style."""
+    return size * theme.current()[0].size / theme.SCREEN.size
+
+
+def full_width() -> float:
+    """The width of a figure in the current style, before it is `scaled`."""
+    return theme.current()[1] / scaled(1)
+
+
+def panel_width() -> float:
+    """The least that axis labels leave of `full_width`."""
+    return full_width() - (0.7 if is_narrow() else 1.1)
+
+
+def is_narrow() -> bool:
+    """Whether figures are one column wide."""
+    style, width = theme.current()
+    return width < style.double
+
+
+def figure(run: Run, title: str, height: float, width: float | None = None) -> Figure:
+    """Make an empty figure that is labelled with the run's name."""
     return titled(title, run.manifest.label, height, width)
 
 
-def titled(title: str, label: str, height: float, width: float = theme.WIDTH) -> Figure:
-    """Make an empty figure with its title at the left and what it shows at the right of the same line."""
-    place = _PLACE.get()
+def titled(title: str, label: str, height: float, width: float | None = None) -> Figure:
+    """Make an empty figure with a title at the left and a label at the right; a paper's caption replaces both."""
+    place, (style, _), width = _PLACE.get(), theme.current(), width or full_width()
     if place is None:
-        made = Figure(figsize=(width, height), layout="constrained")
-        made.get_layout_engine().set(w_pad=0.05, h_pad=0.05, hspace=0.04, wspace=0.04)
+        size = (scaled(width), scaled(height - _TITLE * style.is_paper))
+        made = Figure(figsize=size, layout=FittedLayout(style))
     else:
-        made = place.figure.add_subfigure(place.get_subplotspec())
+        cell = place.get_subplotspec()
+        if cell is None:
+            raise AnalysisError("found Axes outside a grid, expected a subplot")
+        # Figures use only the methods that a subfigure has too.
+        made = cast(Figure, place.figure.add_subfigure(cell))
         place.remove()
-    made.suptitle(title, x=0.012, ha="left", fontsize=10, fontweight="bold")
-    label = shorten(label, width - text_width(title, 10) * 1.15 - 0.4, 8)
-    made.text(0.988, 1 - 0.07 / height, label, ha="right", va="top", fontsize=8, color=theme.GREY, gid="run-label")
+    if not style.is_paper:
+        # Bold type is this much wider.
+        lines = wrapped(title, (width - 0.1) / 1.15, 10)
+        made.suptitle(lines, x=0.012, ha="left", fontsize=scaled(10), fontweight="bold")
+        label = "" if is_narrow() else shorten(label, width - text_width(title, 10) * 1.15 - 0.4, 8)
+        made.text(0.988, 1 - 0.07 / height, label, ha="right", va="top", color=theme.GREY, gid="run-label")
     return made
 
 
@@ -89,42 +125,104 @@ def say_no_data(axes: Axes, text: str = "No data") -> None:
 
 
 def panel_title(axes: Axes, text: str, pad: float = 3, has_labels: bool = False) -> None:
-    """Name a panel at its upper left, above the labels that it may have there: to look for them takes long."""
-    axes.set_title(text, loc="left", fontsize=8, fontweight="bold", pad=pad, y=None if has_labels else 1.0)
+    """Name a panel at its upper left. Avoiding tick labels there is slow, so it is done only if it `has_labels`."""
+    axes.set_title(
+        text, loc="left", fontweight="bold", pad=scaled(pad), y=None if has_labels else 1.0, gid="panel-title"
+    )
 
 
 def panel_legend(axes: Axes, handles: Sequence[Artist]) -> None:
-    """Put a legend in one row above a panel, at the right of its title."""
-    spacing = {"borderpad": 0, "borderaxespad": 0.25, "handlelength": 1.5, "handletextpad": 0.5, "columnspacing": 1.1}
-    if len(handles) > _MOST_SPACED:
-        spacing |= {"handlelength": 1.3, "handletextpad": 0.3, "columnspacing": 0.7}
-    axes.legend(handles=handles, loc="lower right", bbox_to_anchor=(1, 1), ncols=len(handles), fontsize=7, **spacing)
+    """Put a legend above a panel, whose title serves both: to the right of it, in as many rows as it needs."""
+    length, pad, spacing = (1.3, 0.3, 0.7) if len(handles) > _MOST_SPACED or is_narrow() else (1.5, 0.5, 1.1)
+    labels = [str(handle.get_label()) for handle in handles]
+    room = full_width() - 0.6 - 1.15 * text_width(axes.get_title(loc="left"), 8)
+    columns, rows = _grid([text_width(label, 7) + (length + pad + spacing) * 7 / _INCH for label in labels], room)
+    axes.legend(
+        handles,
+        labels,
+        loc="lower right",
+        bbox_to_anchor=(1, 1),
+        ncols=columns,
+        fontsize=scaled(7),
+        borderpad=0,
+        borderaxespad=0.25,
+        labelspacing=0.25,
+        handlelength=length,
+        handletextpad=pad,
+        columnspacing=spacing,
+    )
+    _heighten(axes.figure, rows - 1)
 
 
-def legend(made: Figure, handles: Sequence[Artist]) -> None:
-    """Put one legend under all panels, each label once, in as many columns as its text leaves room for."""
+def legend(made: Figure, handles: Sequence[Artist], title: str = "") -> None:
+    """Put one legend under all panels, each label once, in as many columns as fit."""
+    room = made.bbox.width / made.dpi / scaled(1)
     unique: dict[str, Artist] = {}
     for handle in handles:
         if label := label_of(handle):
-            unique.setdefault(label, handle)
+            unique.setdefault(wrapped(label, room - 0.6, 7.5), handle)
     if not unique:
         return
-    widest = max(text_width(label, 7.5) for label in unique) + 0.48
-    columns = max(1, min(len(unique), int((made.bbox.width / made.dpi - 0.2) / widest)))
-    made.legend(unique.values(), unique.keys(), loc="outside lower center", ncols=columns)
+    columns, rows = _grid([1.04 * text_width(label, 7.5) + 0.42 for label in unique], room)
+    made.legend(
+        list(unique.values()),
+        list(unique),
+        loc="outside lower center",
+        ncols=columns,
+        title=title or None,
+        title_fontproperties={"weight": "bold", "size": scaled(7.5)},
+        labelspacing=0.3,
+        handletextpad=0.5,
+        borderpad=0.1,
+    )
+    # A figure's height allows for two rows.
+    _heighten(made, max(rows + bool(title) - 2, 0))
+
+
+def _grid(widths: Sequence[float], room: float) -> tuple[int, int]:
+    """The columns and rows of the flattest legend that fits, given the widths of its entries."""
+    for rows in range(1, len(widths)):
+        columns = math.ceil(len(widths) / rows)
+        if sum(column.max() for column in np.array_split(widths, columns)) <= room:
+            return columns, rows
+    return 1, len(widths)
+
+
+def _heighten(made: FigureBase, rows: int) -> None:
+    """Add the height of a legend's rows, except to a subfigure, whose size is the user's."""
+    if isinstance(made, Figure):
+        made.set_figheight(made.get_figheight() + scaled(rows * _ROW))
+
+
+def text_width(text: str, size: float, font: str | None = None) -> float:
+    """The width of a text's longest line in inches, at a size in points; by default in the current style's font."""
+    return max(_line_width(line, size, font or theme.current()[0].font) for line in text.split("\n"))
 
 
 @cache
-def text_width(text: str, size: float, font: str = theme.SCREEN.font) -> float:
-    """How wide a text is, in inches, at a size in points."""
+def _line_width(text: str, size: float, font: str) -> float:
     if not text.strip():
         return 0.0
-    width, _, _ = text_to_path.get_text_width_height_descent(text, FontProperties(family=[font], size=size), False)
-    return float(width) / _INCH
+    properties = FontProperties(family=theme.fonts(font), size=size)
+    return float(text_to_path.get_text_width_height_descent(text, properties, False)[0]) / _INCH
+
+
+def wrapped(text: str, room: float, size: float) -> str:
+    """Break a text at spaces, into lines of a width in inches."""
+    if text_width(text, size) <= room:
+        return text
+    first, *words = text.split(" ")
+    lines = [first]
+    for word in words:
+        if text_width(f"{lines[-1]} {word}", size) <= room:
+            lines[-1] += f" {word}"
+        else:
+            lines.append(word)
+    return "\n".join(lines)
 
 
 def shorten(text: str, room: float, size: float) -> str:
-    """Cut a text to a width in inches; three dots show that something is gone."""
+    """Cut a text to a width in inches, with an ellipsis."""
     if text_width(text, size) <= room:
         return text
     kept = bisect(range(1, len(text)), room, key=lambda length: text_width(f"{text[:length]}…", size))

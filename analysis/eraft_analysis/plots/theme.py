@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass
 from importlib import import_module
 from pathlib import Path
@@ -11,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from eraft_analysis.results.series import SYSTEMS as SYSTEMS
 from eraft_analysis.results.series import numbers as numbers
+from eraft_analysis.errors import AnalysisError
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
@@ -47,11 +49,10 @@ FAULT_STYLES = {
 }
 OTHER_FAULT = (GREY, "----")
 
-#: How many points an inch has where a figure is made of points.
+#: Of raster output.
 _DPI = 200
 
 _SETTINGS: dict[str, Any] = {
-    "font.family": "DejaVu Sans",
     "font.size": 8,
     "axes.titlesize": 8,
     "axes.labelsize": 8,
@@ -73,6 +74,7 @@ _SETTINGS: dict[str, Any] = {
     "ytick.minor.width": 0.4,
     "ytick.minor.size": 1.8,
     "legend.fontsize": 7.5,
+    "legend.title_fontsize": 7.5,
     "legend.frameon": False,
     "legend.handlelength": 2.0,
     "legend.columnspacing": 1.4,
@@ -106,6 +108,16 @@ class Style:
         """How much larger than in a paper lines, markers and panels are."""
         return max(self.size / 8.5, 1.0)
 
+    @property
+    def is_paper(self) -> bool:
+        """Whether figures go above a caption, and so have no title."""
+        return "pdf" in self.formats
+
+    @property
+    def report_formats(self) -> tuple[str, ...]:
+        """The formats of a figure that an HTML report also embeds; the first is SVG."""
+        return tuple(dict.fromkeys(("svg", "png", *self.formats)))
+
 
 #: The fonts come with matplotlib, so figures are the same on every machine. STIX matches Times.
 STYLES = {
@@ -114,6 +126,10 @@ STYLES = {
     "slides": Style("DejaVu Sans", 16.0, 6.4, 12.8, ("png", "svg")),
 }
 SCREEN = Style("DejaVu Sans", 8.0, WIDTH / 2, WIDTH, ("png", "svg"))
+
+#: Each has symbols that the other lacks.
+_FALLBACK_FONTS = ("DejaVu Sans", "STIXGeneral")
+_CURRENT: ContextVar[tuple[Style, float]] = ContextVar("theme", default=(SCREEN, WIDTH))
 
 _TEXT_SIZES = ("font.size", "titlesize", "labelsize", "fontsize")
 _ZOOMED = ("axes.linewidth", "grid.linewidth", "hatch.linewidth", "lines.linewidth", "lines.markersize")
@@ -130,10 +146,27 @@ FORMATS = tuple(_METADATA)
 _CANVASES = {"png": ("agg", "FigureCanvasAgg"), "svg": ("svg", "FigureCanvasSVG"), "pdf": ("pdf", "FigureCanvasPdf")}
 
 
+def named(name: str | None) -> Style:
+    """The style that `--style` names; that of the screen for None."""
+    if name is not None and name not in STYLES:
+        raise AnalysisError(f"found no style {name}, expected one of {', '.join(STYLES)}")
+    return SCREEN if name is None else STYLES[name]
+
+
+def current() -> tuple[Style, float]:
+    """The style and the width in inches that are `applied`."""
+    return _CURRENT.get()
+
+
+def fonts(first: str) -> list[str]:
+    """A font and its fallbacks."""
+    return list(dict.fromkeys((first, *_FALLBACK_FONTS)))
+
+
 @contextmanager
-def applied(style: Style = SCREEN) -> Iterator[None]:
-    """Draw and save with this theme, whatever the user's own matplotlib settings are."""
-    # The library takes long to load, and most of what stands here does without it.
+def applied(style: Style = SCREEN, width: float | None = None) -> Iterator[None]:
+    """Draw and save in a style, whatever the user's matplotlib settings are; by default across both columns."""
+    # matplotlib is slow to import, and the rest of this module does not need it.
     import matplotlib as mpl
 
     defaults = {name: value for name, value in mpl.rcParamsDefault.items() if not name.startswith("backend")}
@@ -142,8 +175,13 @@ def applied(style: Style = SCREEN) -> Iterator[None]:
         for name, value in (defaults | _SETTINGS).items()
         if name in _ZOOMED or (name in _SETTINGS and name.endswith(_TEXT_SIZES))
     }
-    with mpl.rc_context(defaults | _SETTINGS | sized | {"font.family": style.font}):
-        yield
+    token = _CURRENT.set((style, width or style.double))
+    try:
+        with mpl.rc_context():
+            mpl.rcParams.update(defaults | _SETTINGS | sized | {"font.family": fonts(style.font)})
+            yield
+    finally:
+        _CURRENT.reset(token)
 
 
 def colour(number: int) -> str:

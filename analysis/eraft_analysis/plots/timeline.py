@@ -23,8 +23,6 @@ _LANE = 0.16
 _MOST_LANES = 5
 _MOST_ELECTION_LINES = 30
 _LABEL_SIZE = theme.SMALLEST_TEXT
-#: The part of a figure's width that its panels surely have.
-_PANEL_SHARE = 0.84
 
 
 @dataclass(frozen=True)
@@ -63,17 +61,30 @@ class Timeline:
     clock: Clock
     handles: list[Artist]
 
-    def finish(self, handles: Sequence[Artist] = ()) -> Figure:
-        """Add the legend: the given series first, then the events."""
-        frame.legend(self.figure, [*handles, *self.handles])
+    def finish(self, handles: Sequence[Artist] = (), title: str = "") -> Figure:
+        """Add the legend: the given series, which `title` names, then the events."""
+        frame.legend(self.figure, [*handles, *self.handles], legend_title(title, self.handles))
         self.figure.align_ylabels(self.panels)
         return self.figure
 
 
-def timeline(run: Run, title: str, heights: Sequence[float], tinted: bool = True) -> Timeline:
-    """Make a figure with a panel of each height, in inches, under a strip of events when the run has any."""
+def legend_title(series: str, events: Sequence[Artist]) -> str:
+    """The title of a legend of series, events or both."""
+    return f"{series} and events" if series and events else series or "Events"
+
+
+def timeline(
+    run: Run, title: str, heights: Sequence[float], tinted: bool = True, rows_of_text: Sequence[int] = ()
+) -> Timeline:
+    """Make a figure with a panel of each height, in inches, under a strip of events when the run has any.
+
+    `rows_of_text` has the indices of the panels that need their full height in every style.
+    """
     clock = Clock.of(run.duration)
     lanes = _lanes(run)
+    if frame.is_narrow() or theme.current()[0].zoom > 1:
+        # Height is scarce in a column and on a slide.
+        heights = [height if number in rows_of_text else 0.7 * height for number, height in enumerate(heights)]
     depth = 1 + max((lane for lane, _, _ in lanes), default=-1)
     has_strip = depth > 0 or bool(run.elections)
     rows = depth + (1 if run.elections else 0)
@@ -83,7 +94,9 @@ def timeline(run: Run, title: str, heights: Sequence[float], tinted: bool = True
     strip, panels = (axes[0], list(axes[1:])) if has_strip else (None, list(axes))
     panels[-1].set_xlim(0, run.duration / clock.seconds)
     panels[-1].set_xlabel(clock.label + sampled_text(run))
-    panels[-1].xaxis.set_major_locator(MaxNLocator(nbins=13, steps=clock.steps, min_n_ticks=4))
+    panels[-1].xaxis.set_major_locator(
+        MaxNLocator(nbins=7 if frame.is_narrow() else 13, steps=clock.steps, min_n_ticks=4)
+    )
     if strip is not None:
         _draw_strip(strip, run, clock, lanes, rows)
     if tinted:
@@ -162,42 +175,47 @@ def event_handles(run: Run, tinted: bool = True) -> list[Artist]:
     return handles
 
 
-def _lanes(run: Run) -> list[tuple[int, str, bool]]:
-    """Give each fault a lane in which neither its bar nor its name meets another's, its name, and on which side it is.
+def _lanes(run: Run) -> list[tuple[int, str, str]]:
+    """The lane, the name and the name's alignment of each fault, so that no bars or names overlap.
 
     A name goes to the right of its bar, or to the left where the run's end is too near.
     """
-    scale = run.duration / (theme.WIDTH * _PANEL_SHARE)
+    scale = run.duration / frame.panel_width()
     ends: list[float] = []
     placed = []
     for fault in run.faults:
         end = fault.end if fault.end is not None else fault.start
         bar_from, bar_to = min(fault.start, run.duration), min(end, run.duration)
-        label = frame.shorten(fault.label, 2.6, _LABEL_SIZE)
+        room = (max(bar_from, run.duration - bar_to) / scale - 0.11) / 1.08
+        # A bar that leaves no space on either side has its name on it.
+        is_inside = room < min(0.8, frame.text_width(fault.label, _LABEL_SIZE))
+        if is_inside:
+            room = (bar_to - bar_from) / scale - 0.1
+        label = frame.shorten(fault.label, min(2.6, room), _LABEL_SIZE)
         width = (frame.text_width(label, _LABEL_SIZE) * 1.08 + 0.1) * scale
-        right = bar_to + width <= run.duration or bar_from - width < 0
-        start, stop = (bar_from, bar_to + width) if right else (bar_from - width, bar_to)
+        align = "center" if is_inside else "left" if bar_to + width <= run.duration else "right"
+        start, stop = bar_from - width * (align == "right"), bar_to + width * (align == "left")
         lane = next((number for number, busy in enumerate(ends) if busy <= start), None)
         if lane is None:
             if len(ends) == _MOST_LANES:
-                placed.append((_MOST_LANES, "", right))
+                placed.append((_MOST_LANES, "", align))
                 continue
             lane = len(ends)
             ends.append(0.0)
         ends[lane] = stop + 0.04 * scale
-        placed.append((lane, label, right))
+        placed.append((lane, label, align))
     return placed
 
 
-def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str, bool]], rows: int) -> None:
+def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str, str]], rows: int) -> None:
     strip.set_ylim(rows, 0)
     strip.set_yticks([])
     strip.grid(False)
     strip.tick_params(axis="x", bottom=False, labelbottom=False)
     for side in ("left", "bottom"):
         strip.spines[side].set_visible(False)
-    pad = 0.05 * run.duration / clock.seconds / (theme.WIDTH * _PANEL_SHARE)
-    for fault, (lane, label, right) in zip(run.faults, lanes, strict=True):
+    pad = 0.05 * run.duration / clock.seconds / frame.panel_width()
+    for fault, (lane, label, align) in zip(run.faults, lanes, strict=True):
         colour, hatch = theme.fault_style(fault.kind)
         start, middle = fault.start / clock.seconds, lane + 0.5
         end = min(fault.end if fault.end is not None else fault.start, run.duration) / clock.seconds
@@ -207,8 +225,16 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
             bar = {"facecolor": (colour, 0.25), "edgecolor": (colour, 0.7), "hatch": hatch, "linewidth": 0.4}
             strip.broken_barh([(start, end - start)], (lane + 0.18, 0.64), gid="fault-bar", **bar)
         if label:
-            place, side = (end + pad, "left") if right else (start - pad, "right")
-            strip.text(place, middle, label, ha=side, va="center_baseline", fontsize=_LABEL_SIZE, gid="fault-label")
+            place = {"left": end + pad, "center": (start + end) / 2, "right": start - pad}[align]
+            strip.text(
+                place,
+                middle,
+                label,
+                ha=align,
+                va="center_baseline",
+                fontsize=frame.scaled(_LABEL_SIZE),
+                gid="fault-label",
+            )
     if run.elections:
         times = [election.won / clock.seconds for election in run.elections]
         strip.plot(times, [rows - 0.5] * len(times), "v", color=theme.BLACK, markersize=4, clip_on=False, gid="won")

@@ -34,7 +34,7 @@ def draw(run: Run) -> Figure:
     operations = run.operations or [ALL]
     kinds = sorted(outages["kind"].unique(maintain_order=True).to_list(), key=lambda kind: (kind not in READS, kind))
     heights = [1.1 if len(operations) > 1 else 1.8] * len(operations) + ([0.18 * len(kinds) + 0.2] if kinds else [])
-    made = timeline(run, TITLE, heights)
+    made = timeline(run, TITLE, heights, rows_of_text=[len(operations)])
     for panel, operation in zip(made.panels, operations, strict=False):
         _ratios(panel, run, bins.served(run, operation, bins.printed_width(run)), made.clock)
         _shade(panel, run, outages, operation, made.clock)
@@ -47,7 +47,7 @@ def draw(run: Run) -> Figure:
     if kinds:
         _bars(made.panels[-1], run, outages, kinds, made.clock)
         handles.append(Patch(label="outage: no operation of this type succeeded", **_OUTAGE))
-    return made.finish(handles)
+    return made.finish(handles, "Outcomes")
 
 
 def concerns(kind: str, operation: str) -> bool:
@@ -83,7 +83,7 @@ def _seen(run: Run, style: dict[str, Any]) -> dict[str, Any]:
 
 def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock: Clock) -> None:
     """Draw each outage as a bar in the row of its kind, and its length and cause next to it where they fit."""
-    inches = theme.WIDTH * 0.8 / run.duration
+    inches = frame.panel_width() / run.duration
     for row, kind in enumerate(kinds):
         bars = list(outages.filter(pl.col("kind") == kind).iter_rows(named=True))
         free_from = 0.0
@@ -97,7 +97,15 @@ def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock:
             if label is not None:
                 text, place, side = label
                 place /= clock.seconds
-                panel.text(place, row, text, ha=side, va="center_baseline", fontsize=_LABEL_SIZE, gid="outage-label")
+                panel.text(
+                    place,
+                    row,
+                    text,
+                    ha=side,
+                    va="center_baseline",
+                    fontsize=frame.scaled(_LABEL_SIZE),
+                    gid="outage-label",
+                )
     panel.set_yticks(range(len(kinds)), kinds)
     panel.set_ylim(len(kinds) - 0.4, -0.6)
     panel.tick_params(axis="y", length=0)

@@ -32,18 +32,18 @@ def draw(run: Run) -> Figure | None:
     handles = []
     for number, ((leader,), part) in enumerate(rows.group_by("leader", maintain_order=True)):
         values = part["latency_ms"].sort().to_numpy()
-        style = {"color": theme.colour(number), "linestyle": theme.dash(number)}
+        style = theme.line_style(number)
         panel.step(values, np.arange(1, len(values) + 1) / len(values), where="post", gid="cdf", **style)
         handles.append(Line2D([], [], label=f"{leader} (n = {len(values):,})", **style))
         trip = part["rtt_ms"].median()
-        if trip is not None:
+        if isinstance(trip, float):
             line = panel.axvline(trip, color=theme.colour(number), linewidth=0.9, dashes=(1, 1.2), gid="rtt")
             line.set_label(f"round trip to its nearest majority: {trip:,.1f} ms")
             handles.append(line)
     # The slowest would leave no room for all others.
-    panel.set_xlim(right=1.05 * max(rows["latency_ms"].quantile(0.99), rows["rtt_ms"].max() or 0))
+    panel.set_xlim(right=1.05 * max([rows["latency_ms"].quantile(0.99) or 0, *rows["rtt_ms"].drop_nulls().unique()]))
     panel.set_ylim(0, 1.005)
     panel.set_xlabel("Time from first send to acknowledgement by a majority (ms)")
     panel.set_ylabel("Share of batches")
-    frame.legend(made, handles)
+    frame.legend(made, handles, "Leader")
     return made

@@ -20,6 +20,8 @@ TITLE = "Leaders, elections and leaderless time"
 #: More rows than this are not told apart; those that led longest are shown.
 _MOST_ROWS = 16
 _ROW = 0.2
+#: How much wider node names are than other axis labels, in inches.
+_ROW_LABELS = 0.35
 _LABEL_SIZE = theme.SMALLEST_TEXT
 
 
@@ -43,7 +45,7 @@ def draw(run: Run) -> Figure:
     rows = _rows(reigns)
     sites = list(dict.fromkeys([*run.sites, *(reign.site for reign in reigns)]))
     sites = [site for site in sites if any(reign.site == site for reign in reigns)]
-    made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False)
+    made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False, rows_of_text=[0])
     above, below = made.panels
     palette = {site: theme.colour(run.site_numbers[site]) for site in sites}
     clock = made.clock
@@ -86,7 +88,7 @@ def draw(run: Run) -> Figure:
     handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
     if run.has_gaps:
         handles.append(Patch(facecolor=(theme.GREY, 0.3), label="pale: not simulated"))
-    return made.finish(handles)
+    return made.finish(handles, "Leaders")
 
 
 def _reigns(run: Run) -> list[_Reign]:
@@ -115,10 +117,12 @@ def _rows(reigns: list[_Reign]) -> list[str]:
 def _inside(panel: Axes, reign: _Reign, place: int, run: Run, clock: Clock) -> None:
     """Write the term into a reign's bar when it fits."""
     text = f"term {reign.term}"
-    room = (reign.end - reign.start) / run.duration * theme.WIDTH * 0.75
+    room = (reign.end - reign.start) / run.duration * (frame.panel_width() - _ROW_LABELS)
     if frame.text_width(text, _LABEL_SIZE) + 0.1 < room:
         middle = (reign.start + reign.end) / 2 / clock.seconds
-        panel.text(middle, place, text, ha="center", va="center_baseline", fontsize=_LABEL_SIZE, gid="term")
+        panel.text(
+            middle, place, text, ha="center", va="center_baseline", fontsize=frame.scaled(_LABEL_SIZE), gid="term"
+        )
 
 
 def _leaderless(panel: Axes, run: Run, clock: Clock) -> None:
@@ -140,7 +144,7 @@ def _leaderless(panel: Axes, run: Run, clock: Clock) -> None:
             textcoords="offset points",
             ha="left" if side > 0 else "right",
             va="bottom" if lengths[number] < panel.get_ylim()[1] * 0.25 else "center",
-            fontsize=_LABEL_SIZE,
+            fontsize=frame.scaled(_LABEL_SIZE),
             linespacing=1.15,
             gid="election-label",
         )
@@ -151,7 +155,7 @@ def _captions(won: Sequence[float], elections: Sequence[Election], duration: flo
 
     The longest leaderless times come first; a name may not reach over another stem, another name or an edge.
     """
-    seconds = duration / (theme.WIDTH * 0.8)
+    seconds = duration / (frame.panel_width() - _ROW_LABELS)
     chosen: dict[int, int] = {}
     taken: list[tuple[float, float]] = []
     for number in sorted(range(len(elections)), key=lambda number: (-elections[number].leaderless_ms, number)):

@@ -36,7 +36,7 @@ def draw(run: Run) -> Figure:
         frame.panel_title(panel, operation)
         panel.set_ylabel("Latency (ms)")
         handles += slo_line(panel, run.slo_ms(operation))
-    return made.finish(handles)
+    return made.finish(handles, "Percentiles")
 
 
 def slo_line(panel: Axes, limit_ms: float | None) -> list[Line2D]:

@@ -14,7 +14,7 @@ from eraft_analysis.plots.figures.windows import (
     shown_sites,
     span_text,
 )
-from eraft_analysis.plots.timeline import Clock, event_handles, tint
+from eraft_analysis.plots.timeline import Clock, event_handles, legend_title, tint
 from eraft_analysis.traces.run import Run
 
 NAME = "latency-by-site"
@@ -31,7 +31,7 @@ def draw(run: Run) -> Figure:
     if windows.is_empty() or not sites:
         return frame.without_data(run, TITLE, [run.why_empty("latency_windows")])
     clock = Clock.of(run.duration)
-    across = min(len(sites), _COLUMNS)
+    across = min(len(sites), 2 if frame.is_narrow() else _COLUMNS)
     blocks = [sites[place : place + across] for place in range(0, len(sites), across)]
     rows = [(operation, block) for block in blocks for operation in run.operations]
     made = frame.figure(run, TITLE, height=1.15 * len(rows) + 1.1)
@@ -48,13 +48,15 @@ def draw(run: Run) -> Figure:
             log_milliseconds(panel)
             tint(panel, run, clock)
             handles += slo_line(panel, run.slo_ms(operation))
-            size = theme.WIDTH / across - 0.35
-            frame.panel_title(panel, frame.shorten(f"{site}, {operation}", size, 8))
-            if row == len(rows) - 1:
+            size = frame.full_width() / across - 0.35
+            frame.panel_title(panel, f"{frame.shorten(site, size / 1.15, 8)}, {operation}")
+            if row == len(rows) - 1 or column >= len(rows[row + 1][1]):
+                panel.tick_params(labelbottom=True)
                 panel.set_xlabel(f"Time ({clock.unit})")
         grid[row, 0].set_ylabel("Latency (ms)")
     first = grid[0, 0]
     first.set_xlim(0, run.duration / clock.seconds)
     first.xaxis.set_major_locator(MaxNLocator(nbins=4, steps=clock.steps, prune="upper"))
-    frame.legend(made, [*handles, *event_handles(run)])
+    events = event_handles(run)
+    frame.legend(made, [*handles, *events], legend_title("Percentiles", events))
     return made

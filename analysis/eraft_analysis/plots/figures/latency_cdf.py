@@ -32,9 +32,9 @@ def draw(run: Run) -> Figure:
     curves = _curves(rows)
     operations = _ordered(run.operations, [operation for operation, _ in curves])
     sites = _ordered(run.sites, [site for _, site in curves])
-    across = min(len(operations), _COLUMNS)
+    across = min(len(operations), 1 if frame.is_narrow() else _COLUMNS)
     down = -(-len(operations) // across)
-    made = frame.figure(run, TITLE, height=2.15 * down + 0.85)
+    made = frame.figure(run, TITLE, height=(1.7 if frame.is_narrow() else 2.15) * down + 0.85)
     grid = made.subplots(down, across, sharex=True, sharey=True, squeeze=False)
     styles = {site: theme.line_style(run.site_numbers.get(site, number)) for number, site in enumerate(sites)}
     handles = [Line2D([], [], label=site, **style) for site, style in styles.items()]
@@ -64,7 +64,7 @@ def draw(run: Run) -> Figure:
     log_numbers(first.xaxis)
     first.set_ylim(0, 1.005)
     first.set_yticks([0, 0.25, 0.5, 0.75, 0.9, 0.99], ["0", "0.25", "0.50", "0.75", "0.90", "0.99"])
-    frame.legend(made, handles)
+    frame.legend(made, handles, "Client site")
     return made
 
 

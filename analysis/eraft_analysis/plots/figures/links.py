@@ -62,11 +62,11 @@ def draw(run: Run) -> Figure | None:
     _error_axis(below, rows)
     frame.panel_title(below, "error: measured minus modelled delay")
     below.set_xlim(0.3, len(rows) + 0.7)
-    below.xaxis.set_major_locator(MaxNLocator(nbins=12, integer=True, min_n_ticks=1))
+    below.xaxis.set_major_locator(MaxNLocator(nbins=6 if frame.is_narrow() else 12, integer=True, min_n_ticks=1))
     below.set_xlabel("\n".join(["Directed links, by configured delay", *_exceptions(rows)]))
     for panel in (above, below):
         panel.grid(axis="x", visible=False)
-    frame.legend(made, [Line2D([], [], label="configured", **step), *_handles(rows)])
+    frame.legend(made, [Line2D([], [], label="configured", **step), *_handles(rows)], "Delay and verdict")
     made.align_ylabels([above, below])
     return made
 
@@ -100,10 +100,10 @@ def _name_delays(panel: Axes, rows: pl.DataFrame) -> None:
     start = 0.5
     for delay, count in rows.group_by("delay_ms", maintain_order=True).len().iter_rows():
         text = f"{delay:,.3g} ms"
-        tallest = rows.filter(pl.col("delay_ms") == delay)["p99_ms"].median() or delay
-        if frame.text_width(text, _LABEL_SIZE) + 0.08 < count / len(rows) * theme.WIDTH * 0.85:
+        tallest = rows.filter(pl.col("delay_ms") == delay)["p99_ms"].quantile(0.5, "linear") or delay
+        if frame.text_width(text, _LABEL_SIZE) + 0.08 < count / len(rows) * frame.panel_width():
             place = (start + count / 2, max(delay, tallest, _LEAST_MS))
-            style = {"ha": "center", "va": "bottom", "fontsize": _LABEL_SIZE, "gid": "delay"}
+            style = {"ha": "center", "va": "bottom", "fontsize": frame.scaled(_LABEL_SIZE), "gid": "delay"}
             panel.annotate(text, place, xytext=(0, 4), textcoords="offset points", **style)
         start += count
 

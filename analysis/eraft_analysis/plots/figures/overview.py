@@ -24,7 +24,13 @@ TITLE = "Load, fleet and latency"
 
 _OFFERED: dict[str, Any] = {"color": theme.BLACK, "linewidth": 0.9, "linestyle": (0, (4, 1.2))}
 _GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.2}
-_ROLES = {"voters": theme.GREY, "learners": theme.PURPLE, "secretaries": theme.ORANGE, "observers": theme.SKY}
+#: The opacities make them differ in greyscale too.
+_ROLES = {
+    "voters": (theme.GREY, 0.25),
+    "learners": (theme.PURPLE, 1.0),
+    "secretaries": (theme.ORANGE, 0.75),
+    "observers": (theme.BLUE, 0.85),
+}
 #: Nodes that do not serve are hatched, above those that do.
 _STATES = {
     "starting": (theme.GREY, "...."),
@@ -114,7 +120,7 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
 
 def _area(name: str) -> dict[str, Any]:
     if name in _ROLES:
-        return {"facecolor": (_ROLES[name], 0.4 if name == "voters" else 0.65)}
+        return {"facecolor": _ROLES[name]}
     colour, hatch = _STATES[name]
     return {"facecolor": (colour, 0.1), "edgecolor": colour, "hatch": hatch}
 
@@ -127,13 +133,17 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
         for name, style in _PERCENTILES.items():
             if run.has_gaps and name == "p50":
                 style = {"linestyle": "--"}
+            elif not run.has_gaps and operation not in READS:
+                style = style | {"linestyle": (0, (4, 1))}
             frame.series(panel, run, unit, rows, rows[f"{name}_ms"], gid=name, color=colour, **style)
-            handles.append(frame.handle(run, f"{operation} p99" if name == "p99" else name, color=colour, **style))
+            handles.append(frame.handle(run, f"{operation} {name}", color=colour, **style))
         limit = run.slo_ms(operation)
         if limit is not None:
             # Equal limits show through each other's gaps.
             dotted = (0 if operation in READS else 2, (1.5, 2.5))
-            handles.append(panel.axhline(limit, color=colour, linewidth=1.0, linestyle=dotted, label="SLO", gid="slo"))
+            handles.append(
+                panel.axhline(limit, color=colour, linewidth=1.0, linestyle=dotted, label=f"{operation} SLO", gid="slo")
+            )
     if handles:
         log_milliseconds(panel)
     return handles

@@ -20,9 +20,9 @@ HEADER = ("panel", "series", "x_axis", "x", "y_axis", "y", "x_end", "y_end")
 
 def plotted(figure: Figure) -> Iterator[tuple[object, ...]]:
     """A row of `HEADER` for each point, bar, span and arrow; a coordinate that spans the panel is empty."""
-    legends = [*figure.legends, *(axes.get_legend() for axes in figure.axes if axes.get_legend())]
+    legends = [*figure.legends, *filter(None, (axes.get_legend() for axes in figure.axes))]
     names = {
-        _look(handle): text.get_text()
+        _look(handle): text.get_text().replace("\n", " ")
         for legend in legends
         for handle, text in zip(legend.legend_handles, legend.get_texts(), strict=True)
     }
@@ -38,14 +38,14 @@ def plotted(figure: Figure) -> Iterator[tuple[object, ...]]:
                 yield axes.get_title(loc="left"), name, x_label, x, y_label, y, x_end, y_end
 
 
-def _look(artist: Artist) -> tuple[str, str] | None:
-    return (str(artist.get_color()), artist.get_linestyle()) if isinstance(artist, Line2D) else None
+def _look(artist: Artist | None) -> tuple[str, str] | None:
+    return (str(artist.get_color()), str(artist.get_linestyle())) if isinstance(artist, Line2D) else None
 
 
 def _shapes(axes: Axes, artist: Artist) -> list[list[float]]:
     """Rows of x, y, x_end and y_end in the units of the axes."""
     if isinstance(artist, Line2D) and artist.get_label() != "_alone":
-        points = artist.get_xydata()
+        points = np.asarray(artist.get_xydata())
         rows = np.column_stack([points, np.full(points.shape, np.nan)])[np.isfinite(points).all(axis=1)]
     elif isinstance(artist, StepPatch):
         values, edges, baseline = artist.get_data()

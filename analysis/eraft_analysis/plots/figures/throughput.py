@@ -61,4 +61,4 @@ def draw(run: Run) -> Figure:
         frame.panel_title(below, "goodput by client site")
         below.set_ylabel("Rate (ops/s)")
         rate_axis(below)
-    return made.finish(handles)
+    return made.finish(handles, "Rates")

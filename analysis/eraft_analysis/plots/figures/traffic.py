@@ -56,7 +56,7 @@ def draw(run: Run) -> Figure | None:
     below.set_ylabel("CPU busy (%)")
     below.yaxis.set_major_formatter(FuncFormatter(lambda value, _: f"{value * 100:.4g}"))
     below.set_ylim(0, None)
-    return made.finish(handles)
+    return made.finish(handles, "Nodes")
 
 
 def _busiest(rows: pl.DataFrame) -> tuple[list[str], int]:

@@ -15,11 +15,13 @@ from eraft_analysis.traces.run import Run
 _TITLE = "Messages on the wire"
 
 
-def draw_sequences(run: Run, span: tuple[float, float] | None, out: Path, formats: Sequence[str]) -> list[Path]:
+def draw_sequences(
+    run: Run, span: tuple[float, float] | None, out: Path, formats: Sequence[str], style: theme.Style = theme.SCREEN
+) -> list[Path]:
     """Draw the run's election and take-over, or what was said in a span of seconds; returns the files."""
     if run.trace("wire", COLUMNS).is_empty():
         raise AnalysisError(f"{run.path}: there is nothing to draw: {run.why_empty('wire')}")
-    with theme.applied():
+    with theme.applied(style):
         if span is None:
             figures = {module.NAME: module.draw(run) for module in (sequence_election, sequence_secretary)}
         else:

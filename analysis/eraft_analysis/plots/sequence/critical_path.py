@@ -23,11 +23,11 @@ _LABELLED_SHARE = 0.04
 _MARGIN = 0.03
 
 
-def write(run: Run, directory: Path, formats: Sequence[str]) -> list[Path]:
+def write(run: Run, directory: Path, formats: Sequence[str], style: theme.Style = theme.SCREEN) -> list[Path]:
     """Draw the `explanation.json` of a directory into it; returns the files."""
     path = directory / "explanation.json"
     try:
-        with theme.applied():
+        with theme.applied(style):
             return theme.save(draw(run, json.loads(path.read_text(encoding="utf-8"))), directory / "sequence", formats)
     except OSError as error:
         raise AnalysisError(f"{error.filename or path}: {error.strerror}") from error
@@ -88,11 +88,11 @@ def _wait(panel: Axes, lanes: diagram.Lanes, step: Mapping[str, Any], start: flo
     panel.annotate(
         f"{step['part']}\n{_length(step):,.1f} ms",
         (x, (top + bottom) / 2),
-        xytext=(7 if is_right else -7, 0),
+        xytext=(frame.scaled(7 if is_right else -7), 0),
         textcoords="offset points",
         ha="left" if is_right else "right",
         va="center",
-        fontsize=7,
+        fontsize=frame.scaled(7),
         fontweight="bold",
         bbox=diagram.PAPER,
         zorder=5,

@@ -70,6 +70,8 @@ _LOOKS = {
     "feed-snapshot": (theme.SKY, (0, (1, 1))),
     "feed-refusal": (theme.GREY, _ANSWER),
 }
+#: The marker on an arrow stands for its colour in greyscale.
+_MARKERS = {colour: theme.marker(number) for number, colour in enumerate((*theme.PALETTE, theme.GREY))}
 
 
 @dataclass(frozen=True)
@@ -123,14 +125,14 @@ def compose(
     lanes = Lanes({node: place for place, node in enumerate(nodes)}, moment.start, unit, usual)
     _prepare(panel, moment, nodes, length / unit)
     panel.set_ylabel(f"Time since {moment.start:,.3f} s of the run ({name})")
-    frame.panel_title(panel, frame.shorten(moment.title, theme.WIDTH - 0.9, 8), pad=7, has_labels=True)
-    panel.set_xlabel(caption, fontsize=7, color=theme.GREY)
+    frame.panel_title(panel, moment.title, pad=7, has_labels=True)
+    panel.set_xlabel(caption, fontsize=frame.scaled(7), color=theme.GREY)
     for node in nodes:
         _lane(panel, lanes, moment, node)
     labels = [label for mark in moment.marks if mark.node in nodes for label in [_mark(panel, lanes, mark)]]
     for message in shown:
         _arrow(panel, lanes, message, *((1.7, 1.0) if message in bold else (0.7, 0.45) if bold else (0.9, 1.0)))
-    frame.legend(made, _handles(shown))
+    frame.legend(made, _handles(shown), "Message")
     # Labels follow their arrows, whose slopes are known once everything else has its place.
     FigureCanvasAgg(made).draw()
     _label(panel, lanes, bold or shown, labels)
@@ -140,10 +142,10 @@ def compose(
 def _prepare(panel: Axes, moment: Moment, nodes: Sequence[str], height: float) -> None:
     panel.set_xlim(-0.5, len(nodes) - 0.5)
     panel.set_ylim(height, 0)
-    room = (theme.WIDTH - 0.8) / len(nodes) - 0.06
-    widest = max(frame.text_width(node, 7.5) for node in nodes)
+    room = (frame.full_width() - 0.8) / len(nodes) - 0.06
     names = [f"{node}\n{moment.roles.get(node, '')}" if moment.roles else node for node in nodes]
-    panel.set_xticks(range(len(nodes)), names, fontsize=7.5 * min(1, room / widest))
+    is_turned = max(frame.text_width(name, _LABEL_SIZE) for name in names) > room
+    panel.set_xticks(range(len(nodes)), names, fontsize=frame.scaled(_LABEL_SIZE), rotation=90 if is_turned else 0)
     panel.tick_params(axis="x", top=False, bottom=False, labeltop=True, labelbottom=False, pad=2)
     panel.grid(axis="x", visible=False)
     panel.spines["bottom"].set_visible(False)
@@ -164,15 +166,15 @@ def _mark(panel: Axes, lanes: Lanes, mark: Mark) -> Text:
     marker = {"gone": "X", "leads": "*"}.get(mark.kind, "o")
     place = lanes.point(mark.node, mark.at)
     panel.plot(*place, marker, color=theme.BLACK, markersize=6 if marker != "o" else 4, zorder=4, gid="mark")
-    right = place[0] < len(lanes.places) - 1
+    right = place[0] < (len(lanes.places) / 2 if frame.is_narrow() else len(lanes.places) - 1)
     return panel.annotate(
         mark.text,
         place,
-        xytext=(6 if right else -6, 1),
+        xytext=(frame.scaled(6 if right else -6), 1),
         textcoords="offset points",
         ha="left" if right else "right",
         va="bottom",
-        fontsize=_LABEL_SIZE,
+        fontsize=frame.scaled(_LABEL_SIZE),
         fontweight="bold",
         bbox=PAPER,
         zorder=5,
@@ -184,6 +186,8 @@ def _arrow(panel: Axes, lanes: Lanes, message: Frame, width: float, alpha: float
     """Draw a message from its sending to its arrival; one that was lost ends in a cross on its way."""
     colour, dash = _LOOKS[message.message]
     start, end = lanes.ends(message)
+    marked = ((start[0] + 4 * end[0]) / 5, (start[1] + 4 * end[1]) / 5)
+    panel.scatter(*marked, s=frame.scaled(3.5) ** 2, color=colour, marker=_MARKERS[colour], alpha=alpha, linewidth=0)
     if message.arrived is None:
         panel.plot(*end, "x", color=colour, markersize=5, markeredgewidth=1.4, alpha=alpha, zorder=3, gid="lost")
     arrow: dict[str, Any] = {
@@ -191,16 +195,21 @@ def _arrow(panel: Axes, lanes: Lanes, message: Frame, width: float, alpha: float
         "color": colour,
         "linestyle": dash,
     }
-    arrow |= {"linewidth": width, "alpha": alpha, "mutation_scale": 6.5, "shrinkA": 0, "shrinkB": 0.5}
-    panel.annotate("", end, start, arrowprops=arrow, annotation_clip=False, zorder=2, gid="message").arrow_patch.set(
-        clip_on=True, clip_box=panel.bbox
-    )
+    arrow |= {
+        "linewidth": frame.scaled(width),
+        "alpha": alpha,
+        "mutation_scale": frame.scaled(6.5),
+        "shrinkA": 0,
+        "shrinkB": 0.5,
+    }
+    drawn = panel.annotate("", end, start, arrowprops=arrow, annotation_clip=False, zorder=2, gid="message")
+    assert drawn.arrow_patch is not None
+    drawn.arrow_patch.set(clip_on=True, clip_box=panel.bbox)
 
 
 def _label(panel: Axes, lanes: Lanes, shown: Sequence[Frame], others: Sequence[Text]) -> None:
     """Write terms and rounds along arrows, once for all that a node sends at the same time, where there is room."""
-    renderer = panel.figure.canvas.get_renderer()
-    taken = [text.get_window_extent(renderer) for text in others]
+    taken = [text.get_window_extent() for text in others]
     said = set()
     for message in shown:
         text = _words(message)
@@ -219,15 +228,15 @@ def _label(panel: Axes, lanes: Lanes, shown: Sequence[Frame], others: Sequence[T
             va="center",
             rotation=angle,
             rotation_mode="anchor",
-            fontsize=_LABEL_SIZE,
+            fontsize=frame.scaled(_LABEL_SIZE),
             color=_LOOKS[message.message][0],
             zorder=3,
             gid="message-label",
             bbox=PAPER,
         )
         for share in _PLACES:
-            label.set_position(tuple(one + share * (other - one) for one, other in zip(start, end, strict=True)))
-            box = label.get_window_extent(renderer)
+            label.set_position((start[0] + share * (end[0] - start[0]), start[1] + share * (end[1] - start[1])))
+            box = label.get_window_extent()
             if panel.bbox.containsx(box.x0) and panel.bbox.containsx(box.x1) and _is_free(box, taken, panel.bbox):
                 taken.append(box)
                 said.add(wave)
@@ -261,20 +270,13 @@ def _left_out(rows: pl.DataFrame, shown: Sequence[Frame]) -> str:
     parts = [f"{counts[name]:,} {name}" for name in names[:_MOST_COUNTED]]
     rest = sum(counts[name] for name in names[_MOST_COUNTED:])
     parts += [f"{rest:,} others"] if rest else []
-    lines = [f"Drawn: {len(shown)} of {len(rows):,} messages. Omitted as repeated or unrelated:", ""]
-    for part in parts:
-        longer = f"{lines[-1]}, {part}" if lines[-1] else part
-        if frame.text_width(longer, 7) > theme.WIDTH - 0.9:
-            lines.append(part)
-        else:
-            lines[-1] = longer
-    return "\n".join(lines)
+    return f"Drawn: {len(shown)} of {len(rows):,} messages. Omitted as repeated or unrelated:\n{', '.join(parts)}"
 
 
 def _handles(shown: Sequence[Frame]) -> list[Line2D]:
     present = {message.message for message in shown}
     handles = [
-        Line2D([], [], color=colour, linestyle=dash, linewidth=1.2, label=name)
+        Line2D([], [], color=colour, linestyle=dash, linewidth=1.2, marker=_MARKERS[colour], markersize=3, label=name)
         for name, (colour, dash) in _LOOKS.items()
         if name in present
     ]
