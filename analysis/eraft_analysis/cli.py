@@ -65,14 +65,17 @@ def _sequence(options: argparse.Namespace) -> None:
         if options.start is None or options.end is None or not options.start < options.end:
             raise AnalysisError("--from and --to: expected both, in seconds, the earlier one first")
         span = (options.start, options.end)
-    print(*draw_sequences(Run(options.run_dir), span, _out(options, options.run_dir), options.formats), sep="\n")
+    print(*draw_sequences(Run(options.run_dir), span, _out(options, options.run_dir), *_look(options)), sep="\n")
 
 
 def _explanation(options: argparse.Namespace) -> None:
     from eraft_analysis.plots.sequence import critical_path
     from eraft_analysis.traces.run import Run
 
-    print(*critical_path.write(Run(options.run_dir), options.directory, ("png", "pdf")), sep="\n")
+    print(
+        *critical_path.write(Run(options.run_dir), options.directory, ("png", "pdf"), theme.named(options.style)),
+        sep="\n",
+    )
 
 
 def _wire(options: argparse.Namespace) -> None:
@@ -81,7 +84,7 @@ def _wire(options: argparse.Namespace) -> None:
 
     rows = [egress.measure(Run(path)) for path in options.run_dirs]
     print(egress.as_text(rows))
-    print(*egress.write(rows, _out(options, options.run_dirs[-1]), options.formats), sep="\n")
+    print(*egress.write(rows, _out(options, options.run_dirs[-1]), *_look(options)), sep="\n")
 
 
 def _compare(options: argparse.Namespace) -> None:
@@ -92,7 +95,7 @@ def _compare(options: argparse.Namespace) -> None:
     print(compare.as_text(compared))
     if options.csv is not None:
         compare.write_csv(compared, options.csv)
-    print(*compare.draw_comparisons(compared, _out(options, options.others[-1]), options.formats), sep="\n")
+    print(*compare.draw_comparisons(compared, _out(options, options.others[-1]), *_look(options)), sep="\n")
 
 
 def _reproduce(options: argparse.Namespace) -> int:
@@ -106,7 +109,8 @@ def _reproduce(options: argparse.Namespace) -> int:
     elif any((options.eraft, options.specs, options.check, options.world == "local", *settings.values())):
         raise AnalysisError("running experiments needs both --eraft and --specs; `eraft reproduce` passes them")
     ids = [*options.ids, *options.only]
-    return reproduce(options.directory, ids, options.formats, _warn, runner, options.world, options.check)
+    formats = options.formats or sorted(theme.named(options.style).report_formats)
+    return reproduce(options.directory, ids, formats, _warn, runner, options.world, options.check)
 
 
 def _design(options: argparse.Namespace) -> int:
@@ -119,7 +123,14 @@ def _sweep(options: argparse.Namespace) -> None:
     from eraft_analysis.plots.sweep import draw_sweep
 
     columns = (options.x, options.y, options.by, options.panels)
-    print(*draw_sweep(options.directory, *columns, options.formats, _warn), sep="\n")
+    formats, style = _look(options)
+    print(*draw_sweep(options.directory, *columns, formats, _warn), sep="\n")
+
+
+def _look(options: argparse.Namespace) -> tuple[Sequence[str], theme.Style]:
+    """The formats and the style to draw in."""
+    style = theme.named(options.style)
+    return options.formats or style.formats, style
 
 
 def _out(options: argparse.Namespace, run_dir: Path) -> Path:
@@ -139,7 +150,6 @@ def _parser() -> argparse.ArgumentParser:
     drawing = add("plot", _plot, "draw a run's figures, or compare runs and sweeps, and print the paths")
     plotting.add_arguments(drawing)
     _add_output(drawing, "figures in the first directory; figures/comparison for several")
-    drawing.set_defaults(formats=None)
     summary = add("summary", _summary, "print a run's summary")
     summary.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")
     reporting = add("report", _report, "write a self-contained HTML report on runs, sweeps, or both")
@@ -210,6 +220,8 @@ def _parser() -> argparse.ArgumentParser:
         sweeping.add_argument(name, metavar="COLUMN", required=True, help=what)
     sweeping.add_argument("--panels", metavar="COLUMN", help="draw one panel per value of this column")
     _add_formats(sweeping)
+    for figures in (sequence, explanation, wire, comparing, reproducing, sweeping):
+        figures.add_argument("--style", choices=list(theme.STYLES), help="fonts, and the width of a page or a slide")
     return parser
 
 
@@ -220,7 +232,7 @@ def _add_output(parser: argparse.ArgumentParser, default: str) -> None:
 
 def _add_formats(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
-        "--formats", type=_formats, default=["png", "svg"], help="of png, svg, pdf; with commas (default: png,svg)"
+        "--formats", type=_formats, help="of png, svg, pdf; with commas (default: pdf for acm and ieee, else png,svg)"
     )
 
 

@@ -17,6 +17,7 @@ from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.search import Answer, cheapest, closest, search
 from eraft_analysis.design.space import survives
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.plots import theme
 from eraft_analysis.program.inputs import write_inputs
 from eraft_analysis.program.specs import duration
 from eraft_analysis.traces.cells import csv_text
@@ -24,7 +25,7 @@ from eraft_analysis.traces.cells import csv_text
 _RESULTS = (
     *("best.yaml", "closest.yaml", "designs.csv", "report.html"),
     *(f"best-{family}.yaml" for family in FAMILIES),
-    *(f"{figure}.{ending}" for figure in ("frontier", "bills") for ending in ("svg", "png")),
+    *(f"{figure}.{ending}" for figure in ("frontier", "bills") for ending in theme.FORMATS),
 )
 #: In a shorter run, start-up and minimum charges would decide.
 _LEAST_SECONDS = 600
@@ -44,7 +45,7 @@ def design(options: argparse.Namespace) -> int:
         if stopped := sum(trial.problem.startswith("max_simulated") for trial in tables.ranked(answers)):
             remarks.append(f"designs rejected only because a run stayed unsteady: {stopped}; see max_simulated")
         remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
-        report.write(question, answers, remarks, out)
+        report.write(question, answers, remarks, out, theme.named(options.style))
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
         return 130

@@ -5,6 +5,8 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
+from eraft_analysis.plots import theme
+
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """`eraft design --help` describes them."""
@@ -17,5 +19,6 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         parser.add_argument(option, metavar="N", type=int, default=default)
     for option in ("--set", "--sbatch"):
         parser.add_argument(option, action="append", default=[])
+    parser.add_argument("--style", choices=list(theme.STYLES))
     for flag in ("--leases", "--fresh", "--slurm"):
         parser.add_argument(flag, action="store_true")

@@ -15,13 +15,13 @@ from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.program.specs import duration
-from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.statistics import NON_NEGATIVE, interval
 
 
 def record(trial: Trial) -> dict[str, Any]:
     """A row of `designs.csv`."""
     design, failures = trial.design, trial.failures.values()
-    spread = interval([sum(bill.values()) for bill in trial.bills]) if trial.bills else None
+    spread = interval([sum(bill.values()) for bill in trial.bills], NON_NEGATIVE) if trial.bills else None
     whole = specs.whole(trial.question, design, 0)
     return {
         "family": design.family,

@@ -18,6 +18,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
+from eraft_analysis.plots import theme
 from eraft_analysis.program.inputs import write_inputs
 from eraft_analysis.program.specs import duration
 
@@ -46,6 +47,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--wake", metavar="EVENTS")
     parser.add_argument("--seeds", metavar="SEEDS")
     parser.add_argument("--jobs", metavar="N", type=int)
+    parser.add_argument("--style", choices=list(theme.STYLES))
     for flag in ("--quick", "--ablations", "--fresh", "--slurm"):
         parser.add_argument(flag, action="store_true")
 
@@ -107,14 +109,15 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
         if not is_ours:
             raise AnalysisError(f"another evaluation is writing to {out}; wait for it, or pass another --out")
         # If this evaluation fails, the results of an earlier one must not pass for its own.
-        for name in (*_TABLES, "ranking.svg", "ranking.png", "report.html"):
+        for name in (*_TABLES, "ranking.svg", "ranking.png", "ranking.pdf", "report.html"):
             (out / name).unlink(missing_ok=True)
         _write_scenarios(suite, seeds, out / "scenarios")
         done = evaluation.evaluate(runner, suite, seeds, built_in, own, ablated, with_replays=not options.quick)
         for name, attribute in _TABLES.items():
             if rows := getattr(done, attribute):
                 scoreboard.write_csv(out / name, rows)
-        page = report.render(done, figure.write(done, out / "ranking").read_bytes())
+        style = theme.named(options.style)
+        page = report.render(done, figure.write(done, out / "ranking", style).read_bytes(), style)
         (out / "report.html").write_text(page, encoding="utf-8")
     print(f"{tables.as_text(done)}\n\n{out / 'scoreboard.csv'}\n{out / 'report.html'}")
     return done.failures

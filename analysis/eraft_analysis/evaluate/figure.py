@@ -1,43 +1,157 @@
-"""The benchmark's figure: the ranking, and how it depends on the penalty."""
+"""The benchmark's charts: the ranking, and for each scenario the frontier and the policies' fleets."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
-from matplotlib.figure import Figure
-from matplotlib.ticker import NullFormatter
+import numpy as np
 
 from eraft_analysis.evaluate.evaluation import Evaluation
+from eraft_analysis.evaluate.measures import Result
+from eraft_analysis.evaluate.suite import Scenario
 from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts.model import Chart, Panel, Series
+from eraft_analysis.plots.timeline import Clock
+from eraft_analysis.program.specs import duration, loads, value_at
+from eraft_analysis.report import static
+from eraft_analysis.results.statistics import Interval
+
+#: The axis of misses is logarithmic, and ends at this percentage.
+_FEWEST_MISSES = 0.001
+#: Series numbers of what is not a policy.
+_ON_DEMAND, _SPOT, _BLACK = 0, 5, 6
 
 
-def write(evaluation: Evaluation, stem: Path) -> Path:
-    """Write it as SVG and PNG; returns the former."""
-    with theme.applied():
-        return theme.save(_draw(evaluation), stem, ["svg", "png"])[0]
+def write(evaluation: Evaluation, stem: Path, style: theme.Style = theme.SCREEN) -> Path:
+    """Write the ranking; returns its SVG file."""
+    return static.save(ranking(evaluation), style, stem)
 
 
-def _draw(evaluation: Evaluation) -> Figure:
-    ranks, penalty = evaluation.ranks, evaluation.suite.penalty_usd_per_hour
-    figure = Figure(figsize=(theme.WIDTH, max(3.0, 0.25 * len(ranks))), layout="constrained")
-    left, right = figure.subplots(1, 2)
-    numbers = {entrant.name: number for number, entrant in enumerate(evaluation.entrants)}
-    reference = [each.score for each in evaluation.sensitivities if each.policy == evaluation.best_baseline]
-    for row, rank in enumerate(ranks):
-        number = numbers[rank.policy]
-        look = {"marker": theme.marker(number), "markersize": 4, **theme.line_style(number)}
-        if rank.score_low is not None:
-            left.hlines(row, rank.score_low, rank.score_high, color=theme.colour(number))
-        left.plot(rank.score, row, **look)
-        curve = [each for each in evaluation.sensitivities if each.policy == rank.policy]
-        ratios = [each.score / other for each, other in zip(curve, reference, strict=True)]
-        right.plot([each.penalty_usd_per_hour for each in curve], ratios, **look)
-    left.axvline(1, color=theme.GREY, linewidth=0.8)
-    left.set_yticks(range(len(ranks)), [rank.policy for rank in ranks])
-    left.set(ylim=(len(ranks) - 0.5, -0.5), xlabel=f"score at {penalty:g} USD/h (1 is the lower bound)")
-    right.axvline(penalty, color=theme.GREY, linewidth=0.8)
-    right.set(xscale="log", xlabel="penalty (USD per hour of outage)")
-    right.set_ylabel(f"score relative to {evaluation.best_baseline}")
-    right.xaxis.set_major_formatter("{x:g}")
-    right.xaxis.set_minor_formatter(NullFormatter())
-    return figure
+def ranking(evaluation: Evaluation) -> Chart:
+    """Each policy's score, and how it depends on the penalty."""
+    numbers, penalty, best = _numbers(evaluation), evaluation.suite.penalty_usd_per_hour, evaluation.best_baseline
+    reference = np.array([each.score for each in evaluation.sensitivities if each.policy == best])
+    scores, curves = [], []
+    for row, rank in enumerate(evaluation.ranks):
+        score = Interval(rank.score, rank.score_low, rank.score_high, len(evaluation.seeds))
+        scores.append(Series.of(rank.policy, "dots", [row], [score], numbers[rank.policy]))
+        own = [each for each in evaluation.sensitivities if each.policy == rank.policy]
+        x, y = np.array([(each.penalty_usd_per_hour, each.score) for each in own]).T
+        curves.append(Series(rank.policy, "points", x, y / reference, numbers[rank.policy]))
+    names = [rank.policy for rank in evaluation.ranks]
+    panels = [
+        Panel(
+            "",
+            "Policy",
+            f"Score at {penalty:g} USD/h (1 is the lower bound)",
+            [*scores, Series.rule("", y=1)],
+            categories=names,
+            has_zero=False,
+        ),
+        Panel(
+            "",
+            "Penalty (USD per hour of outage)",
+            f"Score relative to\n{best}",
+            [*curves, Series.rule("", x=penalty)],
+            x_log=True,
+            has_zero=False,
+        ),
+    ]
+    caption = "Geometric means over scenarios and seeds; lower is better."
+    if evaluation.ranks[0].score_low is not None:
+        caption += " Bars are 95 % intervals."
+    return Chart("Ranking", caption, panels, legend_title="Policy", panel_height=max(1.8, 0.24 * len(names)))
+
+
+def frontier(evaluation: Evaluation, scenario: Scenario) -> Chart:
+    """Each policy's cost against the share of operations that missed the SLO."""
+    numbers, rows = _numbers(evaluation), [row for row in evaluation.rows if row.scenario == scenario.name]
+    series = []
+    for row in rows:
+        runs = evaluation.results[scenario.name, row.policy]
+        cost = Interval(row.cost_usd, count=len(runs), values=tuple(run["cost_usd"] for run in runs))
+        seeds = tuple(_missed(run["within_slo_ratio"]) for run in runs)
+        missed = Interval(_missed(row.within_slo_ratio), count=len(runs), values=seeds)
+        point = Series.scatter(row.policy, [cost], [missed], numbers[row.policy])
+        series.append(replace(point, hollow=[not row.meets_slo]))
+    series += [
+        Series.frontier([(one.x[0], one.y[0]) for one in series]),
+        Series.rule("allowed by the SLO", y=_missed(evaluation.suite.slo_share)),
+        Series.rule(f"bound, {rows[0].bound_usd:.3f} USD", x=rows[0].bound_usd, number=1),
+    ]
+    return Chart(
+        "Cost against SLO",
+        f"Large marks are means, and small ones seeds. Fewer misses than {_FEWEST_MISSES:g} % are drawn at that value.",
+        [Panel("", "Cost (USD)", "Outside the SLO (%)", series, y_log=True)],
+        context=scenario.name,
+        legend_title="Policy",
+        hollow_label="misses the SLO",
+        spread="seeds",
+    )
+
+
+def fleets(evaluation: Evaluation, scenario: Scenario) -> Chart:
+    """The load, and each policy's billed instances over time, with the first seed."""
+    spec = scenario.at(evaluation.seeds[0])
+    end, offered = duration(spec["duration"]), loads(spec).values()
+    clock = Clock.of(end)
+    times = sorted({end, *(at for steps in offered for at, _ in steps if at < end)})
+    rates = [sum(value_at(steps, at) for steps in offered) for at in times]
+    parts = [("offered load", "Rate (ops/s)", [Series("", "steps", np.array(times), np.array(rates), _BLACK)])]
+    for entrant in evaluation.entrants:
+        run = evaluation.results[scenario.name, entrant.name][0]
+        parts.append((entrant.name, "Instances", _fleet(run, end, evaluation.suite.slo_share)))
+    panels = [
+        Panel(
+            title,
+            f"Time ({clock.unit})",
+            label,
+            [replace(one, x=one.x / clock.seconds) for one in series],
+            x_limits=(0, end / clock.seconds),
+        )
+        for title, label, series in parts
+    ]
+    caption = f"Billed instances with seed {evaluation.seeds[0]}. Ticks are revocations."
+    return Chart(
+        "Decisions over time",
+        caption,
+        panels,
+        context=scenario.name,
+        legend_title="Instances and epochs",
+        columns=3,
+        panel_height=0.8,
+    )
+
+
+def _numbers(evaluation: Evaluation) -> dict[str, int]:
+    """The series number of each policy, which gives it the same colour and marker in every chart."""
+    return {entrant.name: number for number, entrant in enumerate(evaluation.entrants)}
+
+
+def _missed(within_slo_ratio: float) -> float:
+    return max(100 * (1 - within_slo_ratio), _FEWEST_MISSES)
+
+
+def _fleet(run: Result, end: float, slo_share: float) -> list[Series]:
+    """The series of one policy's panel, with times in seconds."""
+    instances = run["instances"]
+    times = np.array(sorted({0, end, *(at for start, stop, _, _ in instances for at in (start, stop) if at < end)}))
+    series = []
+    for market, name, number in (("on-demand", "on demand", _ON_DEMAND), ("spot", "spot", _SPOT)):
+        counts = [sum(start <= at < stop for start, stop, own, _ in instances if own == market) for at in times]
+        series.append(Series(name, "area", times, np.array(counts), number, is_hatched=market == "spot"))
+    if revoked := [stop for _, stop, _, ended_by in instances if ended_by == "provider"]:
+        sizes = [sum(start < at <= stop for start, stop, _, _ in instances) for at in revoked]
+        series.append(Series("revocation", "events", np.array(revoked), np.array(sizes), _BLACK))
+    missed = _merged([(start, stop) for start, stop, share in run["epochs"] if share < slo_share])
+    return series + [Series("epoch below the SLO", "span", np.array(span), np.full(2, np.nan)) for span in missed]
+
+
+def _merged(spans: Sequence[tuple[float, float]]) -> list[tuple[float, float]]:
+    """Join consecutive spans that touch."""
+    merged: list[tuple[float, float]] = []
+    for start, stop in spans:
+        merged.append((merged.pop()[0] if merged and start <= merged[-1][1] else start, stop))
+    return merged

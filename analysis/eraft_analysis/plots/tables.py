@@ -7,26 +7,17 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.view import View
+from eraft_analysis.plots.markup import latex, markdown
 from eraft_analysis.results import labels
-from eraft_analysis.results.statistics import Interval
-from eraft_analysis.results.study import latency_metric
+from eraft_analysis.results.statistics import bounds_of, interval
+from eraft_analysis.results.study import Study, latency_metric
 
-_LATEX = {character: f"\\{character}" for character in "$%&#_{}"} | {
-    "\\": r"\textbackslash{}",
-    "~": r"\textasciitilde{}",
-    "^": r"\textasciicircum{}",
-    "<": r"\textless{}",
-    ">": r"\textgreater{}",
-    "|": r"\textbar{}",
-    # After a line break these would start an argument of it.
-    "[": "{[}",
-    "*": "{*}",
-    "±": r"$\pm$",
-    "–": "--",
-    "\n": " ",
-}
+#: In inches: the narrowest page of the styles, the part of it that labels may take, and the space between columns.
+_PAGE = min(style.double for style in theme.STYLES.values())
+_LABELS, _GAP = 0.45 * _PAGE, 8 / 72
 
 
 @dataclass(frozen=True)
@@ -43,26 +34,39 @@ class Table:
         """The table and its caption."""
         header = [f"{name} ({unit})" if unit else name for name, unit in self.header]
         rule = ["---" if place < self.labels else "---:" for place in range(len(header))]
-        lines = [[*map(_markdown, header)], rule, *([*map(_markdown, row)] for row in self.rows)]
-        return "".join(f"| {' | '.join(line)} |\n" for line in lines) + f"\n{_markdown(self.caption)}\n"
+        lines = [[*map(markdown, header)], rule, *([*map(markdown, row)] for row in self.rows)]
+        return "".join(f"| {' | '.join(line)} |\n" for line in lines) + f"\n{markdown(self.caption)}\n"
 
     def latex(self) -> str:
-        """A float across the page, which needs no package."""
+        """A float across the page, which needs no package. Columns that do not fit continue below the others."""
         names, units = zip(*self.header, strict=True)
         header = [names, [unit and f"({unit})" for unit in units]]
-        body = [[f"{' & '.join(map(latex, row))} \\\\" for row in rows] for rows in (header, self.rows)]
-        columns = "l" * self.labels + "r" * (len(names) - self.labels)
-        lines = [
-            r"\begin{table*}",
-            rf"\centering\footnotesize\setlength{{\tabcolsep}}{{{3 if len(names) > 9 else 5}pt}}",
-        ]
-        lines += [
-            f"\\caption{{{latex(self.caption)}}}",
-            r"\label{tab:results}\smallskip",
-            f"\\begin{{tabular}}{{{columns}}}",
-        ]
-        lines += [r"\hline", *body[0], r"\hline", *body[1], r"\hline", r"\end{tabular}", r"\end{table*}"]
-        return "\n".join(lines) + "\n"
+        rows = [line for row in self.rows for line in self._two_lines(row) if any(line)]
+        widths = [max(map(_width, column)) for column in zip(*header, *rows, strict=True)]
+        limit = _label_limit(widths[: self.labels])
+        kinds = ["l" if width <= limit else f"p{{{limit:.2f}in}}" for width in widths[: self.labels]]
+        room = _PAGE - sum(min(width, limit) + _GAP for width in widths[: self.labels])
+        kinds += "r" * (len(names) - self.labels)
+
+        def line(row: Sequence[str], columns: Sequence[int]) -> str:
+            cells = (_paragraph(row[index]) if kinds[index][0] == "p" else latex(row[index]) for index in columns)
+            return f"{' & '.join(cells)} \\\\"
+
+        lines = [r"\begin{table*}", r"\centering\footnotesize\setlength{\tabcolsep}{4pt}"]
+        lines += [f"\\caption{{{latex(self.caption)}}}", r"\label{tab:results}"]
+        for block in _blocks(widths, self.labels, room):
+            columns = [*range(self.labels), *block]
+            lines += [r"\par\smallskip", f"\\begin{{tabular}}{{{''.join(kinds[index] for index in columns)}}}"]
+            for part in (header, rows):
+                lines += [r"\hline", *(line(row, columns) for row in part)]
+            lines += [r"\hline", r"\end{tabular}"]
+        return "\n".join([*lines, r"\end{table*}"]) + "\n"
+
+    def _two_lines(self, row: Sequence[str]) -> tuple[list[str], list[str]]:
+        """A row's labels and means, and the intervals that go below them."""
+        parts = [cell.partition(" [") for cell in row[self.labels :]]
+        means, intervals = [mean for mean, _, _ in parts], [rest and f"[{rest}" for _, _, rest in parts]
+        return [*row[: self.labels], *means], [""] * self.labels + intervals
 
 
 def table(view: View) -> Table:
@@ -83,7 +87,7 @@ def table(view: View) -> Table:
         names = {member.name for member in part.members}
         marks = "".join(f" [{number}]" for number, remark in enumerate(remarks, 1) if names.intersection(remark.runs))
         *first, last = key or (view.groups[0].name,)
-        cells = [_cell(part.mean(metric, factor), len(part), unit) for metric, _, unit, factor in metrics]
+        cells = [_cell(part, metric, factor, unit) for metric, _, unit, factor in metrics]
         rows.append([*first, last + marks, *cells])
     header = [(labels.short(axis), "") for axis in axes or ["system"]]
     context = replace(view, by=None, x=None).context
@@ -107,19 +111,40 @@ def latex_figures(figures: Sequence[tuple[str, str]], is_double: bool) -> str:
     )
 
 
-def latex(text: str) -> str:
-    """Text that LaTeX prints as typed."""
-    return "".join(_LATEX.get(character, character) for character in text)
+def _width(text: str) -> float:
+    """In inches, in Times at 8 points, with a margin for other fonts. Symbols are taken to be wide."""
+    return 1.08 * frame.text_width(re.sub(r"[^ -~]", "M", text), 8, theme.STYLES["ieee"].font)
 
 
-def _markdown(text: str) -> str:
-    return re.sub(r"([\\`*_<>|$&~]|\](?=\())", r"\\\1", text).replace("\n", " ")
+def _label_limit(widths: Sequence[float]) -> float:
+    """The width at which labels wrap; narrow columns leave their space to the others."""
+    ordered = sorted(widths)
+    return max(((_LABELS - sum(ordered[:count])) / (len(ordered) - count) for count in range(len(ordered))), default=0)
 
 
-def _cell(mean: Interval | None, runs: int, unit: str) -> str:
-    """A mean with three significant digits, and half its interval to the same place; with its count if runs lack it."""
-    if mean is None:
+def _paragraph(text: str) -> str:
+    """A cell that wraps, also within dotted keys and paths."""
+    parts = re.split(r"(?<=[._/,=])(?=[^\d\s])", text)
+    return r"\rightskip=0pt plus 1fil\relax\hspace{0pt}" + r"\allowbreak{}".join(map(latex, parts)) if text else ""
+
+
+def _blocks(widths: Sequence[float], first: int, room: float) -> list[list[int]]:
+    """The columns from `first` on, in as few groups of equal size as fit."""
+    columns = list(range(first, len(widths)))
+    for count in range(1, len(columns)):
+        size = math.ceil(len(columns) / count)
+        blocks = [columns[start : start + size] for start in range(0, len(columns), size)]
+        if all(sum(widths[index] + _GAP for index in block) <= room for block in blocks):
+            return blocks
+    return [[index] for index in columns] or [[]]
+
+
+def _cell(part: Study, metric: str, factor: float, unit: str) -> str:
+    """A mean with three significant digits and its interval, and its count if some runs lack the metric."""
+    values = [value for member in part.members if (value := member.metrics.get(metric)) is not None]
+    if not values:
         return "–"
+    mean = interval(values, bounds_of(metric)).scaled(factor)
     places = max(2 - math.floor(math.log10(abs(mean.mean))), 0) if mean.mean else 0
     if unit == "%":
         places = 2
@@ -127,5 +152,5 @@ def _cell(mean: Interval | None, runs: int, unit: str) -> str:
         places += 1
     text = f"{mean.mean:,.{places}f}"
     if mean.high is not None:
-        text += f" ± {mean.half:,.{places}f}"
-    return text if mean.count == runs else f"{text} (n = {mean.count})"
+        text += f" [{mean.low:,.{places}f}, {mean.high:,.{places}f}]"
+    return text if mean.count == len(part) else f"{text} (n = {mean.count})"

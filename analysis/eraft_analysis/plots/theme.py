@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from importlib import import_module
+from io import BytesIO
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -23,7 +24,8 @@ WIDTH = 7.0
 #: Okabe and Ito's palette, which people with any common colour vision tell apart; the ones weak on white come last.
 BLUE, VERMILLION, GREEN = "#0072B2", "#D55E00", "#009E73"
 ORANGE, PURPLE, SKY, BLACK, YELLOW = "#E69F00", "#CC79A7", "#56B4E9", "#000000", "#F0E442"
-PALETTE = (BLUE, VERMILLION, GREEN, ORANGE, PURPLE, SKY, BLACK)
+#: With three more colours, for the built-in policies and a user's.
+PALETTE = (BLUE, VERMILLION, GREEN, ORANGE, PURPLE, SKY, BLACK, "#882255", "#999933", "#332288")
 GREY = "#6E6E6E"
 
 #: Told apart without colour too: a second round through the palette changes the dash.
@@ -120,9 +122,10 @@ class Style:
 
 
 #: The fonts come with matplotlib, so figures are the same on every machine. STIX matches Times.
+#: The widths are those of acmart's sigconf and of IEEEtran, rounded down: a TeX point is 1/72.27 in.
 STYLES = {
     "acm": Style("STIXGeneral", 8.5, 3.33, 7.0, ("pdf",)),
-    "ieee": Style("STIXGeneral", 8.0, 3.5, 7.16, ("pdf",)),
+    "ieee": Style("STIXGeneral", 8.0, 3.48, 7.13, ("pdf",)),
     "slides": Style("DejaVu Sans", 16.0, 6.4, 12.8, ("png", "svg")),
 }
 SCREEN = Style("DejaVu Sans", 8.0, WIDTH / 2, WIDTH, ("png", "svg"))
@@ -219,17 +222,29 @@ def save(figure: Figure, stem: Path, formats: Sequence[str]) -> list[Path]:
 
     It is laid out once for all of them. `savefig` would do it for each, and draw each twice.
     """
-    _canvas(figure, "png")
-    layout = figure.get_layout_engine()
-    if layout is not None:
-        layout.execute(figure)
-        figure.set_layout_engine("none")
+    _lay_out(figure)
     paths = []
     for name in formats:
         path = stem.with_name(f"{stem.name}.{name}")
         getattr(_canvas(figure, name), f"print_{name}")(path, metadata=_METADATA[name])
         paths.append(path)
     return paths
+
+
+def as_svg(figure: Figure) -> bytes:
+    """What `save` would write as SVG."""
+    _lay_out(figure)
+    image = BytesIO()
+    _canvas(figure, "svg").print_svg(image, metadata=_METADATA["svg"])
+    return image.getvalue()
+
+
+def _lay_out(figure: Figure) -> None:
+    _canvas(figure, "png")
+    layout = figure.get_layout_engine()
+    if layout is not None:
+        layout.execute(figure)
+        figure.set_layout_engine("none")
 
 
 def _canvas(figure: Figure, name: str) -> Any:

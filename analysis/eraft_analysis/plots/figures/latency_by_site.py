@@ -5,7 +5,7 @@ from __future__ import annotations
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame
 from eraft_analysis.plots.figures.latency import percentile_handles, slo_line
 from eraft_analysis.plots.figures.windows import (
     latency_windows,
