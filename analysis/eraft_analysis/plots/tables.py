@@ -12,8 +12,8 @@ from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.plots.markup import latex, markdown
 from eraft_analysis.results import labels
-from eraft_analysis.results.statistics import bounds_of, interval
-from eraft_analysis.results.study import Study, latency_metric
+from eraft_analysis.results.statistics import Interval
+from eraft_analysis.results.study import latency_metric
 
 #: In inches: the narrowest page of the styles, the part of it that labels may take, and the space between columns.
 _PAGE = min(style.double for style in theme.STYLES.values())
@@ -87,7 +87,7 @@ def table(view: View) -> Table:
         names = {member.name for member in part.members}
         marks = "".join(f" [{number}]" for number, remark in enumerate(remarks, 1) if names.intersection(remark.runs))
         *first, last = key or (view.groups[0].name,)
-        cells = [_cell(part, metric, factor, unit) for metric, _, unit, factor in metrics]
+        cells = [_cell(part.mean(metric, factor), len(part), unit) for metric, _, unit, factor in metrics]
         rows.append([*first, last + marks, *cells])
     header = [(labels.short(axis), "") for axis in axes or ["system"]]
     context = replace(view, by=None, x=None).context
@@ -139,12 +139,10 @@ def _blocks(widths: Sequence[float], first: int, room: float) -> list[list[int]]
     return [[index] for index in columns] or [[]]
 
 
-def _cell(part: Study, metric: str, factor: float, unit: str) -> str:
+def _cell(mean: Interval | None, runs: int, unit: str) -> str:
     """A mean with three significant digits and its interval, and its count if some runs lack the metric."""
-    values = [value for member in part.members if (value := member.metrics.get(metric)) is not None]
-    if not values:
+    if mean is None:
         return "–"
-    mean = interval(values, bounds_of(metric)).scaled(factor)
     places = max(2 - math.floor(math.log10(abs(mean.mean))), 0) if mean.mean else 0
     if unit == "%":
         places = 2
@@ -153,4 +151,4 @@ def _cell(part: Study, metric: str, factor: float, unit: str) -> str:
     text = f"{mean.mean:,.{places}f}"
     if mean.high is not None:
         text += f" [{mean.low:,.{places}f}, {mean.high:,.{places}f}]"
-    return text if mean.count == len(part) else f"{text} (n = {mean.count})"
+    return text if mean.count == runs else f"{text} (n = {mean.count})"

@@ -11,9 +11,9 @@ from io import BytesIO
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results.series import SYSTEMS as SYSTEMS
 from eraft_analysis.results.series import numbers as numbers
-from eraft_analysis.errors import AnalysisError
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
