@@ -9,8 +9,11 @@ from collections.abc import Callable
 from pathlib import Path
 from statistics import fmean, median
 
-from matplotlib import rc_context
-from matplotlib.figure import Figure
+import numpy as np
+
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts import render
+from eraft_analysis.plots.charts.model import Chart, Panel, Series
 
 #: By range of timeouts: the statistic, and its published value in ms.
 PUBLISHED: dict[str, tuple[str, Callable[[list[float]], float], int]] = {
@@ -39,40 +42,38 @@ def downtimes(sweep: Path, timeouts: str) -> dict[float, list[float]]:
     }
 
 
-def plot(sweep: Path) -> Figure:
+def chart(sweep: Path) -> Chart:
     """One panel for each published result."""
-    figure = Figure(figsize=(9, 3), layout="constrained")
-    panels = figure.subplots(1, len(PUBLISHED), sharex=True, sharey=True)
-    for axes, (timeouts, (name, statistic, published)) in zip(panels, PUBLISHED.items(), strict=True):
-        curve = {}
+    panels = []
+    for timeouts, (name, statistic, published) in PUBLISHED.items():
+        curve, rules = {}, [Series.rule("published", y=published)]
         for fsync, times in sorted(downtimes(sweep, timeouts).items()):
             if times:
                 curve[fsync] = statistic(times)
                 print(f"{timeouts}, fsync {fsync:g} ms: {name} {curve[fsync]:.0f} ms of {len(times)} elections")
             else:
                 print(f"{timeouts}, fsync {fsync:g} ms: no leader")
-                axes.text(
-                    fsync, 0.97, "no leader", transform=axes.get_xaxis_transform(), ha="center", va="top", rotation=90
-                )
-        axes.plot(list(curve), list(curve.values()), marker="o", label="simulated")
-        axes.axhline(published, color="black", linestyle="--", label="published")
-        axes.set(title=f"{timeouts}: {name}", xlabel="fsync time (ms)", yscale="log", xticks=range(0, 15, 2))
-        axes.yaxis.set_major_formatter("{x:,.0f}")
-        axes.grid(alpha=0.3)
-    panels[0].set_ylabel("time without a leader (ms)")
-    panels[0].legend(loc="lower right")
-    return figure
+                rules.append(Series.rule("simulated: no leader", x=fsync, number=1))
+        series = [Series("simulated", "points", np.array(list(curve)), np.array(list(curve.values()))), *rules]
+        panels.append(Panel(f"{timeouts}: {name}", "fsync time (ms)", "Leaderless (ms)", series, y_log=True))
+    return Chart(
+        "Downtime after a leader crash, by election timeout", "", panels, legend_title="Source", panel_height=1.7
+    )
 
 
 def main() -> None:
     """Runs the command."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sweep", type=Path, help="the sweep's directory, such as runs/lan-sweep")
-    parser.add_argument("output", type=Path, help="an SVG or PNG file")
+    parser.add_argument("output", type=Path, help="an SVG, PNG or PDF file")
+    parser.add_argument("--style", choices=list(theme.STYLES), help="fonts, and the width of a page or a slide")
     options = parser.parse_args()
+    style, kind = theme.named(options.style), options.output.suffix[1:]
+    if kind not in theme.FORMATS:
+        parser.error(f"{options.output}: expected a name that ends in .svg, .png or .pdf")
     try:
-        with rc_context({"svg.hashsalt": "eraft", "svg.fonttype": "none"}):
-            plot(options.sweep).savefig(options.output, metadata={"Date": None})
+        with theme.applied(style):
+            theme.save(render.figure(chart(options.sweep), style, style.double), options.output.with_suffix(""), [kind])
     except KeyError as error:
         parser.error(f"{options.sweep}: found no column {error}, expected a sweep of experiments/elections/lan.yaml")
     except (OSError, ValueError) as error:

@@ -12,8 +12,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import fmean
 
-from matplotlib import rc_context
-from matplotlib.figure import Figure
+import numpy as np
+
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts import render
+from eraft_analysis.plots.charts.model import Chart, Panel, Series
 
 #: The sites and the warm-up of experiments/read-leases.yaml; the leader's site is the first.
 SITES = ("us-east-1", "us-west-2", "eu-central-1")
@@ -85,33 +88,34 @@ def print_table(curves: dict[str, list[Point]]) -> None:
             print(f"| {name} | {point.percent} | {read} | {predicted} | {write} | {point.overall:.1f} |")
 
 
-def plot(curves: dict[str, list[Point]]) -> Figure:
+def chart(curves: dict[str, list[Point]]) -> Chart:
     """One panel for each kind of operation and site."""
-    figure = Figure(figsize=(9, 5.5), layout="constrained")
-    panels = figure.subplots(len(OPERATIONS), len(SITES), sharex=True, sharey=True)
-    for row, (kind, name) in zip(panels, OPERATIONS.items(), strict=True):
-        row[0].set_ylabel(f"mean {name} latency (ms)")
-        for axes, site in zip(row, SITES, strict=True):
-            for (label, points), marker in zip(curves.items(), "s^xo+D", strict=True):
-                shares, means = [point.percent for point in points], [point.means[kind, site] for point in points]
-                axes.plot(shares, means, marker=marker, fillstyle="none", label=label)
-            axes.set(title=site if kind == "read" else "", xlabel="" if kind == "read" else "writes (%)")
-            axes.grid(alpha=0.3)
-    figure.legend(*panels[0][0].get_legend_handles_labels(), loc="outside lower center", ncols=3)
-    return figure
+    panels = []
+    for kind, name in OPERATIONS.items():
+        for site in SITES:
+            series = []
+            for number, (label, points) in enumerate(curves.items()):
+                shares, means = np.array([(point.percent, point.means[kind, site]) for point in points]).T
+                series.append(Series(label, "points", shares, means, number))
+            panels.append(Panel(site, "Writes (%)", f"Mean {name} (ms)", series))
+    return Chart("Latency by client site", "", panels, legend_title="Reads by, keys", columns=len(SITES))
 
 
 def main() -> None:
     """Runs the command."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sweep", type=Path, help="the sweep's directory, such as runs/read-leases-sweep")
-    parser.add_argument("output", type=Path, help="an SVG or PNG file")
+    parser.add_argument("output", type=Path, help="an SVG, PNG or PDF file")
+    parser.add_argument("--style", choices=list(theme.STYLES), help="fonts, and the width of a page or a slide")
     options = parser.parse_args()
+    style, kind = theme.named(options.style), options.output.suffix[1:]
+    if kind not in theme.FORMATS:
+        parser.error(f"{options.output}: expected a name that ends in .svg, .png or .pdf")
     try:
         curves = read_curves(options.sweep)
         print_table(curves)
-        with rc_context({"svg.hashsalt": "eraft", "svg.fonttype": "none"}):
-            plot(curves).savefig(options.output, metadata={"Date": None})
+        with theme.applied(style):
+            theme.save(render.figure(chart(curves), style, style.double), options.output.with_suffix(""), [kind])
     except KeyError as error:
         parser.error(f"{options.sweep}: found no {error}, expected a sweep of experiments/read-leases.yaml")
     except (OSError, ValueError) as error:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import combinations
 
 from matplotlib.artist import Artist
+from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.text import Text
 from matplotlib.transforms import Bbox
@@ -12,11 +13,10 @@ from matplotlib.transforms import Bbox
 
 def texts(figure: Figure) -> list[Text]:
     """Every text that shows; the ticks outside an axis's limits do not."""
-    shown = []
-    for text in figure.findobj(Text):
-        if text.get_visible() and text.get_text().strip() and _parents_show(figure, text):
-            shown.append(text)
-    return shown
+    hidden = {text for axes in figure.axes for text in _hidden(axes)}
+    return [
+        text for text in figure.findobj(Text) if text.get_visible() and text.get_text().strip() and text not in hidden
+    ]
 
 
 def words(figure: Figure) -> str:
@@ -59,14 +59,13 @@ def _box(figure: Figure, text: Text) -> Bbox:
     return Text.get_window_extent(text, figure.canvas.get_renderer())
 
 
-def _parents_show(figure: Figure, text: Text) -> bool:
-    for axes in figure.axes:
-        for axis in (axes.xaxis, axes.yaxis):
-            for tick in (*axis.majorTicks, *axis.minorTicks):
-                if text in (tick.label1, tick.label2):
-                    low, high = sorted(axis.get_view_interval())
-                    inside = low - 1e-9 <= tick.get_loc() <= high + 1e-9
-                    return axes.get_visible() and inside and tick in (*axis.get_major_ticks(), *axis.get_minor_ticks())
-        if text in axes.findobj(Text):
-            return axes.get_visible()
-    return True
+def _hidden(axes: Axes) -> list[Text]:
+    if not axes.get_visible():
+        return axes.findobj(Text)
+    hidden = []
+    for axis in (axes.xaxis, axes.yaxis):
+        low, high = sorted(axis.get_view_interval())
+        for tick in (*axis.get_major_ticks(), *axis.get_minor_ticks()):
+            if not low - 1e-9 <= tick.get_loc() <= high + 1e-9:
+                hidden += [tick.label1, tick.label2]
+    return hidden

@@ -122,8 +122,8 @@ def test_means_over_runs_have_an_interval(worlds: list[str], capsys: pytest.Capt
     elections = Path(worlds[0]) / "elections.csv"
     elections.write_text(elections.read_text().replace("1312.000", "1412.000"))
     assert main(["compare", *worlds, "--formats", "svg"]) == 0
-    # By hand: the mean of 1412 and 1312 ± 12.706 · 70.71 / sqrt(2).
-    assert "1,362.0 ± 635.3" in capsys.readouterr().out
+    # By hand: for 1412 and 1312, the roots of (m - 1362)² = (12.706 · 50)² · m / 1362.
+    assert "1,362.0 [857.8, 2,162.5]" in capsys.readouterr().out
 
 
 def test_the_csv_must_be_writable(worlds: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -106,7 +106,8 @@ def test_best_yaml_runs_elsewhere_and_costs_what_the_table_says(tmp_path):
     assert run(spec) == 0
     outcomes = {path: path.stat().st_mtime_ns for path in tmp_path.glob("out/search/outcomes/*")}
     first = (tmp_path / "out" / "designs.csv").read_bytes()
-    assert run(spec) == 0
+    assert run(spec, "--style=ieee") == 0
+    assert b"STIXGeneral" in (tmp_path / "out" / "bills.pdf").read_bytes()
     assert outcomes == {path: path.stat().st_mtime_ns for path in tmp_path.glob("out/search/outcomes/*")}
     assert first == (tmp_path / "out" / "designs.csv").read_bytes()
     (tmp_path / "load.csv").unlink()
@@ -121,6 +122,7 @@ def test_best_yaml_runs_elsewhere_and_costs_what_the_table_says(tmp_path):
 
     assert run(written(tmp_path, **LIGHT, slo={"write": "20ms"}), "--survive=site") == 1
     assert [path.name for path in tmp_path.glob("out/*.yaml")] == ["closest.yaml"]
+    assert not list(tmp_path.glob("out/*.pdf"))
     assert "a write from eu-central-1 needs 158 ms of round trips" in (tmp_path / "out" / "report.html").read_text()
 
 

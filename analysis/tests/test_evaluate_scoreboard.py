@@ -6,7 +6,7 @@ import pytest
 from benchmark import result
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, report, scoreboard
+from eraft_analysis.evaluate import entrants, figure, report, scoreboard
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.measures import measure, time_concentrated, time_without_spare_voter
@@ -55,6 +55,38 @@ def test_the_report_has_the_frontier_and_escapes_what_policies_say():
     assert "<script" not in page
     assert "<mine>" not in page
     assert "&lt;mine&gt;" in page
+
+
+def evaluated():
+    return Evaluation(ONE, range(1, 4), [Entrant(name, {}, True) for name in RUNS], RESULTS, {"s": [Bound(1, 0.5)] * 3})
+
+
+def test_a_policy_has_one_look_in_every_chart():
+    done = evaluated()
+    assert [rank.policy for rank in done.ranks] != list(RUNS)
+    panels = [*figure.ranking(done).panels, *figure.frontier(done, ONE.scenarios[0]).panels]
+    looks = [{one.name: one.number for one in panel.series if one.name in RUNS} for panel in panels]
+    assert looks == [{name: number for number, name in enumerate(RUNS)}] * 3
+
+
+def test_the_charts_of_a_scenario_show_its_runs():
+    series = {one.name: one for one in figure.frontier(evaluated(), ONE.scenarios[0]).panels[0].series}
+    assert (*series["reckless"].x, *series["reckless"].y) == pytest.approx((2, 2 / 3))
+    assert [name for name, one in series.items() if any(one.hollow)] == ["reckless"]
+    assert series["Pareto frontier"].x == pytest.approx([2, 53 / 3])
+    run = result(1.0) | {"epochs": [(0, 10, 0.5), (10, 20, 0.5), (20, 40, 1.0), (40, 60, 0.5)]}
+    run["instances"].append((10.0, 40.0, "spot", "provider"))
+    done = replace(evaluated(), results=RESULTS | {("s", "safe"): [run]})
+    _, spot, revoked, *missed = figure.fleets(done, ONE.scenarios[0]).only("safe").panels[0].series
+    assert (list(spot.x), list(spot.y), list(revoked.x)) == ([0, 10, 40, 60], [0, 1, 0, 0], [40])
+    assert [list(span.x) for span in missed] == [[0, 20], [40, 60]]
+
+
+def test_names_stay_text_in_the_terminal_and_in_a_spreadsheet(tmp_path):
+    row = replace(scores()["safe"], policy="=a\x1b[2J\nb")
+    assert "\n=a\\x1b[2J b " in scoreboard.as_text([row])
+    scoreboard.write_csv(tmp_path / "rows.csv", [row])
+    assert "s,\"'=a" in (tmp_path / "rows.csv").read_text()
 
 
 def test_a_run_without_operations_gets_no_score(tmp_path):

@@ -36,7 +36,8 @@ def ranking(evaluation: Evaluation) -> Chart:
     scores, curves = [], []
     for row, rank in enumerate(evaluation.ranks):
         score = Interval(rank.score, rank.score_low, rank.score_high, len(evaluation.seeds))
-        scores.append(Series.of(rank.policy, "dots", [row], [score], numbers[rank.policy]))
+        dot = Series.of(rank.policy, "dots", [row], [score], numbers[rank.policy])
+        scores.append(replace(dot, notes=[f"{rank.score:.2f}"]))
         own = [each for each in evaluation.sensitivities if each.policy == rank.policy]
         x, y = np.array([(each.penalty_usd_per_hour, each.score) for each in own]).T
         curves.append(Series(rank.policy, "points", x, y / reference, numbers[rank.policy]))
@@ -83,7 +84,8 @@ def frontier(evaluation: Evaluation, scenario: Scenario) -> Chart:
     ]
     return Chart(
         "Cost against SLO",
-        f"Large marks are means, and small ones seeds. Fewer misses than {_FEWEST_MISSES:g} % are drawn at that value.",
+        f"Large marks are means, and small ones seeds. Fewer misses than {_FEWEST_MISSES:g} % are drawn at that value. "
+        "A policy below the line still misses the SLO if a single site, kind of operation or seed does.",
         [Panel("", "Cost (USD)", "Outside the SLO (%)", series, y_log=True)],
         context=scenario.name,
         legend_title="Policy",
@@ -103,6 +105,8 @@ def fleets(evaluation: Evaluation, scenario: Scenario) -> Chart:
     for entrant in evaluation.entrants:
         run = evaluation.results[scenario.name, entrant.name][0]
         parts.append((entrant.name, "Instances", _fleet(run, end, evaluation.suite.slo_share)))
+    # The shading of missed epochs shows above the areas.
+    top = 1.25 * max(np.max(sum(one.y for one in series if one.mark == "area")) for _, _, series in parts) or 1
     panels = [
         Panel(
             title,
@@ -110,6 +114,7 @@ def fleets(evaluation: Evaluation, scenario: Scenario) -> Chart:
             label,
             [replace(one, x=one.x / clock.seconds) for one in series],
             x_limits=(0, end / clock.seconds),
+            y_limits=(0, top if label == "Instances" else None),
         )
         for title, label, series in parts
     ]

@@ -45,7 +45,7 @@ def as_text(compared: Sequence[Comparison]) -> str:
     are_two = len(compared) == 1 and [len(pool.runs) for pool in pools] == [1, 1]
     ratio = "ratio is the second run over the first"
     if not are_two:
-        ratio = f"ratios are to {pools[0].name}; times without a leader are means over runs ± 95 %"
+        ratio = f"ratios are to {pools[0].name}; times without a leader are means over runs [95 % interval]"
     old = [run.path for comparison in compared for run in comparison.runs if run.manifest.is_old]
     notes = [f"{path}: {OLD}" for path in dict.fromkeys(old)]
     return "\n".join(["\n\n".join(blocks), f"{ratio}; successful operations in the compared spans", *notes])
@@ -159,8 +159,8 @@ def _lines(comparison: Comparison, is_named: bool) -> list[str]:
     for row in rows(comparison):
         numbers = [_NOTHING if value is None else f"{value:,.1f}" for value in row.values]
         numbers = [
-            f"{number} ± {half:,.1f}" if half else number
-            for number, half in zip(numbers, row.halves or [0.0] * len(numbers), strict=True)
+            f"{number} [{mean.low:,.1f}, {mean.high:,.1f}]" if mean and mean.half else number
+            for number, mean in zip(numbers, row.intervals or [None] * len(numbers), strict=True)
         ]
         ratios = [_NOTHING if (ratio := row.ratio(n)) is None else f"{ratio:.3f}" for n in range(len(numbers))]
         pairs = zip(numbers[1:], ratios[1:], strict=True)

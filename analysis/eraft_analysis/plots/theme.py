@@ -24,8 +24,9 @@ WIDTH = 7.0
 #: Okabe and Ito's palette, which people with any common colour vision tell apart; the ones weak on white come last.
 BLUE, VERMILLION, GREEN = "#0072B2", "#D55E00", "#009E73"
 ORANGE, PURPLE, SKY, BLACK, YELLOW = "#E69F00", "#CC79A7", "#56B4E9", "#000000", "#F0E442"
-#: With three more colours, for the built-in policies and a user's.
-PALETTE = (BLUE, VERMILLION, GREEN, ORANGE, PURPLE, SKY, BLACK, "#882255", "#999933", "#332288")
+#: Three more, so that the built-in policies and a user's all differ.
+WINE, OLIVE, INDIGO = "#882255", "#999933", "#332288"
+PALETTE = (BLUE, VERMILLION, GREEN, ORANGE, PURPLE, SKY, BLACK, WINE, OLIVE, INDIGO)
 GREY = "#6E6E6E"
 
 #: Told apart without colour too: a second round through the palette changes the dash.
@@ -135,7 +136,7 @@ _FALLBACK_FONTS = ("DejaVu Sans", "STIXGeneral")
 _CURRENT: ContextVar[tuple[Style, float]] = ContextVar("theme", default=(SCREEN, WIDTH))
 
 _TEXT_SIZES = ("font.size", "titlesize", "labelsize", "fontsize")
-_ZOOMED = ("axes.linewidth", "grid.linewidth", "hatch.linewidth", "lines.linewidth", "lines.markersize")
+_ZOOMED = ("axes.linewidth", "grid.linewidth", "lines.linewidth", "lines.markersize")
 
 #: No date, version or program name, so that equal input gives equal bytes.
 _METADATA = {

@@ -155,6 +155,11 @@ def event_handles(run: Run, tinted: bool = True) -> list[Artist]:
     handles: list[Artist] = []
     for kind in dict.fromkeys(fault.kind for fault in run.faults):
         colour, hatch = theme.fault_style(kind)
+        if all(fault.end is None for fault in run.faults if fault.kind == kind):
+            handles.append(
+                Line2D([], [], color=colour, linewidth=0.9, linestyle=":", marker="|", label=f"fault: {kind}")
+            )
+            continue
         handles.append(
             Patch(facecolor=(colour, 0.25), edgecolor=(colour, 0.7), hatch=hatch, linewidth=0.4, label=f"fault: {kind}")
         )

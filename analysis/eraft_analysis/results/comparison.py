@@ -12,7 +12,7 @@ import polars as pl
 
 from eraft_analysis.results import labels
 from eraft_analysis.results.alike import Span, spans
-from eraft_analysis.results.statistics import Interval, interval
+from eraft_analysis.results.statistics import NON_NEGATIVE, Interval, interval
 from eraft_analysis.traces.run import ALL, Run
 from eraft_analysis.traces.totals import weighted_percentiles
 
@@ -136,6 +136,8 @@ class Row:
     are_draws: bool = False
     #: Half the width of each number's 95 % confidence interval, for means over runs; 0 where there is none.
     halves: tuple[float, ...] = ()
+    #: For means over runs, the intervals that stay above 0.
+    intervals: tuple[Interval | None, ...] = ()
 
     def ratio(self, number: int) -> float | None:
         """One of the numbers over the first; None when it would say nothing."""
@@ -186,9 +188,9 @@ def rows(comparison: Comparison) -> Iterator[Row]:
         means = [pool.interval(number) for pool in pools]
         are_draws = any(mean is not None and mean.count == 1 for mean in means)
         values = tuple(None if mean is None else mean.mean for mean in means)
-        yield Row(
-            label, measure, "", "", values, are_draws, tuple(0.0 if mean is None else mean.half for mean in means)
-        )
+        halves = tuple(0.0 if mean is None else mean.half for mean in means)
+        bounded = tuple(None if mean is None else interval(mean.values, NON_NEGATIVE) for mean in means)
+        yield Row(label, measure, "", "", values, are_draws, halves, bounded)
 
 
 def world_of(run: Run) -> str:

@@ -37,7 +37,7 @@ def draw(run: Run) -> Figure | None:
         handles.append(Line2D([], [], label=f"{leader} (n = {len(values):,})", **style))
         trip = part["rtt_ms"].median()
         if isinstance(trip, float):
-            line = panel.axvline(trip, color=theme.colour(number), linewidth=0.9, dashes=(1, 1.2), gid="rtt")
+            line = panel.axvline(trip, color=theme.colour(number), linewidth=0.9, dashes=(1, 4), gid="rtt")
             line.set_label(f"round trip to its nearest majority: {trip:,.1f} ms")
             handles.append(line)
     # The slowest would leave no room for all others.

@@ -52,7 +52,7 @@ def draw(run: Run) -> Figure:
             panel.step(values, _SHARES, where="post", gid="cdf", **styles[site])
         limit = run.slo_ms(operation)
         if limit is not None:
-            handles.append(panel.axvline(limit, color=theme.BLACK, linewidth=0.9, dashes=(1, 1.2), label="SLO"))
+            handles.append(panel.axvline(limit, color=theme.BLACK, linewidth=0.9, dashes=(1, 4), label="SLO"))
         frame.panel_title(panel, f"{operation} (n = {count:,}{', weighted' if run.is_weighted else ''})")
         panel.xaxis.set_tick_params(labelbottom=number + across >= len(operations))
         if number + across >= len(operations):

@@ -27,9 +27,9 @@ _GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.2}
 #: The opacities make them differ in greyscale too.
 _ROLES = {
     "voters": (theme.GREY, 0.25),
-    "learners": (theme.PURPLE, 1.0),
-    "secretaries": (theme.ORANGE, 0.75),
-    "observers": (theme.BLUE, 0.85),
+    "learners": (theme.WINE, 0.85),
+    "secretaries": (theme.ORANGE, 0.7),
+    "observers": (theme.BLUE, 0.7),
 }
 #: Nodes that do not serve are hatched, above those that do.
 _STATES = {
@@ -101,7 +101,7 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
         below = below + height
     top = below.max()
     panel.set_ylim(0, top * 1.15)
-    panel.yaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, steps=[1, 2, 5, 10]))
+    panel.yaxis.set_major_locator(MaxNLocator(nbins=4 if frame.is_narrow() else 6, integer=True, steps=[1, 2, 5, 10]))
     revoked = run.trace("revocations", ["at_s"])["at_s"].to_numpy()
     if len(revoked):
         mark: dict[str, Any] = {"marker": "x", "markersize": 5, "markeredgewidth": 1.3}
@@ -140,7 +140,7 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
         limit = run.slo_ms(operation)
         if limit is not None:
             # Equal limits show through each other's gaps.
-            dotted = (0 if operation in READS else 2, (1.5, 2.5))
+            dotted = (0, (1.5, 2.5)) if operation in READS else (2, (1.5, 2.5, 1.5, 6.5))
             handles.append(
                 panel.axhline(limit, color=colour, linewidth=1.0, linestyle=dotted, label=f"{operation} SLO", gid="slo")
             )

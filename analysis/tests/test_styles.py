@@ -1,0 +1,85 @@
+"""Figures at the size of a paper or a slide."""
+
+import re
+import runpy
+import sys
+from pathlib import Path
+
+import pytest
+from matplotlib.backends.backend_agg import FigureCanvasAgg
+from pictures import cut_off, legend_entries, named, overlaps, texts
+
+from eraft_analysis.cli import main
+from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.traces.run import Run
+
+#: \columnwidth and \textwidth of acmart (sigconf) and IEEEtran, in TeX points.
+WIDTHS = {"acm": (241.147, 506.295), "ieee": (252, 516)}
+
+
+def assert_is_ieee(path, columns=2):
+    content = path.read_bytes()
+    inches = float(re.search(rb"/MediaBox \[ 0 0 (\S+)", content)[1]) / 72
+    assert 0 <= WIDTHS["ieee"][columns - 1] - 72.27 * inches < 1
+    assert b"STIXGeneral" in content
+
+
+@pytest.mark.parametrize("name", WIDTHS)
+def test_widths_fill_the_columns_without_exceeding_them(name):
+    style = theme.named(name)
+    for inches, points in zip((style.single, style.double), WIDTHS[name], strict=True):
+        assert 0 <= points - 72.27 * inches < 1
+
+
+@pytest.mark.parametrize(("name", "style_name"), [*((name, "acm") for name in FIGURES), ("overview", "slides")])
+def test_a_diagnostic_figure_is_legible(ordinary, name, style_name):
+    style = theme.named(style_name)
+    width = style.single if style.is_paper else style.double
+    with theme.applied(style, width):
+        figure = FIGURES[name](Run(ordinary))
+        FigureCanvasAgg(figure).draw()
+        assert overlaps(figure) == cut_off(figure) == []
+        assert min(text.get_fontsize() for text in texts(figure)) >= 7 / 8 * style.size
+    assert figure.get_figwidth() == pytest.approx(width)
+    assert figure.legends[0].get_title().get_text()
+    assert bool(figure.get_suptitle()) != style.is_paper
+    assert all(line.get_linewidth() == pytest.approx(0.7 * style.zoom) for line in named(figure, "election"))
+
+
+@pytest.mark.parametrize("name", ["ieee", None])
+def test_labels_stay_text_and_have_glyphs(tmp_path, name):
+    labels = ["_baseline", "$5 or 50% of $10", "λ ≥ µ → ⚠ ⌈n⌉ ⧺"]
+    with theme.applied(theme.named(name)):
+        figure = frame.titled("", "", 2)
+        axes = figure.subplots()
+        lines = [axes.plot([0, 1], label=label)[0] for label in labels]
+        frame.legend(figure, lines)
+        frame.panel_legend(axes, lines)
+        # A missing glyph is a warning, and so fails the test.
+        theme.save(figure, tmp_path / "figure", ["png"])
+    assert legend_entries(figure) == [text.get_text() for text in axes.get_legend().get_texts()] == labels
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "columns"),
+    [
+        ("plot RUN --only=overview", "overview", 1),
+        ("compare RUN RUN", "comparison", 2),
+        ("wire RUN", "wire-egress", 2),
+        ("sequence RUN --from=21.5 --to=21.6", "sequence", 2),
+    ],
+)
+def test_commands_take_a_style(ordinary, tmp_path, command, name, columns):
+    words = [str(ordinary) if word == "RUN" else word for word in command.split()]
+    assert main([*words, "--style=ieee", f"--out={tmp_path}"]) == 0
+    assert_is_ieee(tmp_path / f"{name}.pdf", columns)
+
+
+def test_a_script_of_the_manual_takes_a_style(tmp_path, monkeypatch):
+    rows = [f".,{timeout},{fsync}ms\n" for timeout in ("150-155ms", "150-200ms", "12-24ms") for fsync in (1, 2)]
+    (tmp_path / "sweep.csv").write_text("run,timeout,resources.disk_sync\n" + "".join(rows))
+    (tmp_path / "elections.csv").write_text("trigger,leaderless_ms\ncrash,200\n")
+    monkeypatch.setattr(sys, "argv", ["", str(tmp_path), str(tmp_path / "a.pdf"), "--style=ieee"])
+    runpy.run_path(str(Path(__file__).parents[2] / "scripts/plot_election_fsync.py"), run_name="__main__")
+    assert_is_ieee(tmp_path / "a.pdf")
