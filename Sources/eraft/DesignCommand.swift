@@ -48,6 +48,8 @@ struct DesignCommand: ParsableCommand {
     help: ArgumentHelp("Where the results go; by default runs/design-NAME.", valueName: "dir"), completion: .directory)
   var out: String?
 
+  @OptionGroup var figures: FigureOptions
+
   @OptionGroup var execution: ExecutionOptions
 
   /// The analysis calls back with this flag.
@@ -60,7 +62,7 @@ struct DesignCommand: ParsableCommand {
       "design", "--eraft=\(CurrentExecutable.path)", "--survive=\(survive.rawValue)", "--percentile=\(percentile)",
       "--effort=\(effort)", "--seeds=\(seeds)",
     ]
-    arguments += overrides.map { "--set=\($0)" } + execution.arguments
+    arguments += overrides.map { "--set=\($0)" } + figures.arguments + execution.arguments
     if let out { arguments.append("--out=\(out)") }
     if leases { arguments.append("--leases") }
     try Analysis.replaceThisProcess(arguments: arguments + ["--", spec])

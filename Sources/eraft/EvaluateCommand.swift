@@ -68,6 +68,8 @@ struct EvaluateCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Where the baselines' results are cached.", valueName: "dir"), completion: .directory)
   var cache: String?
 
+  @OptionGroup var figures: FigureOptions
+
   @OptionGroup var execution: ExecutionOptions
 
   /// The directories of the bundled suites, by version.
@@ -104,6 +106,6 @@ struct EvaluateCommand: ParsableCommand {
     for (flag, isSet) in [("--quick", quick), ("--ablations", ablations)] where isSet {
       arguments.append(flag)
     }
-    return arguments + execution.arguments
+    return arguments + figures.arguments + execution.arguments
   }
 }

@@ -42,6 +42,8 @@ struct ReproduceCommand: ParsableCommand {
   @Flag(help: "Also run with other seeds and with a doubled window, and fail if a verdict changes.")
   var check = false
 
+  @OptionGroup var figures: FigureOptions
+
   func run() throws {
     let program = CurrentExecutable.path
     guard let specs = specs ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/iwqos19" }) else {
@@ -57,6 +59,6 @@ struct ReproduceCommand: ParsableCommand {
     if let jobs { arguments.append("--jobs=\(jobs)") }
     let flags = [("--fresh", fresh), ("--full", full), ("--slurm", slurm), ("--check", check)]
     for (flag, isSet) in flags where isSet { arguments.append(flag) }
-    return arguments + ["--", out] + ids
+    return arguments + figures.arguments + ["--", out] + ids
   }
 }

@@ -50,6 +50,8 @@ struct ExplainCommand: ParsableCommand {
   @Flag(help: "Allow the replay to start the command of the run's external policy.")
   var runPolicy = false
 
+  @OptionGroup var figures: FigureOptions
+
   func validate() throws {
     guard [at != nil, slowest, election != nil].count(where: { $0 }) == 1 else {
       throw ValidationError("expected one of --at, --slowest and --election")
@@ -58,6 +60,7 @@ struct ExplainCommand: ParsableCommand {
       throw ValidationError("--count requires --slowest, and must be between 1 and 100")
     }
     if let election, election < 1 { throw ValidationError("--election counts from 1") }
+    if json, figures.style != nil { throw ValidationError("--style has no effect with --json, which draws nothing") }
   }
 
   func run() throws {
@@ -154,7 +157,8 @@ struct ExplainCommand: ParsableCommand {
     let omitted = explanation.omittedMessages > 0 ? "; \(explanation.omittedMessages) messages omitted" : ""
     outcome.output.append("trace:   \(path)/trace.json (open it in Perfetto\(omitted))")
     guard let analysis else { return outcome.errors.append("\(Analysis.refusal); no sequence diagram was drawn") }
-    let drawn = try ChildProcess.run(analysis.command + ["explanation", "--", directory, path], leadsGroup: false)
+    let arguments = ["explanation"] + figures.arguments + ["--", directory, path]
+    let drawn = try ChildProcess.run(analysis.command + arguments, leadsGroup: false)
     guard drawn.end == .exit(code: 0) else { throw RunRefusal("no sequence diagram: \(Render.trimmed(drawn.errors))") }
     outcome.output.append("diagram: \(path)/sequence.png")
   }
