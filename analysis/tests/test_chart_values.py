@@ -89,7 +89,9 @@ def percent(found):
 
 
 def p99(found):
-    times, weights = zip(*((float(row["latency_ms"]), int(row["weight"])) for row in found if row["outcome"] == "ok"), strict=True)
+    times, weights = zip(
+        *((float(row["latency_ms"]), int(row["weight"])) for row in found if row["outcome"] == "ok"), strict=True
+    )
     return np.quantile(np.repeat(times, weights), 0.99, method="inverted_cdf")
 
 
@@ -126,7 +128,11 @@ def test_differences(study, panel, measure):
 
 @pytest.mark.parametrize(
     ("name", "trace", "column"),
-    [("scale-outs", "instances", "requested_s"), ("revocations", "revocations", "at_s"), ("failovers", "elections", "lost_s")],
+    [
+        ("scale-outs", "instances", "requested_s"),
+        ("revocations", "revocations", "at_s"),
+        ("failovers", "elections", "lost_s"),
+    ],
 )
 def test_results_around_events(study, name, trace, column):
     shown = api.values(study, f"around-{name}", span="4s").filter(series=ONE)

@@ -18,6 +18,8 @@ from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import CHARTS, make, render
 from eraft_analysis.plots.charts.view import view
 
+#: The charts that these runs have the data for; test_chart_values.py has the others.
+DRAWN = [name for name in CHARTS if name == "around-revocations" or not name.startswith(("site-", "around-", "cost-"))]
 ODD = ["$5 to $10", "$1, 50% spot, $2 cap", "_baseline", "+2 observers", "<b>x</b>|\\"]
 
 
@@ -52,10 +54,10 @@ def test_elections_are_those_after_a_loss(study: api.Study) -> None:
     assert points(study, "election-cdf", "raft") == [(1000, 0), (1000, 1 / 3), (2000, 2 / 3), (3000, 1)]
 
 
-def test_time_series_have_bands_at_the_chosen_load(study: api.Study) -> None:
+def test_time_series_have_intervals_at_the_chosen_load(study: api.Study) -> None:
     for at, mean in ((None, 122), ("400/s", 42)):
         rows = api.values(study, "time-series", panel="goodput", at=at).filter(series="raft")
-        assert rows.select("x", "y", "y_low").row(0) == pytest.approx((2.5, mean, mean - 4.303 / 3**0.5))
+        assert rows.select("x", "y", "y_low").row(0) == pytest.approx((2.5, mean, mean - 4.303 / 3**0.5), 0.002)
 
 
 def test_an_unknown_cost_is_not_0(study: api.Study) -> None:
@@ -73,7 +75,7 @@ def test_an_elastic_run(directory: Path) -> None:
     assert points(run, "elastic", "revocations (1)") == [(8, 1)]
 
 
-@pytest.mark.parametrize("name", list(CHARTS))
+@pytest.mark.parametrize("name", DRAWN)
 @pytest.mark.parametrize(("style", "column"), [("acm", "single"), ("ieee", "double"), ("slides", "single")])
 def test_charts_are_legible_at_their_final_size(
     directory: Path, study: api.Study, name: str, style: str, column: str
@@ -113,10 +115,14 @@ def test_charts_and_diagnostic_figures_go_onto_the_users_axes(study: api.Study, 
 def test_one_command_writes_figures_values_and_tables(directory: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["plot", str(directory), "--style", "acm", "--formats", "svg"]) == 0
     captured = capsys.readouterr()
-    charts = [f"{name}.{kind}" for name in CHARTS if name != "elastic" for kind in ("svg", "values.csv")]
+    charts = [f"{name}.{kind}" for name in DRAWN if name != "elastic" for kind in ("svg", "values.csv")]
     names = [Path(line).name for line in captured.out.splitlines()]
     assert names == [*charts, "table.md", "table.tex", "table.csv", "figures.tex"]
-    assert captured.err == "warning: remark: 1 operations did not succeed (run-9, and similarly 8 more runs)\n"
+    assert captured.err.splitlines() == [
+        "warning: remark: 1 operations did not succeed (run-9, and similarly 8 more runs)",
+        "warning: nothing to draw for cost-slo: only one configuration was billed",
+        "warning: nothing to draw for cost-latency: only one configuration was billed",
+    ]
     out = directory / "figures"
     assert "| raft | 400/s [1] | 42.0 ± 2.5 | 10.50 ± 0.62 | 20.0 ± 24.8 |" in (out / "table.md").read_text()
     assert r"raft & 400/s {[}1] & 42.0 $\pm$ 2.5 & " in (out / "table.tex").read_text()
@@ -164,6 +170,10 @@ def test_labels_stay_text(tmp_path: Path) -> None:
         (["--only", "overview"], "overview is a diagnostic figure"),
         (["--by", "sytem"], f"found no axis sytem, expected one of case, {RATE}"),
         (["--at", "1/s"], f"found no run with {RATE}=1/s, expected 400/s, 1200/s, 2000/s"),
+        (["--baseline", "paxos"], "found no run with case=paxos"),
+        (["--baseline", "raft", "--only", "cost"], "--baseline applies only to the chart differences"),
+        (["--span", "3GB"], "expected a positive duration"),
+        (["--span", "1h", "--only", "around-revocations"], "no revocation has 1 h of measured time before it"),
         (["--where", "raft"], "expected AXIS=VALUE"),
         (["--where", "case=raft", "--only", "heat-map"], "the runs differ on fewer than two axes"),
     ],

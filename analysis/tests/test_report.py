@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+import studies
+from eraft_analysis.report.command import report
 from sweeps import Sweep
 from synthetic import HEADERS, Synthetic, write_csv
 
+from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program import explained
 from eraft_analysis.report import events, panels
-from eraft_analysis.report.command import report
 from eraft_analysis.report.page import as_data
 from eraft_analysis.report.places import HEIGHT, REGIONS, WIDTH, locate
+from eraft_analysis.report.sweeps import SweepSection
 from eraft_analysis.traces.run import Run
 
 
@@ -202,25 +206,31 @@ def test_a_scorecard_marks_who_is_not_beaten_and_tells_what_each_did(tmp_path: P
             made.add(axes, {}, {"actions": actions}, cost_usd=cost, goodput_per_s=goodput + seed)
     made.write()
     page = written(tmp_path / "policies", out=tmp_path / "page.html")
-    (sweep,) = data(page)
-    assert {score["name"]: score["best"] for score in sweep["scores"]} == {"cheap": True, "dear": True, "beaten": False}
-    assert [len(score["runs"]) for score in sweep["scores"]] == [2, 2, 2]
+    scores = SweepSection(made.directory, 1, lambda _: None).scores
+    assert {score.name: score.is_best for score in scores} == {"cheap": True, "dear": True, "beaten": False}
+    assert [score.y for score in scores] == [11.5, 31.5, 21.5]
     assert "hire observer@&lt;b&gt;" in page
     assert "beaten wants it" in page
 
 
-def test_any_sweep_has_its_table_and_a_chart_over_its_numbers(tmp_path: Path) -> None:
+def test_a_sweep_without_its_runs_has_a_chart_of_its_table(tmp_path: Path) -> None:
     made = Sweep(tmp_path / "sizes")
     for system in ("raft", "geo-raft"):
         for voters in (3, 5):
             made.add({"system": system, "voters": str(voters), "seed": "1"}, {}, goodput_per_s=voters * 100)
     made.write()
-    (sweep,) = data(written(tmp_path / "sizes", out=tmp_path / "page.html"))
-    assert sweep["x"] == "voters"
-    assert [(score["name"], score["x"], score["y"]) for score in sweep["scores"]][:2] == [
-        ("raft", 3, 300),
-        ("raft", 5, 500),
-    ]
+    for row in made.rows:
+        shutil.rmtree(made.directory / row["run"])
+    (chart,) = SweepSection(made.directory, 1, pytest.fail).gallery.charts
+    assert chart.values().select("series", "x", "y").rows()[:2] == [("raft", 3, 300), ("raft", 5, 500)]
+
+
+def test_a_sweep_has_the_charts_of_plot_and_says_which_are_left_out(tmp_path: Path) -> None:
+    directory = studies.three_systems(tmp_path / "sweep")
+    gallery, study = SweepSection(directory, 1, pytest.fail).gallery, api.load(directory)
+    assert {"goodput", "differences", "around-revocations"} <= {chart.name for chart in gallery.charts}
+    assert all(chart.values().equals(api.values(study, chart.name)) for chart in gallery.charts)
+    assert "cost-slo: only one configuration was billed" in gallery.notes
 
 
 def test_succeeded_falls_during_an_outage(ordinary: Path) -> None:
@@ -242,8 +252,8 @@ def test_a_sweep_shows_remarks_units_and_no_cost_of_0(tmp_path: Path) -> None:
         "-",
         "0.0063",
     ]
-    (sweep,) = data(page)
-    assert (sweep["x"], [score["x"] for score in sweep["scores"]]) == ("rate (1/min)", [6000, 18000])
+    (chart,) = SweepSection(made.directory, 1, pytest.fail).gallery.charts
+    assert chart.values().select("x_axis", "x").rows() == [("rate (1/min)", 6000), ("rate (1/min)", 18000)]
 
 
 def test_spikes_are_explained_or_the_page_says_why_not(

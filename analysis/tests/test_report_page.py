@@ -9,9 +9,8 @@ from pathlib import Path
 import pytest
 import studies
 from browser import Browser, find
-from synthetic import Synthetic
-
 from eraft_analysis.report.command import report
+from synthetic import Synthetic
 
 pytestmark = pytest.mark.skipif(find() is None, reason="there is no Chromium here: apt-get install chromium")
 
@@ -90,5 +89,6 @@ def test_a_sweep_over_rates_has_its_chart_and_its_remarks(tmp_path: Path) -> Non
         browser.open(report([sweep], None, pytest.fail))
         browser.wait("window.report && report.ready.then(() => true)")
         assert not [line for line in browser.console if line.startswith(("error", "warning"))]
-        assert "raft 400, 42" in browser.run("document.querySelector('.scores .plot').ariaLabel")
+        assert browser.run("document.querySelector('.sweep-chart img').alt") == "Goodput against offered load"
+        browser.wait("[...document.images].every((image) => image.naturalWidth > 0)")
         assert "did not succeed" in browser.run("document.querySelector('.remark').innerText")

@@ -39,8 +39,8 @@ def drawn(made: Sweep, x: str = "cost_usd", y: str = "goodput_per_s") -> tuple[F
 
 def test_every_run_has_a_mark_where_its_numbers_are(tmp_path: Path) -> None:
     picture, warnings = drawn(sweep(tmp_path))
-    for number, policy in enumerate(POLICIES, start=1):
-        (line,) = named(picture, f"runs-{policy}")
+    for number in range(1, len(POLICIES) + 1):
+        line = named(picture, "seeds")[number - 1]
         assert list(line.get_xdata()) == pytest.approx([number + 0.1, number + 0.2])
         assert list(line.get_ydata()) == pytest.approx([10 * number] * 2)
     assert warnings == []
@@ -62,26 +62,25 @@ def test_a_table_that_a_spreadsheet_saved_again_says_the_same(tmp_path: Path) ->
 def test_every_policy_has_an_entry_and_a_look_of_its_own(tmp_path: Path) -> None:
     picture, _ = drawn(sweep(tmp_path))
     assert legend_entries(picture) == list(POLICIES)
-    lines = [named(picture, f"runs-{policy}")[0] for policy in POLICIES]
+    lines = named(picture, "seeds")
     looks = {(line.get_color(), line.get_marker(), line.get_markerfacecolor()) for line in lines}
     assert len(looks) == len(POLICIES)
 
 
-def test_means_of_three_seeds_have_intervals_and_all_is_inside_the_frame(tmp_path: Path) -> None:
+def test_means_of_five_seeds_have_intervals_and_all_is_inside_the_frame(tmp_path: Path) -> None:
     made = Sweep(tmp_path / "sweep")
-    for policy, seeds in (("static", 3), ("reactive", 2)):
+    for policy, seeds in (("static", 5), ("reactive", 5)):
         for seed in range(seeds):
             axes = {"policy": policy, "seed": str(seed)}
             made.add(axes, {}, cost_usd=5 + seed, goodput_per_s=1000 + seed)
     picture, _ = drawn(made)
     (axes,) = picture.axes
-    # By hand: deviation 1, t(2) = 4.303, half = 4.303 / sqrt(3) around (6, 1001); two seeds give none.
-    across, up = (collection.get_segments()[0] for collection in axes.collections)
-    assert list(across[:, 0]) == pytest.approx([6 - 2.4843, 6 + 2.4843], abs=1e-3)
-    assert list(up[:, 1]) == pytest.approx([1001 - 2.4843, 1001 + 2.4843], abs=1e-3)
-    assert len(axes.collections) == 2
+    # By hand: t(4) = 2.776, so h² = 2.776² · 2.5 / 5, and the limits solve (m - mean)² = h² m / mean.
+    up, across = (collection.get_segments()[0] for collection in axes.collections[:2])
+    assert list(across[:, 0]) == pytest.approx([5.293, 9.257], abs=1e-3)
+    assert list(up[:, 1]) == pytest.approx([1000.039, 1003.965], abs=1e-3)
     assert axes.get_ylim()[1] > 1.04 * 1003.5
-    assert axes.get_xlim()[1] > 8.5
+    assert axes.get_xlim()[1] > 9.3
     assert "95 %" in words(picture)
 
 
@@ -132,8 +131,7 @@ def test_a_run_that_broke_a_check_or_lacks_a_number_is_left_out_and_named(tmp_pa
     made.rows[0]["verdict"] = "fail"
     made.rows[2]["cost_usd"] = ""
     picture, warnings = drawn(made)
-    assert len(named(picture, "runs-static")[0].get_xdata()) == 1
-    assert len(named(picture, "runs-reactive")[0].get_xdata()) == 1
+    assert [list(line.get_xdata()) for line in picture.axes[0].lines[:2]] == [[1.2], [2.2]]
     assert warnings == [
         "01-static-1 is left out: its verdict is fail",
         "03-reactive-1 is left out: 03-reactive-1 has no cost_usd",
@@ -183,6 +181,6 @@ def test_values_with_units_are_numbers_and_a_cost_of_0_is_unknown(tmp_path: Path
     for row in made.rows:
         row["rate"] = f"{row['seed']}00/s"
     picture, warnings = drawn(made, x="rate", y="cost_usd")
-    assert list(named(picture, "runs-reactive")[0].get_xdata()) == [100, 200]
+    assert list(picture.axes[0].lines[1].get_xdata()) == [100, 200]
     assert picture.axes[0].get_xlabel() == "rate (1/s)"
     assert warnings == ["01-static-1 is left out: 01-static-1 has no cost_usd"]

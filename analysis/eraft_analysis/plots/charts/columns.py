@@ -48,7 +48,8 @@ def against(study: Study, x: str, y: str, by: str | None, panels: str | None = N
 
     view = View(study.part(kept), by, None, None)
     x_label, y_label = (scales[name].label(name) if scales[name].unit else _label(name) for name in (x, y))
-    made, counts = [], []
+    made = []
+    counts: list[int] = []
     for key, shown in view.study.split([panels] if panels else []).items():
         series = []
         groups = [(one.name, one.number, one.study) for one in replace(view, study=shown).groups] if by else []

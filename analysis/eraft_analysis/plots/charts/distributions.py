@@ -95,7 +95,7 @@ def _latencies(view: View) -> list[Panel]:
             for (operation,), same in part.group_by("operation"):
                 ok = same.drop_nulls("bucket").group_by("bucket").agg(pl.col("weight").sum()).sort("bucket")
                 x, weights = _BUCKET ** ok["bucket"].to_numpy().astype(float), ok["weight"].to_numpy()
-                curve = _cdf(name, number, x, weights, same["weight"].sum(), len(counted))
+                curve = _cdf(name, number, x, weights, float(same["weight"].sum()), len(counted))
                 curves.setdefault(operation, []).append(curve)
     known = [one.x for series in curves.values() for one in series if len(one.x)]
     if not known:

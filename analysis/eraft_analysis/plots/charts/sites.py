@@ -55,9 +55,11 @@ def _chart(view: View, rows: Mapping[Run, _Rows], title: str, caption: str, pane
 def _rows(run: Run) -> _Rows:
     """From the summary, which is weighted and has every operation even if `latency.csv` is a sample."""
     summary = run.manifest.summary
-    rows = summary["operations"] if summary else [vars(line) | dict(line.latencies) for line in Totals(run).lines]
+    rows = (
+        summary.get("operations", []) if summary else [vars(line) | dict(line.latencies) for line in Totals(run).lines]
+    )
     return {
-        (row["site"], row["operation"]): {
+        (str(row["site"]), str(row["operation"])): {
             "p99_ms": row.get("p99_ms"),
             "success_ratio": row["ok"] / row["offered"],
             "within_slo_ratio": row["good"] / row["offered"],
