@@ -57,7 +57,7 @@ GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
 # The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
-PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_links.py packaging/manual.py
+PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_links.py packaging/manual.py packaging/wheel_project.py
 EXPERIMENT_CODE := experiments/policies experiments/suite-2
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
@@ -66,7 +66,7 @@ SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci/run 2>/de
 
 say = @printf '\n== %s\n' "$(1)"
 
-.PHONY: help ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package
+.PHONY: help ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package wheel
 
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -74,15 +74,17 @@ help: ## List the targets.
 run: ready ## Run experiments/quickstart.yaml (SEED=1) simulated and with real processes, and plot both.
 	$(call say,Simulating experiments/quickstart.yaml with seed $(SEED))
 	@$(ERAFT) run experiments/quickstart.yaml --seed $(SEED) --out $(RUN) $(ARGS)
-	@$(MAKE) plots RUN=$(RUN)
 	$(call say,Running it with real processes on this machine)
 	@$(ERAFT) run experiments/quickstart.yaml --world local --seed $(SEED) --out $(LOCAL_RUN) $(ARGS)
-	@$(MAKE) plots RUN=$(LOCAL_RUN)
+	$(call say,Plotting both runs)
+	@for run in $(RUN) $(LOCAL_RUN); do $(MAKE) plots RUN=$$run >/dev/null; done
 	$(call say,Comparing the two runs)
-	@$(VENV_PYTHON) -m eraft_analysis compare $(RUN) $(LOCAL_RUN) --formats $(FORMATS)
-	$(call say,To run nodes behind a switch that captures and verifies every packet: make netns)
-	$(call say,Writing a self-contained HTML report on both runs)
-	@$(ERAFT) report $(RUN) $(LOCAL_RUN)
+	@$(VENV_PYTHON) -m eraft_analysis compare $(RUN) $(LOCAL_RUN) --formats $(FORMATS) | sed '\|/figures/|d'
+	$(call say,Writing the report)
+	@report=$$($(ERAFT) report $(RUN) $(LOCAL_RUN)); printf '%s\n' '' \
+	  "Open $$report in a browser: it shows both runs." \
+	  'The figures are in $(RUN)/figures and $(LOCAL_RUN)/figures; start with the overview.' \
+	  'Next: `$(ERAFT) init` starts your own study, and `make netns` captures and verifies every packet.'
 
 netns: ready ## Run experiments/netns/elastic.yaml in network namespaces, verify its links, and plot it.
 	$(call say,Running experiments/netns/elastic.yaml behind the switch)
@@ -146,6 +148,12 @@ package: $(if $(GIVEN_ERAFT),,build-package) $(if $(PYTHON),python,$(if $(wildca
 	@scripts/setup-system.sh package
 	$(call say,Packaging $(or $(GIVEN_ERAFT),$(PACKAGE_ERAFT)))
 	@ERAFT='$(GIVEN_ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/package.sh
+
+wheel: $(if $(GIVEN_ERAFT),,build-package) ## Build a wheel with the binary and the Python packages in dist/, without mutants (ERAFT=... packages that binary).
+	@scripts/setup-system.sh python
+	@scripts/setup-python.sh wheel
+	$(call say,Building a wheel of $(or $(GIVEN_ERAFT),$(PACKAGE_ERAFT)))
+	@ERAFT='$(GIVEN_ERAFT)' packaging/wheel.sh
 
 test: test-swift test-python test-clusters ## Run all tests, Swift and Python.
 

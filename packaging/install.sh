@@ -4,22 +4,17 @@
 # ERAFT names the executable; the default is that of `make build-package`, which must have no mutants.
 # PYTHON names an interpreter with pip; the analysis is installed for its version.
 set -euo pipefail
-umask 022
+# shellcheck source=packaging/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 prefix=${PREFIX-/usr/local}
 prefix=${prefix%/}
-readonly checkout prefix root=${DESTDIR:-}$prefix
+readonly prefix root=${DESTDIR:-}$prefix
 readonly lib=$root/lib/eraft share=$root/share/eraft manual=$root/share/man/man1
 readonly bash_completions=$root/share/bash-completion/completions fish_completions=$root/share/fish/vendor_completions.d
 # Debian's zsh uses a different directory under /usr.
 if [[ $prefix == /usr ]]; then zsh_completions=$root/share/zsh/vendor-completions; else zsh_completions=$root/share/zsh/site-functions; fi
 readonly zsh_completions
-
-fail() {
-  printf 'install: %s\n' "$*" >&2
-  exit 2
-}
 
 # Removes the installed files, but not the directories shared with other software.
 remove() {
@@ -29,47 +24,6 @@ remove() {
     "$root/lib/systemd/system/eraft@.service" "$root/lib/sysusers.d/eraft.conf" "$root/lib/tmpfiles.d/eraft.conf"
 }
 
-# The executable and the Swift runtime's shared libraries, in one directory, which becomes its only rpath.
-install_program() {
-  local runtime
-  mkdir -p "$lib" "$root/bin"
-  strip --strip-debug -o "$lib/eraft" "$program"
-  runtime=$(ldd "$program" | awk '$1 == "libswiftCore.so" { print $3 }')
-  if [[ -n $runtime ]]; then
-    runtime=$(dirname "$runtime")
-    ldd "$program" | awk -v place="$runtime/" 'index($3, place) == 1 { print $3 }' | xargs install -m 644 -t "$lib"
-    install -D -m 644 -t "$share/licenses/swift" "$runtime/../../../share/swift/LICENSE.txt"
-  fi
-  # shellcheck disable=SC2016  # The dynamic linker expands it.
-  patchelf --force-rpath --set-rpath '$ORIGIN' "$lib/eraft"
-  chmod 755 "$lib/eraft"
-  ln -sfn ../lib/eraft/eraft "$root/bin/eraft"
-}
-
-# Prints the directory with the sources of the Swift packages that the program is built from; fetches them if there is none.
-find_dependencies() {
-  local place
-  for place in "$(dirname "$program")/../../checkouts" "$checkout/.build/checkouts"; do
-    if [[ -d $place/swift-nio ]]; then
-      realpath "$place"
-      return
-    fi
-  done
-  swift package --package-path "$checkout" resolve >&2 \
-    || fail "the licences of the Swift packages are in .build/checkouts, which is missing; run make build"
-  printf '%s\n' "$checkout/.build/checkouts"
-}
-
-# The licences and notices of what is linked statically. Yams contains libyaml, but not its licence.
-install_licences() {
-  local file
-  find "$dependencies_path" -name .git -prune -o -type f \( -name 'LICENSE*' -o -name 'NOTICE*' \) -printf '%P\0' \
-    | while IFS= read -r -d '' file; do
-      install -D -m 644 "$dependencies_path/$file" "$share/licenses/$file"
-    done
-  install -D -m 644 "$checkout/packaging/libyaml-licence.txt" "$share/licenses/libyaml/LICENSE"
-}
-
 install_manual() {
   mkdir -p "$manual" "$bash_completions" "$zsh_completions" "$fish_completions"
   "$program" --experimental-dump-help | "$python" "$checkout/packaging/manual.py" "$manual"
@@ -77,13 +31,6 @@ install_manual() {
   "$program" --generate-completion-script bash >"$bash_completions/eraft"
   "$program" --generate-completion-script zsh >"$zsh_completions/_eraft"
   "$program" --generate-completion-script fish >"$fish_completions/eraft.fish"
-}
-
-# Copies only the files of a directory that git tracks.
-copy() {
-  local from=$1 name=$2 to=$3
-  mkdir -p "$to"
-  git -C "$checkout/$from" ls-files -z -- "$name" | tar -C "$checkout/$from" --null -T - -c | tar -C "$to" -x --no-same-owner
 }
 
 # Removes what the analysis never reads: its packages' tests, examples and symbols, all of Bokeh except the scripts that
@@ -114,8 +61,7 @@ print(*tomllib.load(open(sys.argv[1], "rb"))["project"]["dependencies"], sep="\n
   # The packages' entry points, and pip's records of where and how it installed them.
   rm -rf "$lib/python/bin" "$lib/python"/*.dist-info/{RECORD,INSTALLER,REQUESTED,direct_url.json}
   slim "$lib/python"
-  copy analysis eraft_analysis "$lib/python"
-  copy analysis eraft_policy "$lib/python"
+  copy_python_packages "$lib/python"
   sed "s/@PYTHON@/$version/" "$checkout/packaging/eraft-analysis" >"$lib/eraft-analysis"
   chmod 755 "$lib/eraft-analysis"
   ln -sfn ../lib/eraft/eraft-analysis "$root/bin/eraft-analysis"
@@ -134,33 +80,15 @@ if [[ ${1:-} == --remove ]]; then
   exit
 fi
 
-program=$(realpath -m "${ERAFT:-$checkout/.build-package/release/eraft}")
-python=${PYTHON:-python3}
-readonly program python
-[[ -x $program ]] || fail "cannot find $program; run make build-package"
-node_help=$("$program" node --help-hidden) || fail "cannot run $program"
-if [[ $node_help == *--mutant* ]]; then
-  [[ -n ${ERAFT:-} ]] || fail "$program was built with mutants; run make build-package, or name it with ERAFT= to use it anyway"
-  echo "install: warning: $program accepts \`node --mutant\`, which loses data; make build-package builds one that does not" >&2
-fi
-for command in patchelf strip git; do
-  command -v "$command" >/dev/null || fail "$command is missing; scripts/setup-system.sh package installs it"
-done
-
-dependencies_path=$(find_dependencies)
-readonly dependencies_path
-
-# The date in the man pages.
-SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$checkout" log -1 --format=%ct)}
-export SOURCE_DATE_EPOCH
-
+readonly python=${PYTHON:-python3}
+check_inputs
+export_source_date
 remove
-install_program
-install_licences
+install_core "$root"
+mkdir -p "$root/bin"
+ln -sfn ../lib/eraft/eraft "$root/bin/eraft"
 install_manual
-copy . experiments "$share"
 copy . docs "$share"
-"$checkout/packaging/version.sh" >"$share/version"
 install_analysis
 install_units
 echo "installed in ${root:-/}"

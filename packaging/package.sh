@@ -2,12 +2,11 @@
 # Builds a Debian package and a tarball of eraft in OUT (default: dist/); ERAFT and PYTHON are as for install.sh. The output is
 # reproducible given the same commit, executable and Python version, and for the tarball the same system libraries.
 set -euo pipefail
-umask 022
+# shellcheck source=packaging/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-readonly checkout out=${OUT:-$checkout/dist}
-SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$checkout" log -1 --format=%ct)}
-export SOURCE_DATE_EPOCH
+readonly out=${OUT:-$checkout/dist}
+export_source_date
 
 version=$("$checkout/packaging/version.sh")
 readonly version
@@ -26,9 +25,6 @@ c_library() {
   find "$1" -type f \( -name '*.so*' -o -name eraft \) -exec objdump -p {} + 2>/dev/null \
     | grep -o 'GLIBC_[0-9.]*' | sort -uV | tail -n 1 | cut -d _ -f 2
 }
-
-# The Debian package that owns a library.
-owner() { dpkg -S "*/$1" 2>/dev/null | head -n 1 | cut -d : -f 1; }
 
 # The Debian packages, except libc6, that the executable and the bundled libraries in a directory depend on.
 library_packages() {
@@ -67,25 +63,15 @@ CONTROL
   say "$file"
 }
 
-# The tarball runs where it is unpacked, without root: it bundles the libraries that a minimal system lacks. OpenSSL is
-# excluded, so that the system's security updates apply.
+# The tarball runs where it is unpacked, without root.
 make_tarball() {
-  local name library package file
+  local name file
   name=eraft-$version-linux-$(uname -m)
   file=$out/$name.tar.gz
   mkdir "$work/$name"
   mv "$tree/usr"/* "$work/$name"
   rm -rf "$work/$name/lib"/{systemd,sysusers.d,tmpfiles.d}
-  ldd "$work/$name/lib/eraft/eraft" | awk -v own="$work/" '$3 ~ "^/" && index($3, own) != 1 { print $3 }' | while read -r library; do
-    case ${library##*/} in
-      libc.so.* | libm.so.* | libssl.so.* | libcrypto.so.*) ;;
-      *)
-        install -m 644 "$library" "$work/$name/lib/eraft"
-        package=$(owner "${library##*/}") || continue
-        install -D -m 644 -t "$work/$name/share/eraft/licenses/$package" "/usr/share/doc/$package/copyright"
-        ;;
-    esac
-  done
+  install_system_libraries "$work/$name"
   date_all "$work/$name"
   tar -C "$work" --sort=name --format=gnu --owner=0 --group=0 --numeric-owner -c "$name" | gzip -n >"$file"
   say "$file"

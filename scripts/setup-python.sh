@@ -2,7 +2,7 @@
 # Creates .venv from the pinned requirements, with the analysis package importable in it. Does nothing when it is up to
 # date. PYTHON names the interpreter, and later runs keep it.
 # An argument creates .build/NAME instead: `clients` (the Redis clients of scripts/check-clients), `lint` (the JavaScript
-# linter) or `manual` (the site generator).
+# linter), `manual` (the site generator) or `wheel` (the tools that build the wheel).
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -12,8 +12,9 @@ case ${1:-} in
   clients) place=.build/clients requirements=$root/Tests/KeyValueService/RedisClients/requirements.txt wanted_modules='redis, coredis, glide' ;;
   lint) place=.build/lint requirements=$root/scripts/requirements/lint.txt wanted_modules=deno ;;
   manual) place=.build/manual requirements=$root/scripts/requirements/manual.txt wanted_modules='furo, myst_parser' ;;
+  wheel) place=.build/wheel requirements=$root/scripts/requirements/wheel.txt wanted_modules='auditwheel, hatchling' ;;
   *)
-    echo "setup-python: found $1, expected clients, lint, manual or nothing" >&2
+    echo "setup-python: found $1, expected clients, lint, manual, wheel or nothing" >&2
     exit 2
     ;;
 esac

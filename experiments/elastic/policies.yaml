@@ -84,6 +84,6 @@ sweep:
       policy.low: 0.15
     external:
       policy.name: external
-      policy.command: [python3, experiments/policies/reactive.py, "0.45", "0.15"]
+      policy.command: [python3, ../policies/reactive.py, "0.45", "0.15"]
     spot-diversified: {policy.name: spot-diversified, policy.reads_per_server: 900/s, policy.target: 0.45}
   seed: 1..3
