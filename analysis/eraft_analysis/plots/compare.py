@@ -101,11 +101,11 @@ def figure(comparison: Comparison) -> Figure:
         names = " and ".join(str(run.path) for run in comparison.runs)
         raise AnalysisError(f"{names}: nothing to draw: their latency.csv files share no kind of successful operation")
     made = frame.titled(title, "", height=3.9 + 0.2 * len(comparison.runs))
-    above, below = made.subfigures(2, 1, height_ratios=[0.2 * len(comparison.runs) + 0.55, 2.9])
+    above, below = made.subfigures(2, 1, height_ratios=[0.2 * len(comparison.runs) + 0.55, 2.9], squeeze=False).flat
     account.strip(above.subplots(), comparison)
     panels = below.subplots(1, len(operations), sharey=True, squeeze=False)[0]
     colours = account.site_colours(comparison)
-    looks: dict[str, dict[str, Any]] = {
+    looks: dict[str, theme.LineLook] = {
         site: {"color": colour, "marker": theme.marker(number), "markersize": 3.5}
         for number, (site, colour) in enumerate(colours.items())
     }

@@ -25,7 +25,7 @@ _STEM = "wire-egress"
 _COLUMNS = ["sent_s", "from", "to", "group", "message", "first_index", "last_index", "bytes"]
 #: With more runs than this, value labels do not fit on the bars.
 _MOST_NUMBERED = 6
-_FORMULA = {"facecolor": "none", "edgecolor": theme.BLACK, "linewidth": 0.9, "hatch": "////"}
+_FORMULA: theme.FillLook = {"facecolor": "none", "edgecolor": theme.BLACK, "linewidth": 0.9, "hatch": "////"}
 
 
 @dataclass(frozen=True)

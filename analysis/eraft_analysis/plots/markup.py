@@ -74,7 +74,7 @@ def _latex_character(character: str) -> str:
     if (simpler := unicodedata.normalize("NFKC", character)) != character:
         script = _SCRIPTS.get(unicodedata.decomposition(character).partition(" ")[0])
         return f"{script}{{{latex(simpler)}}}" if script else latex(simpler)
-    base, *accents = unicodedata.normalize("NFD", character)
+    base, *accents = list(unicodedata.normalize("NFD", character))
     if base.isascii() and base.isalpha() and len(accents) == 1 and accents[0] in _ACCENTS:
         return f"\\{_ACCENTS[accents[0]]}{{{base}}}"
     # XeTeX and LuaTeX have this primitive, and use the document's Unicode font.

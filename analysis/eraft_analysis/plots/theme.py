@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from importlib import import_module
 from io import BytesIO
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results.series import SYSTEMS as SYSTEMS
@@ -17,6 +17,7 @@ from eraft_analysis.results.series import numbers as numbers
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
+    from matplotlib.typing import ColorType, LineStyleType, RcKeyType
 
 #: The width of a figure across both columns of a paper, in inches.
 WIDTH = 7.0
@@ -55,7 +56,7 @@ OTHER_FAULT = (GREY, "----")
 #: Of raster output.
 _DPI = 200
 
-_SETTINGS: dict[str, Any] = {
+_SETTINGS: dict[RcKeyType, Any] = {
     "font.size": 8,
     "axes.titlesize": 8,
     "axes.labelsize": 8,
@@ -92,6 +93,26 @@ _SETTINGS: dict[str, Any] = {
     # Labels are user text: `$5 to $10` is no formula.
     "text.parse_math": False,
 }
+
+
+class LineLook(TypedDict, total=False):
+    """Keyword arguments of a line."""
+
+    color: ColorType
+    linestyle: LineStyleType
+    linewidth: float
+    marker: str
+    markersize: float
+    markeredgewidth: float
+
+
+class FillLook(TypedDict, total=False):
+    """Keyword arguments of a patch."""
+
+    facecolor: ColorType
+    edgecolor: ColorType
+    linewidth: float
+    hatch: str
 
 
 @dataclass(frozen=True)
@@ -181,8 +202,8 @@ def applied(style: Style = SCREEN, width: float | None = None) -> Iterator[None]
     }
     token = _CURRENT.set((style, width or style.double))
     try:
-        with mpl.rc_context():
-            mpl.rcParams.update(defaults | _SETTINGS | sized | {"font.family": fonts(style.font)})
+        with mpl.rc_context(defaults | _SETTINGS | sized):
+            mpl.rcParams["font.family"] = fonts(style.font)
             yield
     finally:
         _CURRENT.reset(token)

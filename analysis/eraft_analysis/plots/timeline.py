@@ -164,13 +164,13 @@ def event_handles(run: Run, tinted: bool = True) -> list[Artist]:
             Patch(facecolor=(colour, 0.25), edgecolor=(colour, 0.7), hatch=hatch, linewidth=0.4, label=f"fault: {kind}")
         )
     if run.elections:
-        line = "--" if tinted and len(run.elections) <= _MOST_ELECTION_LINES else ""
+        has_lines = tinted and len(run.elections) <= _MOST_ELECTION_LINES
         handles.append(
             Line2D(
                 [],
                 [],
                 color=theme.BLACK,
-                linestyle=line,
+                linestyle="--" if has_lines else "",
                 linewidth=0.7,
                 marker="v",
                 markersize=3.5,
@@ -227,7 +227,7 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
         if fault.end is None:
             strip.plot([start], [middle], marker="|", color=colour, markersize=7, markeredgewidth=1.6)
         else:
-            bar = {"facecolor": (colour, 0.25), "edgecolor": (colour, 0.7), "hatch": hatch, "linewidth": 0.4}
+            bar: theme.FillLook = {"facecolor": (colour, 0.25), "edgecolor": (colour, 0.7), "hatch": hatch, "linewidth": 0.4}
             strip.broken_barh([(start, end - start)], (lane + 0.18, 0.64), gid="fault-bar", **bar)
         if label:
             place = {"left": end + pad, "center": (start + end) / 2, "right": start - pad}[align]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import numpy as np
 import polars as pl
 from matplotlib.axes import Axes
@@ -49,7 +51,7 @@ def draw(run: Run) -> Figure | None:
     above, below = made.subplots(2, 1, sharex=True, gridspec_kw={"height_ratios": [1, 1]})
     places = np.arange(1, len(rows) + 1)
     configured = np.maximum(rows["delay_ms"].to_numpy(), _LEAST_MS)
-    step = {"color": theme.BLACK, "linewidth": 0.8}
+    step: theme.LineLook = {"color": theme.BLACK, "linewidth": 0.8}
     above.hlines(configured, places - 0.5, places + 0.5, gid="configured", **step)
     _marks(above, rows, rows["p50_ms"].clip(_LEAST_MS), rows["p99_ms"].clip(_LEAST_MS))
     log_milliseconds(above)
@@ -90,7 +92,7 @@ def _marks(panel: Axes, rows: pl.DataFrame, middles: pl.Series, tails: pl.Series
         # What is wrong must be seen among hundreds of links that are right.
         size = usual if verdict == "ok" else 4.5
         panel.vlines(places, low, high, color=colour, linewidth=size / 6, alpha=0.6)
-        style = {"color": colour, "marker": marker, "linestyle": "", "markersize": size, "markeredgewidth": 0.7}
+        style: theme.LineLook = {"color": colour, "marker": marker, "linestyle": "", "markersize": size, "markeredgewidth": 0.7}
         panel.plot(places, high, markerfacecolor="white", gid="p99", **style)
         panel.plot(places, low, gid=f"links-{verdict}", **style)
 
@@ -103,8 +105,7 @@ def _name_delays(panel: Axes, rows: pl.DataFrame) -> None:
         tallest = rows.filter(pl.col("delay_ms") == delay)["p99_ms"].quantile(0.5, "linear") or delay
         if frame.text_width(text, _LABEL_SIZE) + 0.08 < count / len(rows) * frame.panel_width():
             place = (start + count / 2, max(delay, tallest, _LEAST_MS))
-            style = {"ha": "center", "va": "bottom", "fontsize": frame.scaled(_LABEL_SIZE), "gid": "delay"}
-            panel.annotate(text, place, xytext=(0, 4), textcoords="offset points", **style)
+            panel.annotate(text, place, xytext=(0, 4), textcoords="offset points", ha="center", va="bottom", fontsize=frame.scaled(_LABEL_SIZE), gid="delay")
         start += count
 
 
@@ -129,17 +130,16 @@ def _error_axis(panel: Axes, rows: pl.DataFrame) -> None:
 
 
 def _handles(rows: pl.DataFrame) -> list[Line2D]:
-    marks = {"linestyle": "", "markersize": 4, "markeredgewidth": 0.7}
+    mark = partial(Line2D, [], [], color=theme.GREY, marker="o", linestyle="", markersize=4, markeredgewidth=0.7)
     drawn = set(rows.filter(pl.col("p50_ms").is_not_null())["verdict"])
     present = [(name, look) for name, look in _LOOKS.items() if name in drawn]
     handles = [
-        Line2D([], [], color=colour, marker=marker, label=f"link {name}", **marks) for name, (colour, marker) in present
+        mark(color=colour, marker=marker, label=f"link {name}") for name, (colour, marker) in present
     ]
-    grey = {"color": theme.GREY, "marker": "o", **marks}
     return [
         *handles,
-        Line2D([], [], label="full: p50", **grey),
-        Line2D([], [], label="open: p99", markerfacecolor="white", **grey),
+        mark(label="full: p50"),
+        mark(label="open: p99", markerfacecolor="white"),
     ]
 
 

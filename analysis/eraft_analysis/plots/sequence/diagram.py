@@ -14,6 +14,7 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.text import Text
 from matplotlib.transforms import Bbox
+from matplotlib.typing import LineStyleType
 
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.sequence.frames import COLUMNS, SHOWN, Frame, frames
@@ -35,7 +36,7 @@ PAPER = {"facecolor": "white", "edgecolor": "none", "pad": 0.3}
 
 _ANSWER = (0, (3, 1.2))
 #: The colour and dash of each kind of message: a colour for what it is about, and dashes for answers.
-_LOOKS = {
+_LOOKS: dict[str, tuple[str, LineStyleType]] = {
     "pre-vote-request": (theme.ORANGE, "-"),
     "pre-vote-response": (theme.ORANGE, _ANSWER),
     "vote-request": (theme.VERMILLION, "-"),
