@@ -124,7 +124,7 @@ def _sweep(options: argparse.Namespace) -> None:
 
     columns = (options.x, options.y, options.by, options.panels)
     formats, style = _look(options)
-    print(*draw_sweep(options.directory, *columns, formats, _warn), sep="\n")
+    print(*draw_sweep(options.directory, *columns, formats, _warn, style), sep="\n")
 
 
 def _look(options: argparse.Namespace) -> tuple[Sequence[str], theme.Style]:

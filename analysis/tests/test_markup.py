@@ -62,3 +62,9 @@ def test_a_wide_table_wraps_its_labels_and_continues_below():
     assert re.findall(r"begin\{tabular\}\{(.*)\}", narrow) == ["l" + "r" * 8]
     assert re.findall(r"begin\{tabular\}\{(.*)\}", wide) == ["p{3.15in}rrrr"] * 2
     assert wide.count("1,000") == wide.count("20,000]") == 8
+
+
+def test_a_long_table_continues_in_another_float():
+    text = Table([("case", ""), ("p99", "ms")], [[f"row{row}", "1 [0, 2]"] for row in range(50)], 1, "").latex()
+    assert (text.count(r"\begin{table*}"), text.count(r"\label")) == (2, 1)
+    assert re.findall(r"row(\d+)", text) == [str(row) for row in range(50)]

@@ -60,18 +60,20 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
     first: Path = options.paths[0]
     is_run = len(options.paths) == 1 and not any((first / name).exists() for name in ("sweep.csv", "plan.json"))
     out = options.out or (first / "figures" if len(options.paths) == 1 else first / "figures" / "comparison")
-    style = theme.STYLES.get(options.style, theme.SCREEN)
+    style = theme.named(options.style)
+    is_double = options.column == "double" if options.column else not style.is_paper
     formats = options.formats or style.formats
     selection = (options.by, options.x, options.at, options.where)
-    is_plain = is_run and not any((options.style, options.column, options.baseline, options.span, *selection))
+    is_plain = is_run and not any((options.baseline, options.span, *selection))
     names = [name for name in (*FIGURES, *CHARTS, _TABLE) if name in options.only]
     diagnostic = [name for name in names if name in FIGURES]
     if diagnostic and not is_plain:
-        raise AnalysisError(f"{diagnostic[0]} is a diagnostic figure: it takes a single run, and no style or axes")
-    with _writing(out):
-        if is_plain and diagnostic == names:
+        raise AnalysisError(f"{diagnostic[0]} is a diagnostic figure: it takes a single run, and no axes")
+    with _writing(out), theme.selected(style, style.double if is_double else style.single):
+        if is_plain and diagnostic == names and (names or not (options.style or options.column)):
             results = _plot_run(first, out, formats, names or _OF_A_RUN, warn)
         else:
+            diagnostic = list(FIGURES) if is_plain and not names else diagnostic
             results = _plot_run(first, out, formats, diagnostic, warn) if diagnostic else []
             results += _plot_study(options, [name for name in names if name not in FIGURES], out, formats, warn)
         paths = [path for written, _ in results for path in written]
@@ -129,10 +131,8 @@ def _plot_study(
     if len(whole.study) == 1 and whole.study.members[0].flaw:
         warn(f"{whole.study.members[0].name}: {whole.study.members[0].flaw}")
     names = names or [*defaults(whole), _TABLE]
-    style = theme.STYLES.get(options.style, theme.SCREEN)
-    is_double = options.column == "double" if options.column else "pdf" not in style.formats
+    style, width = theme.current()
     captions: list[tuple[str, str]] = []
-    width = style.double if is_double else style.single
     results = [
         _chart(whole, name, out, formats, style, width, captions, not options.only) for name in names if name != _TABLE
     ]
@@ -141,7 +141,7 @@ def _plot_study(
         texts = {"md": table.markdown(), "tex": table.latex(), "csv": csv_text([means.columns, *means.iter_rows()])}
         results.append(([_write(out / f"{_TABLE}.{kind}", text) for kind, text in texts.items()], None))
     if captions and not options.only:
-        results.append(([_write(out / "figures.tex", tables.latex_figures(captions, is_double))], None))
+        results.append(([_write(out / "figures.tex", tables.latex_figures(captions, width == style.double))], None))
     return results
 
 
@@ -183,7 +183,7 @@ def _draw(run: Run, out: Path, formats: Sequence[str], name: str) -> Result:
         from eraft_analysis.results.study import Member, Study
 
         return _chart(view(Study([Member(run, run.path.name, {})], run.warn)), name, out, formats)
-    with theme.applied():
+    with theme.applied(*theme.current()):
         figure = FIGURES[name](run)
         if figure is None:
             return [], (f"{name}: the run did not record what it shows", True)

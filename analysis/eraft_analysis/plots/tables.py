@@ -18,6 +18,8 @@ from eraft_analysis.results.study import latency_metric
 #: In inches: the narrowest page of the styles, the part of it that labels may take, and the space between columns.
 _PAGE = min(style.double for style in theme.STYLES.values())
 _LABELS, _GAP = 0.45 * _PAGE, 8 / 72
+#: What fits on a page below a long caption.
+_MOST_LINES = 60
 
 
 @dataclass(frozen=True)
@@ -38,11 +40,10 @@ class Table:
         return "".join(f"| {' | '.join(line)} |\n" for line in lines) + f"\n{markdown(self.caption)}\n"
 
     def latex(self) -> str:
-        """A float across the page, which needs no package. Columns that do not fit continue below the others."""
+        """Floats across the page, which need no package. Excess columns continue below, and rows in another float."""
         names, units = zip(*self.header, strict=True)
         header = [names, [unit and f"({unit})" for unit in units]]
-        rows = [line for row in self.rows for line in self._two_lines(row) if any(line)]
-        widths = [max(map(_width, column)) for column in zip(*header, *rows, strict=True)]
+        widths = [max(map(_width, column)) for column in zip(*header, *self._lines(self.rows), strict=True)]
         limit = _label_limit(widths[: self.labels])
         kinds = ["l" if width <= limit else f"p{{{limit:.2f}in}}" for width in widths[: self.labels]]
         room = _PAGE - sum(min(width, limit) + _GAP for width in widths[: self.labels])
@@ -52,21 +53,36 @@ class Table:
             cells = (_paragraph(row[index]) if kinds[index][0] == "p" else latex(row[index]) for index in columns)
             return f"{' & '.join(cells)} \\\\"
 
-        lines = [r"\begin{table*}", r"\centering\footnotesize\setlength{\tabcolsep}{4pt}"]
-        lines += [f"\\caption{{{latex(self.caption)}}}", r"\label{tab:results}"]
-        for block in _blocks(widths, self.labels, room):
-            columns = [*range(self.labels), *block]
-            lines += [r"\par\smallskip", f"\\begin{{tabular}}{{{''.join(kinds[index] for index in columns)}}}"]
-            for part in (header, rows):
-                lines += [r"\hline", *(line(row, columns) for row in part)]
-            lines += [r"\hline", r"\end{tabular}"]
-        return "\n".join([*lines, r"\end{table*}"]) + "\n"
+        def height(row: Sequence[str]) -> int:
+            wrapped = max((math.ceil(_width(cell) / limit) for cell in row[: self.labels]), default=1)
+            return max(wrapped, 1) + len(self._lines([row])) - 1
 
-    def _two_lines(self, row: Sequence[str]) -> tuple[list[str], list[str]]:
-        """A row's labels and means, and the intervals that go below them."""
-        parts = [cell.partition(" [") for cell in row[self.labels :]]
-        means, intervals = [mean for mean, _, _ in parts], [rest and f"[{rest}" for _, _, rest in parts]
-        return [*row[: self.labels], *means], [""] * self.labels + intervals
+        blocks, lines = _blocks(widths, self.labels, room), []
+        count = max((_MOST_LINES // len(blocks) - 3) // max(map(height, self.rows), default=1), 1)
+        for start in range(0, len(self.rows) or 1, count):
+            lines += [r"\begin{table*}", r"\centering\footnotesize\setlength{\tabcolsep}{4pt}"]
+            if start:
+                lines.append(r"\caption{Table~\ref{tab:results}, continued.}")
+            else:
+                lines += [f"\\caption{{{latex(self.caption)}}}", r"\label{tab:results}"]
+            for block in blocks:
+                columns = [*range(self.labels), *block]
+                lines += [r"\par\smallskip", f"\\begin{{tabular}}{{{''.join(kinds[index] for index in columns)}}}"]
+                for part in (header, self._lines(self.rows[start : start + count])):
+                    lines += [r"\hline\noalign{\vskip 1.5pt}", *(line(row, columns) for row in part)]
+                lines += [r"\hline", r"\end{tabular}"]
+            lines.append(r"\end{table*}")
+        return "\n".join(lines) + "\n"
+
+    def _lines(self, rows: Sequence[Sequence[str]]) -> list[list[str]]:
+        """The rows, with their intervals on a line below the means."""
+        lines = []
+        for row in rows:
+            parts = [cell.partition(" [") for cell in row[self.labels :]]
+            lines.append([*row[: self.labels], *(mean for mean, _, _ in parts)])
+            if any(intervals := [rest and f"[{rest}" for _, _, rest in parts]):
+                lines.append([""] * self.labels + intervals)
+        return lines
 
 
 def table(view: View) -> Table:

@@ -189,6 +189,16 @@ def fonts(first: str) -> list[str]:
 
 
 @contextmanager
+def selected(style: Style, width: float) -> Iterator[None]:
+    """Make a style and width `current`, also in forked processes, without importing matplotlib."""
+    token = _CURRENT.set((style, width))
+    try:
+        yield
+    finally:
+        _CURRENT.reset(token)
+
+
+@contextmanager
 def applied(style: Style = SCREEN, width: float | None = None) -> Iterator[None]:
     """Draw and save in a style, whatever the user's matplotlib settings are; by default across both columns."""
     # matplotlib is slow to import, and the rest of this module does not need it.
@@ -200,13 +210,9 @@ def applied(style: Style = SCREEN, width: float | None = None) -> Iterator[None]
         for name, value in (defaults | _SETTINGS).items()
         if name in _ZOOMED or (name in _SETTINGS and name.endswith(_TEXT_SIZES))
     }
-    token = _CURRENT.set((style, width or style.double))
-    try:
-        with mpl.rc_context(defaults | _SETTINGS | sized):
-            mpl.rcParams["font.family"] = fonts(style.font)
-            yield
-    finally:
-        _CURRENT.reset(token)
+    with selected(style, width or style.double), mpl.rc_context(defaults | _SETTINGS | sized):
+        mpl.rcParams["font.family"] = fonts(style.font)
+        yield
 
 
 def colour(number: int) -> str:

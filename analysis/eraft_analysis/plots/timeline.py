@@ -227,7 +227,12 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
         if fault.end is None:
             strip.plot([start], [middle], marker="|", color=colour, markersize=7, markeredgewidth=1.6)
         else:
-            bar: theme.FillLook = {"facecolor": (colour, 0.25), "edgecolor": (colour, 0.7), "hatch": hatch, "linewidth": 0.4}
+            bar: theme.FillLook = {
+                "facecolor": (colour, 0.25),
+                "edgecolor": (colour, 0.7),
+                "hatch": hatch,
+                "linewidth": 0.4,
+            }
             strip.broken_barh([(start, end - start)], (lane + 0.18, 0.64), gid="fault-bar", **bar)
         if label:
             place = {"left": end + pad, "center": (start + end) / 2, "right": start - pad}[align]

@@ -166,7 +166,7 @@ def _links(run: Run) -> str:
     if rows.is_empty():
         return "links      none with packets"
     worst = [(name, rows[f"error_{name}_us"].abs().max()) for name in ("p50", "p99")]
-    errors = [f"{name} at most {value:,.1f} µs off" for name, value in worst if value is not None]
+    errors = [f"{name} at most {value:,.1f} µs off" for name, value in worst if isinstance(value, int | float)]
     return f"links      {'; '.join([verdict_text(rows), ', '.join(errors)]) if errors else verdict_text(rows)}"
 
 
@@ -177,6 +177,6 @@ def _commits(run: Run) -> list[str]:
         ordered = rows["latency_ms"].sort()
         values = [f"{name} {percentile(ordered, share):,.1f}" for name, share in (("p50", 0.5), ("p95", 0.95))]
         trip = rows["rtt_ms"].median()
-        beside = "" if trip is None else f"; round trip to a majority {trip:,.1f} ms"
+        beside = f"; round trip to a majority {trip:,.1f} ms" if isinstance(trip, float) else ""
         lines.append(f"commits    {len(rows):,} by {leader}: {', '.join(values)} ms{beside}")
     return lines

@@ -108,7 +108,7 @@ class Totals:
         rows = self.run.trace("cost", ["kind", "cost_usd"])
         if rows.is_empty():
             return None
-        return rows["cost_usd"].sum(), rows.filter(pl.col("kind") == "instance")["cost_usd"].sum()
+        return float(rows["cost_usd"].sum()), float(rows.filter(pl.col("kind") == "instance")["cost_usd"].sum())
 
     @cached_property
     def disk_cost(self) -> float:

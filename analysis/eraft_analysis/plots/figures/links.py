@@ -92,7 +92,13 @@ def _marks(panel: Axes, rows: pl.DataFrame, middles: pl.Series, tails: pl.Series
         # What is wrong must be seen among hundreds of links that are right.
         size = usual if verdict == "ok" else 4.5
         panel.vlines(places, low, high, color=colour, linewidth=size / 6, alpha=0.6)
-        style: theme.LineLook = {"color": colour, "marker": marker, "linestyle": "", "markersize": size, "markeredgewidth": 0.7}
+        style: theme.LineLook = {
+            "color": colour,
+            "marker": marker,
+            "linestyle": "",
+            "markersize": size,
+            "markeredgewidth": 0.7,
+        }
         panel.plot(places, high, markerfacecolor="white", gid="p99", **style)
         panel.plot(places, low, gid=f"links-{verdict}", **style)
 
@@ -105,7 +111,16 @@ def _name_delays(panel: Axes, rows: pl.DataFrame) -> None:
         tallest = rows.filter(pl.col("delay_ms") == delay)["p99_ms"].quantile(0.5, "linear") or delay
         if frame.text_width(text, _LABEL_SIZE) + 0.08 < count / len(rows) * frame.panel_width():
             place = (start + count / 2, max(delay, tallest, _LEAST_MS))
-            panel.annotate(text, place, xytext=(0, 4), textcoords="offset points", ha="center", va="bottom", fontsize=frame.scaled(_LABEL_SIZE), gid="delay")
+            panel.annotate(
+                text,
+                place,
+                xytext=(0, 4),
+                textcoords="offset points",
+                ha="center",
+                va="bottom",
+                fontsize=frame.scaled(_LABEL_SIZE),
+                gid="delay",
+            )
         start += count
 
 
@@ -133,9 +148,7 @@ def _handles(rows: pl.DataFrame) -> list[Line2D]:
     mark = partial(Line2D, [], [], color=theme.GREY, marker="o", linestyle="", markersize=4, markeredgewidth=0.7)
     drawn = set(rows.filter(pl.col("p50_ms").is_not_null())["verdict"])
     present = [(name, look) for name, look in _LOOKS.items() if name in drawn]
-    handles = [
-        mark(color=colour, marker=marker, label=f"link {name}") for name, (colour, marker) in present
-    ]
+    handles = [mark(color=colour, marker=marker, label=f"link {name}") for name, (colour, marker) in present]
     return [
         *handles,
         mark(label="full: p50"),
