@@ -103,10 +103,11 @@ def ramp(tmp_path):
     run = studies.run(tmp_path / "run", {})
     ranks = ("p50_ms", "p90_ms", "p95_ms", "p99_ms", "p999_ms", "max_ms")
     windows = [
-        {"site": "all", "operation": "all", "start_s": at, "end_s": at + 1, "goodput_per_s": at, "weight": 1}
+        {"site": "all", "operation": name, "start_s": at, "end_s": at + 1, "goodput_per_s": at, "weight": 1}
         | {"count": 1 if at == 5 else 1000}
         | dict.fromkeys(ranks, 900 if at == 5 else 10)
         for at in range(12)
+        for name in ("read", "all")
     ]
     _write(run / "latency_windows.csv", "latency_windows", windows)
     return run

@@ -137,10 +137,10 @@ def test_differences(study, panel, measure):
 def test_results_around_events(study, name, trace, column):
     shown = api.values(study, f"around-{name}", span="4s").filter(series=ONE)
     times = {run: int(float(rows(run, trace)[-1][column])) for run in runs(study, ONE)}
-    for panel, measure, tolerance in (("goodput", good, 1e-9), ("SLO", percent, 1e-4), ("latency", p99, 0.005)):
-        expected = []
+    for panel, measure, tolerance in (("goodput", good, 1e-9), ("SLO", percent, 1e-4), ("read p99", p99, 0.005)):
+        expected, kind = [], {"operation": "read"} if measure is p99 else {}
         for second in range(-4, 4):
-            found = [operations(run, at + second, at + second + 1, panel != "SLO") for run, at in times.items()]
+            found = [operations(run, at + second, at + second + 1, panel != "SLO", **kind) for run, at in times.items()]
             expected.append(np.mean([measure(own) for own in found if own or panel == "goodput"]))
         assert shown.filter(panel=panel)["y"].to_list() == pytest.approx(expected, tolerance)
 

@@ -52,12 +52,12 @@ def _events(run: Run, rows: pl.DataFrame) -> list[Event]:
     return [Event(*row) for row in merged.sort("at").iter_rows()]
 
 
-def aligned(run: Run, origins: Sequence[float], edges: np.ndarray) -> dict[str, np.ndarray]:
+def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: str = ALL) -> dict[str, np.ndarray]:
     """`goodput_per_s`, `within_slo_ratio` and `p99_ms` in each bin, pooled over all origins; NaN where unknown.
 
     The `edges` of the bins are seconds after an origin, and must lie within the load.
     """
-    ended, begun = (_pieces(run, name, origins, edges) for name in ("latency_windows", "availability"))
+    ended, begun = (_pieces(run, name, operation, origins, edges) for name in ("latency_windows", "availability"))
 
     def total(pieces: pl.DataFrame, count: pl.Expr) -> np.ndarray:
         counts = pieces.select(count * pl.col("factor")).to_series().to_numpy()
@@ -73,12 +73,12 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray) -> dict[str, 
     return {"goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
 
 
-def _pieces(run: Run, trace: str, origins: Sequence[float], edges: np.ndarray) -> pl.DataFrame:
+def _pieces(run: Run, trace: str, operation: str, origins: Sequence[float], edges: np.ndarray) -> pl.DataFrame:
     """The windows in each `bin`, in its order; `factor` turns a window's counts into those in the bin.
 
     A steady window of a sampled run is spread over the whole time that it stands for.
     """
-    rows = run.trace(trace).filter(pl.col("end_s") > pl.col("start_s"), site=ALL, operation=ALL).sort("start_s")
+    rows = run.trace(trace).filter(pl.col("end_s") > pl.col("start_s"), site=ALL, operation=operation).sort("start_s")
     start, end = run.segments.spans(rows["start_s"].to_numpy(), rows["end_s"].to_numpy())
     density = rows["weight"].to_numpy() / (end - start)
     parts = []

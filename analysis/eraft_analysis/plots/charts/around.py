@@ -10,13 +10,14 @@ from statistics import median
 import numpy as np
 
 from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View, marks_sentence, spread_of
 from eraft_analysis.plots.timeline import Clock, time_span
 from eraft_analysis.results.statistics import bounds_of
 from eraft_analysis.traces import bins, events
 from eraft_analysis.traces.events import Event
-from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.run import ALL, Run
 
 _LEAST_SPAN_S = 15
 _MOST_BINS = 120
@@ -28,29 +29,29 @@ _MOST_EVENTS = 500
 class _Kind:
     name: str
     find: Callable[[Run], list[Event]]
-    #: What happens at time 0, and after the event's lag.
+    #: What happens at time 0, and the name of the event's lag.
     origin: str
-    then: str
+    period: str
 
 
 def around_scale_outs(view: View) -> Chart:
     """Around requests for instances, including replacements."""
-    return _chart(view, _Kind("scale-out", events.scale_outs, "request", "ready"))
+    return _chart(view, _Kind("scale-out", events.scale_outs, "request", "until ready"))
 
 
 def around_scale_ins(view: View) -> Chart:
     """Around dismissals of serving nodes."""
-    return _chart(view, _Kind("scale-in", events.scale_ins, "dismissal", "release"))
+    return _chart(view, _Kind("scale-in", events.scale_ins, "dismissal", "draining"))
 
 
 def around_revocations(view: View) -> Chart:
     """Around terminations of revoked instances."""
-    return _chart(view, _Kind("revocation", events.revocations, "termination", "notice"))
+    return _chart(view, _Kind("revocation", events.revocations, "termination", "notice period"))
 
 
 def around_failovers(view: View) -> Chart:
     """Around losses of a leader."""
-    return _chart(view, _Kind("failover", events.failovers, "loss of the leader", "new leader"))
+    return _chart(view, _Kind("failover", events.failovers, "loss of the leader", "no leader"))
 
 
 def _chart(view: View, kind: _Kind) -> Chart:
@@ -87,7 +88,7 @@ def _chart(view: View, kind: _Kind) -> Chart:
         is_stacked=True,
         legend_title=view.legend_title,
         spread=spread_of(seeds),
-        panel_height=0.9,
+        panel_height=0.65,
         degenerate=coarse if window > span / 2 else "",
     )
 
@@ -123,28 +124,29 @@ def _covered(run: Run, found: Sequence[Event], edges: np.ndarray) -> list[Event]
 
 
 def _panels(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], edges: np.ndarray) -> list[Panel]:
-    results = {}
+    results, operations = {}, main_operations(view.study)
     for run, own in used.items():
         if own:
-            results[run] = events.aligned(run, [_origin(run, one) for one in own], edges)
+            origins = [_origin(run, one) for one in own]
+            results[run] = {name: events.aligned(run, origins, edges, name) for name in (ALL, *operations)}
         run.release()
     clock = Clock.of(edges[-1])
     x = (edges[:-1] + edges[1:]) / 2 / clock.seconds
     rules = [Series.rule("", x=0)]
-    if (lag := _lag(used)) and edges[0] < lag < edges[-1]:
-        rules.append(Series.rule(f"{kind.then} (median)", x=lag / clock.seconds, number=2))
+    if lag := _lag(used):
+        rules.append(Series(f"{kind.period} (median)", "span", np.sort([0, lag / clock.seconds]), np.full(2, np.nan)))
     panels = []
-    for title, metric, label, factor in (
-        ("goodput", "goodput_per_s", "Goodput (ops/s)", 1),
-        ("SLO", "within_slo_ratio", view.slo_label, 100),
-        ("latency", "p99_ms", "p99 (ms)", 1),
+    for title, operation, metric, label, factor in (
+        ("goodput", ALL, "goodput_per_s", "Goodput (ops/s)", 1),
+        ("SLO", ALL, "within_slo_ratio", view.slo_label, 100),
+        *((f"{name} p99", name, "p99_ms", f"{name.capitalize()} p99 (ms)", 1) for name in operations),
     ):
         series = [
             Series.of_curves(group.name, x, curves, group.number, bounds_of(metric), factor)
             for group in view.groups
-            if (curves := [results[run][metric] for run in group.study.runs if run in results])
+            if (curves := [results[run][operation][metric] for run in group.study.runs if run in results])
         ]
-        is_log = title == "latency" and is_wide([one.y for one in series], 8)
+        is_log = metric == "p99_ms" and is_wide([one.y for one in series], 8)
         panels.append(Panel(title, f"Time since the {kind.origin} ({clock.unit})", label, series + rules, y_log=is_log))
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError(f"no window was recorded around a {kind.name}")

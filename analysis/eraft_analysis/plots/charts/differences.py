@@ -28,12 +28,13 @@ def differences(view: View) -> Chart:
     groups = view.groups
     base = groups.pop(values.index(baseline))
     others = view.study.part(member for group in groups for member in group.study)
-    along = view.along(view.x) if view.x else replace(view, study=others).along(view.by)
-    bases = along.parts(base.study) if view.x else dict.fromkeys(along.parts(others), base.study)
-    if not view.x and along.categories:
+    if view.x:
+        along = view.along(view.x)
+        bases = along.parts(base.study)
+    else:
+        along = replace(view, study=others).categories(view.by)
+        bases = dict.fromkeys(along.parts(others), base.study)
         groups = [replace(group, name=name) for group, name in zip(groups, along.categories, strict=True)]
-    elif not view.x:
-        groups = [replace(groups[0], name="", study=others)]
     pairs = [{x: (part, bases[x]) for x, part in along.parts(group.study).items() if x in bases} for group in groups]
     panels, counts = [], []
     for title, metric, label in _metrics(view):

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
-import numpy as np
+from itertools import product
+
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.backend_bases import RendererBase
 from matplotlib.colors import to_rgb
-from matplotlib.text import Annotation
+from matplotlib.path import Path
+from matplotlib.text import Annotation, Text
 from matplotlib.transforms import Bbox
 
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts.model import Panel
-from eraft_analysis.plots.charts.text import small_size
+from eraft_analysis.plots.charts.text import small_size, zoom
 
 _DIRECTIONS = ((1, -1), (1, 1), (-1, 1), (-1, -1), (1, 0), (-1, 0), (0, 1), (0, -1))
+#: From a point to its label, in gaps. All but the first get a leader line.
+_DISTANCES = (1, 4, 7, 11)
 
 
 class PointNotes(Artist):
@@ -36,27 +40,36 @@ class PointNotes(Artist):
         self._points = [point for one in series for point in zip(one.x, one.y, strict=True)]
         self._labels: list[Annotation] = []
         for note, point, colour in sorted(notes, key=lambda item: item[1] not in best):
-            label = axes.annotate(note, point, (0, 0), textcoords="offset points")
+            leader = {"arrowstyle": "-", "color": theme.GREY, "linewidth": 0.4 * zoom(), "shrinkA": 0}
+            label = axes.annotate(note, point, (0, 0), textcoords="offset points", arrowprops=leader)
             label.set(fontsize=small_size(), in_layout=False, color=tuple(0.7 * part for part in to_rgb(colour)))
             self._labels.append(label)
 
     def draw(self, renderer: RendererBase) -> None:
-        """Give each label the first free position around its point that is no nearer to another point."""
+        """Give each label the first free position around its point that cannot be taken for that of another."""
         gap, frame = 0.4 * self._labels[0].get_fontproperties().get_size_in_points(), self._parent.bbox
         radius = 0.7 * gap * self._parent.figure.dpi / 72
         points = self._parent.transData.transform(self._points)
-        taken = [Bbox([point, point]).padded(radius) for point in points]
+        taken: list[Bbox] = []
+        lines: list[Path] = []
         for label in self._labels:
             label.set_visible(True)
-            for right, up in _DIRECTIONS:
-                label.set_position((gap * right * (1 if up else 1.4), gap * up * (0.6 if right else 1.4)))
+            own = points[self._points.index(label.xy)]
+            others = [Bbox([point, point]).padded(3 * radius) for point in points if (point != own).any()]
+            for distance, (right, up) in product(_DISTANCES, _DIRECTIONS):
+                reach = gap * distance
+                label.set_position((reach * right * (1 if up else 1.4), reach * up * (0.7 if right else 1.4)))
                 label.set(ha=("center", "left", "right")[right], va=("center", "bottom", "top")[up])
-                box = label.get_window_extent(renderer)
-                distances = np.hypot(*(points - np.clip(points, box.min, box.max)).T)
-                if distances[self._points.index(label.xy)] > np.nanmin(distances) + 0.1:
-                    continue
-                if frame.contains(*box.min) and frame.contains(*box.max) and not box.count_overlaps(taken):
+                label.update_positions(renderer)
+                box = Text.get_window_extent(label, renderer)
+                line = Path([own, (box.min + box.max) / 2])
+                is_inside = frame.contains(*box.min) and frame.contains(*box.max)
+                is_crossed = any(map(line.intersects_bbox, taken)) or any(one.intersects_bbox(box) for one in lines)
+                if is_inside and not is_crossed and not box.count_overlaps(taken + others):
                     taken.append(box.padded(radius / 2))
+                    lines.append(line)
+                    if label.arrow_patch:
+                        label.arrow_patch.set_visible(distance > 1)
                     break
             else:
                 label.set_visible(False)

@@ -56,7 +56,8 @@ def apply(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
     elif panel.is_ticks:
         axes.set_yticks([1], [panel.y_label])
     else:
-        axes.set(ylabel=panel.y_label, yscale="log" if panel.y_log else "linear", ylim=_y_range(panel, chart))
+        label = wrapped(panel.y_label, 12) if chart.is_stacked and len(chart.panels) > 2 else panel.y_label
+        axes.set(ylabel=label, yscale="log" if panel.y_log else "linear", ylim=_y_range(panel, chart))
         axes.set_ylim(*panel.y_limits)
         is_count = any(one.mark == "area" for one in panel.series)
         _numbers(axes.yaxis, panel.y_log, 4 if chart.is_stacked else 6, is_count)

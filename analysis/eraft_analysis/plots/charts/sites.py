@@ -21,18 +21,23 @@ _Rows = dict[tuple[str, str], dict[str, float | None]]
 def site_latency(view: View) -> Chart:
     """The p99 of the main kind of read and of write, with their SLOs."""
     rows = {run: _rows(run) for run in view.study.runs}
-    panels, columns = [], 0
+    grid = []
     for operation in curves.main_operations(view.study):
         own = _panels(view, rows, operation, "p99_ms", f"{operation.capitalize()} p99 (ms)")
         if any(panel.has_values for panel in own):
             own = [replace(panel, series=[*panel.series, *curves.slo_rule(view.study, operation)]) for panel in own]
             is_log = is_wide([one.y for panel in own for one in panel.series])
-            panels += [replace(panel, y_log=is_log) for panel in own]
-            columns = len(own) if len(own) in (2, 3) and not own[0].is_horizontal else 0
-    if not panels:
+            grid.append([replace(panel, y_log=is_log) for panel in own])
+    if not grid:
         raise NothingToDrawError("no operation succeeded after the warm-up")
+    has_site_panels, has_rows = len(grid[0]) > 1, grid[0][0].is_horizontal
+    if has_rows or len(grid[0]) > 3:
+        # The sites do not fit side by side.
+        grid = [list(row) for row in zip(*grid, strict=True)]
+    panels = [panel for row in grid for panel in row]
     caption = f"Latency is that of successful operations.{curves.hollow_sentence(panels)}"
-    return replace(_chart(view, rows, "Tail latency by client site", caption, panels), columns=columns)
+    chart = _chart(view, rows, "Tail latency by client site", caption, panels)
+    return replace(chart, columns=len(grid[0]), panel_height=0 if has_rows else 1.1) if has_site_panels else chart
 
 
 def site_slo(view: View) -> Chart:

@@ -76,12 +76,16 @@ class View:
         """The positions of an axis's values in a panel."""
         if axis is None:
             return Along(None, "", {}, [self.groups[0].name])
-        name, values, numbers = labels.short(axis), self.study.values(axis), self.study.scale(axis)
+        name, numbers = labels.short(axis), self.study.scale(axis)
         if inner := labels.inner_scale(self.study.whole.values(axis)):
             name, numbers = f"{name}.{inner[0]}", inner[1]
         if numbers and len(set(numbers.values.values())) == len(numbers.values):
             return Along(axis, numbers.label(name), numbers.values)
-        names = self.names(axis)
+        return self.categories(axis)
+
+    def categories(self, axis: str) -> Along:
+        """The same, evenly spaced even if they are numbers."""
+        name, names, values = labels.short(axis), self.names(axis), self.study.values(axis)
         return Along(axis, name, {value: index for index, value in enumerate(values)}, [names[one] for one in values])
 
     @property
