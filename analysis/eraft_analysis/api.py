@@ -54,8 +54,8 @@ def draw(
         return _diagnostic(study, name, places[0] if places else None)
     chart = _chart(study, name, panel, by, x, at, baseline, span)
     if not places:
-        with theme.applied():
-            return figure(chart, theme.SCREEN, theme.SCREEN.double)
+        with theme.applied(*theme.current()):
+            return figure(chart, *theme.current())
     if len(places) != len(chart.panels):
         titles = ", ".join(repr(one.title) for one in chart.panels)
         raise AnalysisError(f"{name}: found {len(places)} Axes, expected one for each of {titles}, or panel=")
@@ -78,11 +78,15 @@ def values(
     return _chart(study, name, panel, by, x, at, baseline, span).values()
 
 
-def style(name: str) -> AbstractContextManager[None]:
-    """A context in which matplotlib has the fonts and sizes of `acm`, `ieee` or `slides`."""
-    if name not in theme.STYLES:
-        raise AnalysisError(f"found no style {name}, expected one of {', '.join(theme.STYLES)}")
-    return theme.applied(theme.STYLES[name])
+def style(name: str, column: str = "double") -> AbstractContextManager[None]:
+    """A context in which matplotlib has the fonts and sizes of `acm`, `ieee` or `slides`.
+
+    In it, a new figure of `draw` is as wide as a `single` or `double` column.
+    """
+    if column not in ("single", "double"):
+        raise AnalysisError(f"found no column width {column}, expected single or double")
+    chosen = theme.named(name)
+    return theme.applied(chosen, chosen.single if column == "single" else chosen.double)
 
 
 def to_pandas(rows: pl.DataFrame) -> pd.DataFrame:
@@ -121,13 +125,13 @@ def _chart(
 
 
 def _diagnostic(study: Study, name: str, place: Axes | None) -> FigureBase:
-    with theme.applied():
+    with theme.applied(*theme.current()):
         # First on its own, so that the user's axes survive an error.
         made = FIGURES[name](study.runs[0])
         reason = "the run did not record it" if made is None else frame.why_empty(made)
-        if reason is not None:
+        if made is None or reason is not None:
             raise AnalysisError(f"{name}: {reason}")
         if place is None:
             return made
         with frame.in_place_of(place):
-            return FIGURES[name](study.runs[0])
+            return FIGURES[name](study.runs[0]) or made

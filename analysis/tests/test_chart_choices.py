@@ -10,6 +10,7 @@ from sweeps import _write
 from eraft_analysis import api
 from eraft_analysis.plots.charts import make
 from eraft_analysis.plots.charts.view import view
+from eraft_analysis.plots.tables import table
 from eraft_analysis.results.labels import readable
 
 LIFETIMES = [f"{{model: exponential, mean: {mean}}}" for mean in ("3h", "30min")]
@@ -36,6 +37,7 @@ def test_a_mapping_is_shown_by_its_label_and_selected_by_either(tmp_path):
     figure = api.draw(study, "time-series")
     assert figure.legends[0].get_title().get_text() == "spot.revocation"
     assert legend_entries(figure) == ["mean 3 h", "mean 30 min"]
+    assert [row[0] for row in table(view(study)).rows] == ["mean 3 h", "mean 30 min"]
     for value in (LIFETIMES[0], "mean 3 h"):
         assert [member.name for member in study.where({"spot.revocation": value})] == ["run-0"]
     shown = api.values(study, "goodput", x="spot.revocation")
@@ -52,6 +54,12 @@ def test_few_seeds_are_drawn_instead_of_intervals(tmp_path, seeds):
     for bar in named(bars, "intervals"):
         low, high = bar.get_segments()[0][:, 0]
         assert 0 < low < 82.2 < 2 * 82.2 - low < high
+
+
+def test_a_new_figure_has_the_style_of_its_context(tmp_path):
+    with api.style("acm", "single"):
+        figure = api.draw(api.load(studies.run(tmp_path / "run", {})), "goodput")
+    assert (figure.get_figwidth(), figure.get_suptitle()) == (3.33, "")
 
 
 def test_differences_pair_by_seed_and_not_by_order(tmp_path):

@@ -102,7 +102,7 @@ def table(view: View) -> Table:
     for key, part in study.split(axes).items():
         names = {member.name for member in part.members}
         marks = "".join(f" [{number}]" for number, remark in enumerate(remarks, 1) if names.intersection(remark.runs))
-        *first, last = key or (view.groups[0].name,)
+        *first, last = [view.names(axis)[value] for axis, value in zip(axes, key, strict=True)] or [view.groups[0].name]
         cells = [_cell(part.mean(metric, factor), len(part), unit) for metric, _, unit, factor in metrics]
         rows.append([*first, last + marks, *cells])
     header = [(labels.short(axis), "") for axis in axes or ["system"]]

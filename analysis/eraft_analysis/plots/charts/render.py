@@ -47,7 +47,7 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
         )
     else:
         lines = _legend(made, _merged(entries), chart.legend_title, width)
-    if "pdf" not in style.formats:
+    if not style.is_paper:
         title = textwrap.wrap(chart.full_title, int(width * 105 / style.size))
         made.suptitle("\n".join(title), x=0.01, ha="left", fontweight="bold", fontsize=style.size * 1.1)
         lines += len(title) + 1
