@@ -38,7 +38,6 @@ MOVED = {
     "report.claims": "reproduce.claims",
     "report.command": "report_command",
     "reproduce.planned": "results.planned",
-    "reproduce.results": "results.rows",
     "reproduce.statistics": "results.statistics",
     "resaved": "traces.resaved",
     "run": "traces.run",

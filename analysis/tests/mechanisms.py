@@ -8,7 +8,7 @@ from typing import Any
 
 from sweeps import SEEDS, Sweep
 
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 
 def fleet(role: str, count: int, site: str = "far") -> list[dict[str, Any]]:
@@ -24,7 +24,7 @@ def leader(site: str = "near") -> dict[str, Any]:
 # Results of each experiment: as published when nothing is changed.
 
 
-def offload(path: Path, worse: float = 1.0, bend: float = 0.0, copy: float = 1000) -> Results:
+def offload(path: Path, worse: float = 1.0, bend: float = 0.0, copy: float = 1000) -> Study:
     sweep = Sweep(path / "E15")
     for followers in (4, 8, 30):
         for secretaries in (0, 1):
@@ -51,7 +51,7 @@ def interruption(
     elections: int = 0,
     verdict: str = "pass",
     given_up: int = 0,
-) -> Results:
+) -> Study:
     delays = {"without": 280, "with": 20, **(delays or {})}
     sweep = Sweep(path / "E17")
     for notice, delay in delays.items():
@@ -85,7 +85,7 @@ def interruption(
     return sweep.write()
 
 
-def succession(path: Path, slower: float = 1.1, verdict: str = "pass", leaderless: float = 1000) -> Results:
+def succession(path: Path, slower: float = 1.1, verdict: str = "pass", leaderless: float = 1000) -> Study:
     sweep = Sweep(path / "E18")
     for kind in ("without", "with"):
         for number, seed in enumerate(SEEDS):
@@ -98,7 +98,7 @@ def succession(path: Path, slower: float = 1.1, verdict: str = "pass", leaderles
 
 def observing(
     path: Path, saturates_at: int = 1000, double: float = 1.05, working: float = 1.0, served: float = 2.0
-) -> Results:
+) -> Study:
     """At twice the rate `served` times the reads end well, and the leader sends `double` as much."""
     sweep = Sweep(path / "E19")
     for load in ("saturating", "single", "double"):
@@ -117,7 +117,7 @@ def observing(
     return sweep.write()
 
 
-def feeding(path: Path, egress: Mapping[str, float] | None = None, waits: Mapping[str, float] | None = None) -> Results:
+def feeding(path: Path, egress: Mapping[str, float] | None = None, waits: Mapping[str, float] | None = None) -> Study:
     egress = {"leader": 9000, "secretary": 4000, "follower": 3000, **(egress or {})}
     waits = {"leader": 80, "secretary": 85, "follower": 90, **(waits or {})}
     sweep = Sweep(path / "E20")
@@ -134,7 +134,7 @@ def feeding(path: Path, egress: Mapping[str, float] | None = None, waits: Mappin
     return sweep.write()
 
 
-def acknowledging(path: Path, added: float = 1.0, seeds: tuple[str, ...] = SEEDS) -> Results:
+def acknowledging(path: Path, added: float = 1.0, seeds: tuple[str, ...] = SEEDS) -> Study:
     sweep = Sweep(path / "E21")
     for kind in ("direct", "carried"):
         for number, seed in enumerate(seeds):
@@ -147,7 +147,7 @@ def acknowledging(path: Path, added: float = 1.0, seeds: tuple[str, ...] = SEEDS
     return sweep.write()
 
 
-def crossing(path: Path, ours: float = 1.0, paper: float = 0.1) -> Results:
+def crossing(path: Path, ours: float = 1.0, paper: float = 0.1) -> Study:
     sweep = Sweep(path / "E16")
     for delay in ("0", "50"):
         for system, factor in (("raft", 1.0), ("geo-raft", ours), ("geo-raft-paper", paper)):
@@ -158,7 +158,7 @@ def crossing(path: Path, ours: float = 1.0, paper: float = 0.1) -> Results:
     return sweep.write()
 
 
-def racing(path: Path, free: float = 0.9, narrow: float = 0.6) -> Results:
+def racing(path: Path, free: float = 0.9, narrow: float = 0.6) -> Study:
     sweep = Sweep(path / "E22")
     for card, factor in (("free", free), ("narrow", narrow)):
         for secretaries in ("0", "2"):
@@ -169,7 +169,7 @@ def racing(path: Path, free: float = 0.9, narrow: float = 0.6) -> Results:
     return sweep.write()
 
 
-def showing(path: Path, voters: int = 4, trigger: str = "crash", verdict: str = "pass") -> Results:
+def showing(path: Path, voters: int = 4, trigger: str = "crash", verdict: str = "pass") -> Study:
     sweep = Sweep(path / "E23")
     for demonstration in ("election", "membership"):
         for seed in SEEDS:
@@ -182,7 +182,7 @@ def showing(path: Path, voters: int = 4, trigger: str = "crash", verdict: str = 
     return sweep.write()
 
 
-def half_a_year(path: Path, verdict: str = "pass", days: int = 180) -> Results:
+def half_a_year(path: Path, verdict: str = "pass", days: int = 180) -> Study:
     sweep = Sweep(path / "E12")
     for seed in SEEDS:
         epochs = [{"start_s": 86400 * day, "offered": 9, "ok": 9, "revocations": day % 2} for day in range(days)]

@@ -10,7 +10,7 @@ from typing import Any
 
 from sweeps import _write
 
-from eraft_analysis.results.rows import COLUMNS
+from eraft_analysis.results.sweep_table import COLUMNS
 from eraft_analysis.traces.cells import escaped
 
 RATE = "workload[0].rate"

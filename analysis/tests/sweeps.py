@@ -13,7 +13,8 @@ from pictures import cut_off, overlaps, words
 
 from eraft_analysis.plots import theme
 from eraft_analysis.reproduce.experiment import Experiment, Row, rows
-from eraft_analysis.results.rows import COLUMNS, Results
+from eraft_analysis.results.study import Study, load_table
+from eraft_analysis.results.sweep_table import COLUMNS
 from eraft_analysis.traces.schema import COUNT, NUMBER, SCHEMAS
 
 SEEDS = ("1", "2", "3", "4", "5")
@@ -55,24 +56,24 @@ class Sweep:
         neutral = {column: "" for column in COLUMNS} | {"verdict": "pass", "measured_s": "10", "ok": "9"}
         self.rows.append({**neutral, "run": name, **axes, **{key: str(value) for key, value in cells.items()}})
 
-    def write(self) -> Results:
+    def write(self) -> Study:
         """Write the table and read it back."""
         header = ["run", *(name for name in self.rows[0] if name not in COLUMNS), *COLUMNS[1:]]
         with (self.directory / "sweep.csv").open("w", newline="") as file:
             writer = csv.DictWriter(file, header, lineterminator="\n")
             writer.writeheader()
             writer.writerows(self.rows)
-        results = Results.read(self.directory, _no_warning)
+        results = load_table(self.directory, _no_warning)
         assert results is not None
         return results
 
 
-def plan(results: Results) -> None:
+def plan(results: Study) -> None:
     """Leave what a plan whose tasks were run one by one leaves, in place of the table."""
     tasks = []
     for row in results:
         values = {name: text for name, text in row.cells.items() if name not in COLUMNS}
-        tasks.append({"run": row["run"], "values": list(values.values())})
+        tasks.append({"run": row.name, "values": list(values.values())})
         operations = {"site": "all", "offered": 9, "ok": 9, "failed": 0, "unknown": 0, "goodput_per_s": 9}
         write = {name.removeprefix("write_"): row[name] for name in ("write_p50_ms", "write_p95_ms")}
         summary = {
@@ -83,23 +84,23 @@ def plan(results: Results) -> None:
             "unavailable_ms": 0,
             "operations": [{**operations, "operation": "update", **write}, {**operations, "operation": "all"}],
         }
-        path = row.directory / row["run"] / "manifest.json"
+        path = row.path / "manifest.json"
         path.write_text(json.dumps({**json.loads(path.read_text()), "verdict": "pass", "summary": summary}))
-    (results.directory / "plan.json").write_text(json.dumps({"axes": list(values), "tasks": tasks}))
-    (results.directory / "sweep.csv").unlink()
+    (row.path.parent / "plan.json").write_text(json.dumps({"axes": list(values), "tasks": tasks}))
+    (row.path.parent / "sweep.csv").unlink()
 
 
-def verdicts(experiment: Experiment, results: Results | None) -> list[str]:
+def verdicts(experiment: Experiment, results: Study | None) -> list[str]:
     """What is said of each claim, in order."""
     return [row.verdict for row in judged(experiment, results)]
 
 
-def judged(experiment: Experiment, results: Results | None) -> list[Row]:
+def judged(experiment: Experiment, results: Study | None) -> list[Row]:
     """The rows of the table of an experiment."""
     return rows(experiment, results)
 
 
-def check_figure(experiment: Experiment, results: Results) -> None:
+def check_figure(experiment: Experiment, results: Study) -> None:
     """The figure names its experiment, and no text is hidden."""
     with theme.applied():
         figure = experiment.draw(results)

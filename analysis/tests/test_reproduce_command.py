@@ -13,9 +13,12 @@ from mechanisms import acknowledging, crossing, observing
 from sweeps import Sweep, plan, verdicts
 
 from eraft_analysis.cli import main
-from eraft_analysis.reproduce import command
-from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.reproduce import command, figures
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16, e21
 from eraft_analysis.reproduce.remarks import seen
+from eraft_analysis.reproduce.results import Results
+from eraft_analysis.reproduce.verdicts import NotComparableError
 
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
 
@@ -39,11 +42,11 @@ def test_real_processes_are_set_beside_the_simulation(tmp_path: Path, capsys: py
 
 def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
     results = acknowledging(tmp_path)
-    for row in results.rows[:2]:
-        manifest = row.directory / row["run"] / "manifest.json"
+    for row in results.members[:2]:
+        manifest = row.path / "manifest.json"
         remark = '"remarks": ["No read found a value."], "format": 2'
         manifest.write_text(manifest.read_text().replace('"format": 2', remark))
-    old = results.rows[2].directory / results.rows[2]["run"] / "manifest.json"
+    old = results.members[2].path / "manifest.json"
     old.write_text(old.read_text().replace('"format": 2', '"format": 1'))
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
     said = "No read found a value (2 of 10 runs); 1 of 10 runs recorded in format 1, by an earlier version"
@@ -52,8 +55,8 @@ def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
 
 def test_overloaded_runs_share_one_remark(tmp_path: Path) -> None:
     results = acknowledging(tmp_path)
-    for number, row in enumerate(results.rows[:4]):
-        manifest = row.directory / row["run"] / "manifest.json"
+    for number, row in enumerate(results.members[:4]):
+        manifest = row.path / "manifest.json"
         remark = f'"remarks": ["{10 + number} of 20 operations did not succeed"], "format": 2'
         manifest.write_text(manifest.read_text().replace('"format": 2', remark))
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
@@ -71,10 +74,10 @@ def test_runs_of_format_1_are_looked_at_for_voters_that_never_caught_up(tmp_path
     sweep.add(
         {"seed": "1"}, {"warmup": "5s"}, {"traffic": traffic, "elections": [{"term": 1}], "availability": [counts]}
     )
-    run = sweep.write().rows[0].traces
+    run = sweep.write().members[0].run
     assert list(seen(run)) == ["no read succeeded", "b never applied what was committed when the warm-up ended"]
     sweep.add({"seed": "2"}, {}, {"availability": [{**counts, "ok": 2}]})
-    assert list(seen(sweep.write().rows[1].traces)) == ["no read found a value: nothing was written"]
+    assert list(seen(sweep.write().members[1].run)) == ["no read found a value: nothing was written"]
 
 
 def test_an_experiment_without_results_says_so() -> None:
@@ -174,3 +177,43 @@ def test_a_rule_that_passes_the_placebo_fails_the_command(tmp_path: Path, monkey
     lax = replace(claim, judge=replace(claim.judge, bounds=(0.99, 100)))
     monkeypatch.setattr(command, "EXPERIMENTS", (replace(e16.EXPERIMENT, claims=(lax,)),))
     assert main(["reproduce", str(tmp_path), "--formats=svg"]) == 1
+
+
+def test_a_remark_stays_text_in_markdown(tmp_path: Path) -> None:
+    manifest = acknowledging(tmp_path).members[0].path / "manifest.json"
+    manifest.write_text(manifest.read_text().replace('"format"', r'"remarks": ["<b> *x* |\ny"], "format"'))
+    assert command.reproduce(tmp_path, ["E1"], [], print) == 0
+    assert r"| \<b\> \*x\* \| y (1 of 10 runs) |" in (tmp_path / "verdicts.md").read_text()
+
+
+def test_figures_take_a_style(tmp_path: Path) -> None:
+    acknowledging(tmp_path)
+    assert command.reproduce(tmp_path, [], ["pdf"], print, style="ieee") == 0
+    assert b"STIXGeneral" in (tmp_path / "E21.pdf").read_bytes()
+    with pytest.raises(AnalysisError, match="found no style nature"):
+        command.reproduce(tmp_path, [], ["pdf"], print, style="nature")
+
+
+def test_a_missing_run_does_not_shift_the_bars(tmp_path: Path) -> None:
+    results = acknowledging(tmp_path)
+    last = results.where(acknowledgements=results.values("acknowledgements")[1])
+    assert list(figures.bars(last, "acknowledgements", figures.column("ok")).x) == [1]
+
+
+def test_the_released_results_type_still_works(tmp_path: Path) -> None:
+    study = acknowledging(tmp_path)
+    results = Results.read(tmp_path / "E21", print)
+    assert verdicts(e21.EXPERIMENT, results) == verdicts(e21.EXPERIMENT, study)
+    carried, direct = (results.sound().where(acknowledgements=kind) for kind in ("carried", "direct"))
+    assert carried.ratio(direct, "write_p50_ms").mean == pytest.approx(1.011, abs=0.001)
+    assert results.like(direct).rows == direct.rows
+    assert direct.split("run", "prefix", "last").mean("last").mean == 3
+    row = direct.rows[0]
+    assert (row.axes, row.traces.path, row.positive("ok")) == (
+        ["acknowledgements", "seed"],
+        row.directory / row["run"],
+        9,
+    )
+    for missing in (lambda: results.where(seed="9"), lambda: row["nothing"], lambda: row.number("cost_usd")):
+        with pytest.raises(NotComparableError):
+            missing()

@@ -21,7 +21,8 @@ from eraft_analysis.reproduce.experiments import EXPERIMENTS, e09, e25
 from eraft_analysis.reproduce.goodput import affordable
 from eraft_analysis.reproduce.searches import ANY_VOTERS, EQUAL, LEADER_READS, STALE_READS
 from eraft_analysis.reproduce.verdicts import kind
-from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.loading import row_member
+from eraft_analysis.results.study import Study
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
@@ -36,18 +37,18 @@ def axis(name: str, key: str) -> list[str]:
     return [str(case) for case in spec(name)["sweep"][key]]
 
 
-def answered(path: Path, column: str, value: Callable[..., float | None], cases=("reference", "other")) -> Results:
+def answered(path: Path, column: str, value: Callable[..., float | None], cases=("reference", "other")) -> Study:
     variants = [each.name for each in (EQUAL, ANY_VOTERS, STALE_READS, LEADER_READS, *e09.ABLATIONS)] + [
         "follower relays"
     ]
     rows = []
     for case, variant, family, seed in product(cases, variants, FAMILIES, SEEDS):
         cells = {"case": case, "variant": variant, "family": family, "seed": seed, "verdict": "pass", "remarks": ""}
-        rows.append(RunRow(path, cells | {column: str(value(case, variant, family) or "")}))
-    return Results(path, rows)
+        rows.append(row_member(path, cells | {"run": "", column: str(value(case, variant, family) or "")}))
+    return Study(rows, print)
 
 
-def costing(path: Path, **costs: float | None) -> Results:
+def costing(path: Path, **costs: float | None) -> Study:
     def cost(case, variant, family):
         return (
             (0.5 if case == "other" or variant == "no secretaries" else 0.155)
@@ -58,11 +59,11 @@ def costing(path: Path, **costs: float | None) -> Results:
     return answered(path, "usd_per_day", cost)
 
 
-def serving(path: Path) -> Results:
+def serving(path: Path) -> Study:
     return answered(path, "goodput_per_s", lambda case, variant, family: 2250 if family == "geo-raft" else 250)
 
 
-def growing(path: Path) -> Results:
+def growing(path: Path) -> Study:
     sweep = Sweep(path)
     for design in axis("E10", "design"):
         step = 5 if design.startswith("multi") else 2 if design == "learners" else 1
@@ -74,7 +75,7 @@ def growing(path: Path) -> Results:
 
 def scaling(
     path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, largest: int = 2000, slo: str = "400ms"
-) -> Results:
+) -> Study:
     sweep = Sweep(path)
     for cluster in axis("E13", "cluster"):
         if (nodes := int(cluster.rpartition("-")[2])) > largest:
@@ -93,7 +94,7 @@ def scaling(
     return sweep.write()
 
 
-def fifty_days(path: Path) -> Results:
+def fifty_days(path: Path) -> Study:
     sweep = Sweep(path)
     for design in axis("E7", "design"):
         read, write = {"raft": (560, 320), "mult": (190, 180), "geo-": (100, 100)}[design[:4]]
@@ -104,10 +105,10 @@ def fifty_days(path: Path) -> Results:
     return sweep.write()
 
 
-def as_published(name: str, figure: str) -> Callable[[Path], Results]:
+def as_published(name: str, figure: str) -> Callable[[Path], Study]:
     """The published curves of E1 to E6 as runs."""
 
-    def make(path: Path) -> Results:
+    def make(path: Path) -> Study:
         sweep, cases = Sweep(path), spec(name)["sweep"]
         if "cluster" in cases:
             grid = [({"cluster": case}, case, int(case.rpartition("-")[2])) for case in cases["cluster"]]
@@ -126,7 +127,7 @@ def as_published(name: str, figure: str) -> Callable[[Path], Results]:
     return make
 
 
-def mixing(path: Path) -> Results:
+def mixing(path: Path) -> Study:
     sweep = Sweep(path)
     for design in axis("E14", "design"):
         for mix in axis("E14", "mix"):
@@ -135,7 +136,7 @@ def mixing(path: Path) -> Results:
     return sweep.write()
 
 
-CASES: dict[str, tuple[Callable[[Path], Results], float]] = {
+CASES: dict[str, tuple[Callable[[Path], Study], float]] = {
     "E1": (as_published("E1", "electTime"), 31164 / 32488),
     "E2": (as_published("E2", "consensusTime"), 29664 / 23178),
     "E3": (as_published("E3", "delay-read"), 5036 / 3778),
@@ -187,6 +188,11 @@ def test_a_number_that_plain_raft_reaches_too_is_not_reproduced(tmp_path: Path) 
     assert verdict(learners=0.6) == verdict(raft=None, learners=None, relays=None) == "reproduced"
 
 
+def test_the_reference_is_the_first_case_even_if_cases_are_numbers(tmp_path: Path) -> None:
+    results = answered(tmp_path, "usd_per_day", lambda case, *_: float(case), cases=("9", "3"))
+    assert set(e09.cost(EQUAL, FAMILIES)(results).values()) == {9}
+
+
 def test_a_headline_has_its_range(tmp_path: Path) -> None:
     assert judged(BY_ID["E9"], costing(tmp_path))[0].remarks.endswith("range: 50 (other) to 84.5 (reference)")
 
@@ -220,6 +226,7 @@ def test_the_map_names_the_simplest_of_the_cheapest_that_meet_the_slo(tmp_path: 
     }
     results = answered(tmp_path, "usd_per_day", lambda cell, _, family: cells[cell].get(family), cells)
     assert [e25.winner(e25.costs(results, cell)) for cell in cells] == ["relays", None, "geo-raft", "geo-raft"]
+    assert e25.winner({"geo-raft": 0.995, "relays": 1}) == "relays"
     check_figure(BY_ID["E25"], results)
 
 

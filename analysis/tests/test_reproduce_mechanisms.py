@@ -22,10 +22,10 @@ from mechanisms import (
 from sweeps import check_figure, verdicts
 
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
-MAKERS: dict[str, Callable[..., Results]] = {
+MAKERS: dict[str, Callable[..., Study]] = {
     "E12": half_a_year, "E15": offload, "E16": lambda path, **changes: crossing(path, **{"ours": 0.5, **changes}),
     "E17": interruption, "E18": succession, "E19": observing, "E20": feeding, "E21": acknowledging, "E22": racing,
     "E23": showing,

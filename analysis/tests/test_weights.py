@@ -20,7 +20,7 @@ from eraft_analysis.report.summary import summarise
 from eraft_analysis.report.sweeps import SweepSection
 from eraft_analysis.reproduce.experiments.traces import unserved
 from eraft_analysis.results.comparison import comparisons, rows
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import load_table
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.run import ALL, Run
 from eraft_analysis.traces.totals import Totals, percentile, weighted_percentiles
@@ -216,9 +216,9 @@ def test_the_results_that_a_sweep_adds_are_no_axes(tmp_path: Path, warnings: lis
     file = made.directory / "sweep.csv"
     added = (",remarks,within_slo_ratio,simulated_s,goodput_per_s_se", ",,0.5,33,1.5", ",,0.6,34,2.5")
     file.write_text("".join(f"{line}{more}\n" for line, more in zip(file.read_text().split(), added, strict=True)))
-    results = Results.read(made.directory, warnings.append)
+    results = load_table(made.directory, warnings.append)
     assert results is not None
-    assert {row.settings for row in results} == {frozenset({("policy", "static")})}
+    assert all(row.labels == {"policy": "static"} for row in results)
     section = SweepSection(made.directory, 1, warnings.append)
     assert section.columns[:5] == ["policy", "seed", "verdict", "goodput/s ± standard error", "within SLO %"]
     assert section.rows[0][3:5] == ["100 ± 1.5", "50.00"]

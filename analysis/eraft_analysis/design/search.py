@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain, islice, takewhile, zip_longest
 
@@ -40,12 +40,17 @@ class Answer:
         return min((trial for trial in self.trials if trial.is_confirmed), key=lambda trial: trial.cost, default=None)
 
 
+def winner(found: Mapping[str, float]) -> str | None:
+    """The simplest family among those that tie for the lowest cost, given each one's cost; None if there is none."""
+    tied = (family for family, cost in found.items() if cost <= (1 + TIE) * min(found.values()))
+    return min(tied, key=FAMILIES.index, default=None)
+
+
 def cheapest(answers: Iterable[Answer]) -> Trial | None:
-    """The best design of the simplest family among those that tie for the lowest cost."""
-    found = sorted(
-        filter(None, (answer.best for answer in answers)), key=lambda trial: FAMILIES.index(trial.design.family)
-    )
-    return next((trial for trial in found if trial.cost <= (1 + TIE) * min(each.cost for each in found)), None)
+    """The best design of the `winner`."""
+    trials = sorted(filter(None, (answer.best for answer in answers)), key=lambda trial: trial.cost)
+    family = winner({trial.design.family: trial.cost for trial in reversed(trials)})
+    return next((trial for trial in trials if trial.design.family == family), None)
 
 
 def closest(answers: Iterable[Answer]) -> Trial | None:

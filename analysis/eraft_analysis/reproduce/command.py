@@ -17,7 +17,8 @@ from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULA
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results import planned
+from eraft_analysis.results.study import Study, load_table
 from eraft_analysis.traces.load import Warn
 
 _SEARCHES = {experiment.id: experiment.search for experiment in EXPERIMENTS if experiment.search}
@@ -31,11 +32,14 @@ def reproduce(
     runner: Runner | None = None,
     world: str = SIMULATED,
     check: bool = False,
+    *,
+    style: str | None = None,
 ) -> int:
     """Run, plot and print the named experiments, or all; returns the exit code.
 
     The tables always cover every experiment that has results in the directory.
     """
+    look = theme.named(style)
     known = [experiment.id for experiment in EXPERIMENTS]
     for name in ids:
         if name not in known:
@@ -47,7 +51,7 @@ def reproduce(
         failures = [] if runner is None else _run(runner, chosen, directory, world, warn)
         if not directory.is_dir():
             raise AnalysisError(f"{directory}: there is no such directory")
-        table, found = _evaluate(directory, chosen, formats, warn)
+        table, found = _evaluate(directory, chosen, formats, look, warn)
         print(report.as_text([row for row in table if (row.id in ids if ids else row.verdict != NOT_RUN)]))
         print(controls.summary([each.placebo for each in found], [each.swapped for each in found]))
         failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
@@ -85,24 +89,24 @@ def _simulate(runner: Runner, warn: Warn, name: str, out: Path, **how: bool) -> 
     )
 
 
-def _results(directory: Path, warn: Warn) -> Results | None:
+def _results(directory: Path, warn: Warn) -> Study | None:
     if directory.name not in _SEARCHES:
-        return Results.read(directory, warn)
-    results = Results.read(directory, warn, searches.FILE, searches.COLUMNS)
+        return load_table(directory, warn)
+    results = load_table(directory, warn, searches.FILE, searches.COLUMNS)
     if results is None and (directory / "sweep.csv").exists():
         warn(f"{directory} has a sweep, which is not judged: `eraft reproduce {directory.name}` searches the designs")
     return results
 
 
 def _evaluate(
-    directory: Path, drawn: Sequence[Experiment], formats: Sequence[str], warn: Warn
+    directory: Path, drawn: Sequence[Experiment], formats: Sequence[str], style: theme.Style, warn: Warn
 ) -> tuple[list[Row], list[controls.Control]]:
     table: list[Row] = []
     found: list[controls.Control] = []
-    with theme.applied():
+    with theme.applied(style):
         for experiment in EXPERIMENTS:
             results = _results(directory / experiment.sweep, warn)
-            judged = rows(experiment, results, Results.planned(directory / LOCAL / experiment.sweep))
+            judged = rows(experiment, results, planned.load(directory / LOCAL / experiment.sweep, warn))
             table += judged
             if results is None:
                 continue

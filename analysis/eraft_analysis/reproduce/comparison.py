@@ -6,12 +6,14 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from statistics import fmean
 
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.reproduce.runs import passed
 from eraft_analysis.reproduce.verdicts import Finding, NoDesignError, NotComparableError, number, within
-from eraft_analysis.results.rows import Results, RunRow
 from eraft_analysis.results.statistics import Interval, interval
+from eraft_analysis.results.study import Member, Study
 
 #: One system's result for each seed.
-Measure = Callable[[Results], dict[str, float]]
+Measure = Callable[[Study], dict[str, float]]
 
 
 def gain(treatment: float, baseline: float) -> float:
@@ -29,14 +31,14 @@ def saving(treatment: float, baseline: float) -> float:
     return 100 * (1 - treatment / baseline)
 
 
-def per_seed(results: Results, value: Callable[[Results], float]) -> dict[str, float]:
+def per_seed(results: Study, value: Callable[[Study], float]) -> dict[str, float]:
     """Evaluate the runs of each seed; raises NotComparableError if one failed: omitting it could favour a side."""
-    if len(results.sound()) < len(results):
-        raise NotComparableError(f"{len(results) - len(results.sound())} runs failed or broke a check")
+    if len(passed(results)) < len(results):
+        raise NotComparableError(f"{len(results) - len(passed(results))} runs failed or broke a check")
     return {seed: value(results.where(seed=seed)) for seed in results.values("seed")}
 
 
-def mean_of(value: Callable[[RunRow], float], **where: str) -> Measure:
+def mean_of(value: Callable[[Member], float], **where: str) -> Measure:
     """The mean of a value over the selected runs of each seed."""
     return lambda results: per_seed(results.where(**where), lambda rows: fmean(map(value, rows)))
 
@@ -51,13 +53,13 @@ class Comparison:
     bounds: tuple[float, float]
     unit: str
     #: Says why the runs understate the treatment, if they do: then they cannot refute the claim.
-    handicap: Callable[[Results], str | None] | None = None
+    handicap: Callable[[Study], str | None] | None = None
     #: Raft without secretaries or observers. If it gets most of the advantage too, they do not explain it.
     control: Measure | None = None
     #: The same comparison under other assumptions, by name.
-    cases: Callable[[Results], dict[str, Comparison]] | None = None
+    cases: Callable[[Study], dict[str, Comparison]] | None = None
 
-    def __call__(self, results: Results) -> Finding:
+    def __call__(self, results: Study) -> Finding:
         """Decide the claim."""
         ours, theirs = self.treatment(results), self.baseline(results)
         found = within(self._paired(ours, theirs), *self.bounds, "the result")
@@ -70,23 +72,23 @@ class Comparison:
                 found = replace(found, why=f"the number holds, but Raft without the paper's roles gets {number(plain)}")
         return replace(found, note=note + self._range(results))
 
-    def _control_effect(self, results: Results) -> float | None:
+    def _control_effect(self, results: Study) -> float | None:
         try:
             return self._paired(self.control(results), self.baseline(results)).mean if self.control else None
         except NoDesignError:
             return None
 
-    def _range(self, results: Results) -> str:
+    def _range(self, results: Study) -> str:
         found, missing = [], ""
         for name, comparison in self.cases(results).items() if self.cases else ():
             try:
                 found.append((comparison.measure(results).mean, name))
-            except NotComparableError as reason:
+            except (NotComparableError, AnalysisError) as reason:
                 missing += f"; {name}: {reason}"
         ends = [f"{number(value)} ({name})" for value, name in (min(found), max(found))] if len(found) > 1 else []
         return (f"; range: {' to '.join(ends)}" if ends else "") + missing
 
-    def measure(self, results: Results) -> Interval:
+    def measure(self, results: Study) -> Interval:
         """The effect, without a verdict."""
         return self._paired(self.treatment(results), self.baseline(results))
 
@@ -102,7 +104,7 @@ class Comparison:
     def placebo(self) -> Comparison:
         """The baseline in place of the treatment. Each seed gets the next seed's result, so that noise remains."""
 
-        def rotated(results: Results) -> dict[str, float]:
+        def rotated(results: Study) -> dict[str, float]:
             found = self.baseline(results)
             values = list(found.values())
             return dict(zip(found, values[1:] + values[:1], strict=True))

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from eraft_analysis.reproduce.comparison import Comparison
 from eraft_analysis.reproduce.experiment import Row, decide
 from eraft_analysis.reproduce.verdicts import REPRODUCED, kind
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 FILE = "placebo.csv"
 COLUMNS = ("id", "claim", "mode", "verdict", "placebo", "swapped")
@@ -31,7 +31,7 @@ class Control:
         return self.placebo == REPRODUCED or self.verdict == self.swapped == REPRODUCED
 
 
-def controls(rows: Sequence[Row], results: Results) -> list[Control]:
+def controls(rows: Sequence[Row], results: Study) -> list[Control]:
     """The controls of the claims of a difference among an experiment's rows."""
     found = []
     for row in rows:

@@ -10,9 +10,10 @@ from matplotlib.figure import Figure
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.remarks import remarks
+from eraft_analysis.reproduce.runs import same_settings
 from eraft_analysis.reproduce.searches import Record, Source
 from eraft_analysis.reproduce.verdicts import SEEDS, Finding, NotComparableError, number, spread
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 #: All systems have the same machines, prices, read path and consistency.
 FAIR = "fair"
@@ -39,7 +40,7 @@ class Claim:
     #: The published value, or what we expect where none was published.
     published: str
     #: Raises NotComparableError when the runs cannot decide. A claim of a difference must be a `Comparison`.
-    judge: Callable[[Results], Finding]
+    judge: Callable[[Study], Finding]
     mode: str = FAIR
     source: str = OURS
 
@@ -60,12 +61,12 @@ class Experiment:
     title: str
     claims: tuple[Claim, ...]
     #: Draws the figure; raises NotComparableError when the results lack what it needs.
-    draw: Callable[[Results], Figure]
+    draw: Callable[[Study], Figure]
     #: The experiment whose sweep holds the results, when it is another one.
     shares: str | None = None
     headline: Headline | None = None
     #: The numbers behind the figure, header first.
-    table: Callable[[Results], list[list[str]]] | None = None
+    table: Callable[[Study], list[list[str]]] | None = None
     #: Produces the results in place of a sweep.
     search: Callable[[Source], Task[list[Record]]] | None = None
 
@@ -91,7 +92,7 @@ class Row:
     real: str = ""
 
 
-def rows(experiment: Experiment, results: Results | None, real: Results | None = None) -> list[Row]:
+def rows(experiment: Experiment, results: Study | None, real: Study | None = None) -> list[Row]:
     """Judge every claim of an experiment; without results none can be.
 
     `real` are runs with real processes. They are compared with the simulated ones, and judged when there are no others.
@@ -99,17 +100,17 @@ def rows(experiment: Experiment, results: Results | None, real: Results | None =
     judged, world = (results, SIMULATED) if results is not None else (real, LOCAL)
     if judged is None:
         return [Row(experiment.id, claim, None, NOT_RUN) for claim in experiment.claims]
-    said = "; ".join(remarks(judged))
-    found = [replace(_row(experiment, claim, judged, said), world=world) for claim in experiment.claims]
+    caveats = "; ".join(remarks(judged))
+    found = [replace(_row(experiment, claim, judged, caveats), world=world) for claim in experiment.claims]
     if results is None or real is None:
         return found
-    return [replace(row, real=_beside(row.claim, results, real)) for row in found]
+    return [replace(row, real=_real_against_simulated(row.claim, results, real)) for row in found]
 
 
-def _beside(claim: Claim, simulated: Results, real: Results) -> str:
+def _real_against_simulated(claim: Claim, simulated: Study, real: Study) -> str:
     """How far real processes and the simulation of the same settings are apart; empty if the claim needs more runs."""
     try:
-        found, twin = (decide(claim.judge, results)[0] for results in (real, simulated.like(real)))
+        found, twin = (decide(claim.judge, results)[0] for results in (real, same_settings(simulated, real)))
     except NotComparableError:
         return ""
     if found is None or twin is None:
@@ -119,13 +120,13 @@ def _beside(claim: Claim, simulated: Results, real: Results) -> str:
     return f"{spread(ours)}, simulated {number(alike.mean)}{apart}"
 
 
-def _row(experiment: Experiment, claim: Claim, results: Results, said: str) -> Row:
+def _row(experiment: Experiment, claim: Claim, results: Study, caveats: str) -> Row:
     finding, verdict = decide(claim.judge, results)
-    remarks = "; ".join(text for text in (finding.note if finding else "", said) if text)
+    remarks = "; ".join(text for text in (finding.note if finding else "", caveats) if text)
     return Row(experiment.id, claim, finding, verdict, remarks)
 
 
-def decide(judge: Callable[[Results], Finding], results: Results) -> tuple[Finding | None, str]:
+def decide(judge: Callable[[Study], Finding], results: Study) -> tuple[Finding | None, str]:
     """Apply a rule; returns what it measured, and the verdict."""
     try:
         finding = judge(results)

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts import model, render
 from eraft_analysis.reproduce.comparison import Comparison, Measure
 from eraft_analysis.reproduce.verdicts import NotComparableError, number
-from eraft_analysis.results.rows import Results
 from eraft_analysis.results.statistics import Interval, interval
+from eraft_analysis.results.study import Study
 
 
 class Panel(NamedTuple):
@@ -20,7 +23,7 @@ class Panel(NamedTuple):
     quantity: str
     bars: Mapping[str, Measure | Comparison]
 
-    def values(self, results: Results) -> dict[str, Interval | None]:
+    def values(self, results: Study) -> dict[str, Interval | None]:
         """None where no design meets the SLO."""
         found: dict[str, Interval | None] = {}
         for label, bar in self.bars.items():
@@ -28,41 +31,24 @@ class Panel(NamedTuple):
                 found[label] = (
                     bar.measure(results) if isinstance(bar, Comparison) else interval(list(bar(results).values()))
                 )
-            except NotComparableError:
+            except (NotComparableError, AnalysisError):
                 found[label] = None
         return found
 
 
-def draw(title: str, panels: Sequence[Panel], results: Results) -> Figure:
+def draw(title: str, panels: Sequence[Panel], results: Study) -> Figure:
     """One panel below the other."""
-    heights = [len(panel.bars) for panel in panels]
-    made = frame.titled(
-        title, "whiskers: 95 %, with several seeds", height=0.3 + 0.55 * len(panels) + 0.17 * sum(heights)
-    )
-    for index, (axes, panel) in enumerate(
-        zip(made.subplots(len(panels), height_ratios=heights, squeeze=False)[:, 0], panels, strict=True)
-    ):
-        for line, value in enumerate(panel.values(results).values()):
-            if value is not None:
-                axes.barh(
-                    line,
-                    value.mean,
-                    0.7,
-                    xerr=value.half or None,
-                    color=theme.colour(index),
-                    error_kw={"elinewidth": 0.8},
-                )
-            text = "no design found" if value is None else f"{value.mean:,.{0 if value.mean >= 1000 else 2}f}"
-            end = 0 if value is None else max(0, value.mean + value.half)
-            axes.annotate(text, (end, line), (3, 0), textcoords="offset points", va="center", fontsize=7)
-        axes.set_yticks(range(len(panel.bars)), list(panel.bars), parse_math=False)
-        left, right = axes.get_xlim()
-        axes.set(xlabel=panel.quantity, xlim=(left, right + 0.18 * (right - left)), ylim=(len(panel.bars) - 0.4, -0.6))
-        axes.grid(axis="y", visible=False)
-    return made
+    drawn = []
+    for index, panel in enumerate(panels):
+        values = list(panel.values(results).values())
+        notes = [f"{one.mean:,.{0 if one.mean >= 1000 else 2}f}" if one else "no design found" for one in values]
+        bars = replace(model.Series.of("", "bars", range(len(values)), values, index), notes=notes)
+        drawn.append(model.Panel("", "", panel.quantity, [bars], categories=list(panel.bars)))
+    chart = model.Chart(title, "", drawn, context="95% confidence intervals where there are several seeds", columns=1)
+    return render.figure(chart, *theme.current())
 
 
-def table(panels: Sequence[Panel], results: Results) -> list[list[str]]:
+def table(panels: Sequence[Panel], results: Study) -> list[list[str]]:
     """The same numbers, header first."""
     lines = [["quantity", "of", "mean", "low", "high"]]
     for panel in panels:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import polars as pl
 
-from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.manifest import OLD
 from eraft_analysis.traces.run import ALL, READS, Run
 
@@ -18,7 +18,7 @@ _FAILURES = re.compile(r"^\d+ of \d+ operations")
 _MOST = 3
 
 
-def remarks(results: Results) -> list[str]:
+def remarks(results: Study) -> list[str]:
     """Give each remark on the runs once, with the number of runs that it concerns."""
     found: dict[str, int] = {}
     bad = sum(row["verdict"] in ("fail", "error") for row in results)
@@ -30,17 +30,17 @@ def remarks(results: Results) -> list[str]:
     told = [f"{remark} ({count} of {len(results)} runs)" for remark, count in list(found.items())[:_MOST]]
     if len(found) > _MOST:
         told.append(f"and {len(found) - _MOST} more")
-    old = sum("remarks" not in row.cells and row.traces.manifest.is_old for row in made)
+    old = sum("remarks" not in row.cells and row.run.manifest.is_old for row in made)
     if bad:
         told.insert(0, f"{bad} of {len(results)} runs failed or broke a check")
     return [*told, *([f"{old} of {len(results)} runs {OLD}"] if old else [])]
 
 
-def _of(row: RunRow) -> list[str]:
+def _of(row: Member) -> list[str]:
     # Reading a thousand manifests takes longer than everything else.
     if "remarks" in row.cells:
         return [remark for remark in row["remarks"].split("; ") if remark]
-    run = row.traces
+    run = row.run
     return [*run.manifest.remarks, *(seen(run) if run.manifest.is_old else ())]
 
 

@@ -6,6 +6,7 @@ import csv
 import io
 from collections.abc import Iterable, Sequence
 
+from eraft_analysis.plots.markup import markdown
 from eraft_analysis.reproduce import reference
 from eraft_analysis.reproduce.experiment import LOCAL, NOT_RUN, SOURCES, Row
 from eraft_analysis.reproduce.verdicts import number
@@ -53,7 +54,7 @@ def as_markdown(rows: Sequence[Row]) -> str:
             "| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |",
         ]
         for row in table:
-            name, claim, published, ours, low, high, *rest, _ = (cell.replace("|", "\\|") for cell in cells(row))
+            name, claim, published, ours, low, high, *rest, _ = map(markdown, cells(row))
             span = f"{low} to {high}" if low else ""
             lines.append(f"| {' | '.join([name, claim, published, ours, span, *rest])} |")
         lines.append("")

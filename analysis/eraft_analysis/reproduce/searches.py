@@ -18,7 +18,7 @@ from eraft_analysis.design.tasks import Task, together
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.comparison import Measure, per_seed
 from eraft_analysis.reproduce.verdicts import NoDesignError
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 from eraft_analysis.traces.load import Warn
 
 FILE = "answers.csv"
@@ -162,10 +162,10 @@ def best_of(
 ) -> Measure:
     """The best result among some families, by default in the reference case."""
 
-    def value(rows: Results) -> float:
+    def value(rows: Study) -> float:
         found = [row.number(column) for row in rows if row["family"] in families and row[column]]
         if not found:
             raise NoDesignError(f"no design of {' or '.join(families)} meets the SLO with {variant}")
         return choose(found)
 
-    return lambda results: per_seed(results.where(case=case or results.values("case")[0], variant=variant), value)
+    return lambda results: per_seed(results.where(case=case or results.members[0]["case"], variant=variant), value)

@@ -11,6 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.results.loading import row_member
+from eraft_analysis.results.study import Study
+from eraft_analysis.results.sweep_table import COLUMNS
+from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.run import ALL, READS
 
 PLAN = "plan.json"
@@ -18,8 +22,14 @@ _COUNTS = ("offered", "ok", "failed", "unknown", "goodput_per_s")
 _LATENCIES = ("p50_ms", "p95_ms", "p99_ms")
 
 
+def load(directory: Path, warn: Warn) -> Study | None:
+    """The complete runs of a plan; None if there is none."""
+    members = [row_member(directory, cells) for cells in table(directory, COLUMNS)]
+    return Study(members, warn) if members else None
+
+
 def table(directory: Path, columns: Sequence[str]) -> list[dict[str, str]]:
-    """A row for each task of the plan in a directory that has a run which went on to its end; none without a plan."""
+    """A row for each task of the plan in a directory that has a complete run; none without a plan."""
     path = directory / PLAN
     if not path.is_file():
         return []
@@ -42,7 +52,7 @@ def table(directory: Path, columns: Sequence[str]) -> list[dict[str, str]]:
 
 
 def _measures(manifest: Mapping[str, Any]) -> dict[str, str]:
-    """What a manifest says of a run, by the names that the table of a sweep has for it."""
+    """The results in a manifest, by their column names in `sweep.csv`."""
     summary = manifest["summary"]
     lines = [line for line in summary["operations"] if line["site"] == ALL]
     every = next(line for line in lines if line["operation"] == ALL)

@@ -81,12 +81,13 @@ class Study:
 
         A value is the sweep's text, such as `"50ms"`, or what the table shows, such as `0.05`.
         """
-        kept = set(range(len(self)))
-        for column, value in {**(values or {}), **more}.items():
+        kept, conditions = set(range(len(self))), {**(values or {}), **more}
+        for column, value in conditions.items():
             wanted = value if isinstance(value, Iterable) and not isinstance(value, str | Mapping) else [value]
             kept &= {index for one in wanted for index in self._matching(column, as_text(one))}
         if not kept:
-            raise AnalysisError("found no run with all of these values")
+            listed = ", ".join(f"{column}={value}" for column, value in conditions.items())
+            raise AnalysisError(f"found no run with all of these values: {listed}")
         return self.part(self.members[index] for index in sorted(kept))
 
     def _matching(self, column: str, wanted: str) -> set[int]:

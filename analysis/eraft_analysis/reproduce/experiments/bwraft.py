@@ -7,39 +7,37 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from statistics import fmean, median
 
+import numpy as np
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas, published
+from eraft_analysis.plots.charts.model import Panel, Series, extent
+from eraft_analysis.reproduce import figures, published
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain, mean_of, per_seed, reduction
 from eraft_analysis.reproduce.experiment import FAIR, FIGURE, PAPER, Claim, Experiment
+from eraft_analysis.reproduce.runs import by_cluster, throughput
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, plotted, within
-from eraft_analysis.results.rows import Results, RunRow
 from eraft_analysis.results.statistics import fit, interval
+from eraft_analysis.results.study import Member, Study
 
 #: The group sizes that are run, and the number of clients at the published peak.
 _SIZES, _PEAK = (5, 11, 21, 31), 200
 
 
-def _election_ms(row: RunRow) -> float:
+def _election_ms(row: Member) -> float:
     """The median time from candidacy to majority, of elections that took one round."""
-    elections = [each for each in row.traces.elections if each.rounds == 1 and each.trigger == "crash"]
+    elections = [each for each in row.run.elections if each.rounds == 1 and each.trigger == "crash"]
     if not elections:
-        raise NotComparableError(f"{row['run']} has no election of one round")
+        raise NotComparableError(f"{row.name} has no election of one round")
     return 1000 * median(each.won - each.started for each in elections)
 
 
-def _read_ms(row: RunRow) -> float:
+def _read_ms(row: Member) -> float:
     # The prototype's baseline sent reads through the log.
     return row.number("write_p50_ms" if row["system"] == "raft-paper" else "read_p50_ms")
 
 
-def _write_ms(row: RunRow) -> float:
+def _write_ms(row: Member) -> float:
     return row.number("write_p50_ms")
-
-
-def _throughput(row: RunRow) -> float:
-    return row.number("ok") / row.positive("measured_s")
 
 
 @dataclass(frozen=True)
@@ -49,21 +47,21 @@ class _Plot:
     id: str
     title: str
     figure: str
-    value: Callable[[RunRow], float]
+    value: Callable[[Member], float]
     #: geo-raft and its baseline, by mode.
     systems: dict[str, tuple[str, str]]
     shares: str | None = None
 
     @property
     def is_throughput(self) -> bool:
-        return self.value is _throughput
+        return self.value is throughput
 
     @property
     def axis(self) -> str:
         return "clients" if self.is_throughput else "voters"
 
-    def runs(self, results: Results) -> Results:
-        return results if self.is_throughput else results.split("cluster", "system", "voters")
+    def runs(self, results: Study) -> Study:
+        return results if self.is_throughput else by_cluster(results, "voters")
 
     def measure(self, system: str, **where: str) -> Measure:
         return lambda results: mean_of(self.value, system=system, **where)(self.runs(results))
@@ -94,7 +92,7 @@ class _Plot:
         raft = published.curves(self.figure)[published.RAFT].values
         target = _exponent([(size, raft[size]) for size in _SIZES])
 
-        def judge(results: Results) -> Finding:
+        def judge(results: Study) -> Finding:
             found = per_seed(
                 self.runs(results).where(system="raft"),
                 lambda rows: _exponent([(row.number("voters"), self.value(row)) for row in rows]),
@@ -103,27 +101,26 @@ class _Plot:
 
         return Claim(f"exponent of Raft's {self.title.lower()} in the group size", f"{target:.2f}", judge, FAIR, FIGURE)
 
-    def draw(self, results: Results) -> Figure:
-        made, (left, right) = canvas.figure(f"{self.id}: {self.title.lower()}", results, columns=2)
-        runs = self.runs(results)
+    def draw(self, results: Study) -> Figure:
+        systems = {name for pair in self.systems.values() for name in pair}
+        runs = self.runs(results).where(system=sorted(systems))
         xs = sorted(int(x) for x in runs.values(self.axis))
-        handles = []
-        for number, system in enumerate(dict.fromkeys(name for pair in self.systems.values() for name in pair)):
-            ys = [interval([self.value(row) for row in runs.where(system=system, **{self.axis: str(x)})]) for x in xs]
-            handles.append(canvas.points(left, xs, ys, system, number))
+        advantages = []
         for number, mode in enumerate(self.systems, 4):
             ys = [self.comparison(mode, (x,)).measure(results) for x in xs]
-            handles.append(canvas.points(right, xs, ys, f"advantage, {mode}", number))
+            advantages.append(Series.of(f"advantage, {mode}", "points", xs, ys, number))
         known = list(published.curves(self.figure)[published.RAFT].values)
-        label = f"published ({published.CREDIT})"
-        handles += right.plot(known, [self.advantage((x,)) for x in known], label=label, **canvas.BOUND)
-        unit = "Operations/s" if self.is_throughput else "Median (ms)"
-        left.set(xlabel=self.axis.capitalize(), ylabel=unit, ylim=(0, 1.05 * left.get_ylim()[1]))
-        right.set(xlabel=self.axis.capitalize(), ylabel="Advantage over Raft")
-        top = max(right.get_ylim()[1], 2)
-        canvas.log_axis(right.yaxis, [tick for tick in (0.5, 1, 2, 5, 10, 20, 50) if tick <= top])
-        frame.legend(made, handles)
-        return made
+        theirs = np.array([self.advantage((x,)) for x in known])
+        advantages.append(Series(f"published ({published.CREDIT})", "reference", np.array(known), theirs))
+        x_label, unit = self.axis.capitalize(), "Operations/s" if self.is_throughput else "Median (ms)"
+        # At least a factor of 2 either way, so that noise does not look like an advantage.
+        low, high = extent([one.y for one in advantages])
+        limits = (0.5 if low > 0.7 else None, 2 if high < 1.5 else None)
+        panels = [
+            Panel("", x_label, unit, figures.curves(runs, "system", self.axis, self.value)),
+            Panel("", x_label, "Advantage over Raft", advantages, y_log=True, y_limits=limits),
+        ]
+        return figures.figure(f"{self.id}: {self.title.lower()}", results, panels, "System, and geo-raft's advantage")
 
     def experiment(self, *claims: Claim) -> Experiment:
         return Experiment(self.id, self.title, claims, self.draw, self.shares)
@@ -143,12 +140,12 @@ _E2 = _Plot("E2", "Time to consensus", "consensusTime", _write_ms, _FAIR)
 _OTHERS = (
     _Plot("E3", "Read latency", "delay-read", _read_ms, _READS),
     _Plot("E4", "Write latency", "delay-write", _write_ms, _WRITES, shares="E3"),
-    _Plot("E5", "Read throughput", "throughput-read", _throughput, _READS),
-    _Plot("E6", "Write throughput", "throughput-write", _throughput, _WRITES),
+    _Plot("E5", "Read throughput", "throughput-read", throughput, _READS),
+    _Plot("E6", "Write throughput", "throughput-write", throughput, _WRITES),
 )
 
 
-def _same_election_time(results: Results) -> Finding:
+def _same_election_time(results: Study) -> Finding:
     return within(_E1.comparison(FAIR, _SIZES).measure(results), 0.9, 1.1, "the ratio")
 
 

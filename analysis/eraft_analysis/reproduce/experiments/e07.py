@@ -7,12 +7,12 @@ from functools import partial
 import polars as pl
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame, theme
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.plots.charts.model import Panel, Series
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import FAIR, FIGURE, PAPER, Claim, Experiment
 from eraft_analysis.reproduce.verdicts import plotted
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 #: Each baseline's median over Whitewater's, read off the figure and averaged over its three sizes.
 _PUBLISHED = {"read": {"Raft": 5.6, "Multi-Raft": 1.9}, "write": {"Raft": 3.2, "Multi-Raft": 1.8}}
@@ -23,19 +23,17 @@ def _median(kind: str, design: str) -> Measure:
     return mean_of(lambda row: row.number(f"{kind}_p50_ms"), design=design)
 
 
-def _draw(name: str, kind: str, results: Results) -> Figure:
-    made, panels = canvas.figure(f"{name}: {kind} latency over 50 days", results, columns=2)
-    handles = []
-    for axes, (mode, suffix) in zip(panels, _SUFFIXES.items(), strict=True):
+def _draw(name: str, kind: str, results: Study) -> Figure:
+    panels = []
+    for mode, suffix in _SUFFIXES.items():
+        lines = []
         for number, system in enumerate(("raft", "multi-raft", "geo-raft")):
             runs = results.where(design=system + suffix)
-            epochs = pl.concat(row.traces.trace("epochs", ["start_s", f"{kind}_p50_ms"]) for row in runs)
-            days, medians = epochs.group_by("start_s").mean().sort("start_s").to_numpy().T
-            handles += axes.plot(days / 86400, medians, color=theme.colour(number), label=system)
-        frame.panel_title(axes, mode)
-        axes.set(xlabel="Day", ylabel="Median (ms), mean over seeds", ylim=(0, 1.1 * axes.get_ylim()[1]))
-    frame.legend(made, handles)
-    return made
+            epochs = pl.concat(row.run.trace("epochs", ["start_s", f"{kind}_p50_ms"]) for row in runs)
+            starts, medians = epochs.group_by("start_s").mean().sort("start_s").to_numpy().T
+            lines.append(Series(system, "line", starts / 86400, medians, number))
+        panels.append(Panel(mode, "Day", "Median (ms), mean over seeds", lines))
+    return figures.figure(f"{name}: {kind} latency over 50 days", results, panels, "System")
 
 
 def _experiment(name: str, kind: str, shares: str | None) -> Experiment:

@@ -24,7 +24,7 @@ from eraft_analysis.reproduce.searches import (
     Variant,
 )
 from eraft_analysis.reproduce.verdicts import HELPS, claimed
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 _PUBLISHED = 84.5
 ABLATIONS = (
@@ -63,11 +63,11 @@ def _over_plain(variant: Variant, case: str | None = None) -> Comparison:
     return saves(cost(variant, GEO, case), cost(variant, PLAIN, case))
 
 
-def _range(results: Results) -> dict[str, Comparison]:
+def _range(results: Study) -> dict[str, Comparison]:
     return {case: _headline(EQUAL, EQUAL, case) for case in results.values("case")}
 
 
-def _panels(results: Results) -> list[Panel]:
+def _panels(results: Study) -> list[Panel]:
     bills = {family: cost(EQUAL, [family]) for family in FAMILIES}
     bills[f"{MULTI_RAFT}, {_RELAYING.name}"] = cost(_RELAYING, [MULTI_RAFT])
     return [

@@ -7,23 +7,19 @@ from statistics import fmean
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, mean_of, reduction
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
-from eraft_analysis.results.rows import Results, RunRow
-from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.study import Member, Study
 
 
-def _step(row: RunRow) -> float:
+def _step(row: Member) -> float:
     """The mean number of nodes that were added, over the epochs in which the system grew."""
-    sizes = [
-        sum(epoch) for epoch in row.traces.trace("epochs", ["voters", "learners", "secretaries", "observers"]).rows()
-    ]
+    sizes = [sum(epoch) for epoch in row.run.trace("epochs", ["voters", "learners", "secretaries", "observers"]).rows()]
     growth = [after - before for before, after in pairwise(sizes) if after > before]
     if not growth:
-        raise NotComparableError(f"{row['run']} never grows")
+        raise NotComparableError(f"{row.name} never grows")
     return fmean(growth)
 
 
@@ -38,13 +34,11 @@ def _steps(ours: str, baseline: str, ratio: float) -> Comparison:
     )
 
 
-def _draw(results: Results) -> Figure:
-    made, (axes,) = canvas.figure("E10: scaling steps", results)
-    names = results.values("design")
-    values = [interval([_step(row) for row in results.where(design=name)]) for name in names]
-    frame.legend(made, canvas.bars(axes, names, [("mean step", values)]))
-    axes.set_ylabel("Nodes added by a step")
-    return made
+def _draw(results: Study) -> Figure:
+    panel = figures.bar_panel(
+        results, "design", "Design", "Nodes added by a step", figures.bars(results, "design", _step)
+    )
+    return figures.figure("E10: scaling steps", results, [panel])
 
 
 _MULTI = "nodes per scaling step, Multi-Raft / geo-raft"

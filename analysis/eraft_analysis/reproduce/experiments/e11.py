@@ -24,7 +24,7 @@ from eraft_analysis.reproduce.searches import (
     Variant,
 )
 from eraft_analysis.reproduce.verdicts import claimed
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 _PUBLISHED = 9
 #: The budget, as a multiple of the on-demand price of the spec's voters.
@@ -76,11 +76,11 @@ def _ratio(mode: str, baseline: Sequence[str], case: str | None = None) -> Compa
     )
 
 
-def _range(results: Results) -> dict[str, Comparison]:
+def _range(results: Study) -> dict[str, Comparison]:
     return {case: _ratio(FAIR, MULTI, case) for case in results.values("case")}
 
 
-def _panels(results: Results) -> list[Panel]:
+def _panels(results: Study) -> list[Panel]:
     bars = {family: _goodput(EQUAL, [family]) for family in FAMILIES}
     bars |= {f"geo-raft, {variant.name}": _goodput(variant, [GEO_RAFT]) for variant in (STALE_READS, *ABLATIONS)}
     bars |= {f"{family}, mode paper": _goodput(LEADER_READS, [family]) for family in MULTI}

@@ -9,13 +9,14 @@ import polars as pl
 from matplotlib.figure import Figure
 
 from eraft_analysis.design.question import value_of
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.plots.charts.model import Panel
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain, per_seed
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
+from eraft_analysis.reproduce.runs import by_cluster, positive
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
-from eraft_analysis.results.rows import Results, RunRow
-from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.statistics import SHARE
+from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.manifest import seconds
 
 _RAFT = ("learners", "relays")
@@ -24,45 +25,45 @@ _SYSTEMS = {FAIR: ("geo-raft", _RAFT), PAPER: ("geo-raft-paper", ("raft-paper",)
 _SERVED = 0.99
 
 
-def meets_slo(row: RunRow) -> bool:
+def meets_slo(row: Member) -> bool:
     """Whether nearly all operations succeeded, and the p95 of reads and that of writes are within the spec's SLO."""
     limits = {
-        f"{kind}_p95_ms": 1000 * (seconds(value_of(dict(row.spec), f"slo.{kind}")) or math.inf)
+        f"{kind}_p95_ms": 1000 * (seconds(value_of(dict(row.run.manifest.spec), f"slo.{kind}")) or math.inf)
         for kind in ("read", "write")
     }
-    is_served = row.number("ok") >= _SERVED * row.positive("operations")
+    is_served = row.number("ok") >= _SERVED * positive(row, "operations")
     return is_served and all(row[name] != "" and row.number(name) <= limit for name, limit in limits.items())
 
 
-def _largest(rows: Results) -> float:
+def _largest(rows: Study) -> float:
     most = max((row.number("nodes") for row in rows if meets_slo(row)), default=0)
     # For geo-raft that is a lower bound, which can still confirm the claim.
-    if most == max(row.number("nodes") for row in rows) and not rows.rows[0]["system"].startswith("geo-raft"):
-        raise NotComparableError(f"{rows.rows[0]['system']} met the SLO with the most nodes tried, {most:g}")
+    if most == max(row.number("nodes") for row in rows) and not rows.members[0]["system"].startswith("geo-raft"):
+        raise NotComparableError(f"{rows.members[0]['system']} met the SLO with the most nodes tried, {most:g}")
     if most == 0:
-        raise NotComparableError(f"{rows.rows[0]['system']} missed the SLO with the fewest nodes tried")
+        raise NotComparableError(f"{rows.members[0]['system']} missed the SLO with the fewest nodes tried")
     return most
 
 
 def _nodes(*systems: str) -> Measure:
-    def measure(results: Results) -> dict[str, float]:
-        rows = [row for row in results.split("cluster", "system", "nodes") if row["system"] in systems]
+    def measure(results: Study) -> dict[str, float]:
+        rows = [row for row in by_cluster(results, "nodes") if row["system"] in systems]
         if not rows:
             raise NotComparableError(f"no run with system={systems[0]}")
-        return per_seed(Results(results.directory, rows), _largest)
+        return per_seed(Study(rows, results.warn), _largest)
 
     return measure
 
 
-def _handicap(system: str, results: Results) -> str | None:
+def _handicap(system: str, results: Study) -> str | None:
     """Whether the largest size met the SLO, or the first that missed it had a saturated secretary and an idle one."""
-    runs = results.split("cluster", "system", "nodes").where(system=system)
+    runs = by_cluster(results, "nodes").where(system=system)
     most = max(row.number("nodes") for row in runs)
     if any(meets_slo(row) and row.number("nodes") == most for row in runs):
         return f"a run met the SLO with the most nodes tried, {most:g}"
     row = min((row for row in runs if not meets_slo(row)), key=lambda row: row.number("nodes"))
-    traffic = row.traces.trace("traffic", ["start_s", "node", "role", "nic_busy_ratio"])
-    is_measured = pl.col("start_s").is_between(row.traces.manifest.warmup_s, row.traces.load_end, closed="left")
+    traffic = row.run.trace("traffic", ["start_s", "node", "role", "nic_busy_ratio"])
+    is_measured = pl.col("start_s").is_between(row.run.manifest.warmup_s, row.run.load_end, closed="left")
     busy = traffic.filter(is_measured, role="secretary").group_by("node").agg(pl.col("nic_busy_ratio").mean())
     idle = int((busy["nic_busy_ratio"] < 0.1).sum())
     if idle and (busy["nic_busy_ratio"] > 0.9).any():
@@ -70,21 +71,15 @@ def _handicap(system: str, results: Results) -> str | None:
     return None
 
 
-def _draw(results: Results) -> Figure:
-    made, (left, right) = canvas.figure("E13: number of nodes", results, columns=2)
-    runs = results.split("cluster", "system", "nodes")
-    handles = []
-    for number, system in enumerate(runs.values("system")):
-        sizes = runs.where(system=system).values("nodes")
-        xs, groups = [int(size) for size in sizes], [runs.where(system=system, nodes=size) for size in sizes]
-        handles.append(canvas.points(left, xs, [rows.mean("within_slo_ratio") for rows in groups], system, number))
-        egress = [interval([row.number("leader_egress_bytes_per_s") * 8e-6 for row in rows]) for rows in groups]
-        canvas.points(right, xs, egress, system, number)
-    for axes, label in ((left, "Share of operations within the SLO"), (right, "Leader egress (Mbps)")):
-        canvas.log_axis(axes.xaxis, (5, 20, 100, 500, 2000))
-        axes.set(xlabel="Nodes", ylabel=label, ylim=(0, None))
-    frame.legend(made, handles)
-    return made
+def _draw(results: Study) -> Figure:
+    runs = by_cluster(results, "nodes")
+    shares = figures.curves(runs, "system", "nodes", figures.column("within_slo_ratio"), SHARE)
+    egress = figures.curves(runs, "system", "nodes", figures.column("leader_egress_bytes_per_s", 8e-6))
+    panels = [
+        Panel("", "Nodes", label, curves, x_log=True, x_ticks=(5, 20, 100, 500, 2000))
+        for label, curves in (("Share within the SLO", shares), ("Leader egress (Mbps)", egress))
+    ]
+    return figures.figure("E13: number of nodes", results, panels, "System")
 
 
 EXPERIMENT = Experiment(

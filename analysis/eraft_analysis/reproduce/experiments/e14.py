@@ -4,29 +4,22 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, gain, mean_of
 from eraft_analysis.reproduce.experiment import FAIR, PAPER, Claim, Experiment
+from eraft_analysis.reproduce.runs import throughput
 from eraft_analysis.reproduce.verdicts import HELPS
-from eraft_analysis.results.rows import Results, RunRow
-from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.study import Study
 
 
-def _throughput(row: RunRow) -> float:
-    return row.number("ok") / row.positive("measured_s")
-
-
-def _draw(results: Results) -> Figure:
-    made, (axes,) = canvas.figure("E14: YCSB", results)
-    mixes = results.values("mix")
-    series = [
-        (design, [interval([_throughput(row) for row in results.where(design=design, mix=mix)]) for mix in mixes])
-        for design in results.values("design")
+def _draw(results: Study) -> Figure:
+    bars = [
+        figures.bars(runs, "mix", throughput, design, results.number("design", design))
+        for (design,), runs in results.split(["design"]).items()
     ]
-    frame.legend(made, canvas.bars(axes, mixes, series))
-    axes.set(xlabel="Mix", ylabel="Operations/s")
-    return made
+    return figures.figure(
+        "E14: YCSB", results, [figures.bar_panel(results, "mix", "Mix", "Operations/s", *bars)], "Design"
+    )
 
 
 EXPERIMENT = Experiment(
@@ -37,8 +30,8 @@ EXPERIMENT = Experiment(
             f"throughput with mix {mix}, geo-raft / Raft",
             "≥ 1.05",
             Comparison(
-                mean_of(_throughput, design=ours, mix=mix),
-                mean_of(_throughput, design=raft, mix=mix),
+                mean_of(throughput, design=ours, mix=mix),
+                mean_of(throughput, design=raft, mix=mix),
                 gain,
                 HELPS,
                 "operations/s",

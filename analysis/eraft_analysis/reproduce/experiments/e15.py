@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
+import numpy as np
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.plots.charts.model import Panel, Series
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet, counts, leader_site, linear
+from eraft_analysis.reproduce.runs import passed
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_most
-from eraft_analysis.results.rows import Results, RunRow
-from eraft_analysis.results.statistics import fit, interval
+from eraft_analysis.results.statistics import NON_NEGATIVE, fit, interval
+from eraft_analysis.results.study import Member, Study
 
 # The prototype's README: with S secretaries and F_rest followers that none of them serves, the leader sends
 # (F_rest + S) x L, L being the bytes of its log; without secretaries F x L. No measurement was published.
@@ -23,16 +26,16 @@ _BOUND = 0.05
 
 @dataclass(frozen=True)
 class _Point:
-    row: RunRow
+    row: Member
     followers: int
     secretaries: int
     streams: int
     egress: float
 
 
-def _points(results: Results) -> list[_Point]:
+def _points(results: Study) -> list[_Point]:
     found = []
-    for row in results.sound():
+    for row in passed(results):
         voters = counts(row, "group", "voters")
         fleet = counts(row, "fleet", "secretaries")
         check_fleet(row, "secretary", "secretaries")
@@ -56,7 +59,7 @@ def _log(points: list[_Point]) -> tuple[float, float]:
     return line.slope, line.intercept
 
 
-def _formula(results: Results) -> Finding:
+def _formula(results: Study) -> Finding:
     points = _points(results)
     log, rest = _log(points)
     if log <= 0:
@@ -72,7 +75,7 @@ def _formula(results: Results) -> Finding:
     return at_most(interval(settings[worst]), _BOUND, f"the deviation with F={worst[0]}, S={worst[1]}")
 
 
-def _linear(results: Results) -> Finding:
+def _linear(results: Study) -> Finding:
     points: dict[str, list[tuple[float, float]]] = {}
     for point in _points(results):
         if point.secretaries == 0:
@@ -82,31 +85,25 @@ def _linear(results: Results) -> Finding:
     return linear(points, "followers")
 
 
-def _draw(results: Results) -> Figure:
+def _draw(results: Study) -> Figure:
     points = _points(results)
     log, rest = _log(points)
-    made, (left, right) = canvas.figure("E15: leader offload", results, columns=2)
-    handles = []
-    for position, secretaries in enumerate(sorted({point.secretaries for point in points})):
-        label = f"S = {secretaries}" if secretaries else "S = 0 (no secretaries)"
-        mine = [point for point in points if point.secretaries == secretaries]
-        for axes, key in ((left, "followers"), (right, "streams")):
-            xs = sorted({getattr(point, key) for point in mine})
-            ys = [interval([point.egress / 1e6 for point in mine if getattr(point, key) == x]) for x in xs]
-            handle = canvas.points(axes, xs, ys, label, position)
-        handles.append(handle)
-    ends = (0, max(point.streams for point in points))
-    right.plot(ends, [(rest + log * end) / 1e6 for end in ends], **canvas.BOUND)
-    handles.append(canvas.Line2D([], [], label="(F_rest + S) × L, L from S = 0", **canvas.BOUND))
-    frame.panel_title(left, "by followers")
-    frame.panel_title(right, "by the formula's copies of the log")
-    left.set_xlabel("Followers F")
-    right.set_xlabel("F_rest + S")
-    for axes in (left, right):
-        axes.set_ylim(bottom=0)
-        axes.set_ylabel("Leader egress (MB/s)")
-    frame.legend(made, handles)
-    return made
+
+    def curves(x_of: Callable[[_Point], int]) -> Iterator[Series]:
+        for number, secretaries in enumerate(sorted({point.secretaries for point in points})):
+            mine = [point for point in points if point.secretaries == secretaries]
+            xs = sorted(set(map(x_of, mine)))
+            ys = [interval([point.egress / 1e6 for point in mine if x_of(point) == x], NON_NEGATIVE) for x in xs]
+            yield Series.of(f"S = {secretaries}", "points", xs, ys, number)
+
+    ends = np.array([0, max(point.streams for point in points)])
+    formula = Series("(F_rest + S) × L, L from S = 0", "reference", ends, (rest + log * ends) / 1e6)
+    label = "Leader egress (MB/s)"
+    panels = [
+        Panel("", "Followers, F", label, [*curves(lambda point: point.followers)]),
+        Panel("", "Copies of the log, F_rest + S", label, [*curves(lambda point: point.streams), formula]),
+    ]
+    return figures.figure("E15: leader offload", results, panels, "Secretaries")
 
 
 EXPERIMENT = Experiment(

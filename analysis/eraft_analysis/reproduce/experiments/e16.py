@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.plots.charts.model import Panel
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import FAIR, PAPER, Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
 from eraft_analysis.reproduce.verdicts import HELPS
-from eraft_analysis.results.rows import Results, RunRow
+from eraft_analysis.results.study import Member, Study
 
 # The scripts of a prototype (Geo-Raft) compare groups of 3 to 9 with simulated delays of 0, 10 and 50 ms and up to 25
 # ms more; no figure is published. There the delay came before calls to followers and not before those to a secretary. A
@@ -19,30 +21,23 @@ _FAR = "50"
 
 
 def _latency(system: str) -> Measure:
-    def median(row: RunRow) -> float:
+    def median(row: Member) -> float:
         check_fleet(row, "secretary", "secretaries")
         return row.number("write_p50_ms")
 
     return mean_of(median, system=system, delay=_FAR)
 
 
-def _draw(results: Results) -> Figure:
-    delays = results.values("delay")
-    made, panels = canvas.figure("E16: writes over a distance", results, columns=len(delays))
-    handles = []
-    for axes, delay in zip(panels, delays, strict=True):
-        for number, system in enumerate(results.values("system")):
-            voters = results.values("voters")
-            ys = [results.where(system=system, delay=delay, voters=count).mean("write_p50_ms") for count in voters]
-            label = system.replace("geo-raft-paper", "geo-raft, no delay on the secretary's way")
-            handles.append(canvas.points(axes, [int(count) for count in voters], ys, label, number))
-        axes.set_ylim(bottom=0)
-        axes.set_xticks([int(count) for count in results.values("voters")])
-        axes.set_xlabel("Voters")
-        frame.panel_title(axes, f"{delay} ms one way")
-    panels[0].set_ylabel("Write latency, median (ms)")
-    frame.legend(made, handles)
-    return made
+def _draw(results: Study) -> Figure:
+    names = {"geo-raft-paper": "geo-raft, no delay to the secretary"}
+    voters = [int(count) for count in results.values("voters")]
+    panels = []
+    for (delay,), runs in results.split(["delay"]).items():
+        curves = figures.curves(runs, "system", "voters", figures.column("write_p50_ms"))
+        curves = [replace(one, name=names.get(one.name, one.name)) for one in curves]
+        # With a label of its own, each panel has its own scale.
+        panels.append(Panel(f"{delay} ms one way", "Voters", f"Write p50 at {delay} ms (ms)", curves, x_ticks=voters))
+    return figures.figure("E16: writes over a distance", results, panels, "System")
 
 
 EXPERIMENT = Experiment(

@@ -7,8 +7,8 @@ from collections.abc import Callable
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.plots.charts.model import Panel, Series
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import (
     check_fleet,
@@ -18,9 +18,10 @@ from eraft_analysis.reproduce.experiments.traces import (
     largest_latency_ms,
     unserved,
 )
+from eraft_analysis.reproduce.runs import passed
 from eraft_analysis.reproduce.verdicts import Finding, NotComparableError, at_most
-from eraft_analysis.results.rows import Results, RunRow
-from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.statistics import UNBOUNDED, interval
+from eraft_analysis.results.study import Member, Study
 
 # The published prototypes have no take-over at all, so the bounds are what their README asks for: no election, nothing
 # lost, a take-over within two heartbeats. A write that began just before the secretary died waits for the whole
@@ -29,9 +30,9 @@ from eraft_analysis.results.statistics import interval
 _NOTICE, _BEFORE, _AFTER = 5.0, 8.0, 5.0
 
 
-def _delay_ms(row: RunRow) -> float:
+def _delay_ms(row: Member) -> float:
     moments = kills(row)
-    run = row.traces
+    run = row.run
     normal = largest_latency_ms(run, "write", moments[0] - _NOTICE - _BEFORE, moments[0] - _NOTICE)
     worst = max(
         largest_latency_ms(run, "write", math.floor(moment) - _NOTICE, math.floor(moment) + _AFTER)
@@ -40,19 +41,19 @@ def _delay_ms(row: RunRow) -> float:
     # Only writes that succeeded have a latency: one that was given up would make the take-over look short.
     lost = sum(unserved(run, "write", moment - _NOTICE, moment + _AFTER) for moment in moments)
     if lost:
-        raise NotComparableError(f"{row['run']}: {lost} writes around the revocations did not succeed")
+        raise NotComparableError(f"{row.name}: {lost} writes around the revocations did not succeed")
     return worst - normal
 
 
-def _delay_in(unit: Callable[[RunRow], float], notice: str, most: float, what: str) -> Callable[[Results], Finding]:
-    def judge(results: Results) -> Finding:
-        rows = results.where(notice=notice).sound()
+def _delay_in(unit: Callable[[Member], float], notice: str, most: float, what: str) -> Callable[[Study], Finding]:
+    def judge(results: Study) -> Finding:
+        rows = passed(results.where(notice=notice))
         for row in rows:
             check_fleet(row, "secretary", "secretaries")
         found = at_most(interval([_delay_ms(row) / unit(row) for row in rows]), most, what)
         if found.why is None:
             return found
-        first = rows.rows[0]
+        first = rows.members[0]
         timeout, beat = duration_ms(first, "group", "relay", "timeout"), _heartbeat(first)
         driver = f"silence counts after the relay timeout of {timeout:g} ms, {timeout / beat:.3g} heartbeats"
         return Finding(found.ours, f"{found.why}: {driver}")
@@ -60,46 +61,39 @@ def _delay_in(unit: Callable[[RunRow], float], notice: str, most: float, what: s
     return judge
 
 
-def _heartbeat(row: RunRow) -> float:
+def _heartbeat(row: Member) -> float:
     return duration_ms(row, "group", "heartbeat")
 
 
-def _stated_bound(row: RunRow) -> float:
+def _stated_bound(row: Member) -> float:
     # Silence is noticed after the timeout, at the next heartbeat at the latest.
     return duration_ms(row, "group", "relay", "timeout") + _heartbeat(row)
 
 
-def _elections(results: Results) -> Finding:
+def _elections(results: Study) -> Finding:
     after = []
     for row in results:
         check_fleet(row, "secretary", "secretaries")
         first = kills(row)[0]
-        after.append(float(sum(election.won > first for election in row.traces.elections)))
+        after.append(float(sum(election.won > first for election in row.run.elections)))
     return at_most(interval(after), 0, "the number of elections")
 
 
-def _label(row: RunRow) -> str:
+def _label(row: Member) -> str:
     notice = "with notice" if row["notice"] == "with" else "without notice"
     return f"{notice}, relay timeout {duration_ms(row, 'group', 'relay', 'timeout'):g} ms"
 
 
-def _draw(results: Results) -> Figure:
-    made, (axes,) = canvas.figure("E17: secretary interruption", results)
-    notices = results.values("notice")
-    values = [interval([_delay_ms(row) for row in results.where(notice=notice)]) for notice in notices]
-    handles = canvas.bars(
-        axes,
-        [_label(results.where(notice=notice).rows[0]) for notice in notices],
-        [("delay of the slowest write", values)],
-    )
-    beat = _heartbeat(results.rows[0])
-    handles.append(canvas.bound(axes, beat, "1 heartbeat (bound with notice)"))
-    two = {**canvas.BOUND, "linestyle": ":"}
-    axes.axhline(2 * beat, **two)
-    handles.append(canvas.Line2D([], [], label="2 heartbeats (bound without notice)", **two))
-    axes.set_ylabel("Delay beyond normal (ms)")
-    frame.legend(made, handles)
-    return made
+def _draw(results: Study) -> Figure:
+    heartbeat = _heartbeat(results.members[0])
+    series = [
+        figures.bars(results, "notice", _delay_ms, bounds=UNBOUNDED),
+        Series.rule("1 heartbeat, with notice", y=heartbeat),
+        Series.rule("2 heartbeats, without notice", y=2 * heartbeat, number=1),
+    ]
+    names = [_label(runs.members[0]) for runs in results.whole.split(["notice"]).values()]
+    panel = Panel("", "", "Added delay, slowest write (ms)", series, categories=names)
+    return figures.figure("E17: secretary interruption", results, [panel], "Bound")
 
 
 EXPERIMENT = Experiment(

@@ -6,14 +6,14 @@ from itertools import pairwise
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet, counts, site_median_ms
+from eraft_analysis.reproduce.runs import passed
 from eraft_analysis.reproduce.verdicts import HELPS, Finding, NotComparableError, number
-from eraft_analysis.results.rows import Results, RunRow
-from eraft_analysis.results.statistics import Interval, interval
+from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.study import Member, Study
 
 # The papers and prototypes describe three feeds and measure none. Expected: the leader sends least with a secretary's
 # or a follower's feed, and observers are least behind with the leader's, then a secretary's, then a follower's. A
@@ -25,7 +25,7 @@ _TOGETHER = 0.1
 
 
 def _egress(source: str) -> Measure:
-    def egress(row: RunRow) -> float:
+    def egress(row: Member) -> float:
         check_fleet(row, "observer", "observers")
         check_fleet(row, "secretary", "secretaries")
         return row.number("leader_egress_bytes_per_s") / 1000
@@ -33,18 +33,13 @@ def _egress(source: str) -> Measure:
     return mean_of(egress, source=source)
 
 
-def _wait(results: Results, source: str) -> Interval:
-    rows = results.where(source=source)
-    return interval([site_median_ms(row, "read", _site(row)) for row in rows])
+def _read_ms(row: Member) -> float:
+    """The median read latency at the site of the observers."""
+    return site_median_ms(row, "read", next(iter(counts(row, "fleet", "observers"))))
 
 
-def _site(row: RunRow) -> str:
-    """The site of the observers."""
-    return next(iter(counts(row, "fleet", "observers")))
-
-
-def _staleness(results: Results) -> Finding:
-    waits = [(source, _wait(results.sound(), source)) for source in _SOURCES]
+def _staleness(results: Study) -> Finding:
+    waits = [(source, interval([_read_ms(row) for row in passed(results).where(source=source)])) for source in _SOURCES]
     means = [wait.mean for _, wait in waits]
     if max(means) - min(means) <= _TOGETHER:
         why = f"the reads take the same within {_TOGETHER:g} ms"
@@ -56,24 +51,16 @@ def _staleness(results: Results) -> Finding:
     return Finding(waits[-1][1])
 
 
-def _draw(results: Results) -> Figure:
-    sources = [source for source in _SOURCES if source in results.values("source")]
-    if not sources:
-        raise NotComparableError("no run has a known source")
-    made, (left, right) = canvas.figure("E20: observer feed source", results, columns=2)
-    egress = [
-        interval([row.number("leader_egress_bytes_per_s") / 1000 for row in results.where(source=source)])
-        for source in sources
+def _draw(results: Study) -> Figure:
+    values = {
+        "Leader egress (kB/s)": figures.column("leader_egress_bytes_per_s", 1e-3),
+        "Read p50 at the observers (ms)": _read_ms,
+    }
+    panels = [
+        figures.bar_panel(results, "source", "Source of the feed", label, figures.bars(results, "source", value))
+        for label, value in values.items()
     ]
-    waits = [_wait(results, source) for source in sources]
-    handles = canvas.bars(left, sources, [("mean over seeds", egress)])
-    canvas.bars(right, sources, [("mean over seeds", waits)])
-    left.set_ylabel("Leader egress (kB/s)")
-    right.set_ylabel("Median read latency there (ms)")
-    for axes in (left, right):
-        axes.set_xlabel("Source of the feed")
-    frame.legend(made, handles)
-    return made
+    return figures.figure("E20: observer feed source", results, panels)
 
 
 EXPERIMENT = Experiment(

@@ -4,49 +4,44 @@ from __future__ import annotations
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame
-from eraft_analysis.reproduce import canvas
+from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.experiment import Claim, Experiment
 from eraft_analysis.reproduce.experiments.traces import check_fleet
+from eraft_analysis.reproduce.runs import mean_ratio, paired, passed
 from eraft_analysis.reproduce.verdicts import Finding, at_most, within
-from eraft_analysis.results.rows import Results
 from eraft_analysis.results.statistics import interval
+from eraft_analysis.results.study import Study
 
 # The published prototypes implement one way of acknowledgements each, and no measurement compares them. Direct ones
 # cost a commit the long way, a short one and the long way back. Carried ones add up to two ticks of 150 ms as the
 # prototype codes them, and nothing where a secretary acts at once, as ours does.
 
 
-def _of(results: Results, kind: str) -> Results:
-    rows = results.where(acknowledgements=kind).sound()
+def _of(results: Study, kind: str) -> Study:
+    rows = passed(results.where(acknowledgements=kind))
     for row in rows:
         check_fleet(row, "secretary", "secretaries")
     return rows
 
 
-def _delay(results: Results) -> Finding:
-    ratio = _of(results, "carried").ratio(_of(results, "direct"), "write_p50_ms")
+def _delay(results: Study) -> Finding:
+    ratio = mean_ratio(_of(results, "carried"), _of(results, "direct"), "write_p50_ms")
     return within(ratio, 0.9, 1.1, "the ratio of medians")
 
 
-def _ticks(results: Results) -> Finding:
-    pairs = _of(results, "carried").pairs(_of(results, "direct"))
+def _ticks(results: Study) -> Finding:
+    pairs = paired(_of(results, "carried"), _of(results, "direct"))
     gains = [row.number("write_p50_ms") - twin.number("write_p50_ms") for row, twin in pairs]
     return at_most(interval(gains), 300, "the added delay in ms")
 
 
-def _draw(results: Results) -> Figure:
-    made, (axes,) = canvas.figure("E21: acknowledgement topologies", results)
-    kinds = results.values("acknowledgements")
-    series = [
-        (name, [results.where(acknowledgements=kind).mean(column) for kind in kinds])
-        for name, column in (("median", "write_p50_ms"), ("95th percentile", "write_p95_ms"))
+def _draw(results: Study) -> Figure:
+    bars = [
+        figures.bars(results, "acknowledgements", figures.column(f"write_{name}_ms"), name, number)
+        for number, name in enumerate(("p50", "p95"))
     ]
-    handles = canvas.bars(axes, kinds, series)
-    axes.set_ylabel("Write latency (ms)")
-    axes.set_xlabel("Way of the acknowledgements")
-    frame.legend(made, handles)
-    return made
+    panel = figures.bar_panel(results, "acknowledgements", "Acknowledgement path", "Write latency (ms)", *bars)
+    return figures.figure("E21: acknowledgement topologies", results, [panel], "Percentile")
 
 
 EXPERIMENT = Experiment(

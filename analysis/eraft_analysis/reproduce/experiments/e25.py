@@ -7,14 +7,15 @@ from matplotlib.figure import Figure
 from matplotlib.patches import Rectangle
 
 from eraft_analysis.design.design import FAMILIES, GEO_RAFT
-from eraft_analysis.design.search import TIE
+from eraft_analysis.design.search import winner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce import searches
 from eraft_analysis.reproduce.experiment import Experiment
+from eraft_analysis.reproduce.runs import column_mean
 from eraft_analysis.reproduce.searches import EQUAL, Record, Source
 from eraft_analysis.reproduce.verdicts import NotComparableError, number
-from eraft_analysis.results.rows import Results
+from eraft_analysis.results.study import Study
 
 #: A cell is named PANEL-ROW-COLUMN. Each panel has a title, and labels for its rows and columns.
 _PANELS = {
@@ -30,15 +31,12 @@ def _search(source: Source) -> Task[list[Record]]:
     )
 
 
-def costs(results: Results, cell: str) -> dict[str, float]:
+def costs(results: Study, cell: str) -> dict[str, float]:
     """The mean cost in USD per day of each family that has a confirmed design, simplest first."""
     rows = {family: results.where(case=cell, family=family) for family in FAMILIES}
-    return {family: each.mean("usd_per_day").mean for family, each in rows.items() if each.rows[0]["usd_per_day"]}
-
-
-def winner(found: dict[str, float]) -> str | None:
-    """The simplest family among the cheapest; None if none meets the SLO."""
-    return next((family for family, cost in found.items() if cost <= (1 + TIE) * min(found.values())), None)
+    return {
+        family: column_mean(each, "usd_per_day").mean for family, each in rows.items() if each.members[0]["usd_per_day"]
+    }
 
 
 def _label(found: dict[str, float]) -> str:
@@ -50,13 +48,13 @@ def _label(found: dict[str, float]) -> str:
     return f"{best} ${found[best]:.2f}\n({other or 'others'}: {margin})"
 
 
-def _panel(axes: Axes, results: Results, name: str, cells: list[list[str]]) -> None:
+def _panel(axes: Axes, results: Study, name: str, cells: list[list[str]]) -> None:
     ys, xs = (list(dict.fromkeys(cell[part] for cell in cells)) for part in (1, 2))
     for cell in cells:
         found, column, line = costs(results, "-".join(cell)), xs.index(cell[2]), ys.index(cell[1])
         colour = "#C0C0C0" if (best := winner(found)) is None else theme.colour(FAMILIES.index(best))
         axes.add_patch(Rectangle((column - 0.48, line - 0.47), 0.96, 0.94, facecolor=colour, alpha=0.3))
-        axes.text(column, line, _label(found), ha="center", va="center", fontsize=6.5, parse_math=False)
+        axes.text(column, line, _label(found), ha="center", va="center", fontsize=frame.scaled(6.5), parse_math=False)
     title, rows, columns = _PANELS[name]
     frame.panel_title(axes, title)
     axes.set_xticks(range(len(xs)), xs)
@@ -65,7 +63,7 @@ def _panel(axes: Axes, results: Results, name: str, cells: list[list[str]]) -> N
     axes.grid(visible=False)
 
 
-def _draw(results: Results) -> Figure:
+def _draw(results: Study) -> Figure:
     cells = [cell.split("-", 2) for cell in results.values("case")]
     if any(len(cell) < 3 or cell[0] not in _PANELS for cell in cells):
         raise NotComparableError(f"expected cells named PANEL-ROW-COLUMN, with the panels {', '.join(_PANELS)}")
@@ -77,7 +75,7 @@ def _draw(results: Results) -> Figure:
     return made
 
 
-def _table(results: Results) -> list[list[str]]:
+def _table(results: Study) -> list[list[str]]:
     lines = [["usd_per_day", "cheapest", *FAMILIES]]
     for cell in results.values("case"):
         found = costs(results, cell)

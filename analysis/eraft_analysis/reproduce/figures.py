@@ -1,0 +1,63 @@
+"""Builds the charts of the experiments from their runs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from matplotlib.figure import Figure
+
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.charts import render
+from eraft_analysis.plots.charts.model import Chart, Panel, Series
+from eraft_analysis.results.statistics import NON_NEGATIVE, Bounds, Interval, interval
+from eraft_analysis.results.study import Member, Study
+
+#: A result of one run.
+Value = Callable[[Member], float]
+
+
+def column(name: str, factor: float = 1) -> Value:
+    """A column of the sweep's table, in another unit if there is a factor."""
+    return lambda row: factor * row.number(name)
+
+
+def figure(title: str, results: Study, panels: Sequence[Panel], legend: str = "") -> Figure:
+    """Draw panels side by side in the current style."""
+    seeds = len(results.values("seed"))
+    context = f"{len(results)} runs, {seeds} seed{'s' * (seeds > 1)}"
+    if seeds > 1 and any(one.low is not None for panel in panels for one in panel.series):
+        context += ", 95% confidence intervals"
+    chart = Chart(title, "", panels, context=context, legend_title=legend, panel_height=1.8)
+    return render.figure(chart, *theme.current())
+
+
+def curve(name: str, number: int, results: Study, x: str, value: Value, bounds: Bounds = NON_NEGATIVE) -> Series:
+    """The means over seeds along a numeric axis."""
+    parts = results.split([x]).values()
+    means = [_mean(part, value, bounds) for part in parts]
+    return Series.of(name, "points", [part.members[0].number(x) for part in parts], means, number)
+
+
+def curves(results: Study, by: str, x: str, value: Value, bounds: Bounds = NON_NEGATIVE) -> list[Series]:
+    """A curve for each value of the axis `by`."""
+    return [
+        curve(name, results.number(by, name), part, x, value, bounds) for (name,), part in results.split([by]).items()
+    ]
+
+
+def bars(
+    results: Study, x: str, value: Value, name: str = "", number: int = 0, bounds: Bounds = NON_NEGATIVE
+) -> Series:
+    """The mean over seeds for each value of an axis, at the position that the value has in the whole sweep."""
+    parts, categories = results.split([x]), results.whole.values(x)
+    means = [_mean(part, value, bounds) for part in parts.values()]
+    return Series.of(name, "columns", [categories.index(category) for (category,) in parts], means, number)
+
+
+def bar_panel(results: Study, x: str, x_label: str, y_label: str, *series: Series) -> Panel:
+    """A panel of `bars` on the same axis."""
+    return Panel("", x_label, y_label, series, categories=results.whole.values(x))
+
+
+def _mean(results: Study, value: Value, bounds: Bounds) -> Interval:
+    return interval([value(row) for row in results], bounds)
