@@ -110,7 +110,7 @@ def _reproduce(options: argparse.Namespace) -> int:
         raise AnalysisError("running experiments needs both --eraft and --specs; `eraft reproduce` passes them")
     ids = [*options.ids, *options.only]
     formats = options.formats or sorted(theme.named(options.style).report_formats)
-    return reproduce(options.directory, ids, formats, _warn, runner, options.world, options.check)
+    return reproduce(options.directory, ids, formats, _warn, runner, options.world, options.check, style=options.style)
 
 
 def _design(options: argparse.Namespace) -> int:

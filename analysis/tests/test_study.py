@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import shutil
 from contextlib import nullcontext
+from dataclasses import replace
 from pathlib import Path
 
 import matplotlib.pyplot as plt
@@ -143,6 +144,11 @@ def test_every_column_of_a_sweep_is_in_the_table(tmp_path: Path) -> None:
     for member in study:
         shutil.rmtree(member.path)
     assert load_table(tmp_path, print).where(seed=2).table()["leaderless_ms"].item() == 20
+
+
+def test_a_member_can_be_relabelled(study: api.Study) -> None:
+    member = replace(study.members[0], labels={"case": "ours"})
+    assert (member["case"], member.metrics) == ("ours", study.members[0].metrics)
 
 
 def test_parts_keep_the_class_and_its_attributes(study: api.Study) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from matplotlib.figure import Figure
 
@@ -51,7 +52,9 @@ def bars(
     """The mean over seeds for each value of an axis, at the position that the value has in the whole sweep."""
     parts, categories = results.split([x]), results.whole.values(x)
     means = [_mean(part, value, bounds) for part in parts.values()]
-    return Series.of(name, "columns", [categories.index(category) for (category,) in parts], means, number)
+    series = Series.of(name, "columns", [categories.index(category) for (category,) in parts], means, number)
+    # The second and third colours are the same grey in print.
+    return replace(series, is_hatched=number == 1)
 
 
 def bar_panel(results: Study, x: str, x_label: str, y_label: str, *series: Series) -> Panel:

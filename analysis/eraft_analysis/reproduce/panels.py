@@ -44,7 +44,7 @@ def draw(title: str, panels: Sequence[Panel], results: Study) -> Figure:
         notes = [f"{one.mean:,.{0 if one.mean >= 1000 else 2}f}" if one else "no design found" for one in values]
         bars = replace(model.Series.of("", "bars", range(len(values)), values, index), notes=notes)
         drawn.append(model.Panel("", "", panel.quantity, [bars], categories=list(panel.bars)))
-    chart = model.Chart(title, "", drawn, context="95% confidence intervals where there are several seeds", columns=1)
+    chart = model.Chart(title, "", drawn, context="95% intervals, given several seeds", columns=1)
     return render.figure(chart, *theme.current())
 
 

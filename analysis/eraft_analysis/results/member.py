@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -20,8 +21,15 @@ def latency_metric(operation: str, percentile: str) -> str:
     return f"{percentile}_ms" if operation == ALL else f"{operation.replace('-', '_')}_{percentile}_ms"
 
 
+@dataclass(init=False, eq=False)
 class Member:
     """A run, its value on each axis, and its row of `sweep.csv` if it has one."""
+
+    run: Run
+    #: The name of its directory; its path if another run has that name.
+    name: str
+    labels: Mapping[str, str]
+    cells: Mapping[str, str]
 
     def __init__(
         self, run: Run | Path, name: str, labels: Mapping[str, str], cells: Mapping[str, str] | None = None
@@ -29,13 +37,12 @@ class Member:
         """With a path in place of an open run, results come from `cells` alone, and the directory need not exist."""
         self._source = run
         self.path = run if isinstance(run, Path) else run.path
-        #: The name of its directory; its path if another run has that name.
         self.name = name
         self.labels = labels
         self.cells = cells or {}
 
     def __repr__(self) -> str:
-        """Its name and labels."""
+        """Its name and labels, without opening the run."""
         return f"Member({self.name!r}, {dict(self.labels)})"
 
     def __getitem__(self, column: str) -> str:
@@ -66,9 +73,9 @@ class Member:
         except ValueError:
             raise AnalysisError(f"{self.name} has no {column}") from None
 
-    @cached_property
+    @cached_property  # type: ignore[no-redef]
     def run(self) -> Run:
-        """The run directory."""
+        """The run directory, opened on first use. It is also a field, for `dataclasses.replace`."""
         return self._source if isinstance(self._source, Run) else Run(self.path)
 
     @cached_property

@@ -100,8 +100,14 @@ def _draw(results: Study) -> Figure:
     formula = Series("(F_rest + S) × L, L from S = 0", "reference", ends, (rest + log * ends) / 1e6)
     label = "Leader egress (MB/s)"
     panels = [
-        Panel("", "Followers, F", label, [*curves(lambda point: point.followers)]),
-        Panel("", "Copies of the log, F_rest + S", label, [*curves(lambda point: point.streams), formula]),
+        Panel("", "Followers, F", label, [*curves(lambda point: point.followers)], y_limits=(0, None)),
+        Panel(
+            "",
+            "Copies of the log, F_rest + S",
+            label,
+            [*curves(lambda point: point.streams), formula],
+            y_limits=(0, None),
+        ),
     ]
     return figures.figure("E15: leader offload", results, panels, "Secretaries")
 

@@ -70,7 +70,9 @@ def _draw(results: Study) -> Figure:
     first, *others = dict.fromkeys(cell[0] for cell in cells)
     label = f"steady state, USD per day, {len(results.values('seed'))} seeds"
     made = frame.titled("E25: the cheapest family that meets the SLO", label, height=4.2 if others else 2.3)
-    for name, axes in made.subplot_mosaic([[first] * len(others), others] if others else [[first]]).items():
+    grid = made.add_gridspec(2 if others else 1, len(others) or 1)
+    for index, name in enumerate((first, *others)):
+        axes = made.add_subplot(grid[1, index - 1] if index else grid[0, :])
         _panel(axes, results, name, [cell for cell in cells if cell[0] == name])
     return made
 
