@@ -188,7 +188,8 @@ def test_a_remark_stays_text_in_markdown(tmp_path: Path) -> None:
 
 def test_figures_take_a_style(tmp_path: Path) -> None:
     acknowledging(tmp_path)
-    assert command.reproduce(tmp_path, [], ["pdf"], print, style="ieee") == 0
+    assert command.reproduce(tmp_path, [], ["pdf", "svg"], print, style="ieee") == 0
+    assert "<h3>E21: Acknowledgement topologies</h3>" in (tmp_path / "report.html").read_text()
     assert b"STIXGeneral" in (tmp_path / "E21.pdf").read_bytes()
     with pytest.raises(AnalysisError, match="found no style nature"):
         command.reproduce(tmp_path, [], ["pdf"], print, style="nature")

@@ -13,7 +13,7 @@ from sweeps import Sweep
 from eraft_analysis.cli import main
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.sweep import figure
-from eraft_analysis.results.rows import Results
+from eraft_analysis.reproduce.results import Results
 
 POLICIES = ("static", "reactive", "budget", "peek", "predictive", "spot-diversified", "geo", "more")
 COLUMNS = ["--x", "cost_usd", "--y", "goodput_per_s", "--by", "policy"]
@@ -48,7 +48,7 @@ def test_every_run_has_a_mark_where_its_numbers_are(tmp_path: Path) -> None:
 
 def test_a_table_that_a_spreadsheet_saved_again_says_the_same(tmp_path: Path) -> None:
     made = sweep(tmp_path)
-    rows = made.write().rows
+    rows = made.write().members
     table = made.directory / "sweep.csv"
     text = table.read_text().replace(",", ";").replace(".", ",").replace("\n", "\r\n")
     table.write_text(text, encoding="utf-8-sig", newline="")

@@ -13,6 +13,8 @@ from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.results.statistics import NON_NEGATIVE, Bounds, Interval, interval
 from eraft_analysis.results.study import Member, Study
 
+#: Their curves look the same in every experiment.
+_SYSTEMS = ("raft", "raft-paper", "geo-raft", "geo-raft-paper")
 #: A result of one run.
 Value = Callable[[Member], float]
 
@@ -40,10 +42,9 @@ def curve(name: str, number: int, results: Study, x: str, value: Value, bounds: 
 
 
 def curves(results: Study, by: str, x: str, value: Value, bounds: Bounds = NON_NEGATIVE) -> list[Series]:
-    """A curve for each value of the axis `by`."""
-    return [
-        curve(name, results.number(by, name), part, x, value, bounds) for (name,), part in results.split([by]).items()
-    ]
+    """A curve for each system on the axis `by`."""
+    names = list(dict.fromkeys([*_SYSTEMS, *results.whole.values(by)]))
+    return [curve(name, names.index(name), part, x, value, bounds) for (name,), part in results.split([by]).items()]
 
 
 def bars(
