@@ -16,6 +16,8 @@ from studies import RATE
 from sweeps import Sweep
 
 from eraft_analysis import api
+from eraft_analysis.plots import tables
+from eraft_analysis.plots.charts.view import view
 from eraft_analysis.results.study import load_table
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.cells import csv_text, escaped, unescaped
@@ -149,6 +151,10 @@ def test_every_column_of_a_sweep_is_in_the_table(tmp_path: Path) -> None:
 def test_a_member_can_be_relabelled(study: api.Study) -> None:
     member = replace(study.members[0], labels={"case": "ours"})
     assert (member["case"], member.metrics) == ("ours", study.members[0].metrics)
+
+
+def test_a_table_by_seed_has_a_row_for_each_run(study: api.Study) -> None:
+    assert len(tables.table(view(study, by="seed")).rows) == len(study)
 
 
 def test_parts_keep_the_class_and_its_attributes(study: api.Study) -> None:

@@ -96,7 +96,10 @@ def table(view: View) -> Table:
     ]
     optional = (("unavailable_ms", "Unavailable", "ms", 1), ("cost_usd", "Cost", "USD", 1))
     metrics += [column for column in optional if any(member.metrics[column[0]] for member in study.members)]
-    axes = sorted(study.axes, key=lambda axis: (axis == view.x, axis == view.by))
+    axes = sorted(
+        dict.fromkeys([*study.axes, *filter(None, (view.by, view.x))]),
+        key=lambda axis: (axis == view.x, axis == view.by),
+    )
     remarks = study.remarks
     rows = []
     for key, part in study.split(axes).items():
