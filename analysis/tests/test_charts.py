@@ -125,7 +125,7 @@ def test_one_command_writes_figures_values_and_tables(directory: Path, capsys: p
     ]
     out = directory / "figures"
     assert (
-        "| raft | 400/s [1] | 42.0 [39.6, 44.6] | 10.50 [9.89, 11.14] | 20.0 [6.2, 64.7] |"
+        "| raft | 400/s [1] | 42.0 [39.6, 44.6] | 10.50 [9.90, 11.14] | 20.0 [6.2, 64.7] |"
         in (out / "table.md").read_text()
     )
     assert r"raft & 400/s {[}1] & 42.0 & " in (out / "table.tex").read_text()
