@@ -97,7 +97,10 @@ def chart(curves: dict[str, list[Point]]) -> Chart:
             for number, (label, points) in enumerate(curves.items()):
                 shares, means = np.array([(point.percent, point.means[kind, site]) for point in points]).T
                 series.append(Series(label, "points", shares, means, number))
-            panels.append(Panel(site, "Writes (%)", f"Mean {name} (ms)", series))
+            # The axis starts below 0, so that it does not hide local reads.
+            panels.append(
+                Panel(site, "Writes (%)", f"Mean {name} (ms)", series, y_limits=(-8, None), x_ticks=range(0, 91, 30))
+            )
     return Chart("Latency by client site", "", panels, legend_title="Reads by, keys", columns=len(SITES))
 
 

@@ -140,7 +140,7 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
         limit = run.slo_ms(operation)
         if limit is not None:
             # Equal limits show through each other's gaps.
-            dotted = (0, (1.5, 2.5)) if operation in READS else (2, (1.5, 2.5, 1.5, 6.5))
+            dotted = (0, (1.5, 2.5)) if operation in READS else (10, (1.5, 2.5, 1.5, 6.5))
             handles.append(
                 panel.axhline(limit, color=colour, linewidth=1.0, linestyle=dotted, label=f"{operation} SLO", gid="slo")
             )

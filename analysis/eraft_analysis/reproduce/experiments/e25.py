@@ -52,7 +52,7 @@ def _panel(axes: Axes, results: Study, name: str, cells: list[list[str]]) -> Non
     ys, xs = (list(dict.fromkeys(cell[part] for cell in cells)) for part in (1, 2))
     for cell in cells:
         found, column, line = costs(results, "-".join(cell)), xs.index(cell[2]), ys.index(cell[1])
-        colour = "#C0C0C0" if (best := winner(found)) is None else theme.colour(FAMILIES.index(best))
+        colour = "#C0C0C0" if (best := winner(found)) is None else theme.colour(theme.numbers(FAMILIES)[best])
         axes.add_patch(Rectangle((column - 0.48, line - 0.47), 0.96, 0.94, facecolor=colour, alpha=0.3))
         axes.text(column, line, _label(found), ha="center", va="center", fontsize=frame.scaled(6.5), parse_math=False)
     title, rows, columns = _PANELS[name]
