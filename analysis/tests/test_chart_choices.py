@@ -132,6 +132,7 @@ def test_events_are_pooled_once_each_and_only_with_all_their_bins(ramp):
     assert list(chart.panels[0].series[0].y) == [5, 6, 7, 8]
     assert list(chart.panels[-1].series[0].y) == pytest.approx([10] * 4, 0.01)
     assert "2 of 4" in chart.caption
+    assert "rough estimate" in chart.caption
 
 
 def test_a_scale_in_is_no_reaction_to_a_notice(ramp):

@@ -14,6 +14,8 @@ from eraft_analysis import api
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import make, render
 from eraft_analysis.plots.charts.view import view
+from eraft_analysis.traces.events import aligned
+from eraft_analysis.traces.run import Run
 
 pytestmark = needs_program
 
@@ -137,7 +139,7 @@ def test_differences(study, panel, measure):
 def test_results_around_events(study, name, trace, column):
     shown = api.values(study, f"around-{name}", span="4s").filter(series=ONE)
     times = {run: int(float(rows(run, trace)[-1][column])) for run in runs(study, ONE)}
-    for panel, measure, tolerance in (("goodput", good, 1e-9), ("SLO", percent, 1e-4), ("read p99", p99, 0.005)):
+    for panel, measure, tolerance in (("goodput", good, 1e-9), ("SLO", percent, 1e-4), ("read p99", p99, 1e-9)):
         expected, kind = [], {"operation": "read"} if measure is p99 else {}
         for second in range(-4, 4):
             found = [operations(run, at + second, at + second + 1, panel != "SLO", **kind) for run, at in times.items()]
@@ -145,14 +147,23 @@ def test_results_around_events(study, name, trace, column):
         assert shown.filter(panel=panel)["y"].to_list() == pytest.approx(expected, tolerance)
 
 
+def test_the_p99_of_several_events_is_that_of_all_their_operations(study):
+    run, origins = runs(study, ONE)[0], (6, 7, 12)
+    pooled = [
+        [row for at in origins for row in operations(run, at + k, at + k + 1, True, operation="read")] for k in range(8)
+    ]
+    assert list(aligned(Run(run), origins, np.arange(9.0), "read")["p99_ms"]) == list(map(p99, pooled))
+
+
 def test_skipped_time_around_an_event_has_the_rate_of_its_steady_window(sampled):
-    run, shown = sampled.members[0].path, api.values(sampled, "around-revocations", panel="goodput", span="1min")
+    run, shown = sampled.members[0].path, api.values(sampled, "around-revocations", span="1min")
     rates = []
     for x in (-50.5, 50.5):
         segments = [[float(cell) for cell in row.values()] for row in rows(run, "segments")]
         ((start, _, resume, _),) = (one for one in segments if one[1] < 301 + x < one[2])
         rates.append(good(operations(run, start, resume)) / (resume - start))
-        assert shown.filter(x=x)["y"].item() == pytest.approx(rates[-1], 0.01)
+        assert shown.filter(x=x, panel="goodput")["y"].item() == pytest.approx(rates[-1], 0.01)
+        assert shown.filter(x=x, panel="read p99")["y"].item() == p99(operations(run, start, resume, operation="read"))
     assert rates[1] < 0.7 * rates[0]
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import numpy as np
@@ -10,6 +10,8 @@ import polars as pl
 
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.run import ALL, Run
+
+_LATENCY = ["intended_s", "operation", "latency_ms", "outcome", "weight"]
 
 
 @dataclass(frozen=True)
@@ -68,9 +70,40 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
         goodput = total(ended, pl.col("goodput_per_s") * length) / total(ended, length)
         share = total(begun, pl.col("within_slo_ratio").fill_null(0) * offered) / total(begun, offered)
     tail = np.full(len(edges) - 1, np.nan)
-    if len(succeeded := ended.filter(pl.col("count") > 0)):
+    if has_every_latency(run):
+        tail = _counted_p99(run, operation, origins, edges)
+    elif len(succeeded := ended.filter(pl.col("count") > 0)):
         tail[np.unique(succeeded["bin"].to_numpy())] = bins.pooled_percentiles(succeeded)["p99_ms"]
     return {"goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
+
+
+def has_every_latency(run: Run) -> bool:
+    """Whether `latency.csv` has all operations. If not, a pooled p99 is estimated from the windows' percentiles."""
+    record = run.manifest.spec.get("record")
+    return isinstance(record, Mapping) and record.get("latency") == "all" and run.has("latency")
+
+
+def _counted_p99(run: Run, operation: str, origins: Sequence[float], edges: np.ndarray) -> np.ndarray:
+    """The weighted p99 of the successes that ended in each bin; a steady window counts for its whole segment."""
+    rows = run.trace("latency", _LATENCY).filter(outcome="ok")
+    rows = rows if operation == ALL else rows.filter(operation=operation)
+    rows = rows.with_columns(ended=pl.col("intended_s") + pl.col("latency_ms") / 1000).sort("ended")
+    begun, ended, latency, weight = (rows[name].to_numpy() for name in ("intended_s", "ended", "latency_ms", "weight"))
+    start, end = run.segments.spans(begun, begun)
+    plain, steady = np.flatnonzero(end == start), np.flatnonzero(end > start)
+    start, first, segment = np.unique(start[steady], return_index=True, return_inverse=True)
+    end, times = end[steady][first], np.add.outer(edges, origins)
+    cuts, tail = np.searchsorted(ended[plain], times, "right"), np.full(len(edges) - 1, np.nan)
+    for index in range(len(tail)):
+        overlap = np.minimum.outer(end, times[index + 1]) - np.maximum.outer(start, times[index])
+        share = (overlap.clip(0).sum(axis=1) / (end - start))[segment]
+        own = np.concatenate([plain[low:high] for low, high in zip(cuts[index], cuts[index + 1], strict=True)])
+        chosen, factor = np.append(own, steady[share > 0]), np.append(np.ones(len(own)), share[share > 0])
+        if len(chosen):
+            order = np.argsort(latency[chosen])
+            ranks = np.cumsum((weight[chosen] * factor)[order])
+            tail[index] = latency[chosen[order[np.searchsorted(ranks, 0.99 * ranks[-1])]]]
+    return tail
 
 
 def _pieces(run: Run, trace: str, operation: str, origins: Sequence[float], edges: np.ndarray) -> pl.DataFrame:

@@ -62,9 +62,12 @@ class PointNotes(Artist):
                 label.set(ha=("center", "left", "right")[right], va=("center", "bottom", "top")[up])
                 label.update_positions(renderer)
                 box = Text.get_window_extent(label, renderer)
-                line = Path([own, (box.min + box.max) / 2])
+                centre = (box.min + box.max) / 2
+                # It starts just off the point, which may have another label.
+                line = Path([0.99 * own + 0.01 * centre, centre])
                 is_inside = frame.contains(*box.min) and frame.contains(*box.max)
                 is_crossed = any(map(line.intersects_bbox, taken)) or any(one.intersects_bbox(box) for one in lines)
+                is_crossed |= any(line.intersects_path(one, filled=False) for one in lines)
                 if is_inside and not is_crossed and not box.count_overlaps(taken + others):
                     taken.append(box.padded(radius / 2))
                     lines.append(line)
