@@ -76,7 +76,7 @@ def main_operations(study: Study) -> list[str]:
 
 
 def has_failures(study: Study) -> bool:
-    """Whether so many operations failed that the latency of the others is misleading."""
+    """Whether enough operations failed to make the latency of the others misleading."""
     share = study.mean("success_ratio")
     return share is not None and share.mean < COMPLETE
 

@@ -62,7 +62,7 @@ class PointNotes(Artist):
                 label.set(ha=("center", "left", "right")[right], va=("center", "bottom", "top")[up])
                 label.update_positions(renderer)
                 box = Text.get_window_extent(label, renderer)
-                centre = (box.min + box.max) / 2
+                centre = box.get_points().mean(axis=0)
                 # It starts just off the point, which may have another label.
                 line = Path([0.99 * own + 0.01 * centre, centre])
                 is_inside = frame.contains(*box.min) and frame.contains(*box.max)
