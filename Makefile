@@ -216,7 +216,7 @@ lint: python ## Check the format and the style of all sources.
 	@$(VENV_PYTHON) -m ruff format --check analysis
 	@$(VENV_PYTHON) -m ruff check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
 	@$(VENV_PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
-	@$(VENV_PYTHON) -m mypy --strict $(PYTHON_SCRIPTS)
+	@MYPYPATH=analysis $(VENV_PYTHON) -m mypy --strict --follow-imports=silent $(PYTHON_SCRIPTS)
 	@cd analysis && ../$(VENV_PYTHON) -m mypy
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/KeyValueService/RedisClients

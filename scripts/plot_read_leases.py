@@ -13,7 +13,6 @@ from pathlib import Path
 from statistics import fmean
 
 import numpy as np
-
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import render
 from eraft_analysis.plots.charts.model import Chart, Panel, Series

@@ -160,7 +160,8 @@ def test_foresight_shows_in_the_version(evaluate, tmp_path):
 
 
 def test_names_and_reasons_stay_text(evaluate, spare, tmp_path):
-    assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", "--name==1+1") == 0
+    assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", "--name==1+1", "--style=acm") == 0
+    assert b"STIXGeneral" in (tmp_path / "out" / "ranking.pdf").read_bytes()
     for name in ("scoreboard", "scores", "ranking", "comparisons", "penalties"):
         assert {row["policy"] for row in table(tmp_path / "out" / f"{name}.csv")} == {"on-demand", "'=1+1"}
     assert "<td>+1 node</td>" in (tmp_path / "out" / "report.html").read_text()

@@ -54,7 +54,7 @@ def _panel(axes: Axes, results: Study, name: str, cells: list[list[str]]) -> Non
         found, column, line = costs(results, "-".join(cell)), xs.index(cell[2]), ys.index(cell[1])
         colour = "#C0C0C0" if (best := winner(found)) is None else theme.colour(theme.numbers(FAMILIES)[best])
         axes.add_patch(Rectangle((column - 0.48, line - 0.47), 0.96, 0.94, facecolor=colour, alpha=0.3))
-        axes.text(column, line, _label(found), ha="center", va="center", fontsize=frame.scaled(6.5), parse_math=False)
+        axes.text(column, line, _label(found), ha="center", va="center", fontsize=frame.scaled(theme.SMALLEST_TEXT))
     title, rows, columns = _PANELS[name]
     frame.panel_title(axes, title)
     axes.set_xticks(range(len(xs)), xs)
