@@ -102,7 +102,7 @@ owner() { dpkg -S "*/$1" 2>/dev/null | head -n 1 | cut -d : -f 1; }
 # The libraries that a minimal system lacks, with their licences, except those that further arguments name. OpenSSL is always
 # excluded, so that the system's security updates apply.
 install_system_libraries() {
-  local excluded=" libc libm libssl libcrypto ${*:2} " name path package
+  local excluded=" libc libm libdl libpthread librt libssl libcrypto ${*:2} " name path package
   ldd "$program" | awk '$3 ~ "^/" { print $1, $3 }' | while read -r name path; do
     if [[ -e $1/lib/eraft/$name || $excluded == *" ${name%%.so*} "* ]]; then continue; fi
     install -m 644 "$path" "$1/lib/eraft"

@@ -17,7 +17,8 @@ from harness.options import Parser, executable_file
 from harness.processes import CHECKOUT, run
 
 # What manylinux guarantees, and OpenSSL.
-SYSTEM_LIBRARIES = {"libc", "libm", "libgcc_s", "libstdc++", "libz", "libssl", "libcrypto"}
+GLIBC = {"libc", "libm", "libdl", "libpthread", "librt"}
+SYSTEM_LIBRARIES = GLIBC | {"libgcc_s", "libstdc++", "libz", "libssl", "libcrypto"}
 SHORT_RUN = """\
 name: short
 duration: 3s

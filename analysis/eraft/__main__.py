@@ -4,8 +4,13 @@ import os
 import signal
 import sys
 
-from eraft._program import environment, find_program
-from eraft_analysis.errors import AnalysisError
+try:
+    from eraft._program import environment, find_program
+    from eraft_analysis.errors import AnalysisError
+except ModuleNotFoundError as missing:
+    # Uninstalling eraft-analysis removes the modules that it shares with the wheel.
+    print(f"eraft: {missing.name} is missing; install the wheel again with pip's --force-reinstall", file=sys.stderr)
+    sys.exit(2)
 
 
 def main() -> int:
@@ -15,7 +20,7 @@ def main() -> int:
         signal.signal(number, signal.SIG_DFL)
     try:
         program = find_program()
-        os.execve(program, [program, *sys.argv[1:]], environment())
+        os.execve(program, [str(program), *sys.argv[1:]], environment())
     except AnalysisError as error:
         print(f"eraft: {error}", file=sys.stderr)
     except OSError as error:

@@ -28,7 +28,7 @@ def find_program() -> Path:
     nearby = [root / ".build/release/eraft", root / ".build-package/release/eraft"] if is_checkout else []
     if _PACKAGES.match("lib/eraft/python"):
         nearby.append(root / "eraft")
-    for candidate in (*nearby, "eraft"):
+    for candidate in (*map(str, nearby), "eraft"):
         if found := shutil.which(candidate):
             return Path(found).absolute()
     advice = f"run `make build` in {root}" if is_checkout else "install the eraft wheel in place of eraft-analysis"

@@ -1,6 +1,7 @@
 """How the Python package finds and starts the binary."""
 
 import os
+import shutil
 import signal
 import site
 import subprocess
@@ -77,3 +78,11 @@ def test_the_command_becomes_the_binary(tmp_path: Path) -> None:
         [sys.executable, "-c", code, "a  b"], cwd=Path(__file__).parents[1], capture_output=True, text=True
     )
     assert (result.stdout, result.returncode) == (f"a  b {sys.executable}\n", -signal.SIGPIPE)
+
+
+def test_a_partly_uninstalled_wheel_is_explained(tmp_path: Path) -> None:
+    shutil.copytree(Path(_program.__file__).parent, tmp_path / "eraft")
+    # Without site packages. So this also fails if every command would wait for the analysis's dependencies to load.
+    result = subprocess.run([sys.executable, "-ESm", "eraft"], cwd=tmp_path, capture_output=True, text=True)
+    assert "--force-reinstall" in result.stderr
+    assert result.returncode == 2
