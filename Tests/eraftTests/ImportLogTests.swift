@@ -42,6 +42,7 @@ struct ImportLogTests {
 
   @Test func worldCupAsText() throws {
     try ImportedFiles(["period,count\n1998-04-30 21:30:00,60\n1998-04-30 21:31:00,120"]).gives("0,1 60,2")
+    try ImportedFiles(["period,count,note\n1998-04-30 21:30,,a\n1998-04-30 21:31,,b"]).fails(with: "no values")
     let line = "7 - - [30/Apr/1998:21:30:17 +0000] \"GET / HTTP/1.0\" 200 99\r\n"
     let later = line.replacing("21:30:17 +00", with: "23:30:18 +02")
     try ImportedFiles([String(repeating: line, count: 20_000) + "?\n" + later]).gives(
@@ -78,6 +79,8 @@ struct ImportLogTests {
     try ImportedFiles([rates], "--where msname=a").gives("0,0.3 60,4", warning: "providerRPC_MCR")
     try ImportedFiles([rates], "--sum").gives("0,10.3 60,4", warning: "duplicates")
     try ImportedFiles([rates], "--value-column providerRPC_RT").fails(with: "a call rate")
+    try ImportedFiles([rates.replacing(",", with: ", ")], "--sum").gives("0,10.3 60,4", warning: "duplicates")
+    try ImportedFiles([rates.replacing(",", with: ";")], "--sum").fails(with: "in another form")
     let wide = "timestamp,msname,msinstanceid,providerrpc_mcr,http_mcr\n0,a,a1,0.5,7e-12\n60000,a,a1,0.5,0.25"
     try ImportedFiles([wide], "--value-column http_mcr").gives("0,7e-12 60,0.25", warning: "normalized")
   }

@@ -21,6 +21,7 @@ struct ImportMetricsTests {
     try ImportedFiles(pods, "--sum --values rate").gives("0,11 10,22 20,3 30,4")
     try ImportedFiles(pods, "--where pod=1 --values rate").gives("0,10 10,20")
     try ImportedFiles([pods[0].replacing("pod", with: "le")], "--sum --values rate").fails(with: "le=+Inf")
+    try ImportedFiles([matrix(["NaN 1 2"])], "--values rate").gives("0,1 10,2", warning: "without a number")
     try ImportedFiles([matrix(["1 1 NaN 2 2"])], "--values rate").gives("0,1 20,0 30,2", warning: "--gaps")
     try ImportedFiles([matrix(["2 3"], from: 10), matrix(["1 2"])], "--values rate").gives(
       "0,1 10,2 20,3", warning: "overlapping")
@@ -40,7 +41,7 @@ struct ImportMetricsTests {
       "\"Time\",\"200\",\"500\"\n2026-03-01 10:00:00,1.2K req/s,undefined\n2026-03-01 10:00:30,900 req/s,2 req/s"
     ]
     try ImportedFiles(wide).fails(with: "(2: 200, 3: 500)")
-    try ImportedFiles(wide, "--sum").gives("0,1200 30,902")
+    try ImportedFiles(wide, "--sum").gives("0,1200 30,902", warning: "without a number for 500")
     try ImportedFiles(wide, "--value-column 200").gives("0,1200 30,900", warning: "not used: 500")
     try ImportedFiles(wide, "--sum --values count").fails(with: "--values rate")
     try ImportedFiles(["sep=;\nSeries;Time;Value\na;1772359200000;1.5\na;1772359230000;2"], "--values rate").gives(

@@ -19,6 +19,7 @@ struct MetricJSON {
   /// The last status of each `get-metric-data` query: all pages before the last are partial.
   private var statuses: [String: String] = [:]
   private var warnings: [String] = []
+  private var withMissingValues: Set<LoadSeries.Identity> = []
   private let chosenName: String?
 
   /// Whether the start of a file has the keys of one of the formats.
@@ -45,7 +46,11 @@ struct MetricJSON {
     for warning in export.warnings + Set(export.statuses.values).subtracting(["Complete"]).sorted() {
       noting(.incomplete(warning))
     }
-    return try export.selected(options)
+    let selected = try export.selected(options)
+    if options.gaps == nil, let series = selected.first(where: { export.withMissingValues.contains($0.identity) }) {
+      noting(.missingValues(of: "\(series.identity)"))
+    }
+    return selected
   }
 
   private init(chosenName: String?) { self.chosenName = chosenName }
@@ -86,9 +91,11 @@ struct MetricJSON {
     if let id = members.texts["Id"] { members.labels["id"] = id }
     // A name with a colon is that of a recording rule, which may well be a rate.
     let isCounter = metric.map { $0.hasSuffix("_total") && !$0.contains(":") } ?? false
+    let identity = LoadSeries.Identity(name: metric ?? members.texts["Label"] ?? "", labels: members.labels)
+    if members.values.contains(nil) { withMissingValues.insert(identity) }
     series.append(
       LoadSeries(
-        identity: .init(name: metric ?? members.texts["Label"] ?? "", labels: members.labels),
+        identity: identity,
         samples: zip(members.times, members.values).compactMap { time, value in value.map { (time, $0) } },
         meaning: isCounter ? .counter : nil))
   }
@@ -169,14 +176,5 @@ struct MetricJSON {
       throw reader.error(found: "'\(text)'", expected: "a number in 0 ... 1e19")
     }
     return value
-  }
-}
-
-extension TableNote {
-  /// Passes on a monitoring system's warning or status.
-  static func incomplete(_ status: String) -> TableNote {
-    TableNote(
-      found: "'\(UserFileError.excerpt(status))'", readAs: "a partial result",
-      advice: "check that no page or series is missing")
   }
 }

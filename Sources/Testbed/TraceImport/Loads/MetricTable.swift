@@ -47,8 +47,7 @@ struct MetricTable {
 
   /// Whether it has the header `period,count`, under which the World Cup's requests per minute are shared.
   static func isWorldCup(_ text: UserText) -> Bool {
-    (try? Table(text, needs: [[.time], [.requests]], choice: ColumnChoice(time: "period", value: "count")))?.ignored
-      == []
+    (try? Table(text, needs: [[.time], [.requests]], choice: ColumnChoice(time: "period", value: "count"))) != nil
   }
 
   private init(_ text: UserText, _ choice: ColumnChoice, _ options: LoadOptions) throws {
@@ -61,9 +60,18 @@ struct MetricTable {
       }
     } else if choice.time == nil, Self.isWorldCup(text) {
       choice.time = "period"
+      if options.meaning != .events { choice.value = choice.value ?? "count" }
     }
     // A column named `requests` must not hide the other series of an export.
     table = try Self.open(text, choice, findsValue: cloudWatch == nil && options.meaning != .events)
+    // Read as any other table, its milliseconds would pass for seconds, and its calls for requests.
+    if choice.unit == nil,
+      let layout = AlibabaTable.Layout(firstLine: ArraySlice(table.names.joined(separator: ",").utf8))
+    {
+      throw UserFileError(
+        found: "\(layout.rawValue) in another form",
+        expected: "the published one: the header first, commas, LF or CRLF, and no quotes")
+    }
     filters = try options.filters(among: table.names)
     self.options = options
     hasValueColumn = choice.value != nil || (cloudWatch == nil && Self.valueColumns.contains(where: table.has))
@@ -182,7 +190,10 @@ struct MetricTable {
     }
     var template = cloudWatch?.series(at: place, noting: noting) ?? Self.series(named: column, in: rows)
     if hasRateUnit { template.meaning = .rate }
-    if hasBlanks { template.isNative = false }
+    if hasBlanks {
+      template.isNative = false
+      if options.gaps == nil { noting(.missingValues(of: rows.name(of: column))) }
+    }
     template.isRelative = isRelative
     if template.meaning == .rate, options.meaning == nil, lacksRateUnit, column != .rate || rows.isVague(.rate) {
       noting(

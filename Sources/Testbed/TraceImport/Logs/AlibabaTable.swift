@@ -16,6 +16,7 @@ struct AlibabaTable {
     case blocks = "Alibaba's block trace"
 
     init?(firstLine: ArraySlice<UInt8>) {
+      guard !firstLine.dropLast().contains(0x0D) else { return nil }
       let fields = AlibabaTable.names(in: firstLine)
       let names = Set(fields)
       if names.isSuperset(of: ["timestamp", "traceid", "rpctype", "um", "dm"]) {
@@ -89,10 +90,11 @@ struct AlibabaTable {
     let ticksPerSecond = layout == .blocks ? 1e6 : 1e3
     // By hash, the first second of each user request, or of each container's minute.
     var seen: [UInt64: Int] = [:]
-    var repeated = 0
+    var (repeated, hasBlanks) = (0, false)
     var fields: [Range<Int>] = []
     try stream.parseLines(expected: "the fields " + names.joined(separator: ","), noting: noting) { line in
       Self.split(line, into: &fields)
+      if fields.allSatisfy(\.isEmpty) { return true }
       guard fields.count == names.count else { return false }
       guard filters.allSatisfy({ $0.values.contains(line[fields[$0.place]]) }) else { return true }
       if let metricPlace, !line[fields[metricPlace]].elementsEqual(metricName, by: { $0 | 0x20 == $1 | 0x20 }) {
@@ -105,6 +107,7 @@ struct AlibabaTable {
         if second < seen[key] ?? .max { seen[key] = second }
       } else if let rates {
         guard let rate = fields[rates.value].isEmpty ? 0 : Self.number(line[fields[rates.value]]) else { return false }
+        if fields[rates.value].isEmpty { hasBlanks = true }
         try requireOneService(line[fields[rates.service]])
         let key = Self.hash(
           [rates.service, rates.container, time].lazy.map { line[fields[$0]] }.joined(separator: [0]))
@@ -119,6 +122,7 @@ struct AlibabaTable {
       return true
     }
     if trace != nil { for second in seen.values { try totals.add(1, at: second) } }
+    if hasBlanks { noting(TableNote(found: "empty rates", readAs: "no calls", advice: "the sum may be too low")) }
     if repeated > 0 {
       noting(
         TableNote(
@@ -143,13 +147,19 @@ struct AlibabaTable {
   }
 
   private static func split(_ line: ArraySlice<UInt8>, into fields: inout [Range<Int>]) {
+    func trimmed(_ range: Range<Int>) -> Range<Int> {
+      var (start, end) = (range.lowerBound, range.upperBound)
+      while start < end, line[start] <= 0x20 { start += 1 }
+      while start < end, line[end - 1] <= 0x20 { end -= 1 }
+      return start..<end
+    }
     fields.removeAll(keepingCapacity: true)
     var start = line.startIndex
     for index in line.indices where line[index] == UInt8(ascii: ",") {
-      fields.append(start..<index)
+      fields.append(trimmed(start..<index))
       start = index + 1
     }
-    fields.append(start..<line.endIndex)
+    fields.append(trimmed(start..<line.endIndex))
   }
 
   private static func number(_ field: ArraySlice<UInt8>) -> Double? {
