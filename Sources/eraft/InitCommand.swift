@@ -48,8 +48,8 @@ struct InitCommand: ParsableCommand {
     #   eraft list keys       describes every key
 
     name: study
-    duration: 15s
-    warmup: 5s                   # excluded from the results: the first election, and the fleet's start
+    duration: 20s
+    warmup: 10s                  # excluded from the results: the first election, and the observers' catch-up
 
     sites: [us-east-1, us-west-2, eu-central-1]   # regions of the latency matrix
     resources: t3.micro          # the voters' machine; see eraft list machines
@@ -61,14 +61,14 @@ struct InitCommand: ParsableCommand {
       - mix: {read: 99, update: 1}
         rate: 300/s              # open loop, all sites together
         value: 32KiB
-        keys: {count: 50}
+        keys: {count: 20}
         # diurnal: {amplitude: 50%, period: 10s}
 
     clients: {read_from: nearest}    # followers serve reads too, for a fair baseline
     slo: {read: 300ms, write: 500ms} # slower operations do not count as goodput
 
     # faults:
-    #   - {at: 10s, crash: leader, restart_after: 3s}
+    #   - {at: 13s, crash: leader, restart_after: 3s}
 
     sweep:                       # one run per combination; remove it to use eraft run
       system:                    # named cases, each of which sets several keys

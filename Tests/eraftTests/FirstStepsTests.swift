@@ -45,6 +45,7 @@ struct FirstStepsTests {
       try ExperimentRun(sweep.runs[$0].spec, directory: "\(scratch.path)/\($0)").run().summary.total?.good ?? 0
     }
     #expect(min(good[1], good[2]) > 2 * good[0], "\(good)")
+    #expect(good[2] > good[1] * 98 / 100, "the observers must catch up within the warm-up")
   }
 
   @Test("No two sections of the spec reference have the same title")
@@ -95,7 +96,8 @@ struct FirstStepsTests {
   }
 
   @Test(
-    "Estimates of operations and disk are near those of the run", arguments: ["rate: 200/s", "clients: 5, think: 20ms"])
+    "Estimates of operations and disk are near those of the run",
+    arguments: ["rate: 200/s", "rate: 100/s, value: 4KiB", "clients: 5, think: 20ms"])
   func estimates(load: String) throws {
     let scratch = try Scratch()
     let spec = try SpecLoader.parse(Self.spec, overrides: ["workload=[{mix: ycsb-a, \(load)}]"]).spec

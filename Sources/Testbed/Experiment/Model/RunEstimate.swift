@@ -44,7 +44,9 @@ package struct RunEstimate: Sendable {
       operations += count
       disk += count * spec.record.latencyRatio * 90
       if spec.record.history {
-        disk += commands * (205 + value) + scanned * (15 + value) + min(keys, count + scanned) * (230 + value)
+        // Histories store the padding of a large value as a count.
+        let recorded = value > Double(ValuePadding.shortest) ? 40 : value
+        disk += commands * (205 + recorded) + scanned * (15 + recorded) + min(keys, count + scanned) * (230 + recorded)
         if spec.record.checks != .none { memory += (commands + scanned) * 120 + writes * (30 + value * 1.15) }
       }
       let kept = spec.group.snapshotEvery.map { Double(($0 + spec.group.keepEntries) * spec.group.count) } ?? .infinity
