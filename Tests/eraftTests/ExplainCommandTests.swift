@@ -183,6 +183,20 @@ struct ExplainCommandTests {
     #expect(explanation.siteOutage?.site == "us-west-2" && explanation.siteOutage?.servedSites == ["us-east-1"])
   }
 
+  @Test("Redirects after a partition has healed are traced to it, since clients still avoid the leader")
+  func avoidedLeader() throws {
+    let spec = try run(
+      Self.twoSites + [
+        "workload[0].mix=write-only", "group.learners={us-west-2: 1}",
+        "faults=[{at: 3s, partition: [[us-east-1], [us-west-2]], for: 1500ms}]",
+      ])
+    let rows = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
+    let row = try #require(rows.filter { $0.intended.seconds > 4.5 }.max { $0.latency < $1.latency })
+    let replay = try Replay(spec, of: [.operation(row)], revocations: [], directory: "\(scratch.path)/replay")
+    let explanation = try replay.explain()[0]
+    #expect(explanation.parts.first?.part == .retry && explanation.cause?.part == .partition)
+  }
+
   @Test("A read has its read index, and waits for the observer to catch up")
   func catchUp() throws {
     let explanation = try slowest(

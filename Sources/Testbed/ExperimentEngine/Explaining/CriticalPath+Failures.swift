@@ -1,5 +1,7 @@
 import Raft
+import RaftKeyValue
 import RaftSimulation
+import RaftWorkload
 
 /// Attempts that were rejected or got no reply, and what caused that.
 extension CriticalPath {
@@ -75,6 +77,28 @@ extension CriticalPath {
   }
 
   // MARK: Retries
+
+  /// Why a request that only the leader can serve went to another member: there was no leader, or the site's clients avoided it
+  /// after a timeout. Such an attempt is futile whatever else it meets.
+  func causeOfDetour(_ id: Int, of operation: OperationRecord) -> RootCause? {
+    let request = trace.messages[id]
+    guard case .node(let server) = request.to, let leader = diagnosis(since: floor).leader, server != leader,
+      request.reply.flatMap({ trace.messages[$0].answer }) != .done
+    else { return nil }
+    if request.isRead {
+      guard operation.consistency == .linearizable, !obstacles.settings.followersServeReads,
+        obstacles.turn(of: server, at: request.sent)?.role != nil
+      else { return nil }
+    }
+    if let election = election(since: request.sent) { return election.rootCause }
+    guard let timeout = obstacles.lastTimeout(of: operation.site, at: leader, before: request.sent) else { return nil }
+    let sent = trace.messages[timeout].sent
+    var path = CriticalPath(obstacles, from: sent, to: sent + obstacles.settings.clientTimeout)
+    path.explainAttempt(timeout)
+    return path.failure(in: path.steps.indices).map {
+      RootCause($0.kind, "clients avoided the leader after \($0.reason)")
+    }
+  }
 
   /// A client tries other servers because an attempt failed, so their redirects inherit its cause. `attempts` are ranges of
   /// steps, earliest first.

@@ -51,6 +51,9 @@ extension CriticalPath {
       floor = max(start, trace.messages[attempt].sent)
       let first = steps.count
       explainAttempt(attempt)
+      if answered == nil, let cause = causeOfDetour(attempt, of: operation) {
+        for index in first..<steps.count where steps[index].part != .election { steps[index].cause = cause }
+      }
       attempts.append(first..<steps.count)
       floor = start
     }
@@ -58,7 +61,7 @@ extension CriticalPath {
     add(.clientQueue, since: operation.started, at: .clients(operation.site), "its request was not traced")
   }
 
-  private mutating func explainAttempt(_ id: Int) {
+  mutating func explainAttempt(_ id: Int) {
     let request = trace.messages[id]
     if leaderless.isEmpty || group != request.group {
       group = request.group

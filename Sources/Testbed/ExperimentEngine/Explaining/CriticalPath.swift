@@ -140,6 +140,10 @@ struct CriticalPath {
         add(
           .linkQueue, since: left + message.propagation, at: message.from, "\(route) is delayed", isInFlight: true,
           cause: obstacles.causeOnLink(message))
+      } else if cursor > left + message.propagation + Obstacles.shortest,
+        let cause = obstacles.causeOfSlowRoundTrip(message)
+      {
+        add(phase, since: left + message.propagation, at: message.from, route, isInFlight: true, cause: cause)
       }
       if let (extra, cause) = obstacles.addedDelay(of: message) {
         add(phase, since: left + (message.propagation - extra), at: message.from, route, isInFlight: true, cause: cause)

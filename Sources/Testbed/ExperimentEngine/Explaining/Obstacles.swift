@@ -8,6 +8,13 @@ final class Obstacles {
   typealias Party = TracedMessage.Party
   typealias Obstacle = (span: TraceSpan, cause: RootCause)
 
+  struct Settings {
+    /// The links' one-way delays at the start of the run, by the sites' slots.
+    var initialDelays: [[TimeSpan]]
+    var clientTimeout: TimeSpan
+    var followersServeReads: Bool
+  }
+
   /// Shorter delays are ordinary service times.
   static let shortest = TimeSpan.milliseconds(5)
   /// How long an event is taken to have effects: the order of retry timers, and of TCP's recovery.
@@ -15,16 +22,27 @@ final class Obstacles {
 
   let trace: SimulationTrace
   let names: ReplayNames
-  /// The links' one-way delays at the start of the run, by the sites' slots.
-  private let initialDelays: [[TimeSpan]]
+  let settings: Settings
   private let end: Instant
   private let turnsByNode: [NodeID: [Int]]
   private let messagesBySender: [Party: [Int]]
   private var byNodePair: [[NodeID]: [Obstacle]] = [:]
   private var byDisk: [NodeID: [Obstacle]] = [:]
+  /// Messages whose link's delay had at least doubled, thinned out in time.
+  private lazy var slowedMessages: [Int] = {
+    var next: [TrafficLog.Link: Instant] = [:]
+    return trace.messages.indices.filter { id in
+      let message = trace.messages[id]
+      guard let link = message.link, message.sent >= next[link] ?? .zero, let (extra, _) = addedDelay(of: message),
+        extra * 2 >= message.propagation
+      else { return false }
+      next[link] = message.sent + Self.shortest
+      return true
+    }
+  }()
 
-  init(_ trace: SimulationTrace, until end: Instant, names: ReplayNames, initialDelays: [[TimeSpan]]) {
-    (self.trace, self.end, self.names, self.initialDelays) = (trace, end, names, initialDelays)
+  init(_ trace: SimulationTrace, until end: Instant, names: ReplayNames, settings: Settings) {
+    (self.trace, self.end, self.names, self.settings) = (trace, end, names, settings)
     turnsByNode = Dictionary(grouping: trace.turns.indices) { trace.turns[$0].node }
     messagesBySender = Dictionary(grouping: trace.messages.indices) { trace.messages[$0].from }
   }
@@ -45,6 +63,21 @@ final class Obstacles {
       if trace.messages[id].kind == kind, case .node(let to) = trace.messages[id].to { receivers.insert(to) }
     }
     return receivers.sorted()
+  }
+
+  /// The latest request of a site that timed out at a server before `time`, unless the server has answered a newer one since.
+  func lastTimeout(of site: SiteID, at server: NodeID, before time: Instant) -> Int? {
+    guard trace.recordsAll(at: site), let ids = messagesBySender[.clients(site)] else { return nil }
+    var lastAnswered = Instant.zero
+    for id in ids.prefix(ids.prefixLength { trace.messages[$0].sent < time }).reversed()
+    where trace.messages[id].to == .node(server) {
+      let deadline = trace.messages[id].sent + settings.clientTimeout
+      if deadline <= lastAnswered { break }
+      let answered = trace.messages[id].reply.flatMap { trace.messages[$0].arrived } ?? .distantFuture
+      if deadline <= time, answered > deadline { return id }
+      if answered <= time { lastAnswered = max(lastAnswered, trace.messages[id].sent) }
+    }
+    return nil
   }
 
   // MARK: Nodes
@@ -171,9 +204,20 @@ final class Obstacles {
   /// By how much the delay of a message's link had risen since the start of the run.
   func addedDelay(of message: TracedMessage) -> (extra: TimeSpan, cause: RootCause)? {
     guard let link = message.link else { return nil }
-    let extra = message.propagation - initialDelays[link.from.slot][link.to.slot]
+    let extra = message.propagation - settings.initialDelays[link.from.slot][link.to.slot]
     guard extra > .zero else { return nil }
     return (extra, RootCause(.linkDelay, "the delay of \(names.name(of: .link(link), at: message.sent)) had risen"))
+  }
+
+  /// A delay that has at least doubled also holds up TCP's acks, and the messages behind those that it affected.
+  func causeOfSlowRoundTrip(_ message: TracedMessage) -> RootCause? {
+    guard let link = message.link, let left = message.left else { return nil }
+    let id = slowedMessages.last { id in
+      guard let other = trace.messages[id].link, let start = trace.messages[id].left else { return false }
+      return (other == link || (other.from, other.to) == (link.to, link.from)) && start <= message.arrived ?? left
+        && left < start + trace.messages[id].propagation * 2
+    }
+    return id.flatMap { addedDelay(of: trace.messages[$0])?.cause }
   }
 
   /// Why a queued message took longer than its link's delay: the link was full, or lost packets, or else TCP held it back.
@@ -192,6 +236,6 @@ final class Obstacles {
     if totals(at: span.end).losses > totals(at: left - max(span.length, Self.aftermath)).losses {
       return RootCause(.loss, "\(name) lost packets")
     }
-    return RootCause(.tcpWindow, "TCP held it back, although \(name) had capacity")
+    return causeOfSlowRoundTrip(message) ?? RootCause(.tcpWindow, "TCP held it back, although \(name) had capacity")
   }
 }

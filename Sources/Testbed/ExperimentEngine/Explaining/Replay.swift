@@ -18,7 +18,7 @@ package final class Replay {
   private let subjects: [ReplaySubject]
   private var explanations: [Explanation?]
   private let revocations: [RevocationRow]
-  private let initialDelays: [[TimeSpan]]
+  private let settings: Obstacles.Settings
 
   /// Prepares a replay that writes its own traces to `directory`; `revocations` are those of the recorded run.
   package init(
@@ -28,6 +28,8 @@ package final class Replay {
     // The operations ahead of it explain why one was queued.
     let queueing = rows.filter { $0.started > $0.intended }.compactMap { spec.siteID(of: $0.site) }
     let trace = SimulationTrace(clients: Set(rows.map(\.client)), sites: Set(queueing))
+    // The timeouts of its neighbours explain why one avoided the leader.
+    trace.optionalSites = Set(rows.filter { $0.attempts > 1 }.compactMap { spec.siteID(of: $0.site) })
     var world: SimulatedWorld?
     run = try ExperimentRun(spec, directory: directory) { plan, openRecording in
       let made = try SimulatedWorld(plan, trace: trace, openRecording: openRecording)
@@ -38,7 +40,9 @@ package final class Replay {
     explanations = subjects.map { _ in nil }
     self.revocations = revocations
     let (network, sites) = (world!.simulation.network, spec.sites.compactMap { spec.siteID(of: $0) })
-    initialDelays = sites.map { from in sites.map { network.link(from: from, to: $0).delay } }
+    settings = Obstacles.Settings(
+      initialDelays: sites.map { from in sites.map { network.link(from: from, to: $0).delay } },
+      clientTimeout: spec.clients.attemptTimeout, followersServeReads: spec.clients.linearizableReads == .nearest)
   }
 
   /// Runs until all subjects are explained, or with `toEnd` as long as the recorded run.
@@ -70,7 +74,7 @@ package final class Replay {
   }
 
   private var obstacles: Obstacles {
-    Obstacles(trace, until: world.simulation.now, names: names, initialDelays: initialDelays)
+    Obstacles(trace, until: world.simulation.now, names: names, settings: settings)
   }
 
   private var pending: [Int] { subjects.indices.filter { explanations[$0] == nil } }
@@ -78,6 +82,7 @@ package final class Replay {
   /// Called between two steps of the engine, which are at most a slice apart.
   private func poll(isOver: Bool) throws(RunRefusal) {
     let (now, clock) = (world.simulation.now, run.traces.clock)
+    if trace.messages.count > Self.recordLimit / 8 { trace.optionalSites = [] }
     // A transfer takes about a quarter of the memory of the other records.
     let isFull = trace.messages.count + trace.turns.count + trace.traffic.transfers.count / 4 > Self.recordLimit
     for index in pending {

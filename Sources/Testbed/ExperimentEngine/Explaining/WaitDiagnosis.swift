@@ -34,7 +34,8 @@ struct WaitDiagnosis {
 
   // MARK: Dependencies
 
-  private var leader: NodeID? {
+  /// The last one elected.
+  var leader: NodeID? {
     for case (group, .elected(let node, _, let at)) in obstacles.trace.leadership.reversed() where at < span.end {
       return node
     }

@@ -68,6 +68,8 @@ package final class SimulationTrace {
   /// The clients, and the sites of further clients, whose requests and operations are recorded; others would only fill memory.
   private let clients: Set<ClientID>
   private let sites: Set<SiteID>
+  /// Sites that are recorded like ``sites``, and may be dropped to save memory.
+  package var optionalSites: Set<SiteID> = []
   /// When the present span began.
   package internal(set) var start = Instant.zero
   package internal(set) var messages: [TracedMessage] = []
@@ -109,7 +111,9 @@ package final class SimulationTrace {
 
   package init(clients: Set<ClientID>, sites: Set<SiteID>) { (self.clients, self.sites) = (clients, sites) }
 
-  func records(_ client: ClientID, at site: SiteID) -> Bool { sites.contains(site) || clients.contains(client) }
+  package func recordsAll(at site: SiteID) -> Bool { sites.contains(site) || optionalSites.contains(site) }
+
+  func records(_ client: ClientID, at site: SiteID) -> Bool { recordsAll(at: site) || clients.contains(client) }
 
   /// Discards the present span.
   func reset(at now: Instant) {
