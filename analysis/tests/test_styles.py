@@ -12,6 +12,8 @@ from pictures import cut_off, legend_entries, named, overlaps, texts
 from eraft_analysis.cli import main
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.plots.sequence import diagram
+from eraft_analysis.plots.sequence.moments import Mark, Moment
 from eraft_analysis.traces.run import Run
 
 #: \columnwidth and \textwidth of acmart (sigconf) and IEEEtran, in TeX points.
@@ -74,6 +76,14 @@ def test_commands_take_a_style(ordinary, tmp_path, command, name, columns):
     words = [str(ordinary) if word == "RUN" else word for word in command.split()]
     assert main([*words, "--style=ieee", f"--out={tmp_path}"]) == 0
     assert_is_ieee(tmp_path / f"{name}.pdf", columns)
+
+
+def test_a_mark_at_the_start_does_not_cover_the_name_of_its_lane():
+    moment = Moment("", 0, 1, ("us-east-1.0", "us-east-1.1"), marks=(Mark(0, "us-east-1.0", "gone", "down"),))
+    with theme.applied():
+        figure = frame.titled("", "", diagram.HEIGHT)
+        diagram.compose(figure, moment, [], "")
+        assert overlaps(figure) == []
 
 
 def test_a_script_of_the_manual_takes_a_style(tmp_path, monkeypatch):

@@ -168,13 +168,15 @@ def _mark(panel: Axes, lanes: Lanes, mark: Mark) -> Text:
     place = lanes.point(mark.node, mark.at)
     panel.plot(*place, marker, color=theme.BLACK, markersize=6 if marker != "o" else 4, zorder=4, gid="mark")
     right = place[0] < (len(lanes.places) / 2 if frame.is_narrow() else len(lanes.places) - 1)
+    # Above the first instant are the names of the lanes.
+    is_below = place[1] < 0.05 * max(panel.get_ylim())
     return panel.annotate(
         mark.text,
         place,
-        xytext=(frame.scaled(6 if right else -6), 1),
+        xytext=(frame.scaled(6 if right else -6), -1 if is_below else 1),
         textcoords="offset points",
         ha="left" if right else "right",
-        va="bottom",
+        va="top" if is_below else "bottom",
         fontsize=frame.scaled(_LABEL_SIZE),
         fontweight="bold",
         bbox=PAPER,
