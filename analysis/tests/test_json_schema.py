@@ -82,7 +82,7 @@ def test_bundled_specs_are_accepted(schema: Draft7Validator, bundled: dict[Path,
 
 
 ACCEPTED = [
-    "name: 5, seed: '7', warmup: 0, duration: 1.5 min, record: {history: 'false', latency: 1%}",
+    "name: 5, seed: '7', warmup: 0, duration: 1.5 min, record: {history: 'FALSE', latency: 1%}",
     "workload: [{rate: 5/s, sites: us-east-1}, {from: 1s, mix: {read: 1}, value: [1B, 1KiB]}]",
     "zones: {us-east-1: 2}, sampling: auto, links: {jitter: none, routes: cloud}",
     "policy: {name: external, command: [sleep, 1], wake: [start, ready], params: {a: [1]}}",

@@ -90,7 +90,9 @@ private struct ShapeReader {
   }
 
   private func shape(of type: String, at path: String) -> ValueShape {
-    if type == Codec<Bool>.flag.type { return ValueShape(isFlag: true, patterns: ["true|True|TRUE|false|False|FALSE"]) }
+    if type == Codec<Bool>.flag.type {
+      return ValueShape(isFlag: true, patterns: ["[Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee]"])
+    }
     // One site needs no list.
     var sum = ValueShape(isAnyText: type == Codec<[String]>.sites.type)
     var rest = type[...]
