@@ -228,7 +228,8 @@ struct CriticalPath {
     case .removal: return RootCause(.election, "\(name) was removed from the group")
     case .stepDown:
       let before = WaitDiagnosis(obstacles: obstacles, group: group, span: TraceSpan(time - Obstacles.aftermath, time))
-      return before.cause(of: .quorumWait, at: leader) ?? RootCause(.election, "\(name) stepped down")
+      // Like a read index, leadership depends on heartbeats, which wait for no disk.
+      return before.cause(of: .readIndex, at: leader) ?? RootCause(.election, "\(name) stepped down")
     }
   }
 }

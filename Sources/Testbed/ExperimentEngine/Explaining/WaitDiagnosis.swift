@@ -57,7 +57,11 @@ struct WaitDiagnosis {
     let turns = [span.start, span.end].compactMap { obstacles.turn(of: leader, at: $0) }
     guard let voters = turns.map(\.peers.voters).first(where: { !$0.isEmpty }) else { return nil }
     let findings = voters.map { exchange(node, with: $0, needsDisk: needsDisk) }
-    return findings.sorted { $0?.coverage ?? .zero < $1?.coverage ?? .zero }[voters.count / 2]
+    let ranked = findings.sorted { $0?.coverage ?? .zero < $1?.coverage ?? .zero }
+    guard let last = ranked[voters.count / 2] else { return nil }
+    // If most voters were obstructed throughout, their order is chance, and what they have in common is the cause.
+    func votes(for finding: Finding) -> Int { findings.count { $0?.cause.kind == finding.cause.kind } }
+    return ranked.compactMap { $0 }.last { votes(for: $0) > max(votes(for: last), voters.count / 2) } ?? last
   }
 
   private func leaseHolders(of leader: NodeID) -> Finding? {
