@@ -19,10 +19,13 @@ extension Render {
     parts.addRule()
     parts.add(["total", exactMilliseconds(explanation.duration)])
     var path = TextTable([.right("at ms"), .right("ms"), .left("part"), .left("where"), .left("what")])
+    var lastReason: String?
     for step in explanation.steps {
+      let what = step.reason == lastReason ? step.detail : detail(of: step)
+      if step.part != .nicQueue { lastReason = step.reason }
       path.add([
         exactMilliseconds(step.start), exactMilliseconds(step.length), step.part.rawValue, step.location,
-        detail(of: step),
+        what,
       ])
     }
     var lines = [title(of: explanation), "cause: \(cause(of: explanation))"]

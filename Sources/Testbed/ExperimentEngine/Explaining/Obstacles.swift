@@ -141,9 +141,9 @@ final class Obstacles {
     for id in (messagesBySender[.node(sender)] ?? []).reversed() where trace.messages[id].to == .node(receiver) {
       let message = trace.messages[id]
       if let cause = causeOfLoss(message) {
-        // A loss lasts until the message is repeated, or if it is not, until the path works again.
+        // A loss lasts from when the message was due until it is repeated, or else until the path works again.
         let repeated = nextOfKind[message.kind].flatMap { $0 <= nextDelivered + Self.aftermath ? $0 : nil }
-        found.append((TraceSpan(message.sent, repeated ?? nextDelivered), cause))
+        found.append((TraceSpan(message.sent + message.propagation, repeated ?? nextDelivered), cause))
       } else {
         found += delays(of: message, until: nextOfKind[message.kind] ?? nextDelivered)
         if message.arrived != nil { (nextDelivered, nextOfKind[message.kind]) = (message.sent, message.sent) }
