@@ -13,8 +13,8 @@ from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.search import search
 from eraft_analysis.design.trial import Trial
-from eraft_analysis.evaluate.measures import table
 from eraft_analysis.reproduce.goodput import highest
+from eraft_analysis.traces.cells import table
 
 pytestmark = needs_program
 THREE = {"voters": dict.fromkeys(SITES, 1)}

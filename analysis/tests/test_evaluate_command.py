@@ -10,9 +10,9 @@ from benchmark import ERAFT, HEADROOM, SUITE, needs_program, small_suite
 
 from eraft_analysis.cli import main
 from eraft_analysis.evaluate import bound, entrants, hindsight, tuning
-from eraft_analysis.evaluate.measures import table
 from eraft_analysis.evaluate.runner import Runner, locked
 from eraft_analysis.evaluate.suite import Suite
+from eraft_analysis.traces.cells import table
 
 pytestmark = needs_program
 

@@ -13,10 +13,10 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants, hindsight
 from eraft_analysis.evaluate.controls import Memory
 from eraft_analysis.evaluate.entrants import Entrant
-from eraft_analysis.evaluate.measures import table
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
 from eraft_analysis.program.specs import call, loads, minimal_spec, resolve, value_bytes
+from eraft_analysis.traces.cells import table
 
 
 @pytest.fixture(scope="module")

@@ -10,11 +10,11 @@ from benchmark import ERAFT, ROOT, needs_program
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import bound, entrants, recorded
-from eraft_analysis.evaluate.measures import table
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import Scenario, Suite
 from eraft_analysis.program.inputs import InputFile
 from eraft_analysis.program.specs import call, describe, loads, resolve, steps_of, value_at, with_keys
+from eraft_analysis.traces.cells import table
 
 pytestmark = needs_program
 

@@ -12,8 +12,8 @@ from benchmark import ERAFT, ROOT, SUITE, needs_program
 from gymnasium.utils.env_checker import check_env
 
 from eraft_analysis.evaluate.environment import BenchmarkEnv
-from eraft_analysis.evaluate.measures import table
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS
+from eraft_analysis.traces.cells import table
 from eraft_policy import agent
 from eraft_policy.encoding import FEATURES, action, decode
 from eraft_policy.gym import FleetEnv

@@ -10,7 +10,7 @@ import pytest
 from benchmark import ERAFT, HEADROOM, ROOT, SUITE, needs_program
 
 import eraft_policy
-from eraft_analysis.evaluate.measures import table
+from eraft_analysis.traces.cells import table
 from eraft_policy import Observation, Policy
 from eraft_policy.observation import Outcome, Record
 
@@ -100,6 +100,16 @@ def test_a_decision_is_replayed_under_the_debugger(recorded_run):
     repeated = json.loads(output.stdout.rpartition("(Pdb) ")[2])
     assert [action["reason"] for action in repeated] == [action["reason"] for action in replies[number]]
     assert subprocess.run([*command, "9999"], capture_output=True).returncode == 2
+
+
+@needs_program
+def test_replaying_an_unhandled_wake_up_is_an_error(recorded_run, tmp_path):
+    first = json.loads((recorded_run / "observations.jsonl").read_text().splitlines()[0])
+    (tmp_path / "observations.jsonl").write_text(json.dumps(first | {"trigger": "leader-change", "events": []}))
+    command = [sys.executable, HEADROOM, "--replay", tmp_path, "--decision", "0"]
+    output = subprocess.run(command, input="", capture_output=True, text=True)
+    assert output.returncode == 2
+    assert "leader-change is not in" in output.stderr
 
 
 LEASES = """

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import re
-import subprocess
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
@@ -19,11 +18,11 @@ from eraft_analysis.design.space import survives
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
 from eraft_analysis.program.inputs import write_inputs
-from eraft_analysis.program.specs import duration
+from eraft_analysis.program.specs import describe, duration
 from eraft_analysis.traces.cells import csv_text
 
 _RESULTS = (
-    *("best.yaml", "closest.yaml", "designs.csv", "report.html"),
+    *("best.yaml", "closest.yaml", "designs.csv", "report.html", "summary.txt"),
     *(f"best-{family}.yaml" for family in FAMILIES),
     *(f"{figure}.{ending}" for figure in ("frontier", "bills") for ending in theme.FORMATS),
 )
@@ -46,19 +45,25 @@ def design(options: argparse.Namespace) -> int:
             remarks.append(f"designs rejected only because a run stayed unsteady: {stopped}; see max_simulated")
         remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
         report.write(question, answers, remarks, out, theme.named(options.style))
+        summary = _summary(question, answers, remarks)
+        (out / "summary.txt").write_text("\n".join([*tables.assumptions(question), "", summary]), encoding="utf-8")
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
         return 130
     except OSError as error:
         raise AnalysisError(f"{error.filename or out}: {error.strerror}") from error
+    print(summary, *(out / name for name in _RESULTS[:4] if (out / name).exists()), sep="\n")
+    for run in sorted(runner.violations):
+        print(f"failed: {run} broke a safety check", file=sys.stderr)
+    return 0 if cheapest(answers) and not runner.violations else 1
+
+
+def _summary(question: Question, answers: Sequence[Answer], remarks: Sequence[str]) -> str:
     rows = tables.families(answers)
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    for family, *numbers, _ in rows:
-        print(family.ljust(widths[0]), *map(str.rjust, numbers, widths[1:]), sep="  ")
-    print("", *(f"{row[0]:{widths[0]}}  {row[-1]}" for row in rows[1:]), "", sep="\n")
-    print(*tables.conclusion(question, answers), *(f"remark: {remark}" for remark in remarks), "", sep="\n")
-    print(*(out / name for name in _RESULTS[:4] if (out / name).exists()), sep="\n")
-    return 0 if cheapest(answers) and not runner.violations else 1
+    lines = ["  ".join([family.ljust(widths[0]), *map(str.rjust, numbers, widths[1:])]) for family, *numbers, _ in rows]
+    lines += ["", *(f"{row[0]:{widths[0]}}  {row[-1]}" for row in rows[1:]), ""]
+    return "\n".join([*lines, *tables.conclusion(question, answers), *(f"remark: {remark}" for remark in remarks), ""])
 
 
 def _question(options: argparse.Namespace) -> Question:
@@ -124,7 +129,4 @@ def _remarks(program: str, answers: Sequence[Answer], out: Path) -> list[str]:
         return []
     # Seeds repeat a remark with other numbers.
     caveats = {re.sub(r"\d+", "", remark): remark for outcome in reversed(best.outcomes) for remark in outcome.remarks}
-    checked = subprocess.run(
-        [program, "validate", "--", str(out / "best.yaml")], capture_output=True, text=True, check=False
-    )
-    return [*checked.stderr.splitlines(), *caveats.values()]
+    return [*describe(program, out / "best.yaml").warnings, *caveats.values()]

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from eraft_analysis.evaluate.measures import table
+from eraft_analysis.traces.cells import table
 from eraft_analysis.traces.run import ALL, READS
 
 Row = dict[str, str]

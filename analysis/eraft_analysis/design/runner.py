@@ -17,10 +17,10 @@ from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.question import value_of
 from eraft_analysis.design.tasks import T, Task
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.measures import table
 from eraft_analysis.program.inputs import write_spec
-from eraft_analysis.program.process import PROGRESS_SECONDS, run_to_end
+from eraft_analysis.program.process import PROGRESS_SECONDS, checksum
 from eraft_analysis.program.specs import Spec, call
+from eraft_analysis.program.sweeps import FinishedSweep, SweepRunner
 
 #: Well below the 1 MiB that a spec may have.
 _SWEEP_BYTES = 200_000
@@ -39,14 +39,9 @@ class Runner:
         fresh: bool = False,
     ) -> None:
         """With `fresh`, discard earlier runs."""
-        self._program, self._out, self._slurm = program, out, slurm
-        self._directory = out / "search"
-        self._options = (
-            [f"--jobs={jobs}"] * (jobs is not None) + ["--slurm"] * slurm + [f"--sbatch={each}" for each in sbatch]
-        )
-        self._version = hashlib.sha256(
-            Path(shutil.which(program) or program).read_bytes() + Path(outcome.__file__).read_bytes()
-        )
+        self._runner = SweepRunner(program, jobs, slurm=slurm, sbatch=sbatch)
+        self._out, self._directory = out, out / "search"
+        self._version = checksum(program, Path(outcome.__file__))
         self._began = self._told = time.monotonic()
         self._runs = 0
         self._warned: set[str] = set()
@@ -77,8 +72,7 @@ class Runner:
         return found
 
     def _key(self, spec: Spec) -> str:
-        digest = self._version.copy()
-        digest.update(_text(spec).encode())
+        digest = hashlib.sha256((self._version + _text(spec)).encode())
         for word in map(Path, value_of(spec, "policy.command") or []):
             digest.update(word.read_bytes() if word.is_file() else b"")
         return digest.hexdigest()[:16]
@@ -97,24 +91,18 @@ class Runner:
         source, runs, log = folder / "sweep.yaml", folder / "runs", folder / "log"
         folder.mkdir(exist_ok=True)
         write_spec({"name": "search", "sweep": {"spec": specs}}, source)
-        with log.open("w") as file:
-            # With Slurm the program shows its own progress, and may ask a question.
-            command = [self._program, "sweep", str(source), f"--out={runs}", *self._options]
-            run_to_end(command, file, None if self._slurm else file, lambda: self._tell(specs, folder))
-        self._tell(specs, folder)
-        rows = table(runs / "sweep.csv") if (runs / "sweep.csv").exists() else []
-        printed = log.read_text(encoding="utf-8", errors="replace")
+        sweep = self._runner.run(source, runs, log, progress=lambda progress: self._tell(specs, log, progress.done))
+        rows = sweep.rows
+        self._tell(specs, log, len(rows))
         if not rows and len(valid := self._valid(specs, folder)) < len(specs):
             shutil.rmtree(folder)
             return self._sweep(valid) if valid else None
         if len(rows) < len(specs):
-            raise AnalysisError("\n".join([f"not every run could be made; see {log}", *printed.splitlines()[-3:]]))
+            raise sweep.failure()
         for (key, spec), row in zip(specs.items(), rows, strict=True):
             self._store(
                 key,
-                _refusal(row, printed, log)
-                if row["verdict"] == "error"
-                else self._collect(key, spec, runs / row["run"]),
+                _rejection(row, sweep) if row["verdict"] == "error" else self._collect(key, spec, runs / row["run"]),
             )
         self._runs += len(specs)
         return shutil.rmtree(folder)
@@ -133,7 +121,7 @@ class Runner:
         for key, spec in specs.items():
             write_spec(spec, path)
             try:
-                call(self._program, "validate", str(path))
+                call(self._runner.program, "validate", str(path))
                 valid[key] = spec
             except AnalysisError as error:
                 self._store(
@@ -142,20 +130,20 @@ class Runner:
                 )
         return valid
 
-    def _tell(self, specs: dict[str, Spec], folder: Path) -> None:
-        if self._slurm or time.monotonic() - self._told < PROGRESS_SECONDS:
+    def _tell(self, specs: dict[str, Spec], log: Path, done: float) -> None:
+        if self._runner.slurm or time.monotonic() - self._told < PROGRESS_SECONDS:
             return
         self._told = time.monotonic()
         for reason in re.findall(
-            r"warning: resolution: (.*?)(?: \(run .*)?$", (folder / "log").read_text("utf-8", "replace"), re.MULTILINE
+            r"warning: resolution: (.*?)(?: \(run .*)?$", log.read_text("utf-8", "replace"), re.MULTILINE
         ):
             # A light load needs no weights.
             if reason not in self._warned and "lowest rate" not in reason:
                 self._warned.add(reason)
                 print(f"warning: some runs are slow: {reason}", file=sys.stderr)
-        done, probes = len(list(folder.glob("runs/[0-9]*"))), sum(map(_is_probe, specs.values()))
+        probes = sum(map(_is_probe, specs.values()))
         print(
-            f"{self._told - self._began:4.0f} s: {self._runs + done} runs; {done} of {len(specs)} in this step "
+            f"{self._told - self._began:4.0f} s: {self._runs + done:g} runs; {done:g} of {len(specs)} in this step "
             f"({probes} at the peak, {len(specs) - probes} over the whole curve)",
             file=sys.stderr,
         )
@@ -169,12 +157,12 @@ def _text(spec: Spec) -> str:
     return json.dumps(spec, sort_keys=True, default=lambda file: file.path)
 
 
-def _refusal(row: dict[str, str], printed: str, log: Path) -> Outcome:
+def _rejection(row: dict[str, str], sweep: FinishedSweep) -> Outcome:
     """A run that its design prevented. Other errors, such as a full disk, must not count against the design."""
-    found = re.search(rf"{re.escape(row['run'])}: (.*)", printed)
+    found = re.search(rf"{re.escape(row['run'])}: (.*)", sweep.output)
     reason = found[1] if found else row["remarks"]
     if not reason.startswith(("max_simulated:", "group.")):
-        raise AnalysisError(f"a run failed: {reason}; see {log}")
+        raise AnalysisError(f"a run failed: {reason}; see {sweep.log}")
     return Outcome(reason)
 
 

@@ -109,7 +109,7 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
         if not is_ours:
             raise AnalysisError(f"another evaluation is writing to {out}; wait for it, or pass another --out")
         # If this evaluation fails, the results of an earlier one must not pass for its own.
-        for name in (*_TABLES, "ranking.svg", "ranking.png", "ranking.pdf", "report.html"):
+        for name in (*_TABLES, "ranking.svg", "ranking.png", "ranking.pdf", "summary.txt", "report.html"):
             (out / name).unlink(missing_ok=True)
         _write_scenarios(suite, seeds, out / "scenarios")
         done = evaluation.evaluate(runner, suite, seeds, built_in, own, ablated, with_replays=not options.quick)
@@ -118,8 +118,10 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
                 scoreboard.write_csv(out / name, rows)
         style = theme.named(options.style)
         page = report.render(done, figure.write(done, out / "ranking", style).read_bytes(), style)
+        summary = tables.as_text(done)
+        (out / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
         (out / "report.html").write_text(page, encoding="utf-8")
-    print(f"{tables.as_text(done)}\n\n{out / 'scoreboard.csv'}\n{out / 'report.html'}")
+    print(f"{summary}\n\n{out / 'scoreboard.csv'}\n{out / 'report.html'}")
     return done.failures
 
 

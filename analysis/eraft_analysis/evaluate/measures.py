@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import csv
 import json
 import operator
 from collections import Counter
@@ -11,7 +10,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.traces.cells import unescaped
+from eraft_analysis.traces.cells import table, unescaped
 
 _VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
 #: The most decisions of a run that the report lists.
@@ -131,9 +130,3 @@ def _configurations(
         else:
             voters.discard(row["node"])
         yield max(0.0, min(until, end) - max(float(row["at_s"]), start)), voters, lost
-
-
-def table(path: Path) -> list[dict[str, str]]:
-    """The rows of a CSV file."""
-    with path.open(encoding="utf-8", newline="") as file:
-        return list(csv.DictReader(file))

@@ -21,11 +21,12 @@ from pathlib import Path
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.controls import Memory
 from eraft_analysis.evaluate.entrants import Entrant, module_settings
-from eraft_analysis.evaluate.measures import Result, measure, table
+from eraft_analysis.evaluate.measures import Result, measure
 from eraft_analysis.evaluate.suite import Scenario
 from eraft_analysis.program.inputs import write_spec
-from eraft_analysis.program.process import run_to_end
+from eraft_analysis.program.process import Progress, checksum
 from eraft_analysis.program.specs import Spec, minimal_spec, with_keys
+from eraft_analysis.program.sweeps import SweepRunner
 
 #: Results by scenario and policy, in the order of the seeds.
 Results = dict[tuple[str, str], list[Result]]
@@ -103,8 +104,8 @@ class Runner:
 
     def _versions(self) -> tuple[str, str]:
         """Checksums of the program with the code that reads its runs, and of the Python policies."""
-        program = Path(shutil.which(self.program) or self.program)
-        return _digest([program, _HERE / "measures.py"]), _digest(sorted(_policy_api().rglob("*.py")))
+        policies = b"".join(path.read_bytes() for path in sorted(_policy_api().rglob("*.py")))
+        return checksum(self.program, _HERE / "measures.py"), hashlib.sha256(policies).hexdigest()
 
     def _cached(self, key: str) -> Result | None:
         try:
@@ -123,33 +124,17 @@ class Runner:
         spec_file = self.out / f"{name}.inputs" / "sweep.yaml"
         spec_file.parent.mkdir(exist_ok=True)
         write_spec({**minimal_spec(), "sweep": {"case": cases}}, spec_file)
-        arguments = ["sweep", str(spec_file.absolute()), f"--out={directory}", *(["--fresh"] if fresh else [])]
-        arguments += [f"--jobs={self.jobs}"] if self.jobs is not None else []
-        arguments += ["--slurm", *(f"--sbatch={option}" for option in self.sbatch)] if self.slurm else []
-        (directory / "sweep.csv").unlink(missing_ok=True)
-        count = len(cases)
-        print(f"{name}: {count} runs in {directory}", file=sys.stderr)
-        self._execute(arguments, log, directory, count, _environment(spec_file.parent.absolute() / "python"))
-        rows = table(directory / "sweep.csv") if (directory / "sweep.csv").exists() else []
-        if len(rows) != count or any(row["verdict"] == "error" for row in rows):
-            # The log ends with the errors, and repeats them for every run.
-            last = log.read_text(encoding="utf-8", errors="replace").splitlines()[-3:]
-            raise AnalysisError("\n".join([f"not every run could be made; see {log}", *last]))
-        return [measure(directory / row["run"], row) for row in rows]
+        print(f"{name}: {len(cases)} runs in {directory}", file=sys.stderr)
+        began, environment = time.monotonic(), _environment(spec_file.parent.absolute() / "python")
 
-    def _execute(
-        self, arguments: Sequence[str], log: Path, directory: Path, count: int, environment: Mapping[str, str]
-    ) -> None:
-        began = time.time()
+        def tell(progress: Progress) -> None:
+            print(f"  {progress.done:g} of {len(cases)} after {time.monotonic() - began:.0f} s", file=sys.stderr)
 
-        def progress() -> None:
-            if not self.slurm:
-                done = sum(_modified(path) >= began for path in directory.glob("[0-9]*"))
-                print(f"  {done} of {count} after {time.time() - began:.0f} s", file=sys.stderr)
-
-        with log.open("w") as file:
-            # With Slurm the program shows its own progress, and may ask a question.
-            run_to_end([self.program, *arguments], file, None if self.slurm else file, progress, environment)
+        runner = SweepRunner(self.program, self.jobs, fresh, self.slurm, self.sbatch)
+        sweep = runner.run(spec_file.absolute(), directory, log, progress=tell, environment=environment)
+        if len(sweep.rows) != len(cases) or any(row["verdict"] == "error" for row in sweep.rows):
+            raise sweep.failure()
+        return [measure(directory / row["run"], row) for row in sweep.rows]
 
 
 @contextmanager
@@ -183,19 +168,8 @@ def _key(spec: Spec, program_version: str, policy_version: str) -> str:
     return hashlib.sha256(json.dumps(inputs, default=lambda file: file.path).encode()).hexdigest()
 
 
-def _digest(paths: Sequence[Path]) -> str:
-    return hashlib.sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
-
-
 def _policy_api() -> Path:
     package = find_spec("eraft_policy")
     if package is None or package.origin is None:
         raise ModuleNotFoundError("there is no eraft_policy", name="eraft_policy")
     return Path(package.origin).parent
-
-
-def _modified(path: Path) -> float:
-    try:
-        return path.stat().st_mtime
-    except OSError:
-        return 0.0

@@ -2,15 +2,44 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
+import shutil
 import signal
 import subprocess
 import threading
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
 from typing import IO
 
 from eraft_analysis.errors import AnalysisError
 
 PROGRESS_SECONDS = 10
+
+
+@dataclass(frozen=True)
+class Progress:
+    """The content of a `--progress-file`."""
+
+    done: float = 0
+    total: float = 0
+    unit: str = "runs"
+
+    @staticmethod
+    def read(path: Path) -> Progress:
+        """Nothing is done until the program has written the file."""
+        try:
+            fields = json.loads(path.read_bytes())
+        except FileNotFoundError:
+            return Progress()
+        return Progress(fields["done"], fields["total"], fields["unit"])
+
+
+def checksum(program: str, *sources: Path) -> str:
+    """A cache key for the results of this binary, as read by the code in `sources`."""
+    paths = [Path(shutil.which(program) or program), *sources]
+    return hashlib.sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
 
 
 def run_to_end(
@@ -19,6 +48,7 @@ def run_to_end(
     errors: IO[str] | None,
     progress: Callable[[], None] = lambda: None,
     environment: Mapping[str, str] | None = None,
+    period: float = PROGRESS_SECONDS,
 ) -> int:
     """Return the exit code; on SIGINT or SIGTERM, raise KeyboardInterrupt after the program has saved its work."""
     try:
@@ -39,7 +69,7 @@ def run_to_end(
     try:
         while child.returncode is None:
             try:
-                child.wait(PROGRESS_SECONDS)
+                child.wait(period)
             except subprocess.TimeoutExpired:
                 progress()
     finally:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 import shutil
 import time
@@ -16,7 +15,8 @@ import yaml
 from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.program.process import run_to_end
+from eraft_analysis.program.process import checksum, run_to_end
+from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
 from eraft_analysis.traces.cells import csv_text
@@ -48,22 +48,16 @@ class Runner:
 
     def sweep(self, name: str, out: Path, other_seeds: bool = False, doubled: bool = False) -> bool:
         """Run one sweep; returns whether all its runs passed."""
-        options = [f"--set=sweep.seed={list(self._seeds(other_seeds))}"] if other_seeds or self.full else []
-        options += [f"--set={self._doubled(name)}"] if doubled else []
-        options += [f"--jobs={self.jobs}"] if self.jobs is not None else []
-        options += [flag for flag, is_set in (("--fresh", self.fresh), ("--slurm", self.slurm)) if is_set]
+        settings = [f"sweep.seed={list(self._seeds(other_seeds))}"] if other_seeds or self.full else []
+        settings += [self._doubled(name)] if doubled else []
         print(f"== {out / name}", end="", flush=True)
-        began = time.monotonic()
-        # A table of a thousand runs would hide the verdicts. Slurm may ask a question.
-        log = out / f"{name}.log"
-        out.mkdir(parents=True, exist_ok=True)
-        with log.open("w") as file:
-            code = self._run(["sweep", self._spec(name), f"--out={out / name}", *options], None if self.slurm else file)
+        began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
+        sweep = runner.run(self._spec(name), out / name, out / f"{name}.log", settings)
         print(f": {time.monotonic() - began:.0f} s", flush=True)
-        if code == 2 and not (out / name / "sweep.csv").exists():
-            raise AnalysisError(f"{name} was not run: {log.read_text().strip()}")
+        if sweep.exit_code == 2 and not sweep.rows:
+            raise AnalysisError(f"{name} was not run: {sweep.output.strip()}")
         self._keep_spec(name, out)
-        return code == 0
+        return sweep.exit_code == 0
 
     def search(
         self,
@@ -106,7 +100,7 @@ class Runner:
         with (out / f"{name}.log").open("w") as log:
             if self._run(["sweep", self._spec(name), f"--set=duration={duration}", f"--plan={directory}"], log):
                 return False
-            program = hashlib.sha256(Path(shutil.which(self.program) or self.program).read_bytes()).hexdigest()
+            program = checksum(self.program)
             has_passed = True
             for task in sorted((directory / "tasks").glob("*.yaml")):
                 stamp, content = directory / f"{task.stem}.complete", f"{program}\n{task.read_text()}"

@@ -6,6 +6,7 @@ import csv
 import io
 import re
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 
 #: An escaped cell. Apostrophes of the text itself are escaped too, so every text reads back unchanged.
 ESCAPED = r"^'('*[=+\-@\t\r])"
@@ -21,6 +22,12 @@ def escaped(text: str) -> str:
 def unescaped(cell: str) -> str:
     """The text that a cell stands for."""
     return re.sub(ESCAPED, r"\1", cell)
+
+
+def table(path: Path) -> list[dict[str, str]]:
+    """The rows of a CSV file that eraft has just written, with cells still escaped."""
+    with path.open(encoding="utf-8", newline="") as file:
+        return list(csv.DictReader(file))
 
 
 def csv_text(rows: Iterable[Sequence[object]]) -> str:

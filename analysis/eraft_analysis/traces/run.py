@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import zlib
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -72,6 +73,7 @@ class Run:
             self.warn("manifest.json is missing: the run is named after its directory")
             manifest = Manifest(name=path.resolve().name)
         self.manifest = manifest
+        self._checksum = self._manifest_checksum()
 
     def trace(self, name: str, columns: list[str] | None = None) -> pl.DataFrame:
         """Give a trace's rows by the run's clock, without any when the run has no such file.
@@ -80,6 +82,9 @@ class Run:
         """
         key = (name, None if columns is None else tuple(columns))
         if key not in self._frames:
+            # Traces are read on demand, in a notebook perhaps after another run has taken the directory.
+            if self.manifest.complete and self._manifest_checksum() != self._checksum:
+                raise AnalysisError(f"{self.path} was replaced or removed after it was loaded; load it again")
             schema = SCHEMAS[name]
             rows = read_trace(self.path / schema.file, schema, self._warn_once, columns)
             if "weight" in rows.columns:
@@ -94,6 +99,10 @@ class Run:
     def release(self) -> None:
         """Free the traces that were read; they are read again on demand."""
         self._frames.clear()
+
+    def _manifest_checksum(self) -> int | None:
+        path = self.path / "manifest.json"
+        return zlib.crc32(path.read_bytes()) if path.exists() else None
 
     def _warn_once(self, message: str) -> None:
         """A file is read again for each set of columns."""

@@ -1,0 +1,155 @@
+"""The commands as functions. Keyword arguments are the command's options, and `set` is a dict for `--set`."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import tempfile
+import warnings
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Any, Literal
+
+from eraft._output import Output
+from eraft._policies import AnyPolicy, PolicyObject, is_policy_object, labelled
+from eraft._process import execute, flags
+from eraft._results import DesignSearch, Evaluation, Study, load
+from eraft._specs import AnyPath, AnySpec, Request, assignments
+from eraft_analysis.errors import AnalysisError
+
+
+def run(
+    spec: AnySpec,
+    *,
+    set: Mapping[str, Any] | None = None,
+    policy: AnyPolicy | None = None,
+    seed: int | None = None,
+    world: Literal["simulated", "local", "netns", "remote"] | None = None,
+    out: AnyPath | None = None,
+    progress: bool = True,
+) -> Study:
+    """Run one experiment: a bundled spec's name, a YAML file or a dict. Returns a study of that one run."""
+    request = Request(spec, set)
+    with Output(out, request.name, "manifest.json") as output:
+        if policy is not None:
+            request.use_policy(policy, output.policies)
+        reply = request.execute("run", flags(out=output.path, seed=seed, world=world), output.policies, progress)
+        return output.result(reply, load)
+
+
+def sweep(
+    spec: AnySpec,
+    axes: Mapping[str, Any] | None = None,
+    *,
+    seeds: int | Iterable[int] | None = None,
+    set: Mapping[str, Any] | None = None,
+    policy: AnyPolicy | None = None,
+    out: AnyPath | None = None,
+    jobs: int | None = None,
+    fresh: bool = False,
+    slurm: bool = False,
+    sbatch: Sequence[str] = (),
+    progress: bool = True,
+) -> Study:
+    """Run every combination of the values of `axes`, or of the spec's `sweep`. `seeds=5` stands for seeds 1 to 5.
+
+    The axis `policy` takes a list of policies, or a dict from labels to policies. The same `out` resumes a sweep.
+    """
+    for keyword, value, axis in (("seeds", seeds, "seed"), ("policy", policy, "policy")):
+        if value is not None and axis in (axes or {}):
+            raise AnalysisError(f"found both {keyword}= and the axis {axis}, expected one of them")
+    if seeds is not None:
+        set = {**(set or {}), "sweep.seed": seeds if isinstance(seeds, Iterable) else range(1, seeds + 1)}
+    request = Request(spec, set)
+    with Output(out, f"{request.name}-sweep", "sweep.csv") as output:
+        if policy is not None:
+            request.use_policy(policy, output.policies)
+        if axes is not None:
+            request.use_axes(axes, output.policies)
+        options = flags(out=output.path, jobs=jobs, fresh=fresh, slurm=slurm, sbatch=sbatch)
+        return output.result(request.execute("sweep", options, output.policies, progress), load)
+
+
+def evaluate(
+    policies: PolicyObject | str | Sequence[PolicyObject | str] | Mapping[str, PolicyObject | str] = (),
+    *,
+    params: Mapping[str, Any] | None = None,
+    quick: bool = False,
+    seeds: int | range | str | None = None,
+    scenarios: Sequence[str] = (),
+    baselines: Sequence[str] = (),
+    suite: int | AnyPath | None = None,
+    traces: AnyPath | None = None,
+    set: Mapping[str, Any] | None = None,
+    wake: str | None = None,
+    ablations: bool = False,
+    out: AnyPath | None = None,
+    cache: AnyPath | None = None,
+    jobs: int | None = None,
+    fresh: bool = False,
+    slurm: bool = False,
+    sbatch: Sequence[str] = (),
+    progress: bool = True,
+) -> Evaluation:
+    """Score policies on the benchmark: `Policy` objects, command lines or built-in names. A dict labels them."""
+    if isinstance(seeds, range) and seeds.step == 1:
+        seeds = f"{seeds.start}..{seeds.stop - 1}"
+    elif isinstance(seeds, Iterable) and not isinstance(seeds, str):
+        raise AnalysisError(f"seeds: found {seeds!r}, expected a count, a range without gaps, or 'private'")
+    with Output(out, "evaluate", "report.html") as output:
+        named = labelled(policies)
+        commands = [
+            shlex.join(output.policies.settings(policy)["command"]) if is_policy_object(policy) else policy
+            for policy in named.values()
+        ]
+        # The command has its own labels for command lines and built-in names.
+        has_labels = isinstance(policies, Mapping) or any(map(is_policy_object, named.values()))
+        options = flags(policy=commands, name=has_labels and list(named), param=assignments(params), wake=wake)
+        options += flags(suite=suite, scenario=scenarios, baseline=baselines, seeds=seeds, traces=traces)
+        options += flags(quick=quick, ablations=ablations, set=assignments(set), cache=cache)
+        options += flags(out=output.path, jobs=jobs, fresh=fresh, slurm=slurm, sbatch=sbatch)
+        return output.result(execute("evaluate", options, progress), Evaluation)
+
+
+def design(
+    spec: AnySpec,
+    *,
+    set: Mapping[str, Any] | None = None,
+    survive: Literal["node", "zone", "site"] | None = None,
+    percentile: float | None = None,
+    leases: bool = False,
+    effort: int | None = None,
+    seeds: int | None = None,
+    out: AnyPath | None = None,
+    jobs: int | None = None,
+    fresh: bool = False,
+    slurm: bool = False,
+    sbatch: Sequence[str] = (),
+    progress: bool = True,
+) -> DesignSearch:
+    """Find the cheapest design for a spec's load and SLO. If there is none, the result's `best` is None."""
+    request = Request(spec, set)
+    with Output(out, f"design-{request.name}", "summary.txt") as output:
+        options = flags(survive=survive, percentile=percentile, leases=leases, effort=effort, seeds=seeds)
+        options += flags(out=output.path, jobs=jobs, fresh=fresh, slurm=slurm, sbatch=sbatch)
+        reply = request.execute("design", options, output.policies, progress)
+        # Exit code 1 also means that no design meets the SLO, which is an answer.
+        return output.result(reply, DesignSearch, accepted=(0,) if "\nfailed: " in f"\n{reply.errors}" else (0, 1))
+
+
+def import_trace(*files: AnyPath, out: AnyPath, **options: object) -> Path:
+    """Convert published data for use in a spec, with the options of `eraft import`; `from_` is `--from`."""
+    target = Path(out).absolute()
+    with tempfile.TemporaryDirectory() as folder:
+        converted = Path(folder, target.name)
+        reply = execute("import", [*flags(out=converted, **options), "--", *(os.fspath(file) for file in files)])
+        if reply.exit_code:
+            raise AnalysisError(reply.message)
+        # A notebook's cell must be repeatable, but a different file is never replaced.
+        if target.exists() and target.read_bytes() != converted.read_bytes():
+            raise AnalysisError(f"{out} exists and has other content; delete it, or pass another out")
+        target.parent.mkdir(parents=True, exist_ok=True)
+        target.write_bytes(converted.read_bytes())
+    for remark in reply.errors.splitlines():
+        warnings.warn(remark, stacklevel=2)
+    return target

@@ -1,0 +1,224 @@
+"""`import eraft`, against the real program."""
+
+import importlib
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+from datetime import timedelta
+from pathlib import Path
+
+import designs
+import numpy as np
+import polars as pl
+import pytest
+from benchmark import ERAFT, ROOT, needs_program, small_suite
+
+import eraft
+from eraft._specs import plain
+from eraft_policy import Policy, hire
+
+pytestmark = needs_program
+
+SPEC = {
+    "name": "small",
+    "duration": "6s",
+    "warmup": "2s",
+    "system": "geo-raft",
+    "sites": ["us-east-1"],
+    "group": {"voters": {"us-east-1": 3}},
+    "spot": {"start_up": "0s"},
+    "policy": {"name": "reactive", "high": 0.8, "epoch": "2s"},
+    "workload": [{"rate": "20/s", "keys": {"count": 5}}],
+}
+
+
+@pytest.fixture(autouse=True)
+def directory(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def hiring(reason="mine"):
+    """A class that no process can import, as in a notebook."""
+
+    class Hiring(Policy):
+        count = 1
+
+        def decide(self, seen):
+            return [hire("observer", seen.offers[0], reason)] * self.count * (seen.decision == 0)
+
+    return Hiring
+
+
+def actions(study):
+    return study.trace("actions").select("at_s", "reason").rows()
+
+
+def test_a_dict_a_path_and_the_command_give_the_same_bytes():
+    Path("load.csv").write_text("time_s,rate_per_s\n0,10\n3,30\n")
+    spec = SPEC | {"workload": [{"trace": "load.csv"}]}
+    Path("spec.yaml").write_text(json.dumps(spec))
+    subprocess.run([ERAFT, "run", "spec.yaml", "--seed=3", "--out=command"], check=True, capture_output=True)
+    for source in (spec, "spec.yaml", Path("spec.yaml")):
+        run = eraft.run(source, seed=3)
+        for name in ("latency.csv", "manifest.json"):
+            assert (run.path / name).read_bytes() == Path("command", name).read_bytes()
+    assert sorted(os.listdir()) == ["command", "load.csv", "runs", "spec.yaml"]
+    assert sorted(os.listdir("runs")) == ["small-1", "small-2", "small-3"]
+
+
+def test_a_bundled_spec_with_a_figure_and_an_explanation():
+    run = eraft.run("quickstart", set={"duration": timedelta(seconds=12), "faults": []})
+    assert run.runs[0].manifest.spec["duration"] == "12s"
+    assert run.plot("overview").axes
+    assert "cause" in run.explain(slowest=True, json=True)
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        (1e-05, "0.00001"),
+        (np.float32(0.1), "0.1"),
+        (3.0, "3"),
+        (np.arange(2), [0, 1]),
+        (pl.Series([True]), [True]),
+        (None, "none"),
+    ],
+)
+def test_python_values(value, expected):
+    assert json.dumps(plain(value, "key")) == json.dumps(expected)
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        (lambda: eraft.run("quikstart"), "no such file or built-in spec.*quickstart"),
+        (lambda: eraft.run("missing.yaml"), "missing.yaml"),
+        (lambda: eraft.run(SPEC | {"duration": "soon"}), "^duration: found soon, expected a duration"),
+        (lambda: eraft.run(SPEC | {"sites": {"a"}}), "^sites: found a set"),
+        (lambda: eraft.run(SPEC, set={"duration": np.timedelta64(5, "s")}), "^duration: found a timedelta64"),
+        (lambda: eraft.run(SPEC, policy=print), "expected a Policy subclass"),
+        (lambda: eraft.run(SPEC, policy=hiring(threading.Lock())), "^Hiring cannot be copied"),
+        (lambda: eraft.sweep(SPEC, {"policy": [hiring(), hiring()]}), "found Hiring twice"),
+        (lambda: eraft.sweep(SPEC, {"seed": [1]}, seeds=2), "found both seeds="),
+        (lambda: eraft.evaluate(seeds=[1, 3]), "a range without gaps"),
+        (lambda: eraft.evaluate(scenarios=["nowhere"]), "^--scenario: found nowhere"),
+    ],
+)
+def test_errors_have_the_message_of_the_command_and_leave_nothing(call, message):
+    with pytest.raises(eraft.Error, match=message):
+        call()
+    assert not list(Path().glob("runs/*"))
+
+
+def test_earlier_results_do_not_pass_for_those_of_a_failed_call():
+    eraft.run(SPEC, out="out")
+    with pytest.raises(eraft.Error) as raised:
+        eraft.run(SPEC, set={"duration": "soon"}, out="out")
+    assert not isinstance(raised.value, eraft.FailedRunError)
+
+
+def test_a_result_does_not_read_the_run_that_replaced_it():
+    first = eraft.run(SPEC, out="out")
+    with pytest.warns(UserWarning, match="seed"):
+        eraft.run(SPEC, seed=2, out="out")
+    with pytest.raises(eraft.Error, match="replaced"):
+        first.trace("latency")
+
+
+def test_a_policy_object_keeps_its_attributes_and_the_epoch_of_the_spec():
+    policy = hiring()()
+    policy.count = 2
+    assert actions(eraft.run(SPEC, policy=policy)) == [(2, "mine")] * 2
+    assert actions(eraft.run(SPEC, policy=policy, set={"policy.epoch": "1s", "policy.params.count": 1})) == [
+        (1, "mine")
+    ]
+
+
+def test_a_policy_axis_takes_objects_names_and_settings():
+    study = eraft.sweep(SPEC, {"policy": {"<b>": hiring(), "fixed": "static"}}, seeds=2, set={"policy.epoch": "3s"})
+    assert actions(study.where(policy="<b>")) == [(3, "mine")] * 2
+    assert actions(study.where(policy="fixed")) == []
+    assert "<td>&lt;b&gt;</td><td>2</td>" in study._repr_html_()
+    one = study.where(policy="fixed", seed=2)
+    assert f" {one.table()['goodput_per_s'].item():.1f} " in repr(one)
+
+
+def test_a_sweep_over_the_parameters_of_a_policy():
+    study = eraft.sweep(SPEC, {"policy.params.count": np.arange(1, 3)}, policy=hiring())
+    assert study.trace("actions")["policy.params.count"].to_list() == [1, 2, 2]
+
+
+def test_a_resumed_sweep_sees_an_edited_module(tmp_path, monkeypatch):
+    (tmp_path / "code").mkdir()
+    monkeypatch.syspath_prepend(tmp_path / "code")
+    for reason in ("first", "the second"):
+        Path("code/reasons.py").write_text(f"print('imported')\nTEXT = {reason!r}")
+        importlib.invalidate_caches()
+
+        class Importing(Policy):
+            _module = importlib.import_module("reasons")
+
+            def decide(self, seen):
+                yield hire("observer", seen.offers[0], self._module.TEXT)
+
+        assert actions(eraft.sweep(SPEC, seeds=1, policy=Importing, out="out"))[0] == (2, reason)
+
+
+@pytest.mark.parametrize("call", [eraft.run, lambda *spec, **options: eraft.sweep(*spec, seeds=1, **options)])
+@pytest.mark.parametrize("decision", [0, 1])
+def test_an_exception_in_a_policy_is_raised_with_its_traceback(call, decision):
+    class Broken(Policy):
+        def decide(self, seen):
+            return [] * (1 // (seen.decision - decision))
+
+    with pytest.raises(eraft.Error, match="ZeroDivisionError"):
+        call(SPEC, policy=Broken)
+
+
+def test_an_interrupt_shows_progress_and_leaves_complete_traces():
+    code = f"import eraft; eraft.run({SPEC | {'duration': '10h'}}, out='out')"
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "analysis")}
+    with subprocess.Popen(
+        [sys.executable, "-c", code], stderr=subprocess.PIPE, text=True, env=environment, process_group=0
+    ) as child:
+        assert any(" of 36000 s" in line for line in child.stderr)
+        os.killpg(child.pid, signal.SIGINT)
+        assert "The completed work is in" in child.stderr.read()
+    assert "left out: it is incomplete" in repr(eraft.load("out"))
+
+
+def test_evaluate(tmp_path):
+    suite = small_suite(tmp_path / "suite", ["on-demand"])
+    result = eraft.evaluate(
+        {"=1": hiring()}, params={"count": 6}, suite=suite, quick=True, seeds=range(3, 4), cache="cache"
+    )
+    assert sorted(result.scores.select("policy", "seed").rows()) == [("=1", 3), ("on-demand", 3)]
+    assert len(actions(eraft.load(result.path / "policy"))) == 6
+    assert result.ranking["score_low"].dtype == pl.Float64
+    assert f"{result.ranking['score'][0]:.2f}" in repr(eraft.Evaluation(result.path))
+    assert "<img" in result._repr_html_()
+
+
+@pytest.mark.parametrize(("limit", "is_feasible"), [("1s", True), ("1ms", False)])
+def test_design(tmp_path, limit, is_feasible):
+    spec = designs.written(tmp_path, system="raft", duration="10min", workload=[designs.LOAD | {"rate": "10/s"}])
+    result = eraft.design(json.loads(spec.read_text()), set={"slo.write": limit}, seeds=1)
+    assert (result.best is not None, "No design was found" not in repr(result)) == (is_feasible, is_feasible)
+    if is_feasible:
+        assert eraft.run(result.best).table()["within_slo_ratio"].item() >= 0.99
+
+
+def test_an_import_can_be_repeated_but_replaces_no_other_file():
+    Path("load.csv").write_text("time_s,rate_per_s\n0,10\n3,30\n6,20\n")
+    assert eraft.import_trace("load.csv", out="trace.csv") == eraft.import_trace("load.csv", out="trace.csv")
+    with pytest.raises(eraft.Error, match="has other content"):
+        eraft.import_trace("load.csv", out="trace.csv", from_="3s")
+
+
+def test_the_package_imports_its_dependencies_on_demand():
+    code = "import eraft, sys; eraft.Policy; assert 'polars' not in sys.modules; from eraft import *"
+    code += "; assert 'pandas' not in sys.modules"
+    subprocess.run([sys.executable, "-c", code], cwd=ROOT / "analysis", check=True)
