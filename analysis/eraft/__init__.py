@@ -3,8 +3,6 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from eraft_analysis.errors import AnalysisError as Error
-
 __all__ = [
     "DesignSearch",
     "Error",
@@ -26,10 +24,13 @@ if TYPE_CHECKING:
     from eraft._commands import design, evaluate, import_trace, run, sweep
     from eraft._results import DesignSearch, Evaluation, FailedRunError, Study, load
     from eraft_analysis.api import style, to_pandas
+    from eraft_analysis.errors import AnalysisError as Error
     from eraft_policy import Policy
 else:
     # The `eraft` command and pickled policies import this package too, and must not wait for polars and matplotlib.
     def __getattr__(name: str) -> object:
+        if name == "Error":
+            return import_module("eraft_analysis.errors").AnalysisError
         for module in ("eraft_policy", "eraft._results", "eraft._commands", "eraft_analysis.api") * (name in __all__):
             if found := getattr(import_module(module), name, None):
                 return found

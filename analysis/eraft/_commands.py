@@ -13,7 +13,7 @@ from typing import Any, Literal
 from eraft._output import Output
 from eraft._policies import AnyPolicy, PolicyObject, is_policy_object, labelled
 from eraft._process import execute, flags
-from eraft._results import DesignSearch, Evaluation, Study, load
+from eraft._results import DesignSearch, Evaluation, FailedRunError, Study, load
 from eraft._specs import AnyPath, AnySpec, Request, assignments
 from eraft_analysis.errors import AnalysisError
 
@@ -34,7 +34,7 @@ def run(
         if policy is not None:
             request.use_policy(policy, output.policies)
         reply = request.execute("run", flags(out=output.path, seed=seed, world=world), output.policies, progress)
-        return output.result(reply, load)
+        return _check_policies(output.result(reply, load))
 
 
 def sweep(
@@ -67,7 +67,8 @@ def sweep(
         if axes is not None:
             request.use_axes(axes, output.policies)
         options = flags(out=output.path, jobs=jobs, fresh=fresh, slurm=slurm, sbatch=sbatch)
-        return output.result(request.execute("sweep", options, output.policies, progress), load)
+        reply = request.execute("sweep", options, output.policies, progress)
+        return _check_policies(output.result(reply, load))
 
 
 def evaluate(
@@ -153,3 +154,13 @@ def import_trace(*files: AnyPath, out: AnyPath, **options: object) -> Path:
     for remark in reply.errors.splitlines():
         warnings.warn(remark, stacklevel=2)
     return target
+
+
+def _check_policies(study: Study) -> Study:
+    """A run continues when its policy fails, and its numbers would pass for that policy's."""
+    for each in study.runs:
+        faults = each.trace("actions", ["outcome", "reason"]).filter(outcome="fault")["reason"]
+        each.release()
+        if len(faults):
+            raise FailedRunError(f"{faults[0]}; see {each.path / 'policy.log'}", study)
+    return study

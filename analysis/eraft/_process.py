@@ -16,6 +16,8 @@ from eraft_analysis.program.process import Progress, run_to_end
 _REFRESH_SECONDS = 0.5
 #: Errors that repeat for every run of a sweep would fill the screen.
 _MOST_LINES = 20
+#: The note on replaced results has indented differences, and then says where the backup is.
+_WARNING = re.compile(r"^.*warning: .*|^eraft: note: .*(?:\n  .*)*(?:\n.*\.previous.*)?", re.MULTILINE)
 _BAR = "{desc}: {percentage:3.0f}%|{bar:20}| {n:.0f} of {total:.0f} {unit}, {elapsed}"
 _STATUS = "{desc}, {elapsed}"
 
@@ -30,15 +32,15 @@ class Reply:
 
     @property
     def warnings(self) -> list[str]:
-        """Each warning, once."""
-        return list(dict.fromkeys(line for line in self.errors.splitlines() if "warning: " in line))
+        """Each warning and note, once."""
+        return list(dict.fromkeys(_WARNING.findall(self.errors)))
 
     @property
     def message(self) -> str:
         """Why the command failed, without its progress, warnings and usage."""
         start = re.search(r"^(error|failed): ", self.errors, re.MULTILINE | re.IGNORECASE)
         text = re.split(r"^(?:Help|Usage): ", self.errors[start.end() if start else 0 :], flags=re.MULTILINE)[0]
-        lines = [line for line in text.strip().splitlines() if "warning: " not in line]
+        lines = [line for line in _WARNING.sub("", text).splitlines() if line]
         if len(lines) > _MOST_LINES:
             lines[_MOST_LINES - 1 : -1] = ["..."]
         ending = f"signal {-self.exit_code}" if self.exit_code < 0 else f"exit code {self.exit_code}"

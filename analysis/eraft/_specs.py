@@ -116,7 +116,8 @@ class Request:
         for label, policy in policies.items():
             name = name_of(policy)
             own = store.settings(policy) if is_policy_object(policy) else {"name": name}
-            kept = {key: old[key] for key in old if key in _SHARED_POLICY_KEYS or old.get("name", name) == name}
+            is_meant_for_it = old.get("name", own["name"]) == own["name"] and "command" not in old
+            kept = {key: old[key] for key in old if key in _SHARED_POLICY_KEYS or is_meant_for_it}
             mappings[label] = with_keys({**own, **kept, **(policy if isinstance(policy, Mapping) else {})}, overrides)
         return mappings
 

@@ -3,6 +3,7 @@
 import importlib
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -18,6 +19,7 @@ from benchmark import ERAFT, ROOT, needs_program, small_suite
 
 import eraft
 from eraft._specs import plain
+from eraft_analysis.program import process
 from eraft_policy import Policy, hire
 
 pytestmark = needs_program
@@ -169,7 +171,7 @@ def test_a_resumed_sweep_sees_an_edited_module(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("call", [eraft.run, lambda *spec, **options: eraft.sweep(*spec, seeds=1, **options)])
 @pytest.mark.parametrize("decision", [0, 1])
-def test_an_exception_in_a_policy_is_raised_with_its_traceback(call, decision):
+def test_an_exception_in_a_policy_is_raised(call, decision):
     class Broken(Policy):
         def decide(self, seen):
             return [] * (1 // (seen.decision - decision))
@@ -222,3 +224,27 @@ def test_the_package_imports_its_dependencies_on_demand():
     code = "import eraft, sys; eraft.Policy; assert 'polars' not in sys.modules; from eraft import *"
     code += "; assert 'pandas' not in sys.modules"
     subprocess.run([sys.executable, "-c", code], cwd=ROOT / "analysis", check=True)
+
+
+def test_a_cache_key_covers_the_binary_behind_the_launcher(tmp_path, monkeypatch):
+    monkeypatch.setattr(process, "_WHEEL_BINARY", tmp_path / "binary")
+    Path("launcher").write_text("#!/bin/sh")
+    Path("launcher").chmod(0o755)
+    Path("binary").write_text("old")
+    before = process.checksum("./launcher")
+    Path("binary").write_text("new")
+    assert process.checksum("./launcher") != before
+
+
+def test_the_example_notebook_in_a_kernel(tmp_path):
+    # In its own process, since the client leaves an event loop open.
+    command = [sys.executable, "-m", "jupyter", "execute", "--timeout=600", "--inplace", "study.ipynb"]
+    shutil.copy(ROOT / "analysis/examples/study.ipynb", tmp_path)
+    subprocess.run(command, check=True)
+    cells = json.loads(Path("study.ipynb").read_bytes())["cells"]
+    kinds = [kind for cell in cells for output in cell.get("outputs", []) for kind in output.get("data", {})]
+    assert (kinds.count("image/png"), kinds.count("text/html")) == (2, 3)
+    assert Path("sizing.pdf").read_bytes().startswith(b"%PDF")
+    fixed = eraft.load("runs/burst-sweep-1")
+    small, large = (fixed.where(sizing=f"{count} observers").table() for count in (2, 4))
+    assert small["within_slo_ratio"].max() < 0.99 < large["within_slo_ratio"].min()

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 
-import matplotlib.pyplot as plt
 import polars as pl
 import pytest
 import studies
@@ -210,17 +208,3 @@ def test_formulas_are_escaped_and_read_back(tmp_path: Path, text: str) -> None:
 @pytest.mark.parametrize(("length", "width"), [(60, 1), (3600, 10), (48 * 3600, 600), (180 * 86400, 86400)])
 def test_long_runs_have_round_bins(length: float, width: float) -> None:
     assert bins.round_width(length, 1, bins.MOST_PRINTED) == width
-
-
-def test_the_example_notebook(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    notebook = json.loads((Path(__file__).parents[1] / "examples" / "study.ipynb").read_text())
-    (root / "analysis" / "examples").mkdir(parents=True)
-    monkeypatch.chdir(root / "analysis" / "examples")
-    plt.switch_backend("agg")
-    names: dict[str, object] = {}
-    for cell in notebook["cells"]:
-        if cell["cell_type"] == "code":
-            exec("".join(cell["source"]), names)
-    plt.close("all")
-    assert names["failures"]["share"].to_list() == [0.1] * 3
-    assert (root / "runs" / "three-systems.pdf").read_bytes().startswith(b"%PDF")

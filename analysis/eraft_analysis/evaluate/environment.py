@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import shutil
 import tempfile
 from collections.abc import Sequence
 from contextlib import ExitStack, closing
@@ -20,6 +19,7 @@ from eraft_analysis.evaluate import hindsight, score
 from eraft_analysis.evaluate.measures import measure
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 from eraft_analysis.program.inputs import write_spec
+from eraft_analysis.program.process import binary
 from eraft_analysis.program.specs import duration
 from eraft_policy import Action, Observation
 from eraft_policy.controller import STEP_SECONDS, Controller
@@ -160,9 +160,8 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
 
 def _bundled_suite(program: str) -> Path:
     """The suite that `eraft evaluate` uses, in a checkout or an installation."""
-    if (path := shutil.which(program)) is None:
-        raise AnalysisError(f"cannot find {program}; add it to PATH, or pass program=")
-    for above in Path(path).resolve().parents:
+    path = binary(program)
+    for above in path.resolve().parents:
         for experiments in ("share/eraft/experiments", "experiments"):
             if (above / experiments / "suite-2" / "suite.toml").exists():
                 return above / experiments / "suite-2"

@@ -16,6 +16,7 @@ from typing import IO
 from eraft_analysis.errors import AnalysisError
 
 PROGRESS_SECONDS = 10
+_WHEEL_BINARY = Path(__file__).parents[2] / "eraft/_prefix/lib/eraft/eraft"
 
 
 @dataclass(frozen=True)
@@ -36,9 +37,18 @@ class Progress:
         return Progress(fields["done"], fields["total"], fields["unit"])
 
 
+def binary(program: str) -> Path:
+    """The file behind a command. The wheel's `eraft` is a launcher script, which is the same in every version."""
+    if (found := shutil.which(program)) is None:
+        raise AnalysisError(f"cannot find {program}; add it to PATH, or pass its path")
+    with open(found, "rb") as file:
+        is_script = file.read(2) == b"#!"
+    return _WHEEL_BINARY if is_script and _WHEEL_BINARY.exists() else Path(found)
+
+
 def checksum(program: str, *sources: Path) -> str:
     """A cache key for the results of this binary, as read by the code in `sources`."""
-    paths = [Path(shutil.which(program) or program), *sources]
+    paths = [binary(program), *sources]
     return hashlib.sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
 
 
