@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import sys
 from dataclasses import dataclass
 from html import escape
 
@@ -62,14 +61,6 @@ def summary_as_html(summary: str, png: bytes | None) -> str:
         f'<img style="max-width: 800px" src="data:image/png;base64,{base64.b64encode(png).decode()}">' if png else ""
     )
     return f"<pre>{escape(summary)}</pre>{image}"
-
-
-def enable_figures() -> None:
-    """A kernel displays a figure as an image only after pyplot has loaded its backend."""
-    if "ipykernel" in sys.modules:
-        import matplotlib.pyplot as plt
-
-        plt.close(plt.figure())
 
 
 def _cell(metric: str, value: Interval | None) -> str:

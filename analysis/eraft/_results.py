@@ -29,7 +29,6 @@ class Study(api.Study):
 
     def plot(self, name: str, axes: Axes | Sequence[Axes] | None = None, **options: Any) -> FigureBase:
         """Draw a figure of `eraft plot`, onto your own axes if given. The options are those of `api.draw`."""
-        _display.enable_figures()
         return api.draw(self, name, axes, **options)
 
     def plotted(self, name: str, **options: Any) -> pl.DataFrame:

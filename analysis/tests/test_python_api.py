@@ -49,7 +49,8 @@ def hiring(reason="mine"):
         count = 1
 
         def decide(self, seen):
-            return [hire("observer", seen.offers[0], reason)] * self.count * (seen.decision == 0)
+            count, self.count = self.count, 0
+            return [hire("observer", seen.offers[0], reason)] * count
 
     return Hiring
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -204,7 +205,13 @@ def applied(style: Style = SCREEN, width: float | None = None) -> Iterator[None]
     # matplotlib is slow to import, and the rest of this module does not need it.
     import matplotlib as mpl
 
-    defaults = {name: value for name, value in mpl.rcParamsDefault.items() if not name.startswith("backend")}
+    if "ipykernel" in sys.modules:
+        import matplotlib.pyplot as plt
+
+        # A kernel displays figures once its backend is loaded. Inside the context, its settings would be undone.
+        plt.close(plt.figure())
+    kept = ("backend", "interactive")
+    defaults = {name: value for name, value in mpl.rcParamsDefault.items() if not name.startswith(kept)}
     sized = {
         name: value * (style.size / SCREEN.size if name.endswith(_TEXT_SIZES) else style.zoom)
         for name, value in (defaults | _SETTINGS).items()
