@@ -124,6 +124,7 @@ class Runner:
         spec_file = self.out / f"{name}.inputs" / "sweep.yaml"
         spec_file.parent.mkdir(exist_ok=True)
         write_spec({**minimal_spec(), "sweep": {"case": cases}}, spec_file)
+        (directory / "sweep.csv").unlink(missing_ok=True)
         print(f"{name}: {len(cases)} runs in {directory}", file=sys.stderr)
         began, environment = time.monotonic(), _environment(spec_file.parent.absolute() / "python")
 
@@ -131,7 +132,7 @@ class Runner:
             print(f"  {progress.done:g} of {len(cases)} after {time.monotonic() - began:.0f} s", file=sys.stderr)
 
         runner = SweepRunner(self.program, self.jobs, fresh, self.slurm, self.sbatch)
-        sweep = runner.run(spec_file.absolute(), directory, log, progress=tell, environment=environment)
+        sweep = runner.run(spec_file, directory, log, progress=tell, environment=environment)
         if len(sweep.rows) != len(cases) or any(row["verdict"] == "error" for row in sweep.rows):
             raise sweep.failure()
         return [measure(directory / row["run"], row) for row in sweep.rows]

@@ -280,6 +280,11 @@ def _lay_out(figure: Figure) -> None:
     if layout is not None:
         layout.execute(figure)
         figure.set_layout_engine("none")
+        # The solver's last bits can differ between processes, and an SVG's clip IDs are hashes of these positions.
+        for axes in figure.axes:
+            left, bottom, width, height = (round(value, 9) for value in axes.get_position(original=True).bounds)
+            axes.set_position((left, bottom, width, height))
+            axes.set_in_layout(True)
 
 
 def _canvas(figure: Figure, name: str) -> Any:

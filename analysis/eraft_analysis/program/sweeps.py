@@ -17,7 +17,7 @@ class FinishedSweep:
     """What `eraft sweep` left."""
 
     exit_code: int
-    #: Of `sweep.csv`; none if the spec is invalid.
+    #: Of `sweep.csv`; an invalid spec leaves an earlier sweep's, or none.
     rows: list[dict[str, str]]
     log: Path
 
@@ -49,22 +49,21 @@ class SweepRunner:
         out: Path,
         log: Path,
         settings: Sequence[str] = (),
-        progress: Callable[[Progress], None] = lambda _: None,
+        progress: Callable[[Progress], None] | None = None,
         environment: Mapping[str, str] | None = None,
     ) -> FinishedSweep:
         """Run or resume a sweep, after applying `KEY=VALUE` settings. Ctrl-C keeps the completed runs."""
         options = [f"--out={out}", *(f"--set={setting}" for setting in settings)]
         options += [f"--jobs={self.jobs}"] * (self.jobs is not None) + ["--fresh"] * self.fresh
         options += ["--slurm", *(f"--sbatch={option}" for option in self.sbatch)] * self.slurm
-        # An earlier table must not pass for this sweep's.
-        (table := out / "sweep.csv").unlink(missing_ok=True)
         log.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory() as folder, log.open("w") as file:
-            status = Path(folder, "progress.json")
-            command = [self.program, "sweep", *options, f"--progress-file={status}", "--", str(spec)]
-            if self.slurm:
-                # The program shows its own progress, and may ask a question.
-                code = run_to_end(command, file, None, environment=environment)
+            command = [self.program, "sweep", str(Path(spec).absolute()), *options]
+            if self.slurm or progress is None:
+                # With Slurm the program shows its own progress, and may ask a question.
+                code = run_to_end(command, file, None if self.slurm else file, environment=environment)
             else:
+                status = Path(folder, "progress.json")
+                command.append(f"--progress-file={status}")
                 code = run_to_end(command, file, file, lambda: progress(Progress.read(status)), environment)
-        return FinishedSweep(code, read_rows(table) if table.exists() else [], log)
+        return FinishedSweep(code, read_rows(out / "sweep.csv"), log)
