@@ -12,7 +12,7 @@ from typing import Any, Literal
 
 from eraft._output import Output
 from eraft._policies import AnyPolicy, PolicyObject, is_policy_object, labelled
-from eraft._process import execute, flags
+from eraft._process import execute, execute_checked, flags
 from eraft._results import DesignSearch, Evaluation, FailedRunError, Study, load
 from eraft._specs import AnyPath, AnySpec, Request, assignments
 from eraft_analysis.errors import AnalysisError
@@ -143,9 +143,9 @@ def import_trace(*files: AnyPath, out: AnyPath, **options: object) -> Path:
     target = Path(out).absolute()
     with tempfile.TemporaryDirectory() as folder:
         converted = Path(folder, target.name)
-        reply = execute("import", [*flags(out=converted, **options), "--", *(os.fspath(file) for file in files)])
-        if reply.exit_code:
-            raise AnalysisError(reply.message)
+        reply = execute_checked(
+            "import", [*flags(out=converted, **options), "--", *(os.fspath(file) for file in files)]
+        )
         # A notebook's cell must be repeatable, but a different file is never replaced.
         if target.exists() and target.read_bytes() != converted.read_bytes():
             raise AnalysisError(f"{out} exists and has other content; delete it, or pass another out")

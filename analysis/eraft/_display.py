@@ -6,7 +6,7 @@ import base64
 from dataclasses import dataclass
 from html import escape
 
-from eraft_analysis.evaluate.scoreboard import aligned
+from eraft_analysis.plots.markup import aligned
 from eraft_analysis.results.statistics import Interval
 from eraft_analysis.results.study import Study, latency_metric
 
@@ -31,7 +31,7 @@ class Overview:
         notes += [f"remark: {remark}" for remark in study.remarks]
         rows, parts = [[*study.axes, "runs", *metrics]], list(study.split(study.axes).items())
         for labels, part in parts[:_MOST_ROWS]:
-            sound = Study([member for member in part.members if not member.flaw], study.warn)
+            sound = part.part(member for member in part.members if not member.flaw)
             rows.append(
                 [*labels, str(len(sound)), *(_cell(name, sound.mean(name) if sound else None) for name in metrics)]
             )
@@ -46,11 +46,7 @@ class Overview:
 
     def as_html(self) -> str:
         """For a notebook."""
-        header, *rows = (
-            "<tr>" + "".join(f"<{tag}>{escape(cell)}</{tag}>" for cell in row) + "</tr>"
-            for row in self.rows
-            for tag in ["th" if row is self.rows[0] else "td"]
-        )
+        header, rows = _html_row("th", self.rows[0]), [_html_row("td", row) for row in self.rows[1:]]
         notes = "".join(f"<p>{escape(note)}</p>" for note in self.notes)
         return f"<p>{escape(self.title)}</p><table><thead>{header}</thead><tbody>{''.join(rows)}</tbody></table>{notes}"
 
@@ -61,6 +57,10 @@ def summary_as_html(summary: str, png: bytes | None) -> str:
         f'<img style="max-width: 800px" src="data:image/png;base64,{base64.b64encode(png).decode()}">' if png else ""
     )
     return f"<pre>{escape(summary)}</pre>{image}"
+
+
+def _html_row(tag: str, cells: list[str]) -> str:
+    return "<tr>" + "".join(f"<{tag}>{escape(cell)}</{tag}>" for cell in cells) + "</tr>"
 
 
 def _cell(metric: str, value: Interval | None) -> str:

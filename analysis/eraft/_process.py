@@ -11,6 +11,7 @@ from pathlib import Path
 from tqdm import tqdm
 
 from eraft._program import environment, find_program
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.process import Progress, run_to_end
 
 _REFRESH_SECONDS = 0.5
@@ -80,3 +81,11 @@ def execute(command: str, arguments: Sequence[str], progress: bool = False) -> R
         words = [str(find_program()), command, *flags(progress_file=command in ("run", "sweep") and status), *arguments]
         code = run_to_end(words, output, errors, refresh, environment(), _REFRESH_SECONDS)
         return Reply(code, read(output.name), read(errors.name))
+
+
+def execute_checked(command: str, arguments: Sequence[str]) -> Reply:
+    """Run a short command; raises AnalysisError with its message if it fails."""
+    reply = execute(command, arguments)
+    if reply.exit_code:
+        raise AnalysisError(reply.message)
+    return reply

@@ -13,7 +13,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import FigureBase
 
 from eraft import _display
-from eraft._process import execute, flags
+from eraft._process import execute_checked, flags
 from eraft_analysis import api
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import ESCAPED
@@ -39,9 +39,7 @@ class Study(api.Study):
         """The output of `eraft explain` with these options; by default, for the run's slowest operation."""
         if len(self) > 1:
             raise AnalysisError(f"explain: found {len(self)} runs, expected one; select it with where()")
-        reply = execute("explain", [*flags(**options or {"slowest": True}), "--", str(self.path)])
-        if reply.exit_code:
-            raise AnalysisError(reply.message)
+        reply = execute_checked("explain", [*flags(**options or {"slowest": True}), "--", str(self.path)])
         return reply.output
 
     def __repr__(self) -> str:

@@ -18,7 +18,7 @@ import numpy as np
 import yaml
 
 from eraft._policies import AnyPolicy, PolicyStore, is_policy_object, labelled, name_of
-from eraft._process import Reply, execute, flags
+from eraft._process import Reply, execute, execute_checked, flags
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.specs import with_keys
 
@@ -38,7 +38,7 @@ def plain(value: Any, key: str, store: PolicyStore | None = None) -> Any:
         case None:
             return "none"
         case float() | np.floating():
-            # The program reads neither `3.0` as a count nor `1e-05` as a share.
+            # The program does not read `3.0` as a count.
             return np.format_float_positional(value, trim="-")
         case str() | int():
             return value
@@ -152,7 +152,5 @@ class Request:
 
 
 def _locate(spec: str) -> Path:
-    reply = execute("locate", ["--", spec])
-    if reply.exit_code:
-        raise AnalysisError(reply.message)
+    reply = execute_checked("locate", ["--", spec])
     return Path(reply.output.removesuffix("\n"))

@@ -17,6 +17,7 @@ from eraft_analysis.design.search import Answer, cheapest, closest, search
 from eraft_analysis.design.space import survives
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
+from eraft_analysis.plots.markup import aligned
 from eraft_analysis.program.inputs import write_inputs
 from eraft_analysis.program.specs import describe, duration
 from eraft_analysis.traces.cells import csv_text
@@ -60,9 +61,8 @@ def design(options: argparse.Namespace) -> int:
 
 def _summary(question: Question, answers: Sequence[Answer], remarks: Sequence[str]) -> str:
     rows = tables.families(answers)
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    lines = ["  ".join([family.ljust(widths[0]), *map(str.rjust, numbers, widths[1:])]) for family, *numbers, _ in rows]
-    lines += ["", *(f"{row[0]:{widths[0]}}  {row[-1]}" for row in rows[1:]), ""]
+    width = max(len(row[0]) for row in rows)
+    lines = [aligned([row[:-1] for row in rows]), "", *(f"{row[0]:{width}}  {row[-1]}" for row in rows[1:]), ""]
     return "\n".join([*lines, *tables.conclusion(question, answers), *(f"remark: {remark}" for remark in remarks), ""])
 
 

@@ -14,7 +14,7 @@ from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results
 from eraft_analysis.evaluate.score import meets_slo
 from eraft_analysis.evaluate.suite import Suite
-from eraft_analysis.plots.markup import plain
+from eraft_analysis.plots.markup import aligned, plain
 from eraft_analysis.results.statistics import Interval, interval
 from eraft_analysis.traces.cells import escaped
 
@@ -158,13 +158,3 @@ def as_text(table: Sequence[Row]) -> str:
         lines = [list(COLUMNS), *(cells(row) for row in table if row.scenario == name)]
         parts.append(f"{plain(name)}: bound {bound:.3f} USD\n{aligned(lines)}")
     return "\n\n".join([*parts, f"suite {table[0].suite}, by bill alone\n{aligned(summary(table))}"])
-
-
-def aligned(lines: Sequence[Sequence[str]]) -> str:
-    """A table as text, with numbers to the right."""
-    lines = [[plain(cell) for cell in line] for line in lines]
-    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
-    return "\n".join(
-        "  ".join([line[0].ljust(widths[0]), *(c.rjust(w) for c, w in zip(line[1:], widths[1:], strict=True))]).rstrip()
-        for line in lines
-    )

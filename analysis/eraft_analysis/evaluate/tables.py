@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from eraft_analysis.evaluate import ranking, scoreboard
 from eraft_analysis.evaluate.evaluation import Evaluation
+from eraft_analysis.plots.markup import aligned
 
 Table = list[list[str]]
 
@@ -69,7 +70,7 @@ def as_text(evaluation: Evaluation) -> str:
     """What the command prints. A suite whose bound is on meeting the SLO also gets its scoreboard."""
     bills = [scoreboard.as_text(evaluation.rows)] if evaluation.suite.bound == "slo" else []
     tables = [effects(evaluation), by_scenario(evaluation), ranks(evaluation)]
-    return "\n\n".join([*bills, subject(evaluation), *(scoreboard.aligned(table) for table in tables if table[1:])])
+    return "\n\n".join([*bills, subject(evaluation), *(aligned(table) for table in tables if table[1:])])
 
 
 def _interval(value: float, low: float | None, high: float | None) -> str:

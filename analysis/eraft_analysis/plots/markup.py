@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Sequence
 
 _MARKDOWN_INLINE = re.compile(r"[\\`*<>|$&~]|(?<![^\W_])_|_(?![^\W_])|\](?=[(\[:])|\[(?=\^)|(?<!\S)#(?=#*\s*$)")
 #: What precedes the character that would start a heading, a list or a rule.
@@ -79,3 +80,13 @@ def _latex_character(character: str) -> str:
         return f"\\{_ACCENTS[accents[0]]}{{{base}}}"
     # XeTeX and LuaTeX have this primitive, and use the document's Unicode font.
     return rf"{{\ifdefined\Umathchar {character}\else[U+{ord(character):04X}]\fi}}"
+
+
+def aligned(lines: Sequence[Sequence[str]]) -> str:
+    """A table as text, with numbers to the right."""
+    lines = [[plain(cell) for cell in line] for line in lines]
+    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
+    return "\n".join(
+        "  ".join([line[0].ljust(widths[0]), *(c.rjust(w) for c, w in zip(line[1:], widths[1:], strict=True))]).rstrip()
+        for line in lines
+    )

@@ -2,7 +2,7 @@ import RaftBase
 
 /// Warnings that several readers share.
 extension TableNote {
-  /// Passes on a monitoring system's warning or status.
+  /// Forwards a monitoring system's warning or status.
   static func incomplete(_ status: String) -> TableNote {
     TableNote(
       found: "'\(UserFileError.excerpt(status))'", readAs: "a partial result",
