@@ -30,7 +30,7 @@ HEADERS = {
     "latency": "intended_s,started_s,site,client,operation,consistency,group,server,role,latency_ms,attempts,outcome,"
     "weight",
     "latency_windows": "start_s,end_s,site,operation,count,p50_ms,p90_ms,p95_ms,p99_ms,p999_ms,max_ms,goodput_per_s,"
-    "weight,shed",
+    "weight,shed,histogram",
     "elections": "group,term,trigger,old_leader,old_site,new_leader,new_site,lost_s,started_s,won_s,rounds,"
     "leaderless_ms,weight",
     "availability": "start_s,end_s,site,operation,offered,ok,failed,unknown,success_ratio,within_slo_ratio,weight",

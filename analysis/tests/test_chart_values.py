@@ -14,6 +14,7 @@ from eraft_analysis import api
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import make, render
 from eraft_analysis.plots.charts.view import view
+from eraft_analysis.traces import bins
 from eraft_analysis.traces.events import aligned
 from eraft_analysis.traces.run import Run
 
@@ -174,3 +175,20 @@ def test_charts_are_legible_in_one_column(study, name):
         figure = render.figure(chart, style, style.single)
         FigureCanvasAgg(figure).draw()
         assert overlaps(figure) == cut_off(figure) == []
+
+
+def test_a_bin_has_the_percentiles_of_its_operations_even_where_the_tail_is_apart(tmp_path):
+    """Distant clients send about 1 % of the reads, so the p99 of a window is on either side of a gap."""
+    (tmp_path / "gap.yaml").write_text("""
+name: gap
+duration: 100s
+sites: [us-east-1, ap-southeast-1]
+group: {voters: {us-east-1: 3}}
+workload: [{mix: {read: 1}, rate: {us-east-1: 200/s, ap-southeast-1: 1.8/s}, keys: {count: 10}}]
+record: {history: false}
+""")
+    subprocess.run([ERAFT, "run", "gap.yaml", "--out", "run"], cwd=tmp_path, check=True, timeout=300)
+    run = tmp_path / "run"
+    expected = [p99(operations(run, start + 1e-7, start + 10 + 1e-7, by_end=True)) for start in range(10, 100, 10)]
+    assert max(expected) > 20 * min(expected)
+    assert bins.latencies(Run(run), "all", "read", 10)["p99_ms"].to_list()[1:] == pytest.approx(expected, 0.0625)

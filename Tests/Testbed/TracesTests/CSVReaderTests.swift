@@ -98,7 +98,7 @@ import Testing
   func percentilesAreAllPresentOrAllEmpty(fields: String) throws {
     let scratch = try Scratch()
     func read(_ fields: String) throws -> Int {
-      let text = LatencyWindowRow.schema.header + "\n0.000000,1.000000,all,all,\(fields),0.000,1,0\n"
+      let text = LatencyWindowRow.schema.header + "\n0.000000,1.000000,all,all,\(fields),0.000,1,0,\n"
       return try CSVReader<LatencyWindowRow>.readAll(path: scratch.write(text, to: "latency_windows.csv")).rows.count
     }
     #expect(try read("0,,,,,,") == 1)

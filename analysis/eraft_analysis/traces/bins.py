@@ -15,6 +15,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.traces.manifest import seconds
+from eraft_analysis.traces.pooling import pooled_percentiles
 from eraft_analysis.traces.run import ALL, READS, Run
 
 MOST_BINS = 1000
@@ -23,14 +24,6 @@ MOST_PRINTED = 360
 #: The lengths of printed bins. None is between 3 h and a day, which would turn a daily cycle into a zigzag.
 _ROUND = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800)
 _DAY = 86400
-
-#: The percentiles that a window records, with their shares.
-_RECORDED = {"p50_ms": 0.5, "p90_ms": 0.9, "p95_ms": 0.95, "p99_ms": 0.99, "p999_ms": 0.999, "max_ms": 1.0}
-#: The percentiles that bins have.
-_ESTIMATED = ("p50_ms", "p95_ms", "p99_ms")
-#: Bisection steps on a logarithmic scale: five decades are narrowed to 0.1 %.
-_STEPS = 14
-_LEAST_MS = 1e-3
 
 _LENGTH = pl.col("end_s") - pl.col("start_s")
 
@@ -165,38 +158,9 @@ def _pieces(run: Run, rows: pl.DataFrame, width: float) -> pl.DataFrame:
     number = first[row] + np.arange(len(row)) - np.repeat(np.cumsum(counts) - counts, counts)
     low, high = np.maximum(start[row], number * width), np.minimum(end[row], (number + 1) * width)
     columns = {"bin": number, "start_s": low, "end_s": high, "factor": weight[row] * (high - low) / (end - start)[row]}
-    numbers = rows.select(pl.selectors.numeric())
-    return numbers[row].with_columns(pl.Series(name, values) for name, values in columns.items()).sort("bin")
+    return rows[row].with_columns(pl.Series(name, values) for name, values in columns.items()).sort("bin")
 
 
 def _summed(pieces: pl.DataFrame, counts: Sequence[str]) -> pl.DataFrame:
     sums = [(pl.col(name) * pl.col("factor")).sum() for name in counts]
     return pieces.group_by("bin", maintain_order=True).agg(pl.col("start_s").min(), pl.col("end_s").max(), *sums)
-
-
-def pooled_percentiles(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
-    """Estimate each bin's percentiles from the weighted mixture of its windows' distributions.
-
-    Percentiles cannot be averaged: a short stall would distort a bin of hours, or vanish from it. Each window's CDF is
-    taken as linear between its recorded percentiles. The result lies between the smallest and the largest value that
-    the windows have for the percentile, so it is exact where they agree.
-    """
-    _, firsts, group = np.unique(pieces["bin"].to_numpy(), return_index=True, return_inverse=True)
-    mass = (pieces["count"] * pieces["factor"]).to_numpy()
-    total = np.add.reduceat(mass, firsts)
-    knots = {name: np.maximum(pieces[name].to_numpy(), _LEAST_MS) for name in _RECORDED}
-    # Nothing is recorded below the median: the slope above it continues, down to a latency of 0 at most.
-    least = np.maximum(knots["p50_ms"] - 1.25 * (knots["p90_ms"] - knots["p50_ms"]), 0)
-    upper = np.array(list(knots.values()))
-    spread = np.maximum(np.diff(upper, axis=0, prepend=[least]), 1e-9)
-    shares = np.diff([0.0, *_RECORDED.values()])[:, np.newaxis]
-    found = {}
-    for name in _ESTIMATED:
-        low, high = np.minimum.reduceat(knots[name], firsts), np.maximum.reduceat(knots[name], firsts)
-        for _ in range(_STEPS):
-            middle = np.sqrt(low * high)
-            above = (shares * np.clip((upper - middle[group]) / spread, 0, 1)).sum(axis=0)
-            is_reached = np.add.reduceat(mass * (1 - above), firsts) >= _RECORDED[name] * total
-            low, high = np.where(is_reached, low, middle), np.where(is_reached, middle, high)
-        found[name] = high
-    return found

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 import polars as pl
 
-from eraft_analysis.traces import bins
+from eraft_analysis.traces.pooling import has_histograms, pooled_percentiles
 from eraft_analysis.traces.run import ALL, Run
 
 _LATENCY = ["intended_s", "operation", "latency_ms", "outcome", "weight"]
@@ -70,15 +70,19 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
         goodput = total(ended, pl.col("goodput_per_s") * length) / total(ended, length)
         share = total(begun, pl.col("within_slo_ratio").fill_null(0) * offered) / total(begun, offered)
     tail = np.full(len(edges) - 1, np.nan)
-    if has_every_latency(run):
+    if _has_every_latency(run):
         tail = _counted_p99(run, operation, origins, edges)
     elif len(succeeded := ended.filter(pl.col("count") > 0)):
-        tail[np.unique(succeeded["bin"].to_numpy())] = bins.pooled_percentiles(succeeded)["p99_ms"]
+        tail[np.unique(succeeded["bin"].to_numpy())] = pooled_percentiles(succeeded)["p99_ms"]
     return {"goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
 
 
-def has_every_latency(run: Run) -> bool:
-    """Whether `latency.csv` has all operations. If not, a pooled p99 is estimated from the windows' percentiles."""
+def is_p99_rough(run: Run) -> bool:
+    """Whether a pooled p99 must be estimated from the windows' percentiles."""
+    return not _has_every_latency(run) and not has_histograms(run.trace("latency_windows"))
+
+
+def _has_every_latency(run: Run) -> bool:
     record = run.manifest.spec.get("record")
     return isinstance(record, Mapping) and record.get("latency") == "all" and run.has("latency")
 

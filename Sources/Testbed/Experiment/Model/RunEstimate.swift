@@ -54,7 +54,7 @@ package struct RunEstimate: Sendable {
       stored = max(stored, min(writes, keys) * (value + 100) / 2)
     }
     memory += nodes * (retained + stored)
-    disk += share * spec.duration.seconds / spec.record.windows.seconds * 600 * Double(spec.sites.count + 1)
+    disk += share * spec.duration.seconds / spec.record.windows.seconds * 900 * Double(spec.sites.count + 1)
   }
 
   private mutating func arrivals(

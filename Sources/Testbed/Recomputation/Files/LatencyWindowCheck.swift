@@ -1,8 +1,8 @@
 import RaftTraces
 
 /// `latency_windows.csv`: an operation belongs to the window in which it ended, start < end of operation ≤ end. Of the
-/// successes, their number, their percentiles, and goodput = good ÷ length of the window; of the failures, how many
-/// were shed.
+/// successes, their number, their percentiles and histogram, and goodput = good ÷ length of the window; of the
+/// failures, how many were shed.
 final class LatencyWindowCheck {
   private static let raw = "latency.csv"
   private let table: WindowRows
@@ -13,6 +13,7 @@ final class LatencyWindowCheck {
   private var good: [Int64]
   private var shed: [Int64]
   private let countsShed: Bool
+  private let hasHistograms: Bool
 
   init(path: String, _ facts: RunFacts) throws {
     table = try WindowRows(path: path, facts)
@@ -21,7 +22,7 @@ final class LatencyWindowCheck {
     latencies = Array(repeating: [], count: table.cellCount)
     good = Array(repeating: 0, count: table.cellCount)
     shed = good
-    countsShed = facts.countsShed
+    (countsShed, hasHistograms) = (facts.countsShed, facts.hasHistograms)
   }
 
   /// Adds the next operation in completion order.
@@ -56,11 +57,25 @@ final class LatencyWindowCheck {
       let goodput = Decimals.quotient(Int128(good), times: 1_000_000_000, by: Int128(window.end - window.start))
       try rows.expect("goodput_per_s", goodput, by: Self.raw)
       if countsShed { try rows.expect("shed", cells.reduce(0) { $0 + shed[$1] }, by: Self.raw) }
+      if hasHistograms { try rows.expect("histogram", text: Self.histogram(of: latencies), by: Self.raw) }
     }
     for cell in latencies.indices {
       latencies[cell].removeAll(keepingCapacity: true)
       (good[cell], shed[cell]) = (0, 0)
     }
     self.window = windows.next()
+  }
+
+  /// The column's text for latencies in ascending order, by the documented bounds of the buckets.
+  private static func histogram(of sorted: [WeightedLatency]) -> String {
+    func start(of bucket: Int) -> Int64 { Int64(16 + bucket % 16) << (bucket / 16 + 2) }
+    var counts: [(bucket: Int, count: Int64)] = []
+    var bucket = 0
+    for latency in sorted {
+      while start(of: bucket + 1) <= 1_000 * latency.value { bucket += 1 }
+      if counts.last?.bucket != bucket { counts.append((bucket, 0)) }
+      counts[counts.count - 1].count += latency.weight
+    }
+    return counts.map { "\($0.bucket)x\($0.count)" }.joined(separator: " ")
   }
 }

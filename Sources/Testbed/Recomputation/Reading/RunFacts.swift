@@ -58,6 +58,8 @@ struct RunFacts {
   var hasWeights = false
   /// Whether the run is of format 4 or later, which counts shed operations.
   var countsShed = false
+  /// Whether the run is of format 4 or later, whose latency windows have histograms.
+  var hasHistograms = false
   /// Whether the operations of a steady window count in all epochs that it stands for, as they do since format 4.
   var spreadsWindows = false
   /// For how many operations a simulated one stands.
@@ -77,6 +79,7 @@ extension RunFacts {
     sites = spec.sites
     hasWeights = manifest.format >= .third
     countsShed = manifest.format >= .fourth
+    hasHistograms = manifest.format >= .fourth
     spreadsWindows = manifest.format >= .fourth
     if let weights = manifest.summary?.weights {
       (readWeight, writeWeight) = (Int64(weights.read), Int64(weights.write))

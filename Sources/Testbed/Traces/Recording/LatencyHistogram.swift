@@ -100,6 +100,17 @@ package struct LatencyHistogram: Hashable, Sendable {
     return .init(p50: spans[0], p90: spans[1], p95: spans[2], p99: spans[3], p999: spans[4], max: max)
   }
 
+  /// The `histogram` of a window's row, whose buckets each join eight of these; nil when there is no value.
+  var text: String? {
+    guard count > 0 else { return nil }
+    var text = ""
+    for joined in LatencyHistogram.bucket(of: smallest) / 8...LatencyHistogram.bucket(of: largest) / 8 {
+      let sum = counts[8 * joined..<8 * joined + 8].reduce(0, +)
+      if sum > 0 { text += "\(text.isEmpty ? "" : " ")\(joined)x\(sum)" }
+    }
+    return text
+  }
+
   @inline(never)
   private mutating func grow(_ bucket: Int) {
     let size = (bucket / 128 + 1) * 128

@@ -123,7 +123,7 @@ struct LatencyWindows: Sendable {
         LatencyWindowRow(
           start: start, end: end, site: site, operation: operation, count: cell.latencies.count,
           latencies: cell.latencies.row, goodput: Rate(Int64(cell.good), in: span) ?? Rate(thousandths: 0),
-          weight: weight, shed: cell.shed))
+          weight: weight, shed: cell.shed, histogram: cell.latencies.text))
     }
     for index in cells.indices {
       cells[index].latencies.removeAll()

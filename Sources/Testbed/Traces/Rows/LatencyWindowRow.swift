@@ -13,6 +13,8 @@ package struct LatencyWindowRow: TraceRow {
   package var weight = 1
   /// Nil in formats before 4.
   package var shed: Int?
+  /// Nil if no operation succeeded, and in formats before 4.
+  package var histogram: String?
 
   /// Percentiles of latency.
   package struct Percentiles: Hashable, Sendable {
@@ -32,7 +34,9 @@ package struct LatencyWindowRow: TraceRow {
     notes: """
       Operations are assigned to windows by completion time; one that ends exactly on a boundary belongs to the \
       earlier window. Windows are in order, include empty ones, and never span a change of weight. Percentiles come \
-      from a histogram with buckets less than 0.8 % wide, so their error is below 0.4 %. The maximum is exact.
+      from a histogram with buckets less than 0.8 % wide, so their error is below 0.4 %. The maximum is exact. \
+      Percentiles of several windows cannot be averaged: add up their `histogram` instead. Its bucket *b* starts at \
+      (16 + *b* mod 16) × 2^(⌊*b* / 16⌋ + 2) ns and is at most 6.25 % wide; bucket 0 holds latencies of 0.
       """)
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
@@ -47,6 +51,8 @@ package struct LatencyWindowRow: TraceRow {
     column.weight(&weight, at: "start_s")
     column(
       "shed", &shed, added: true, "operations that the load generator shed in the window: `failed`, with 0 attempts")
+    column(
+      "histogram", &histogram, added: true, "the successes by latency: `290x7 291x2` is 7 in bucket 290 and 2 in 291")
   }
 }
 

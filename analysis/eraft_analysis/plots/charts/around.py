@@ -80,7 +80,7 @@ def _chart(view: View, kind: _Kind) -> Chart:
         f" recorded window of the {kind.origin}. Changes of load and other events at those times show too."
         f" Events used: {', '.join(counts)}. {marks_sentence(seeds)}"
     )
-    if not all(events.has_every_latency(run) for run, own in used.items() if own):
+    if any(events.is_p99_rough(run) for run, own in used.items() if own):
         caption += " Not every operation was recorded, so p99 is a rough estimate from the windows' percentiles."
     coarse = f"windows of {time_span(window)} are too long to show a {kind.name}; see record.windows in the spec"
     return Chart(
