@@ -112,7 +112,10 @@ class Member:
         """Why its results must not be averaged with those of others, if there is a reason."""
         if self.verdict in ("fail", "invalid", "error"):
             return f"its verdict is {self.verdict}"
-        return None if self.complete else "it is incomplete"
+        if not self.complete:
+            return "it is incomplete"
+        # The run went on without the policy, so its results are not that policy's.
+        return "its policy failed" if any("the policy failed " in remark for remark in self.remarks) else None
 
     @cached_property
     def operations(self) -> dict[str, Mapping[str, Any]]:

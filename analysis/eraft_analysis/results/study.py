@@ -126,7 +126,7 @@ class Study:
         return {key: self.part(parts[key]) for key in keys}
 
     def sound(self) -> Self:
-        """Without the runs that are incomplete or broke a check, each of which is named. A single run stays."""
+        """Without the runs that have a `flaw`, each of which is named. A single run stays."""
         flawed = [member for member in self.members if member.flaw]
         if len(self) == 1 or not flawed:
             return self
