@@ -219,3 +219,13 @@ def test_systems_are_named_and_compared_whoever_leads(tmp_path: Path, capsys: py
     header, first, *_ = capsys.readouterr().out.splitlines()
     assert " ".join(header.split()) == "what raft (3 runs) multi-raft (3 runs) ratio"
     assert first.split()[-1] == "1.000"
+
+
+def test_a_leadership_that_began_without_a_gap_lasts_until_the_next(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    run = Synthetic().write(tmp_path / "run")
+    elections = run / "elections.csv"
+    elections.write_text(elections.read_text().replace("20.000000,21.340000,21.645000", ",".join(["21.645000"] * 3)))
+    assert main(["compare", str(run), str(run), "--formats", "svg"]) == 0
+    assert "us-east-1.0 from 1.3 to 21.6 s, us-west-2.0 from 21.6 to 35.0 s" in capsys.readouterr().out

@@ -83,7 +83,7 @@ def _reigns(run: Run) -> str:
 
 
 def _reign(run: Run, won: Election, several: bool) -> str:
-    following = [later.lost for later in run.elections if later.group == won.group and later.lost >= won.won]
+    following = [later.lost for later in run.elections if later.group == won.group and later.term > won.term]
     end = f" to {min(following):,.1f} s" if following else " s on"
     return f"{won.leader}{f' ({won.group})' if several else ''} from {won.won:,.1f}{end}"
 
