@@ -104,7 +104,9 @@ struct SweepCommandTests {
     #expect(rows.count == 4)
     let cells = rows.map { $0.split(separator: ",", omittingEmptySubsequences: false) }
     let verdict = try #require(cells[0].firstIndex(of: "verdict"))
-    #expect(cells[2].filter { !$0.isEmpty } == ["2-seed-2", "2", "error"] && cells[2][verdict] == "error")
+    #expect(cells[2][...verdict].filter { !$0.isEmpty } == ["2-seed-2", "2", "error"] && cells[2][verdict] == "error")
+    let reason = cells[2][(verdict + 1)...].filter { !$0.isEmpty }.joined(separator: ",")
+    #expect(reason.contains(taken) && outcome.errors[0].hasSuffix(reason.filter { $0 != "\"" }))
     #expect(cells[3][verdict...].prefix(2) == ["pass", ""])
   }
 

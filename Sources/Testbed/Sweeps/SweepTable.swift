@@ -19,6 +19,8 @@ package struct SweepTable {
     var values: [String]
     /// Nil if the run could not execute.
     var measures: SweepMeasures?
+    /// Why it could not.
+    var failure = ""
   }
 
   /// A result column and its formatter; an empty string means no value.
@@ -88,7 +90,7 @@ package struct SweepTable {
       Metric(
         column: Column(
           "remarks", .text, optional: true,
-          "caveats about the run's results, separated by `; `")
+          "caveats about the run's results, separated by `; `, or why it could not run")
       ) {
         $0.remarks.joined(separator: "; ")
       },
@@ -130,7 +132,7 @@ package struct SweepTable {
     let lines = rows.map { row in
       let cells =
         row.measures.map { measures in Self.metrics.map { $0.text(measures) } }
-        ?? Self.metrics.map { $0.column.name == "verdict" ? Self.error : "" }
+        ?? Self.metrics.map { ["verdict": Self.error, "remarks": row.failure][$0.column.name] ?? "" }
       return [row.run] + row.values + cells
     }
     return ([header] + lines).map { $0.map(Self.quoted).joined(separator: ",") + "\n" }.joined()

@@ -134,7 +134,7 @@ package enum SweepResult: Sendable {
   func row(of task: SweepTask) -> SweepTable.Row? {
     switch self {
     case .complete(let measures): SweepTable.Row(run: task.run, values: task.values, measures: measures)
-    case .failed: SweepTable.Row(run: task.run, values: task.values, measures: nil)
+    case .failed(let reason): SweepTable.Row(run: task.run, values: task.values, failure: reason)
     case .missing: nil
     }
   }

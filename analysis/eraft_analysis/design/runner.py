@@ -159,8 +159,7 @@ def _text(spec: Spec) -> str:
 
 def _rejection(row: dict[str, str], sweep: FinishedSweep) -> Outcome:
     """A run that its design prevented. Other errors, such as a full disk, must not count against the design."""
-    found = re.search(rf"{re.escape(row['run'])}: (.*)", sweep.output)
-    reason = found[1] if found else row["remarks"]
+    reason = row["remarks"]
     if not reason.startswith(("max_simulated:", "group.")):
         raise AnalysisError(f"a run failed: {reason}; see {sweep.log}")
     return Outcome(reason)
