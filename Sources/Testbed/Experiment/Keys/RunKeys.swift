@@ -50,7 +50,8 @@ enum RunKeys {
       ),
       Field(
         "avoid_silent", .duration, \.serverAvoidance,
-        "How long a server that timed out is avoided, if another one can serve the request."),
+        "How long a server that timed out is avoided. Redirects to it are ignored for as long, because followers keep naming a dead leader; "
+          + "so after a partition from the leader, a site's writes resume up to this much later."),
       Field(
         "sessions", .integer(1...SiteClients.maximumSessions), \.openLoopSessions,
         "Open loop: the maximum number of operations in flight per site; further ones are queued. Sessions are "
