@@ -46,7 +46,7 @@ struct Attempt {
   }
 
   /// The result in a reply; nil if the request must be retried.
-  mutating func result(of answer: LocalAnswer) throws(ReplicaError) -> [UInt8]? {
+  mutating func result(of answer: LocalReply) throws(ReplicaError) -> [UInt8]? {
     switch answer {
     case .answered(.done(.bytes(let bytes))): return bytes
     case .answered(.done(.tooLarge)): throw ReplicaError(.resultTooLarge, mayHaveHappened: true)

@@ -44,7 +44,7 @@ final class LocalClient: ClientConnection, @unchecked Sendable {
 
   /// Has a request executed, by the leader if need be. Waits no longer than `limit`, and not at all once the task is cancelled.
   func execute(_ request: MachineRequest, in group: GroupID, on node: RunningNode, within limit: TimeSpan) async
-    -> LocalAnswer
+    -> LocalReply
   {
     let local = LocalRequest(due: MonotonicClock.now + limit)
     return await withTaskCancellationHandler {

@@ -41,7 +41,7 @@ struct LocalRequests {
   }
 
   /// Completes a request with its reply.
-  mutating func end(_ ticket: RequestID, _ answer: LocalAnswer) {
+  mutating func end(_ ticket: RequestID, _ answer: LocalReply) {
     waiting.removeValue(forKey: ticket.rawValue)?.end(answer)
   }
 
@@ -69,7 +69,7 @@ struct LocalRequests {
 }
 
 /// The outcome of the application's request.
-enum LocalAnswer: Sendable {
+enum LocalReply: Sendable {
   /// The node, or the leader, replied.
   case answered(MachineReply.Outcome)
   /// The request timed out: whether it takes effect is unknown.
@@ -111,8 +111,8 @@ final class LocalRequest: Sendable {
   private enum State {
     case new
     // Resumed once, when the state becomes `ended`.
-    case waiting(UnsafeContinuation<LocalAnswer, Never>)
-    case ended(LocalAnswer)
+    case waiting(UnsafeContinuation<LocalReply, Never>)
+    case ended(LocalReply)
   }
 
   /// When it times out.
@@ -121,8 +121,8 @@ final class LocalRequest: Sendable {
 
   init(due: Instant) { self.due = due }
 
-  func wait(_ continuation: UnsafeContinuation<LocalAnswer, Never>) {
-    let early: LocalAnswer? = state.withLock { state in
+  func wait(_ continuation: UnsafeContinuation<LocalReply, Never>) {
+    let early: LocalReply? = state.withLock { state in
       if case .ended(let answer) = state { return answer }
       state = .waiting(continuation)
       return nil
@@ -131,8 +131,8 @@ final class LocalRequest: Sendable {
   }
 
   /// Completes the request, unless it is already complete.
-  func end(_ answer: LocalAnswer) {
-    let waiting: UnsafeContinuation<LocalAnswer, Never>? = state.withLock { state in
+  func end(_ answer: LocalReply) {
+    let waiting: UnsafeContinuation<LocalReply, Never>? = state.withLock { state in
       switch state {
       case .new:
         state = .ended(answer)

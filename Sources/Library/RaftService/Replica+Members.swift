@@ -187,7 +187,7 @@ extension Replica {
       {
         return
       }
-      var order: AdminOrder?
+      var order: AdminOperation?
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
       case .propose(let change): order = .change(change, expecting: view?.configuration)

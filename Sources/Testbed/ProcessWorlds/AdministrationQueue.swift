@@ -13,7 +13,7 @@ final class AdministrationQueue: Sendable {
   private let answers = Mutex<[(order: Int, answer: Answer)]>([])
 
   /// Sends an admin request; its reply is tagged with the number.
-  func send(_ order: AdminOrder, to address: NetworkAddress, by administrator: Administrator, number: Int) {
+  func send(_ order: AdminOperation, to address: NetworkAddress, by administrator: Administrator, number: Int) {
     Task.detached { [self] in
       let answer: Answer
       do throws(AdministrationError) {

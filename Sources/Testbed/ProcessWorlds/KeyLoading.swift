@@ -116,7 +116,7 @@ extension ProcessWorld {
   func loadKeys(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws {
     let members = memberGroups.flatMap(\.first)
     // In one place of the network they all have its loopback, whatever lies between places.
-    func place(of member: NodeID) -> NetworkEnd { .node(testbed.sharesFiles ? members[0] : member) }
+    func place(of member: NodeID) -> NetworkEndpoint { .node(testbed.sharesFiles ? members[0] : member) }
     var neighbours = members.map { known(nodes[$0.slot]) }
     if !testbed.sendersDelay {
       for slot in neighbours.indices {
@@ -143,7 +143,7 @@ extension ProcessWorld {
     var everybody = nodeFile(of: nodes[members[0].slot])
     (everybody.nodes, everybody.links) = (neighbours, nil)
     try directory.write(NodeFile.yaml(everybody), to: "first-clients.yaml")
-    let clients = NetworkEnd.clients(SiteID(UInt16(plan.spec.busySites[0])))
+    let clients = NetworkEndpoint.clients(SiteID(UInt16(plan.spec.busySites[0])))
     let writer = testbed.sharesFiles ? place(of: members[0]) : clients
     let load = try testbed.start(
       [

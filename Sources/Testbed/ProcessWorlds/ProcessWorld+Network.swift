@@ -60,7 +60,7 @@ extension ProcessWorld {
   }
 
   /// The present state of a link, unless its sender knows it.
-  private func news(_ from: NetworkEnd, _ to: NetworkEnd) -> LinkUpdate? {
+  private func news(_ from: NetworkEndpoint, _ to: NetworkEndpoint) -> LinkUpdate? {
     let key = LinkKey(from: from, to: to)
     let update = state(key, in: network)
     let known = toldLinks[key] ?? state(key, in: merger.firstNetwork)
@@ -70,7 +70,7 @@ extension ProcessWorld {
   }
 
   private func state(_ key: LinkKey, in network: Network) -> LinkUpdate {
-    func place(_ end: NetworkEnd) -> (site: SiteID, endpoint: EndpointID, node: NodeID?) {
+    func place(_ end: NetworkEndpoint) -> (site: SiteID, endpoint: EndpointID, node: NodeID?) {
       switch end {
       case .node(let node): (nodes[node.slot].site, endpoint(of: node), node)
       case .clients(let site): (site, endpoint(of: site), nil)

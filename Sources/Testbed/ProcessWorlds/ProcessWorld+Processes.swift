@@ -267,7 +267,7 @@ extension ProcessWorld {
 
   /// Sends an order to a node, and does something with its answer.
   func ask(
-    _ order: AdminOrder, of slot: Int,
+    _ order: AdminOperation, of slot: Int,
     then: @escaping (ProcessWorld, AdministrationQueue.Answer) -> Void = { _, _ in }
   ) {
     orderCount += 1

@@ -37,8 +37,8 @@ struct ReportMerger {
 
   /// What is followed of a group.
   private struct FollowedGroup {
-    var membership: MembershipWatch
-    var watch: LeadershipWatch
+    var membership: MembershipTracker
+    var watch: LeadershipMonitor
     var effects = AppliedCommands()
   }
 
@@ -83,8 +83,8 @@ struct ReportMerger {
     let plan = plan
     groups.append(
       FollowedGroup(
-        membership: MembershipWatch(configuration, group: groups.count, decidedBy: decidedBy),
-        watch: LeadershipWatch(configuration, network: network) { plan.endpoint(ofProcess: $0) }))
+        membership: MembershipTracker(configuration, group: groups.count, decidedBy: decidedBy),
+        watch: LeadershipMonitor(configuration, network: network) { plan.endpoint(ofProcess: $0) }))
   }
 
   /// Registers a new node's group; nodes are registered in ID order.

@@ -73,7 +73,7 @@ struct ExperimentFuzzPrinter {
     let began = ContinuousClock.now
     let total = limit == nil ? Double(campaign.seeds.count64) : nil
     let line = Mutex(CampaignLine(total: total, limit: limit?.seconds, isTerminal: isatty(STDERR_FILENO) == 1))
-    let crashes = CrashNote(jobs: jobs)
+    let crashes = CrashReporter(jobs: jobs)
     let report = campaign.run(
       began: { crashes.began($0, $1, options: "--experiments", mutant: campaign.mutant?.rawValue) },
       shouldStop: { report in

@@ -24,7 +24,7 @@ struct FuzzPrinter {
     let interruption = Interruption()
     let total = limit == nil ? Double(campaign.seeds.count64) : nil
     let line = Mutex(CampaignLine(total: total, limit: limit?.seconds, isTerminal: isatty(STDERR_FILENO) == 1))
-    let crashes = CrashNote(jobs: campaign.jobs)
+    let crashes = CrashReporter(jobs: campaign.jobs)
     let (options, mutant) = ("--profile \(campaign.profile.name)", campaign.variant?.name)
     let report = campaign.run(
       began: { crashes.began($0, $1, options: options, mutant: mutant) },
@@ -60,7 +60,7 @@ struct FuzzPrinter {
     trials.jobs = jobs
     let total = trials.variants.count
     var done = 0
-    let crashes = CrashNote(jobs: jobs)
+    let crashes = CrashReporter(jobs: jobs)
     let result = trials.run(
       began: { crashes.began($0, $1, options: "--profile \($2.profile.name)", mutant: $2.name) },
       progress: { trial in

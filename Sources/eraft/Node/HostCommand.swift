@@ -12,7 +12,7 @@ struct HostCommand: ParsableCommand {
 
   func run() throws {
     do {
-      try HostAttendant.run(in: directory)
+      try HostAgent.run(in: directory)
     } catch {
       try CommandOutcome(errors: ["eraft: \(error)"], code: .violation).deliver()
     }

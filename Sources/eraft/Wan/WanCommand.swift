@@ -57,7 +57,7 @@ struct WanCommand: ParsableCommand {
     }
     running.preferThisThread()
     // Orders that came together are followed one after the other, without a way to this thread and back between them.
-    var orders = OrderLines()
+    var orders = ControlLineSplitter()
     var input = [UInt8](repeating: 0, count: 65_536)
     while case let count = read(STDIN_FILENO, &input, input.count), count > 0 || (count < 0 && errno == EINTR) {
       for step in orders.read(input.prefix(max(0, count))) {

@@ -9,7 +9,7 @@ enum WanMeasureRendering {
     var delays: [TimeSpan] = []
     for word in text.split(separator: ",", omittingEmptySubsequences: false) {
       // A link's own words say what a delay is.
-      guard !word.contains(" "), case .link(_, _, let model) = SwitchOrder(line: "link 0 0 delay=\(word)") else {
+      guard !word.contains(" "), case .link(_, _, let model) = SwitchCommand(line: "link 0 0 delay=\(word)") else {
         return nil
       }
       delays.append(model.delay)

@@ -27,7 +27,7 @@ struct DirectoryFilesTests {
   @Test("What a log writes through the interface is read back")
   func content() throws {
     try withFiles { files in
-      var foreign = ForeignFiles(files)
+      var foreign = CustomFiles(files)
       let file = try foreign.create("a")
       try foreign.allocate(600, for: file)
       try foreign.writeAll([1, 2, 3], to: file, at: 500)

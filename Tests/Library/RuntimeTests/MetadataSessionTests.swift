@@ -13,7 +13,7 @@ struct MetadataInquiryTests {
   init() { inquiry = MetadataSession(InterruptionSource()) }
 
   /// Asks what is due and answers it; what was asked, and what follows.
-  private mutating func ask(_ answer: MetadataAnswer) throws -> (asked: String, step: MetadataSession.Step) {
+  private mutating func ask(_ answer: MetadataResponse) throws -> (asked: String, step: MetadataSession.Step) {
     let request = try #require(inquiry.request(at: now, isHandingOver: false))
     let token = request.fields.first { $0.name == "X-aws-ec2-metadata-token" }?.value
     let step = inquiry.handleResponse(answer, to: request, at: now)

@@ -52,7 +52,7 @@ import Testing
 
   @Test func whoIsDownAtTheEndOrOutOfTheGroupIsNotMeant() throws {
     #expect(try stragglers((1...10).map { [$0 * 100, $0 < 9 ? 7 : nil] }) == [])
-    var watch = CatchUpWatch(timeout: .seconds(1))
+    var watch = CatchUpTracker(timeout: .seconds(1))
     watch.add(NodeID(0), group: 0)
     watch.add(NodeID(1), group: 0)
     for second in 1...9 {

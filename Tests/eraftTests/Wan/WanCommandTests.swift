@@ -10,11 +10,11 @@ import Testing
 struct WanCommandTests {
   @Test func ordersAreReadHoweverTheyArrive() {
     let text = "# two hosts\ngo\ncount\n\nstop\ngo\ncou"
-    let expected: [OrderLines.Step] = [.follow([.go, .count]), .refuse("stop"), .follow([.go])]
-    var whole = OrderLines()
+    let expected: [ControlLineSplitter.Step] = [.follow([.go, .count]), .refuse("stop"), .follow([.go])]
+    var whole = ControlLineSplitter()
     #expect(whole.read(Array(text.utf8)[...]) == expected)
     #expect(whole.read(Array("nt\n".utf8)[...]) == [.follow([.count])])
-    var split = OrderLines()
+    var split = ControlLineSplitter()
     let steps = text.utf8.flatMap { split.read([$0]) }
     #expect(steps == [.follow([.go]), .follow([.count]), .refuse("stop"), .follow([.go])])
   }

@@ -41,7 +41,7 @@ extension AdministeredGroup {
       {
         return ChangeResult(configuration: applied, isConfirmed: false)
       }
-      var order: AdminOrder?
+      var order: AdminOperation?
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
       case .propose(let change): order = .change(change, expecting: view?.configuration)

@@ -46,12 +46,12 @@ package final class AdministeredGroup: Sendable {
   // MARK: Asking nodes
 
   /// Sends a request to a node, after verifying that the peer at its address is that node.
-  package func ask(_ order: AdminOrder, of node: KnownNode) async throws(AdministrationError) -> AdminAnswer {
+  package func ask(_ order: AdminOperation, of node: KnownNode) async throws(AdministrationError) -> AdminAnswer {
     try await administrator.ask(order, of: node.address, expecting: node.node)
   }
 
   /// Has a node execute a control command; `what` names it in errors.
-  package func carryOut(_ order: AdminOrder, by node: KnownNode, called what: String) async throws {
+  package func carryOut(_ order: AdminOperation, by node: KnownNode, called what: String) async throws {
     let answer = try await ask(order, of: node)
     guard case .done = answer else { throw refusal(answer, what) }
   }
@@ -222,7 +222,7 @@ package final class AdministeredGroup: Sendable {
 
   /// Has the leader execute a control command, and retries transient rejections.
   func order(
-    _ order: AdminOrder, called what: String
+    _ order: AdminOperation, called what: String
   ) async throws -> (leader: KnownNode, answer: AdminAnswer) {
     let end = ContinuousClock.now + timeout
     while true {

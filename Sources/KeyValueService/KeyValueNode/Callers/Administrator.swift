@@ -37,13 +37,13 @@ package struct Administrator: Sendable {
   package func end() { try? group.syncShutdownGracefully() }
 
   /// Asks one node; throws ``AdministrationError`` when there is no answer.
-  package func ask(_ order: AdminOrder, of address: NetworkAddress) async throws(AdministrationError) -> AdminAnswer {
+  package func ask(_ order: AdminOperation, of address: NetworkAddress) async throws(AdministrationError) -> AdminAnswer {
     try await ask(order, of: address, expecting: nil)
   }
 
   /// Sends a request after verifying the peer's node ID; nil accepts any node. A cancelled task returns immediately.
   func ask(
-    _ order: AdminOrder, of address: NetworkAddress, expecting node: NodeID?
+    _ order: AdminOperation, of address: NetworkAddress, expecting node: NodeID?
   ) async throws(AdministrationError) -> AdminAnswer {
     let hello = Hello(cluster: cluster, receiver: node, sender: .administrator, groupCount: 1)
     return try await exchange(.adminRequest(AdminRequest(id: 1, order: order)), hello, address) { frame in

@@ -7,7 +7,7 @@ package enum ClientCommand: Hashable, Sendable {
   /// A store command with no equivalent operation, and the reply form of an operation that may replace it.
   case call(Transaction.Call, ReplyForm)
   /// Something that only the host knows.
-  case ask(HostQuestion)
+  case ask(HostRequest)
   /// `MULTI`.
   case multi
   /// `EXEC`.
@@ -69,7 +69,7 @@ package enum RESPVersion: Int64, Hashable, Sendable {
 }
 
 /// What a command asks that only the connection's host can answer.
-package enum HostQuestion: Hashable, Sendable {
+package enum HostRequest: Hashable, Sendable {
   /// `INFO`, with the sections wanted in lower case; none means all.
   case information(sections: [String])
   /// `CLIENT LIST`: a line of ``RESPConnection/description`` for each connection.

@@ -11,7 +11,7 @@ package struct OutgoingRequest: Hashable, Sendable {
     /// Executes an operation, without a session: so never twice, if the first time may have had an effect.
     case execute(Operation, ReadConsistency)
     /// Answers a question about the node.
-    case answer(HostQuestion)
+    case answer(HostRequest)
   }
 
   package init(ticket: RequestID, action: Action) {

@@ -19,7 +19,7 @@ package enum SpecDocument {
     do throws(UserFileError) {
       text = try UserText(bytes).string
     } catch {
-      var place: SpecPlace?
+      var place: SpecLocation?
       if case .line(let line, _) = error.place { place = .line(source, line: line, column: 1) }
       reading.refuse("", at: place, "found \(error.found), expected \(error.expected)")
       return nil
@@ -36,7 +36,7 @@ package enum SpecDocument {
   ///
   /// `place` says where a line and column of the text stands.
   package static func read(
-    _ text: String, reading: SpecReading, place: (_ line: Int, _ column: Int) -> SpecPlace
+    _ text: String, reading: SpecReading, place: (_ line: Int, _ column: Int) -> SpecLocation
   ) -> SpecNode? {
     if let alias = alias(in: text) {
       reading.refuse(
@@ -53,7 +53,7 @@ package enum SpecDocument {
     } catch let error as YamlError {
       let (line, column, problem) = explain(error)
       let concernsBlanks = problem.contains("cannot start any token") || problem.contains("tab character")
-      if concernsBlanks, case .mixed(let tabLine, let spaceLine) = StrayBlanks(in: text) {
+      if concernsBlanks, case .mixed(let tabLine, let spaceLine) = InvalidWhitespace(in: text) {
         reading.refuse(
           "", at: place(tabLine, 1), "found a tab in the indentation, expected spaces as on line \(spaceLine)")
       } else {
@@ -70,13 +70,13 @@ package enum SpecDocument {
     do {
       return try Yams.compose(yaml: text)
     } catch {
-      guard case .mended(let text) = StrayBlanks(in: text) else { throw error }
+      guard case .mended(let text) = InvalidWhitespace(in: text) else { throw error }
       return try Yams.compose(yaml: text)
     }
   }
 
   private static func convert(
-    _ node: Node, depth: Int, place: (Int, Int) -> SpecPlace, reading: SpecReading
+    _ node: Node, depth: Int, place: (Int, Int) -> SpecLocation, reading: SpecReading
   ) -> SpecNode? {
     let here = place(node.mark?.line ?? 1, node.mark?.column ?? 1)
     guard depth <= depthLimit else {

@@ -13,21 +13,21 @@ package struct SpecNode: Sendable {
   /// A key and its value.
   package struct Entry: Sendable {
     package var key: String
-    package var keyPlace: SpecPlace
+    package var keyPlace: SpecLocation
     package var value: SpecNode
 
-    package init(key: String, keyPlace: SpecPlace, value: SpecNode) {
+    package init(key: String, keyPlace: SpecLocation, value: SpecNode) {
       (self.key, self.keyPlace, self.value) = (key, keyPlace, value)
     }
   }
 
   package var content: Content
-  package var place: SpecPlace
+  package var place: SpecLocation
 
-  package init(content: Content, place: SpecPlace) { (self.content, self.place) = (content, place) }
+  package init(content: Content, place: SpecLocation) { (self.content, self.place) = (content, place) }
 
   /// The place of what was not read but made.
-  package static let nowhere = SpecPlace.file("")
+  package static let nowhere = SpecLocation.file("")
 
   package static func text(_ text: String) -> SpecNode {
     SpecNode(content: .scalar(text, isPlain: true), place: nowhere)

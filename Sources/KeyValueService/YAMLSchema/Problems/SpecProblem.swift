@@ -11,14 +11,14 @@ package struct SpecProblem: Hashable, Sendable, CustomStringConvertible {
   /// How bad it is.
   package var severity: Severity
   /// Where it stands.
-  package var place: SpecPlace
+  package var place: SpecLocation
   /// The key, such as `group.heartbeat` or `faults[2].at`; empty when no key is concerned.
   package var key: String
   /// What was found and what was expected.
   package var message: String
 
   /// Makes a problem.
-  package init(severity: Severity, place: SpecPlace, key: String, message: String) {
+  package init(severity: Severity, place: SpecLocation, key: String, message: String) {
     self.severity = severity
     self.place = place
     self.key = key

@@ -9,7 +9,7 @@ package final class SpecReading {
   /// Errors and warnings so far.
   package private(set) var problems: [SpecProblem] = []
   /// The location of each key's value.
-  private var places: [String: SpecPlace] = [:]
+  private var places: [String: SpecLocation] = [:]
   /// A description of the file that each key refers to, for later error messages.
   package private(set) var holdings: [String: String] = [:]
 
@@ -43,7 +43,7 @@ package final class SpecReading {
   }
 
   /// Records the location of the value of `key`.
-  package func note(_ key: String, at place: SpecPlace) { places[key] = place }
+  package func note(_ key: String, at place: SpecLocation) { places[key] = place }
 
   /// Records a description of the file that `key` refers to, to be appended to an error message.
   package func note(_ key: String, has holdings: String) { self.holdings[key] = holdings }
@@ -60,7 +60,7 @@ package final class SpecReading {
   }
 
   /// The location of `key` or, if it was omitted, of the nearest enclosing key.
-  package func place(of key: String) -> SpecPlace {
+  package func place(of key: String) -> SpecLocation {
     var key = key[...]
     while !key.isEmpty {
       if let place = places[String(key)] { return place }
@@ -71,16 +71,16 @@ package final class SpecReading {
   }
 
   /// Reports an error.
-  package func refuse(_ key: String, at place: SpecPlace? = nil, _ message: String) {
+  package func refuse(_ key: String, at place: SpecLocation? = nil, _ message: String) {
     report(.error, key, at: place, message)
   }
 
   /// Reports a warning.
-  package func warn(_ key: String, at place: SpecPlace? = nil, _ message: String) {
+  package func warn(_ key: String, at place: SpecLocation? = nil, _ message: String) {
     report(.warning, key, at: place, message)
   }
 
-  private func report(_ severity: SpecProblem.Severity, _ key: String, at place: SpecPlace?, _ message: String) {
+  private func report(_ severity: SpecProblem.Severity, _ key: String, at place: SpecLocation?, _ message: String) {
     guard problems.count < Self.problemLimit else { return }
     problems.append(
       SpecProblem(severity: severity, place: place ?? self.place(of: key), key: key, message: message))

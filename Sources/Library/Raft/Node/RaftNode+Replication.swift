@@ -251,7 +251,7 @@ extension RaftNode {
   mutating func onHeartbeatResponse(_ message: HeartbeatResponse, from: NodeID) {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
     let slot = from.slot
-    progress[slot].handicap = LeaderHandicap(
+    progress[slot].handicap = LeaderPenalty(
       storage: message.storage, isStorageSlow: message.isStorageSlow, isLeaving: message.isLeaving)
     if message.leasePromise > .zero { extendLease(from: slot, by: message) }
     if case .snapshot = progress[slot].state {

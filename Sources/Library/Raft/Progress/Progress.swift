@@ -35,7 +35,7 @@ struct Progress: Sendable {
   /// When the member was last heard from.
   var lastHeard: Instant = .zero
   /// What would make the member a bad leader, as it said last.
-  var handicap = LeaderHandicap()
+  var handicap = LeaderPenalty()
   /// The secretary that was handed what is on its way to the member; nil when the leader sent it itself.
   var via: NodeID?
   /// Since when relayed entries have been unacknowledged; `distantFuture` if none are.

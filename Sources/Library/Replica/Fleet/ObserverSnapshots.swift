@@ -6,14 +6,14 @@ struct ObserverSnapshots: Sendable {
   /// How long a snapshot is kept after its last transfer, for observers that were told to wait.
   private static var linger: TimeSpan { .seconds(5) }
 
-  private var shelf: SnapshotShelf
+  private var shelf: RetainedSnapshots
   private var isEncoding = false
   /// No snapshot is offered before this time, because the last one failed.
   private var pausedUntil = Instant(nanoseconds: .min)
   private var lastTransfer = Instant.zero
   private var nextSizeReport = Instant(nanoseconds: .min)
 
-  init(_ shelf: SnapshotShelf) { self.shelf = shelf }
+  init(_ shelf: RetainedSnapshots) { self.shelf = shelf }
 
   @inline(__always)
   func needsAttention(_ node: inout ObserverNode, at now: Instant) -> Bool {
@@ -32,7 +32,7 @@ struct ObserverSnapshots: Sendable {
       effects.frozen.append(FrozenState(description: node.snapshotDescription(at: applied), store: store))
     }
     guard now >= nextSizeReport else { return }
-    nextSizeReport = now + SnapshotShelf.sizeReportInterval
+    nextSizeReport = now + RetainedSnapshots.sizeReportInterval
     if now >= lastTransfer + Self.linger {
       for idle in shelf.removeIdle(isSending: { node.isSending(snapshotAt: $0) }) { effects.discarded.append(idle) }
     }

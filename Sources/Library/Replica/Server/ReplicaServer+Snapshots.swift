@@ -156,7 +156,7 @@ extension ReplicaServer {
     } else if now < nextSizeReport {
       return
     }
-    nextSizeReport = now + SnapshotShelf.sizeReportInterval
+    nextSizeReport = now + RetainedSnapshots.sizeReportInterval
     node.setSnapshotSizes(snapshots.sizes(of: mayTake ? store : nil))
   }
 

@@ -32,7 +32,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   let hasReadLeases: Bool
   /// Commands that a user's state machine is about to be given; empty between turns.
   var batch = MachineBatch()
-  var snapshots: SnapshotShelf
+  var snapshots: RetainedSnapshots
   /// When the node is next told the sizes of the state and of the latest snapshot.
   var nextSizeReport = Instant(nanoseconds: .min)
   /// The bytes of the commands that were applied since a snapshot was taken last.
@@ -62,7 +62,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     self.settings = settings
     mayFail = settings.state.mayFail
     clock = now
-    snapshots = SnapshotShelf(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers)
+    snapshots = RetainedSnapshots(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers)
     writes = PendingWrites(maximumQueueing: settings.maximumQueueing, weight: settings.bundles?.writeWeight ?? 1)
     reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
     hasReadLeases = raft.readLeases != nil

@@ -18,7 +18,7 @@ final class AdminHandler: @unchecked Sendable {
   init(host: NodeHost) { self.host = host }
 
   /// Executes a command, or starts to.
-  func execute(_ order: AdminOrder, in group: GroupID = .first, at now: Instant) -> AdminAnswer {
+  func execute(_ order: AdminOperation, in group: GroupID = .first, at now: Instant) -> AdminAnswer {
     guard group == .first else { return host.replica.execute(order, in: group, at: now) }
     defer { host.turns.schedule() }
     switch order {
@@ -49,7 +49,7 @@ final class AdminHandler: @unchecked Sendable {
   }
 
   /// Executes a command here, or has another node do it.
-  func execute(_ order: AdminOrder, in group: GroupID, on node: NodeID, _ done: @escaping (AdminAnswer?) -> Void) {
+  func execute(_ order: AdminOperation, in group: GroupID, on node: NodeID, _ done: @escaping (AdminAnswer?) -> Void) {
     guard !host.hasEnded else { return done(nil) }
     guard node != host.introduction.node else { return done(execute(order, in: group, at: host.turns.time())) }
     guard let link = host.peers[node] else { return done(nil) }
@@ -83,7 +83,7 @@ final class AdminHandler: @unchecked Sendable {
   }
 
   /// Whether a peer may send a command.
-  func acceptsFromPeers(_ order: AdminOrder) -> Bool {
+  func acceptsFromPeers(_ order: AdminOperation) -> Bool {
     switch order {
     case .status, .change, .transferLeadership: host.introduction.role.isMember && host.replica.isAdministeredByPeers
     default: false
@@ -93,7 +93,7 @@ final class AdminHandler: @unchecked Sendable {
 
 extension RunningNode {
   /// Has this node or another one execute a command; nil when that one does not reply.
-  package func carryOut(_ order: AdminOrder, in group: GroupID = .first, at node: NodeID) async -> AdminAnswer? {
+  package func carryOut(_ order: AdminOperation, in group: GroupID = .first, at node: NodeID) async -> AdminAnswer? {
     await withCheckedContinuation { continuation in
       let isAccepted = onLoop {
         self.host.admin.execute(order, in: group, on: node) { continuation.resume(returning: $0) }

@@ -34,7 +34,7 @@ struct AzureMetadata: Sendable {
       body: String(decoding: body, as: UTF8.self), timeout: .seconds(10))
   }
 
-  mutating func handleResponse(_ answer: MetadataAnswer) -> MetadataOutcome {
+  mutating func handleResponse(_ answer: MetadataResponse) -> MetadataOutcome {
     guard case .response(200, _, let body) = answer else { return .trouble(MetadataError(answer)) }
     guard let machine else {
       let name = body.trimmingCharacters(in: .whitespacesAndNewlines)

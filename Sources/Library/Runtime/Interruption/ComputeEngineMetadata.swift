@@ -22,7 +22,7 @@ struct ComputeEngineMetadata: Sendable {
     return request
   }
 
-  mutating func handleResponse(_ answer: MetadataAnswer) -> MetadataOutcome {
+  mutating func handleResponse(_ answer: MetadataResponse) -> MetadataOutcome {
     // After an unusual response, request the current value instead of waiting for a change.
     etag = nil
     guard case .response(200, let found, let body) = answer else { return .trouble(MetadataError(answer)) }

@@ -49,13 +49,13 @@ struct EC2Metadata: Sendable {
     return token.map { $0.renewal <= now } ?? true
   }
 
-  mutating func handleResponse(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant)
+  mutating func handleResponse(_ answer: MetadataResponse, to request: MetadataRequest, at now: Instant)
     -> MetadataOutcome
   {
     request.method == .put ? takeToken(answer, at: now) : takeAction(answer)
   }
 
-  private mutating func takeToken(_ answer: MetadataAnswer, at now: Instant) -> MetadataOutcome {
+  private mutating func takeToken(_ answer: MetadataResponse, at now: Instant) -> MetadataOutcome {
     if case .response(200, _, let text) = answer, !text.isEmpty, text.utf8.allSatisfy({ (33...126).contains($0) }) {
       version = .withToken(unanswered: 0)
       token = Token(text: text, renewal: now + Self.lifetime - Self.margin, end: now + Self.lifetime)
@@ -81,7 +81,7 @@ struct EC2Metadata: Sendable {
     }
   }
 
-  private mutating func takeAction(_ answer: MetadataAnswer) -> MetadataOutcome {
+  private mutating func takeAction(_ answer: MetadataResponse) -> MetadataOutcome {
     switch answer {
     case .response(200, _, let text):
       token?.isProven = true

@@ -16,7 +16,7 @@ final class MetadataConnection: ChannelInboundHandler, @unchecked Sendable {
   private let target: NetworkAddress
   private var head: HTTPResponseHead?
   private var body: [UInt8] = []
-  private var answer: MetadataAnswer?
+  private var answer: MetadataResponse?
   private var channel: (any Channel)?
 
   init(_ request: MetadataRequest, to target: NetworkAddress) {
@@ -25,8 +25,8 @@ final class MetadataConnection: ChannelInboundHandler, @unchecked Sendable {
   }
 
   /// Sends the request; call it once, on the event loop.
-  func start(on loop: any EventLoop) -> EventLoopFuture<MetadataAnswer> {
-    let answered = loop.makePromise(of: MetadataAnswer.self)
+  func start(on loop: any EventLoop) -> EventLoopFuture<MetadataResponse> {
+    let answered = loop.makePromise(of: MetadataResponse.self)
     let connected = ClientBootstrap(group: loop)
       .connectTimeout(.seconds(1))
       .channelInitializer { channel in

@@ -53,7 +53,7 @@ final class MetadataPoller: @unchecked Sendable {
     }
   }
 
-  private func handleResponse(_ answer: MetadataAnswer, to request: MetadataRequest) {
+  private func handleResponse(_ answer: MetadataResponse, to request: MetadataRequest) {
     let step = inquiry.handleResponse(answer, to: request, at: MonotonicClock.now)
     if let remark = step.remark { listener.note(remark) }
     if let notice = step.notice { listener.leave(notice) }

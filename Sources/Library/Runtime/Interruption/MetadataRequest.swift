@@ -20,7 +20,7 @@ struct MetadataRequest: Hashable, Sendable {
 }
 
 /// The outcome of a request.
-enum MetadataAnswer: Hashable, Sendable, CustomStringConvertible {
+enum MetadataResponse: Hashable, Sendable, CustomStringConvertible {
   /// The service responded.
   case response(status: Int, etag: String? = nil, body: String = "")
   /// The request timed out, or the connection closed first.
@@ -60,7 +60,7 @@ enum MetadataError: Hashable, Sendable, CustomStringConvertible {
   case notUnderstood
 
   /// Classifies a response that does not contain the requested value.
-  init(_ answer: MetadataAnswer) {
+  init(_ answer: MetadataResponse) {
     switch answer {
     case .unreachable: self = .unreachable
     case .silence: self = .silent

@@ -56,7 +56,7 @@ struct MetadataSession: Sendable {
   }
 
   /// Handles the outcome of a request.
-  mutating func handleResponse(_ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant) -> Step {
+  mutating func handleResponse(_ answer: MetadataResponse, to request: MetadataRequest, at now: Instant) -> Step {
     if acknowledgement != nil { return takeAcknowledged(answer) }
     switch find(answer, to: request, at: now) {
     case .notice(let notice):
@@ -77,7 +77,7 @@ struct MetadataSession: Sendable {
   }
 
   private mutating func find(
-    _ answer: MetadataAnswer, to request: MetadataRequest, at now: Instant
+    _ answer: MetadataResponse, to request: MetadataRequest, at now: Instant
   ) -> MetadataOutcome {
     switch service {
     case .aws(var inquiry):
@@ -92,7 +92,7 @@ struct MetadataSession: Sendable {
     }
   }
 
-  private mutating func takeAcknowledged(_ answer: MetadataAnswer) -> Step {
+  private mutating func takeAcknowledged(_ answer: MetadataResponse) -> Step {
     switch answer {
     case .response(200, _, _): Step(remark: "the notice is acknowledged")
     // The event is over, or not known any more.

@@ -52,7 +52,7 @@ package final class NodeStartup: @unchecked Sendable {
           "groups: found \(configuration.groupCount) and custom storage, expected 1: custom storage holds the log of one group"
         )
       }
-      let opened = try ForeignLog.open(files, configuration, creates: creates)
+      let opened = try CustomLog.open(files, configuration, creates: creates)
       (log, recovered, snapshotDirectory) = (.foreign(opened.log), opened.recovered, nil)
       start = opened.log.start
       markForeignFilesRejected = opened.log.markRejected

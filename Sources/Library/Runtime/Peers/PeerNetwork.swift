@@ -26,7 +26,7 @@ package final class PeerNetwork: @unchecked Sendable {
   let security: TransportSecurity?
   let allocator = ByteBufferAllocator()
   /// The custom transport between nodes; nil uses TCP.
-  private(set) var transport: ForeignTransport?
+  private(set) var transport: CustomTransport?
   /// Emulates the network in a testbed; nil: frames leave immediately.
   package internal(set) var shaper: (any FrameShaper)?
   /// Where the node listens for others.
@@ -51,8 +51,8 @@ package final class PeerNetwork: @unchecked Sendable {
       (link.address, link.clients) = (known.address, known.clients)
     }
     guard let foreign = startup.transport else { return }
-    transport = ForeignTransport(foreign, for: host)
-    connectionLimit = max(1, connectionLimit / ForeignTransport.descriptorsOfStream)
+    transport = CustomTransport(foreign, for: host)
+    connectionLimit = max(1, connectionLimit / CustomTransport.descriptorsOfStream)
   }
 
   /// The link to a node; nil for one that is not known.

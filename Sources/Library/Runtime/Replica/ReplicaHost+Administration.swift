@@ -4,7 +4,7 @@ import RaftWire
 
 extension ReplicaHost {
   /// Executes a control command that concerns one group, or starts to.
-  package func execute(_ order: AdminOrder, in group: GroupID, at now: Instant) -> AdminAnswer {
+  package func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminAnswer {
     if group == .first {
       guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }
       return Self.execute(order, on: &server.pointee, at: now)
@@ -35,7 +35,7 @@ extension ReplicaHost {
     }
   }
 
-  private static func execute(_ order: AdminOrder, on server: inout ReplicaServer<State>, at now: Instant)
+  private static func execute(_ order: AdminOperation, on server: inout ReplicaServer<State>, at now: Instant)
     -> AdminAnswer
   {
     switch order {

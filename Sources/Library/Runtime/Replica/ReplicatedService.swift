@@ -54,7 +54,7 @@ package protocol HostedReplica: AnyObject {
   func hasTimedOperations(_ message: Message) -> Bool
   func clientHandler() -> (any ChannelHandler)?
 
-  func execute(_ order: AdminOrder, in group: GroupID, at now: Instant) -> AdminAnswer
+  func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminAnswer
   /// Starts a linearizable read that reads nothing.
   func readBarrier(_ sequence: SequenceNumber, for address: ClientAddress)
   func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID)

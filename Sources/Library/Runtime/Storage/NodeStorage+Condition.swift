@@ -4,7 +4,7 @@ import RaftStorage
 import RaftWire
 
 /// The last known condition of a member's disk, and what has been logged about it.
-struct DiskWatch {
+struct DiskMonitor {
   /// The free space that the log's thread last reported.
   var space = StorageSpace.ample
   /// The last disk problem that was logged.

@@ -12,7 +12,7 @@ final class NodeStorage: @unchecked Sendable {
   var writers: [StorageWriter] = []
   /// Where snapshots are encoded.
   let sideThread = BackgroundThread()
-  var diskWatch = DiskWatch()
+  var diskWatch = DiskMonitor()
   /// Why the member's storage must never be used again; nil while it may.
   private(set) var rejection: String?
   /// The writer of the first group's log; nil for the fleet.

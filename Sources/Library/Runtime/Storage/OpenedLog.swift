@@ -11,7 +11,7 @@ enum OpenedLog {
   /// It loses its unsynced writes; for tests.
   case volatile(WriteAheadLog<VolatileFiles>)
   /// Custom storage decides what a killed process loses.
-  case foreign(ForeignLog)
+  case foreign(CustomLog)
 
   /// Opens the log of a member in its directory, and reads what it holds; a first start `creates` it.
   static func open(

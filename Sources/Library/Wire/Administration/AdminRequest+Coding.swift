@@ -12,11 +12,11 @@ extension AdminRequest {
   init(from reader: inout WireReader) throws(WireError) {
     try reader.need(9, .fields)
     let id = reader.number(UInt64.self)
-    self.init(id: id, order: try AdminOrder(from: &reader))
+    self.init(id: id, order: try AdminOperation(from: &reader))
   }
 }
 
-extension AdminOrder {
+extension AdminOperation {
   private enum Kind: UInt8 {
     case status = 1
     case change = 2

@@ -5,16 +5,16 @@ package struct AdminRequest: Hashable, Sendable {
   /// The request's ID within its connection; the reply echoes it.
   package var id: UInt64
   /// What is asked.
-  package var order: AdminOrder
+  package var order: AdminOperation
 
-  package init(id: UInt64, order: AdminOrder) {
+  package init(id: UInt64, order: AdminOperation) {
     self.id = id
     self.order = order
   }
 }
 
 /// The control commands.
-package enum AdminOrder: Hashable, Sendable {
+package enum AdminOperation: Hashable, Sendable {
   /// Requests the node's status; the reply is ``AdminAnswer/status(_:)``.
   case status
   /// Proposes a change of the configuration to the leader: answered with ``AdminAnswer/proposed(_:)``.

@@ -13,7 +13,7 @@ package struct ProtocolVersion: Hashable, Comparable, Sendable, CustomStringConv
   package static let transactions = ProtocolVersion(2)
   /// The first version whose observers feed other observers.
   package static let observerFeeds = ProtocolVersion(3)
-  /// The first version with ``AdminOrder/notMember(asOf:)``.
+  /// The first version with ``AdminOperation/notMember(asOf:)``.
   package static let removalNotices = ProtocolVersion(3)
   /// The newest version that this code speaks.
   package static let current = observerFeeds

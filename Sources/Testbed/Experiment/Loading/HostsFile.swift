@@ -8,7 +8,7 @@ struct HostsFile {
 
   /// The spec `root` with the file's machines in place of its own; nil after reporting why the file is invalid.
   static func merge(_ file: SpecFile, into root: SpecNode, _ reading: SpecReading) -> SpecNode? {
-    let place = SpecPlace.file(file.source)
+    let place = SpecLocation.file(file.source)
     guard var text = try? UserText(file.bytes).string else {
       reading.refuse("hosts", at: place, "found a file that is no text, expected a list of machines")
       return nil
@@ -19,7 +19,7 @@ struct HostsFile {
     }
     guard
       let document = SpecDocument.read(
-        text, reading: reading, place: { SpecPlace.line(file.source, line: $0, column: $1) })
+        text, reading: reading, place: { SpecLocation.line(file.source, line: $0, column: $1) })
     else { return nil }
     let reader = HostsFile(sites: root["sites"]?.items?.compactMap(\.text) ?? [], reading: reading)
     var hosts = document["hosts"] ?? document

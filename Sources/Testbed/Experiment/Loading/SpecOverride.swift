@@ -17,7 +17,7 @@ struct SpecOverride {
   /// reporting why not.
   init?(_ text: String, option: String? = nil, reading: SpecReading) {
     let option = option ?? "--set \(SpecNode.quote(text))"
-    let place = SpecPlace.option(option)
+    let place = SpecLocation.option(option)
     guard let mark = text.firstIndex(of: "=") else {
       reading.refuse("", at: place, "found no =, expected key=value such as group.heartbeat=50ms")
       return nil
@@ -66,7 +66,7 @@ struct SpecOverride {
       node = value
       return true
     }
-    let place = SpecPlace.option(option)
+    let place = SpecLocation.option(option)
     switch step {
     case .key(let name):
       guard var entries = node.entries ?? (node.isEmpty ? [] : nil) else {

@@ -13,7 +13,7 @@ struct Deployment {
   let leadership: Leadership
   let groups: GroupScaler
   let bill: Bill
-  let budget: BudgetKeeper
+  let budget: BudgetEnforcer
 
   init(_ run: RunContext, markets: MarketFeed) {
     self.run = run
@@ -22,7 +22,7 @@ struct Deployment {
     leadership = Leadership(run, fleet: fleet)
     groups = GroupScaler(run, fleet: fleet, leadership: leadership)
     bill = Bill(run, fleet: fleet)
-    budget = BudgetKeeper(run, fleet: fleet, bill: bill)
+    budget = BudgetEnforcer(run, fleet: fleet, bill: bill)
   }
 
   /// Brings the markets to the present, and starts a node on each instance that has booted.

@@ -28,7 +28,7 @@ extension SimulatedWorld {
     }
     guard let group else { throw RunRefusal(SkipReason.changePending.rawValue) }
     traces.recorder.groupBegan(group.place, at: simulation.now)
-    memberships.append(MembershipWatch(simulation.configuration(of: group), group: group.place, decidedBy: decidedBy))
+    memberships.append(MembershipTracker(simulation.configuration(of: group), group: group.place, decidedBy: decidedBy))
     memberships[group.place].reportAdded(at: simulation.now, reason: reason, into: traces)
     return group
   }

@@ -22,14 +22,14 @@ final class SimulatedWorld: WorldBackend {
   /// What the engine has not collected yet.
   var events: [WorldEvent] = []
   /// Gathered on another thread, which keeps the simulation's own data in the CPU cache.
-  var history: ThreadedFold<History, PackedCommands, Never>
+  var history: BackgroundReducer<History, PackedCommands, Never>
   /// Commands that neither the history nor the traces have yet.
   var packed = PackedCommands()
   var audit = DurabilityAudit()
   /// By group: how far its log was audited.
   var lastAudited: [LogIndex] = []
   /// By group.
-  var memberships: [MembershipWatch]
+  var memberships: [MembershipTracker]
   /// Nil unless the run is sampled.
   var fastForward: FastForward?
   var traffic: TrafficSampler
@@ -59,10 +59,10 @@ final class SimulatedWorld: WorldBackend {
     self.plan = plan
     self.recording = recording
     let empty = History(boundedAge: spec.group.boundedAge, initial: plan.keys)
-    history = ThreadedFold(empty, on: recording.traces.queue) { history, commands in
+    history = BackgroundReducer(empty, on: recording.traces.queue) { history, commands in
       for command in commands { history.append(command) }
     }
-    memberships = simulation.groupIDs.map { MembershipWatch(simulation.configuration(of: $0), group: $0.place) }
+    memberships = simulation.groupIDs.map { MembershipTracker(simulation.configuration(of: $0), group: $0.place) }
     traffic = TrafficSampler(WindowPlan(length: spec.record.windows, clock: recording.traces.clock))
     fastForward = spec.sampling.map { FastForward(plan, $0, recording: recording) }
     naming = NodeNaming(plannedSites: plan.nodes.map(\.site), keepsHistory: trace != nil)

@@ -25,7 +25,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
     case .safety: try Self.checkVerdict(trial.run())
     case .noInventedFailures: try Self.checkFailures(trial.run())
     case .progress: try ProgressCheck(trial.run()).check()
-    case .noHarm: try HarmCheck(trial).check()
+    case .noHarm: try MonotonicityCheck(trial).check()
     case .conservation: try Self.checkTraces(trial.run())
     case .passiveObservation: try Self.checkRecording(trial)
     case .noSilentSetting: try SettingCheck(trial).check()

@@ -54,7 +54,7 @@ final class MeasuredSwitch {
   }
 
   /// Has orders followed before it returns.
-  private func follow(_ orders: [SwitchOrder]) throws(MeasurementFailure) {
+  private func follow(_ orders: [SwitchCommand]) throws(MeasurementFailure) {
     do {
       process.give(orders)
       _ = try process.count()
@@ -68,7 +68,7 @@ final class MeasuredSwitch {
       number: number, endpoint: EndpointID(UInt32(number)), site: SiteID(UInt16(number - 1)), name: "host-\(number)")
   }
 
-  private static func links(among hosts: Range<Int>, _ model: LinkModel) -> [SwitchOrder] {
+  private static func links(among hosts: Range<Int>, _ model: LinkModel) -> [SwitchCommand] {
     hosts.flatMap { from in hosts.map { .link(from: host(from).site, to: host($0).site, model) } }
   }
 }

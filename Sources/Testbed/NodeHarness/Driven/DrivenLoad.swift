@@ -13,7 +13,7 @@ import Synchronization
 /// Control commands are lines on standard input. `go NANOSECONDS` starts a run with that origin. `node NUMBER SITE
 /// ADDRESS` gives a node's address. `servers` and `readers` list the nodes to contact, nearest first, and `group
 /// NUMBER` those of any group. `keys` sets the routing (a reply frame). `there` and `back` set the link to and from a
-/// node (a frame with ``AdminOrder/setLink(_:)``). `sample` requests the traffic counters, and `abandon` ends the load
+/// node (a frame with ``AdminOperation/setLink(_:)``). `sample` requests the traffic counters, and `abandon` ends the load
 /// immediately.
 package struct DrivenLoad: Sendable {
   private let generator: LoadGenerator

@@ -33,7 +33,7 @@ final class HostConnection {
   /// The command that connects and starts the attendant.
   private let login: [String]
   private var master: PipedProcess
-  private var channel: AttendantChannel
+  private var channel: AgentChannel
   /// The directory there that holds the program and the run, and its free bytes; nil before the login.
   private var base: (path: String, freeBytes: Int)?
   /// Which C library the program uses there, as ``HostScript/start`` wants it.
@@ -68,7 +68,7 @@ final class HostConnection {
     login =
       Self.ssh(configuration, "\(scratch)/\(number).0", ["-o", "ControlMaster=yes"]) + [machine.address, arrival]
     master = try PipedProcess(login, errors: .file("\(scratch)/\(number).log"))
-    channel = AttendantChannel(master)
+    channel = AgentChannel(master)
   }
 
   private static func ssh(_ configuration: String?, _ control: String, _ options: [String]) -> [String] {
@@ -95,7 +95,7 @@ final class HostConnection {
         sleep(UInt32(attempt))
         unlink(log)
         master = try PipedProcess(login, errors: .file(log))
-        (channel, loss) = (AttendantChannel(master), nil)
+        (channel, loss) = (AgentChannel(master), nil)
       }
     }
     let line = try nextLine(within: Self.timeout)

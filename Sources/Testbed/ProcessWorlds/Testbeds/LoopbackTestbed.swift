@@ -10,7 +10,7 @@ import RaftRuntime
 final class LoopbackTestbed: Testbed {
   private var ports = PortPool()
   private let administrator: Administrator
-  private var egress: [NetworkEnd: Bandwidth] = [:]
+  private var egress: [NetworkEndpoint: Bandwidth] = [:]
 
   init(cluster: ClusterID) throws { administrator = try Administrator(of: cluster, tls: nil) }
 
@@ -31,7 +31,7 @@ final class LoopbackTestbed: Testbed {
     configuration.egress = egress[.node(configuration.node)]
   }
 
-  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess {
+  func start(_ command: [String], errors: String, for end: NetworkEndpoint) throws -> PipedProcess {
     try PipedProcess(command, errors: .file(errors))
   }
 

@@ -22,11 +22,11 @@ final class NamespaceTestbed: Testbed {
   /// What this machine cannot do as the spec asks.
   private let limitations: [String]
   /// The cards that nodes emulate themselves because the kernel would not, and why it would not.
-  private var egressInNodes: [NetworkEnd: Bandwidth] = [:]
+  private var egressInNodes: [NetworkEndpoint: Bandwidth] = [:]
   private var egressFailure: NamespaceRefusal?
   private let namespaces: NamespaceNetwork
   private var spare: Range<Int>
-  private var hosts: [NetworkEnd: SwitchHost] = [:]
+  private var hosts: [NetworkEndpoint: SwitchHost] = [:]
   private var administrators: [NodeID: Administrator] = [:]
 
   private var wan: RecordedSwitch?
@@ -80,7 +80,7 @@ final class NamespaceTestbed: Testbed {
     configuration.egress = egressInNodes[.node(configuration.node)]
   }
 
-  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess {
+  func start(_ command: [String], errors: String, for end: NetworkEndpoint) throws -> PipedProcess {
     guard let host = hosts[end] else { throw RunRefusal("\(end) has no place in the network") }
     return try namespaces.run(in: .host(host.number)) { () throws(SystemError) in
       try PipedProcess(command, errors: .file(errors))

@@ -6,7 +6,7 @@ import RaftNetns
 /// The switch of a run, and the record of what it was told.
 final class RecordedSwitch {
   private let process: SwitchProcess
-  private var told: [(at: Instant, order: SwitchOrder)] = []
+  private var told: [(at: Instant, order: SwitchCommand)] = []
   private var origin: Instant?
   private var hasEnded = false
   /// With which class its thread runs; nil before it began.
@@ -26,7 +26,7 @@ final class RecordedSwitch {
   }
 
   /// Tells it something.
-  func order(_ order: SwitchOrder) {
+  func order(_ order: SwitchCommand) {
     told.append((MonotonicClock.now, order))
     process.give([order])
   }

@@ -34,7 +34,7 @@ final class RemoteTestbed: Testbed {
   /// The median for each pair of sites, in nanoseconds.
   private let roundTrips: [(key: SitePair, value: Int64)]
   private var ports = PortPool()
-  private var places: [NetworkEnd: Place] = [:]
+  private var places: [NetworkEndpoint: Place] = [:]
   private var ways: [String] = []
   private var drifts: [String] = []
   /// What became of machines that are not reached any more, by their places.
@@ -179,11 +179,11 @@ final class RemoteTestbed: Testbed {
     if let place = places[.node(configuration.node)] { configuration.listen.host = hosts[place.host].listeningAddress }
   }
 
-  func clock(of end: NetworkEnd) -> HostClock { places[end].map { hosts[$0.host].clock } ?? HostClock() }
+  func clock(of end: NetworkEndpoint) -> HostClock { places[end].map { hosts[$0.host].clock } ?? HostClock() }
 
   // MARK: Processes
 
-  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess {
+  func start(_ command: [String], errors: String, for end: NetworkEndpoint) throws -> PipedProcess {
     guard var place = places[end] else { throw RunRefusal("\(end) stands on no machine") }
     let host = hosts[place.host]
     // Its directory and its port must be free again.
@@ -212,7 +212,7 @@ final class RemoteTestbed: Testbed {
     return try host.start(arguments, in: place.directory, errors: errors)
   }
 
-  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd) {
+  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEndpoint) {
     guard let place = places[end] else { return }
     hosts[place.host].tell("signal \(place.directory) \(number)")
   }
@@ -288,7 +288,7 @@ final class RemoteTestbed: Testbed {
     return failures
   }
 
-  func isLost(_ end: NetworkEnd) -> Bool {
+  func isLost(_ end: NetworkEndpoint) -> Bool {
     guard origin != nil, let place = places[end] else { return false }
     let host = hosts[place.host]
     // The processes' own ends may come before that of the connection that they share.

@@ -28,16 +28,16 @@ protocol Testbed: AnyObject {
   func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan)
 
   /// Starts a program on an endpoint's host.
-  func start(_ command: [String], errors: String, for end: NetworkEnd) throws -> PipedProcess
+  func start(_ command: [String], errors: String, for end: NetworkEndpoint) throws -> PipedProcess
 
   /// Sends a signal to an endpoint's process.
-  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd)
+  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEndpoint)
 
   /// The current estimate of the clock on an endpoint's host.
-  func clock(of end: NetworkEnd) -> HostClock
+  func clock(of end: NetworkEndpoint) -> HostClock
 
   /// Whether an endpoint's host is lost, in which case the exit of its process is not a failure.
-  func isLost(_ end: NetworkEnd) -> Bool
+  func isLost(_ end: NetworkEndpoint) -> Bool
 
   /// The round trip between the hosts of two sites, to which emulated delays add.
   func physicalRoundTrip(between one: String, and other: String) -> TimeSpan
@@ -73,11 +73,11 @@ extension Testbed {
 
   var congestion: CongestionControl? { nil }
 
-  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEnd) { process.signal(number) }
+  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEndpoint) { process.signal(number) }
 
-  func clock(of end: NetworkEnd) -> HostClock { HostClock() }
+  func clock(of end: NetworkEndpoint) -> HostClock { HostClock() }
 
-  func isLost(_ end: NetworkEnd) -> Bool { false }
+  func isLost(_ end: NetworkEndpoint) -> Bool { false }
 
   func physicalRoundTrip(between one: String, and other: String) -> TimeSpan { .zero }
 

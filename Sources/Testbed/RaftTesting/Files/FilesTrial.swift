@@ -98,7 +98,7 @@ private struct ContentCheck<Files: LogFiles> {
   /// The first place that reads wrong.
   func difference(seed: UInt64) throws -> (expected: String, found: String)? {
     var random = RandomSource(seed: seed, stream: 0xF11E)
-    var files = ForeignFiles(files)
+    var files = CustomFiles(files)
     let file = try files.create("trial")
     try files.allocate(4_096, for: file)
     var content = [UInt8](repeating: 0, count: 4_096)

@@ -41,7 +41,7 @@ struct LogContent: Hashable {
 
 /// A member that writes its log at random, and knows what a start may find after a power loss.
 struct LogLife<Files: LogFiles> {
-  private let log: WriteAheadLog<ForeignFiles<Files>>
+  private let log: WriteAheadLog<CustomFiles<Files>>
   private var content: LogContent
   /// The last content that was reported as durable, and what was written since.
   private(set) var possible: [LogContent]
@@ -62,18 +62,18 @@ struct LogLife<Files: LogFiles> {
 
   static func setUp(_ files: Files) throws(StorageError) {
     try WriteAheadLog.setUp(
-      ForeignFiles(files), identity: identity, bootstrap: LogContent.bootstrap, settings: settings)
+      CustomFiles(files), identity: identity, bootstrap: LogContent.bootstrap, settings: settings)
   }
 
   /// What a start finds.
   static func content(of files: Files) throws(StorageError) -> LogContent {
-    LogContent(try WriteAheadLog.open(ForeignFiles(files), identity: identity, settings: settings).recovered)
+    LogContent(try WriteAheadLog.open(CustomFiles(files), identity: identity, settings: settings).recovered)
   }
 
   init(_ files: Files, _ random: RandomSource) throws(StorageError) {
     let recovered: RecoveredStorage
     (log, recovered) = try WriteAheadLog.open(
-      ForeignFiles(files), identity: LogLife.identity, settings: LogLife.settings)
+      CustomFiles(files), identity: LogLife.identity, settings: LogLife.settings)
     content = LogContent(recovered)
     possible = [content]
     self.random = random

@@ -53,7 +53,7 @@ struct GroupTrial<Machine: StateMachine>: Sendable {
       let rounds = Int64(GroupTrial.operationsPerSite / clients)
       plan.clients[place].phase.arrival = .closed(clients: clients, think: (plan.calm - .zero) / (2 * rounds))
     }
-    let judge = GroupJudge(make: make, model: model)
+    let judge = GroupChecker(make: make, model: model)
     plan.check = { judge.failure(in: $0) }
     return plan
   }

@@ -80,7 +80,7 @@ struct Machine {
   var cpuLeft = TimeSpan.zero
   /// When its last pause ended. Waiting during a pause is not overload.
   var resumedAt = Instant.zero
-  var card: NetworkCard
+  var card: SimulatedNIC
   /// Only in weighted runs.
   var turns = TurnModel()
   /// When a weighted run lets a state transfer find the card idle.
@@ -110,7 +110,7 @@ struct Machine {
     identity: StorageIdentity, group: GroupID, site: SiteID, endpoint: EndpointID, model: MachineModel,
     process: ServerProcess, bootstrap: Configuration, files: FileDisk? = nil, burst: TimeSpan = .zero
   ) {
-    card = NetworkCard(burst: burst, egress: model.egress)
+    card = SimulatedNIC(burst: burst, egress: model.egress)
     id = identity.node
     host = identity.node.slot
     self.group = group

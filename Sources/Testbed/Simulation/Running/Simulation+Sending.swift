@@ -15,7 +15,7 @@ extension Simulation {
     let departure = machine.pointee.card.departure(ready: ready, span: span, weight: weight)
     if machine.pointee.card.isSending || departure.nanoseconds - now.nanoseconds > machine.pointee.card.horizon {
       wait(
-        NetworkCard.QueuedMessage(event: event, target: target, sender: UInt16(slot), bytes: bytes),
+        SimulatedNIC.QueuedMessage(event: event, target: target, sender: UInt16(slot), bytes: bytes),
         machine.pointee.host, ready: ready)
     } else {
       machine.pointee.card.addWork(ready: ready, span: span)
@@ -31,7 +31,7 @@ extension Simulation {
 
   /// Lets a message wait for the card.
   @inline(never)
-  private mutating func wait(_ message: consuming NetworkCard.QueuedMessage, _ slot: Int, ready: Instant) {
+  private mutating func wait(_ message: consuming SimulatedNIC.QueuedMessage, _ slot: Int, ready: Instant) {
     if isTracing { message.traceTag = sendingTag }
     machines[slot].card.add(message, ready: ready)
     if !machines[slot].card.isSending { sendWaiting(slot) }
@@ -60,7 +60,7 @@ extension Simulation {
     }
   }
 
-  private mutating func leave(_ part: consuming NetworkCard.Part, _ slot: Int, at departure: Instant) {
+  private mutating func leave(_ part: consuming SimulatedNIC.Part, _ slot: Int, at departure: Instant) {
     let span = cardTime(slot, bytes: part.bytes)
     guard let message = part.payload else {
       return occupyCard(slot, for: span, until: departure, completing: 0, to: machines[slot].site)
@@ -79,7 +79,7 @@ extension Simulation {
     machine.pointee.card.free = departure
     guard departure > now else { return }
     machine.pointee.card.recordDeparture(
-      NetworkCard.Departure(
+      SimulatedNIC.Departure(
         at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: site,
         sender: UInt16(truncatingIfNeeded: slot)),
       at: now)

@@ -125,7 +125,7 @@ extension Simulation {
     machine.pointee.disk.contents = .wiped
     // Weighted busy times would go with the card.
     if isWeighted { machine.pointee.counters = machine.pointee.counters(at: now) }
-    (machine.pointee.card, machine.pointee.inbox) = (NetworkCard(burst: .zero, egress: nil), [])
+    (machine.pointee.card, machine.pointee.inbox) = (SimulatedNIC(burst: .zero, egress: nil), [])
     zoneTraffic.remove(machine.pointee.endpoint)
     machine.pointee.endpoint = endpoints.release(machine.pointee.endpoint, at: machine.pointee.site)
     (checkers[node.slot], checkedConfigurations[node.slot]) = (Invariants(), nobody)

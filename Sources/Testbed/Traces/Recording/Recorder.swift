@@ -33,7 +33,7 @@ package struct Recorder: Sendable {
   /// How large the fleet is, and which group it serves.
   private var fleet = (group: 0, secretaries: 0, observers: 0)
   private var requesters: [NodeID: String] = [:]
-  private var catchingUp: CatchUpWatch
+  private var catchingUp: CatchUpTracker
   private var now = Instant.zero
 
   /// How many past events are remembered as possible causes of outages: bounded by what is recent.
@@ -53,7 +53,7 @@ package struct Recorder: Sendable {
     elections = Array(repeating: ElectionTracker(), count: names.groups.count)
     causes = CauseFinder(threshold: settings.outageThreshold)
     summary = SummaryBuilder(settings, cells: grid.count, clock: clock)
-    catchingUp = CatchUpWatch(timeout: settings.outageThreshold)
+    catchingUp = CatchUpTracker(timeout: settings.outageThreshold)
   }
 
   /// Whether enough rows have gathered to be worth taking.

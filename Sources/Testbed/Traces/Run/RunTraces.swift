@@ -26,7 +26,7 @@ package final class RunTraces {
 
   private var manifest: Manifest
   private var failure: TraceError?
-  private let latency: ThreadedFold<CSVWriter<LatencyRow>, [LatencyRow], TraceError>?
+  private let latency: BackgroundReducer<CSVWriter<LatencyRow>, [LatencyRow], TraceError>?
   private let latencyWindows: CSVWriter<LatencyWindowRow>
   private let elections: CSVWriter<ElectionRow>
   private let availability: CSVWriter<AvailabilityRow>
@@ -42,7 +42,7 @@ package final class RunTraces {
   private let instances: CSVWriter<InstanceRow>
   private let segments: CSVWriter<SegmentRow>?
   private let switchOrders: CSVWriter<SwitchRow>?
-  private let history: ThreadedFold<HistoryWriter, (PackedCommands, NameTable), TraceError>?
+  private let history: BackgroundReducer<HistoryWriter, (PackedCommands, NameTable), TraceError>?
 
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
@@ -68,7 +68,7 @@ package final class RunTraces {
       let hasLatencies = recorder.settings.latencies != .none
       let latencies = hasLatencies ? try CSVWriter<LatencyRow>(path: directory.claim(.latency), clock: clock) : nil
       latency = latencies.map { [queue] writer in
-        ThreadedFold(writer, on: queue) { (writer, rows) throws(TraceError) in
+        BackgroundReducer(writer, on: queue) { (writer, rows) throws(TraceError) in
           try writer.write(contentsOf: rows)
         }
       }
@@ -89,7 +89,7 @@ package final class RunTraces {
       self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial) : nil
       self.history = writer.map { [queue] writer in
-        ThreadedFold(writer, on: queue) { (writer, item) throws(TraceError) in
+        BackgroundReducer(writer, on: queue) { (writer, item) throws(TraceError) in
           let (commands, names) = item
           for command in commands { try writer.write(command, names: names) }
         }

@@ -17,7 +17,7 @@ package struct InvariantChecker: Sendable {
   private var logMatching: LogMatching
   var relayHonesty = RelayIntegrity()
   var sentMatches = AcknowledgedMatches()
-  var sentRejections = CarriedRejections()
+  var sentRejections = RelayedRejections()
   private(set) var committed: CommittedLog
   private var keptAfterTrim = 1024
   /// How many observations found something changed.

@@ -41,7 +41,7 @@ final class PolledNode: Sendable {
   func stop() async throws { try await loop.submit { [poller] in poller.stop() }.get() }
 
   /// Asks a service one question.
-  static func ask(_ request: MetadataRequest, of address: NetworkAddress) async throws -> MetadataAnswer {
+  static func ask(_ request: MetadataRequest, of address: NetworkAddress) async throws -> MetadataResponse {
     let loop = MultiThreadedEventLoopGroup.singleton.next()
     return try await loop.flatSubmit { MetadataConnection(request, to: address).start(on: loop) }.get()
   }

@@ -180,7 +180,7 @@ struct Footprint {
     }
   }
 
-  private mutating func add(_ order: AdminOrder) {
+  private mutating func add(_ order: AdminOperation) {
     switch order {
     case .change(let change, let expected):
       add(change.steps)

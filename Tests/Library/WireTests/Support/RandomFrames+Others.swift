@@ -173,12 +173,12 @@ extension RandomFrames {
     ][below(5)]
   }
 
-  mutating func adminOrder() -> AdminOrder {
+  mutating func adminOrder() -> AdminOperation {
     let link = LinkUpdate(
       peer: node(), delay: span(), jitter: jitter(), lossPerMillion: UInt32(below(1_000_001)),
       bitsPerSecond: isTrue() ? number() : nil, isPartitioned: isTrue())
     let peers = peers()
-    let orders: [AdminOrder] = [
+    let orders: [AdminOperation] = [
       .status, .change(change()), .change(change(), expecting: configuration()), .notMember(asOf: index()),
       .transferLeadership(to: node()), .campaign, .takeSnapshot, .introduce(peers),
       .retire, .stop, .setLink(link), .copyState(offset: number()),

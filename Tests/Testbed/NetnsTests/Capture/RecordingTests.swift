@@ -51,7 +51,7 @@ struct RecordingTests {
       network.remove()
     }
 
-    func order(_ orders: [SwitchOrder]) {
+    func order(_ orders: [SwitchCommand]) {
       let at = Instant(nanoseconds: RecordingTests.now - origin)
       for report in wide.follow(orders) {
         if case .refused(let reason) = report { Issue.record("\(reason)") }
@@ -134,7 +134,7 @@ struct RecordingTests {
       usleep(5_000)
       return rounds < 100
     }
-    let lie = SwitchOrder.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .milliseconds(30)))
+    let lie = SwitchCommand.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .milliseconds(30)))
     run.rows[2].order = lie.line
     #expect(try run.verify(LinkBounds(p50: .milliseconds(5), p99: .seconds(10))).rows.first?.verdict == .early)
   }

@@ -31,8 +31,8 @@ package struct LinkReport: Sendable {
     self.bounds = bounds
     self.remarks = remarks
     let mayStray =
-      strays.packets < LinkJudgement.fewestForTail
-      || Double(strays.count) <= Double(strays.packets) * (1 - LinkJudgement.tail)
+      strays.packets < LinkEvaluation.fewestForTail
+      || Double(strays.count) <= Double(strays.packets) * (1 - LinkEvaluation.tail)
     if !mayStray || rows.contains(where: { $0.verdict != .ok && $0.verdict != .unchecked }) {
       outcome = .wrong
     } else {

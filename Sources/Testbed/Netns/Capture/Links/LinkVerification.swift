@@ -20,9 +20,9 @@ package enum LinkVerification {
     let longest = timeline.models.map { tails.longestFlight($0) }.max() ?? 0
     var pairing = TransitPairing(longestFlight: .nanoseconds(longest + Self.timeout))
     try capture.forEach { packet, headers in pairing.add(packet, headers) }
-    var examination = LinkExamination(timeline: timeline, tails: tails, end: pairing.span?.upperBound ?? 0)
+    var examination = LinkReplay(timeline: timeline, tails: tails, end: pairing.span?.upperBound ?? 0)
     for transit in pairing.transits { examination.add(transit) }
-    let judgement = LinkJudgement(bounds: bounds, unseen: capture.report?.dropped ?? 0)
+    let judgement = LinkEvaluation(bounds: bounds, unseen: capture.report?.dropped ?? 0)
     let rows = examination.rows(judgement)
     return LinkReport(
       rows: rows, strays: examination.strays(beyond: bounds.p99), bounds: bounds, remarks: capture.remarks)

@@ -43,11 +43,11 @@ struct SwitchTimeline {
 
   /// Takes recorded orders.
   init(_ rows: [SwitchRow]) throws(CaptureError) {
-    var orders: [(at: Int64, order: SwitchOrder)] = []
+    var orders: [(at: Int64, order: SwitchCommand)] = []
     var origin: Int64?
     for (number, row) in rows.enumerated() {
       // The header is the first line.
-      guard let order = SwitchOrder(line: row.order) else { throw .unknownOrder(line: number + 2, order: row.order) }
+      guard let order = SwitchCommand(line: row.order) else { throw .unknownOrder(line: number + 2, order: row.order) }
       if case .origin(let moment) = order { origin = moment }
       orders.append((row.at.nanoseconds, order))
     }
@@ -61,7 +61,7 @@ struct SwitchTimeline {
     }
   }
 
-  private mutating func follow(_ order: SwitchOrder, at time: Int64) {
+  private mutating func follow(_ order: SwitchCommand, at time: Int64) {
     switch order {
     case .host(let host): hosts[host.number, default: StepFunction()].append(host, at: time)
     case .link(let from, let to, let model):

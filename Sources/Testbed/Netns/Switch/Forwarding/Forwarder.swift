@@ -200,7 +200,7 @@ struct Forwarder: ~Copyable {
     mailbox.followNext { order, reports in follow(order, &reports) }
   }
 
-  private mutating func follow(_ order: SwitchOrder, _ reports: inout [SwitchReport]) {
+  private mutating func follow(_ order: SwitchCommand, _ reports: inout [SwitchReport]) {
     if let failure { return reports.append(.refused(failure)) }
     do {
       if case .host(let host) = order, (1...WideAreaSwitch.highestHost).contains(host.number) {

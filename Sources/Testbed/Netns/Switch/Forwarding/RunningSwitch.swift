@@ -57,5 +57,5 @@ package final class RunningSwitch: Sendable {
   package func preferThisThread() { _ = RealTimeScheduling.makePunctual(priority: 1) }
 
   /// Follows orders between packets and returns what there is to report on them, in their order.
-  package func follow(_ orders: [SwitchOrder]) -> [SwitchReport] { turn.withLock { _ in mailbox.give(orders) } }
+  package func follow(_ orders: [SwitchCommand]) -> [SwitchReport] { turn.withLock { _ in mailbox.give(orders) } }
 }

@@ -10,7 +10,7 @@ import Synchronization
 final class SwitchMailbox: @unchecked Sendable {
   private let occupied = Atomic<Bool>(false)
   private let closed = Atomic<Bool>(false)
-  private var orders: ArraySlice<SwitchOrder> = []
+  private var orders: ArraySlice<SwitchCommand> = []
   private var reports: [SwitchReport] = []
   /// Becomes readable when there are orders.
   let bell: Int32
@@ -31,7 +31,7 @@ final class SwitchMailbox: @unchecked Sendable {
   }
 
   /// Gives orders and waits for what the switch reports; from one thread at a time.
-  func give(_ orders: [SwitchOrder]) -> [SwitchReport] {
+  func give(_ orders: [SwitchCommand]) -> [SwitchReport] {
     guard !orders.isEmpty else { return [] }
     self.orders = orders[...]
     reports = []
@@ -56,7 +56,7 @@ final class SwitchMailbox: @unchecked Sendable {
   var isOccupied: Bool { occupied.load(ordering: .acquiring) }
 
   /// Follows the next order; for the switch's thread, while ``isOccupied`` holds.
-  func followNext(_ follow: (SwitchOrder, inout [SwitchReport]) -> Void) {
+  func followNext(_ follow: (SwitchCommand, inout [SwitchReport]) -> Void) {
     if let order = orders.popFirst() { follow(order, &reports) }
     guard orders.isEmpty else { return }
     Self.hear(bell)

@@ -41,7 +41,7 @@ package final class SwitchProcess {
   }
 
   /// Gives orders that are followed in silence; one that is refused is thrown by the next call that reads reports.
-  package func give(_ orders: [SwitchOrder]) { for order in orders { child.send(order.line) } }
+  package func give(_ orders: [SwitchCommand]) { for order in orders { child.send(order.line) } }
 
   /// Gives `go` and waits until packets are forwarded.
   package func go() throws(Failure) -> SchedulingClass {

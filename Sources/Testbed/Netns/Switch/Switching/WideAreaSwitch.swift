@@ -52,7 +52,7 @@ package struct WideAreaSwitch: Sendable {
   /// Takes a packet that one host sent to another; when it is due, ``release(by:at:)`` gives its number back.
   ///
   /// The calls for one link are to be made in the order of time.
-  package mutating func admit(packet: UInt32, from: Int, to: Int, bytes: Int, at now: Instant) -> PacketFate {
+  package mutating func admit(packet: UInt32, from: Int, to: Int, bytes: Int, at now: Instant) -> ForwardingDecision {
     let (source, target) = (hosts.place(of: from), hosts.place(of: to))
     guard isForwarding, source >= 0, target >= 0, source != target else {
       totals.strange &+= 1
@@ -126,7 +126,7 @@ package struct WideAreaSwitch: Sendable {
   /// Follows an order; what only the host of the switch can do (`origin`, `count`) changes nothing.
   ///
   /// When it throws, nothing has changed.
-  package mutating func follow(_ order: SwitchOrder, at now: Instant) throws(OrderRefusal) {
+  package mutating func follow(_ order: SwitchCommand, at now: Instant) throws(SwitchCommandRefusal) {
     switch order {
     case .host(let host): try add(host)
     case .link(let from, let to, let model): try links.set(from: from, to: to, model, at: now)
@@ -137,7 +137,7 @@ package struct WideAreaSwitch: Sendable {
     }
   }
 
-  private mutating func add(_ host: SwitchHost) throws(OrderRefusal) {
+  private mutating func add(_ host: SwitchHost) throws(SwitchCommandRefusal) {
     guard (1...Self.highestHost).contains(host.number) else { throw .impossibleHost(host.number) }
     let known = hosts.place(of: host.number)
     if known >= 0 {

@@ -14,7 +14,7 @@ struct RunningSwitchTests {
   static func start(_ network: NamespaceNetwork, hosts: Int, _ model: LinkModel) throws -> RunningSwitch {
     let numbers = try network.addHosts(hosts)
     let running = try network.run(in: .wideArea) { () throws(SwitchRefusal) in try RunningSwitch(seed: 1) }
-    var orders: [SwitchOrder] = []
+    var orders: [SwitchCommand] = []
     for number in numbers {
       let site = UInt16(number - 1)
       orders.append(
@@ -69,7 +69,7 @@ struct RunningSwitchTests {
     defer { network.remove() }
     let running = try Self.start(network, hosts: 2, LinkModel(delay: .milliseconds(1)))
     let sockets = (1...2).map { HostSocket(network, host: $0, SOCK_DGRAM) }
-    let cut = SwitchOrder.cut(from: EndpointID(0), to: EndpointID(1))
+    let cut = SwitchCommand.cut(from: EndpointID(0), to: EndpointID(1))
     #expect(running.follow([cut]) == [])
     for _ in 0..<20 { #expect(sockets[0].send([1], to: 2), "a sender is told nothing") }
     sockets[1].send([2], to: 1)

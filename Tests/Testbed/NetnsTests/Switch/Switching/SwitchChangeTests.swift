@@ -43,7 +43,7 @@ struct SwitchChangeTests {
 
   @Test func aChangedDelayHoldsForWhatComesAfterIt() throws {
     let tested = try TestedSwitch()
-    let change = SwitchOrder.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .milliseconds(5)))
+    let change = SwitchCommand.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .milliseconds(5)))
     tested.send(1, 2, at: .zero)
     try tested.follow(change, at: .milliseconds(1))
     #expect(tested.send(1, 2, at: .milliseconds(1)) == .due(.milliseconds(20)), "it may not overtake the first")
@@ -90,7 +90,7 @@ struct SwitchChangeTests {
 
   @Test func nothingIsForwardedBeforeGo() throws {
     var area = WideAreaSwitch(seed: 1)
-    #expect(throws: OrderRefusal.noHosts) { try area.follow(.go, at: .zero) }
+    #expect(throws: SwitchCommandRefusal.noHosts) { try area.follow(.go, at: .zero) }
     for number in 1...2 {
       let site = SiteID(UInt16(number))
       try area.follow(
@@ -98,25 +98,25 @@ struct SwitchChangeTests {
     }
     let fate = area.admit(packet: 1, from: 1, to: 2, bytes: 1, at: .zero)
     #expect(fate == .strange)
-    #expect(throws: OrderRefusal.missingLink(from: SiteID(1), to: SiteID(2))) { try area.follow(.go, at: .zero) }
+    #expect(throws: SwitchCommandRefusal.missingLink(from: SiteID(1), to: SiteID(2))) { try area.follow(.go, at: .zero) }
     for (from, to) in [(1, 2), (2, 1)] as [(UInt16, UInt16)] {
       try area.follow(.link(from: SiteID(from), to: SiteID(to), LinkModel(delay: .zero)), at: .zero)
     }
     try area.follow(.go, at: .zero)
     #expect(area.isForwarding)
-    #expect(throws: OrderRefusal.goesAlready) { try area.follow(.go, at: .zero) }
+    #expect(throws: SwitchCommandRefusal.goesAlready) { try area.follow(.go, at: .zero) }
   }
 
   @Test func whatCannotBeIsRefusedAndChangesNothing() throws {
     let tested = try TestedSwitch()
-    let lateSite = SwitchOrder.link(from: SiteID(0), to: SiteID(3), LinkModel(delay: .zero))
-    #expect(throws: OrderRefusal.lateSite(SiteID(3))) { try tested.follow(lateSite) }
+    let lateSite = SwitchCommand.link(from: SiteID(0), to: SiteID(3), LinkModel(delay: .zero))
+    #expect(throws: SwitchCommandRefusal.lateSite(SiteID(3))) { try tested.follow(lateSite) }
     let stranger = SwitchHost(number: 1, endpoint: EndpointID(10), site: SiteID(3), name: "a")
-    #expect(throws: OrderRefusal.lateSite(SiteID(3))) { try tested.follow(.host(stranger)) }
+    #expect(throws: SwitchCommandRefusal.lateSite(SiteID(3))) { try tested.follow(.host(stranger)) }
     let odd = SwitchHost(number: 65_535, endpoint: EndpointID(10), site: SiteID(0), name: "a")
-    #expect(throws: OrderRefusal.impossibleHost(65_535)) { try tested.follow(.host(odd)) }
-    let impossible = SwitchOrder.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .seconds(61)))
-    #expect(throws: OrderRefusal.self) { try tested.follow(impossible) }
+    #expect(throws: SwitchCommandRefusal.impossibleHost(65_535)) { try tested.follow(.host(odd)) }
+    let impossible = SwitchCommand.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .seconds(61)))
+    #expect(throws: SwitchCommandRefusal.self) { try tested.follow(impossible) }
     #expect(tested.send(1, 2, at: .zero) == .due(.milliseconds(20)))
   }
 }

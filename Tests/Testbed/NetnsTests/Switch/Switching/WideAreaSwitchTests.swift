@@ -25,11 +25,11 @@ final class TestedSwitch {
     try follow(.go)
   }
 
-  func follow(_ order: SwitchOrder, at now: Instant = .zero) throws(OrderRefusal) { try area.follow(order, at: now) }
+  func follow(_ order: SwitchCommand, at now: Instant = .zero) throws(SwitchCommandRefusal) { try area.follow(order, at: now) }
 
   /// Sends a packet with the next number; its fate.
   @discardableResult
-  func send(_ from: Int, _ to: Int, bytes: Int = 100, at now: Instant) -> PacketFate {
+  func send(_ from: Int, _ to: Int, bytes: Int = 100, at now: Instant) -> ForwardingDecision {
     packets += 1
     return area.admit(packet: packets, from: from, to: to, bytes: bytes, at: now)
   }
@@ -48,8 +48,8 @@ final class TestedSwitch {
     area.traffic.first { $0.from == from && $0.to == to }?.counters ?? PairCounters()
   }
 
-  static func cut(_ from: UInt32, _ to: UInt32) -> SwitchOrder { .cut(from: EndpointID(from), to: EndpointID(to)) }
-  static func join(_ from: UInt32, _ to: UInt32) -> SwitchOrder { .join(from: EndpointID(from), to: EndpointID(to)) }
+  static func cut(_ from: UInt32, _ to: UInt32) -> SwitchCommand { .cut(from: EndpointID(from), to: EndpointID(to)) }
+  static func join(_ from: UInt32, _ to: UInt32) -> SwitchCommand { .join(from: EndpointID(from), to: EndpointID(to)) }
 }
 
 extension Instant {

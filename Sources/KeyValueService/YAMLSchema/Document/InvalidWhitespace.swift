@@ -1,0 +1,38 @@
+/// Blanks that YAML refuses although people mean nothing by them: tabs in the indentation, and no-break spaces from pages
+/// of the web.
+enum InvalidWhitespace: Equatable {
+  /// There are none.
+  case none
+  /// The text with a space for each of them, so that everything else keeps its place.
+  case mended(String)
+  /// Lines are indented by tabs and by spaces, and how many spaces a tab stands for is anybody's guess.
+  case mixed(tabLine: Int, spaceLine: Int)
+
+  /// Looks for such blanks in a text that is no YAML as it stands.
+  init(in text: String) {
+    var result = ""
+    var (tabLine, spaceLine): (Int?, Int?)
+    for (number, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
+      let indentation = line.unicodeScalars.prefix { "\t \u{A0}".unicodeScalars.contains($0) }
+      let rest = line.unicodeScalars.dropFirst(indentation.count)
+      if let first = indentation.first, let next = rest.first, next != "#" {
+        if indentation.contains("\t") { tabLine = tabLine ?? number + 1 }
+        if first != "\t" { spaceLine = spaceLine ?? number + 1 }
+      }
+      result += String(repeating: " ", count: indentation.count)
+      var last: Unicode.Scalar = " "
+      for scalar in rest {
+        // Behind a mark of YAML a no-break space was meant to part it from the value.
+        last = scalar == "\u{A0}" && ":,- ".unicodeScalars.contains(last) ? " " : scalar
+        result.unicodeScalars.append(last)
+      }
+      result += "\n"
+    }
+    result.removeLast()
+    if let tabLine, let spaceLine {
+      self = .mixed(tabLine: tabLine, spaceLine: spaceLine)
+    } else {
+      self = result == text ? .none : .mended(result)
+    }
+  }
+}

@@ -1,0 +1,10 @@
+/// What makes a member a bad leader. Each field outweighs those after it.
+struct LeaderPenalty: Sendable, Comparable {
+  var storage = StorageCondition.sound
+  var isStorageSlow = false
+  var isLeaving = false
+
+  static func < (left: LeaderPenalty, right: LeaderPenalty) -> Bool { left.rank < right.rank }
+
+  private var rank: UInt8 { storage.rawValue << 2 | (isStorageSlow ? 2 : 0) | (isLeaving ? 1 : 0) }
+}

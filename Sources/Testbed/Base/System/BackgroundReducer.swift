@@ -1,0 +1,57 @@
+import Dispatch
+import Synchronization
+
+/// Folds items into a state on another thread, in their order, while its owner makes the next ones.
+///
+/// A few items wait at most, so that memory is bounded; each should be worth waking a thread for. What comes of it is what one thread
+/// would have made. A fold has one owner, who waits for the thread before it touches what that has.
+package final class BackgroundReducer<State, Item: Sendable, Failure: Error>: @unchecked Sendable {
+  /// How many items may wait, or be worked on, before the owner waits, too.
+  package static var backlog: Int { 4 }
+
+  private let queue: DispatchQueue
+  private let work: @Sendable (inout State, Item) throws(Failure) -> Void
+  private let room = DispatchSemaphore(value: backlog)
+  private let failure = Mutex<Failure?>(nil)
+  /// The queue's, while it works.
+  private var state: State
+
+  /// A fold on a serial queue. Folds that share a queue use at most one CPU core together.
+  package init(
+    _ state: State, on queue: DispatchQueue, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void
+  ) {
+    self.state = state
+    self.queue = queue
+    self.work = work
+  }
+
+  /// Takes an item. It may throw what an earlier one failed with, after which none is worked on.
+  package func add(_ item: Item) throws(Failure) {
+    try throwFailure()
+    room.wait()
+    queue.async {
+      self.foldItem(item)
+      self.room.signal()
+    }
+  }
+
+  /// The state after all items so far.
+  package func settled() throws(Failure) -> State {
+    queue.sync {}
+    try throwFailure()
+    return state
+  }
+
+  private func throwFailure() throws(Failure) {
+    if let failure = failure.withLock({ $0 }) { throw failure }
+  }
+
+  private func foldItem(_ item: Item) {
+    do {
+      try throwFailure()
+      try work(&state, item)
+    } catch {
+      failure.withLock { $0 = error }
+    }
+  }
+}

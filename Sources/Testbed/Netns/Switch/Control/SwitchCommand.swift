@@ -1,0 +1,97 @@
+import RaftBase
+import RaftNetworkModel
+
+/// A machine behind the switch: who uses a host's network namespace.
+package struct SwitchHost: Hashable, Sendable {
+  /// The host's number, which gives its address: 1 or above.
+  package var number: Int
+  /// What the rest of the testbed calls the machine.
+  package var endpoint: EndpointID
+  /// The site that it stands at, whose links it uses.
+  package var site: SiteID
+  /// What people call it, such as `us-east-1.0`.
+  package var name: String
+
+  /// Makes a host.
+  package init(number: Int, endpoint: EndpointID, site: SiteID, name: String) {
+    self.number = number
+    self.endpoint = endpoint
+    self.site = site
+    self.name = name
+  }
+}
+
+/// What the switch is told to do: one line of text each.
+///
+/// ```
+/// host 1 0 0 us-east-1.0
+/// link 0 1 delay=35ms jitter=gamma:2:50us loss=0.001 bandwidth=100000000
+/// cut 0 3
+/// ```
+///
+/// Words stand a space apart. Of a link's values those that are left out are as in ``RaftNetworkModel/LinkModel/init(delay:)``;
+/// ``line`` writes all of them, so that a recorded order needs no defaults to be understood.
+package enum SwitchCommand: Hashable, Sendable {
+  /// There is a host: `host <number> <endpoint> <site> <name>`. Said again of a number, it replaces what was said.
+  case host(SwitchHost)
+  /// The link between two sites is like this from now on, in one direction: `link <from site> <to site> <values>`.
+  case link(from: SiteID, to: SiteID, LinkModel)
+  /// Nothing passes from one endpoint to another any more, what is on its way included: `cut <from> <to>`.
+  case cut(from: EndpointID, to: EndpointID)
+  /// Undoes a cut: `join <from> <to>`.
+  case join(from: EndpointID, to: EndpointID)
+  /// The run's times count from this moment, in nanoseconds since 1970; for the records: `origin <nanoseconds>`.
+  case origin(Int64)
+  /// Forward from now on: `go`.
+  case go
+  /// Say what went through: `count`.
+  case count
+
+  /// Reads an order; nil when the line is none, or asks for a link that cannot be.
+  package init?(line: String) {
+    let words = line.split(separator: " ")
+    guard let order = words.first else { return nil }
+    let values = words.dropFirst()
+    switch (order, values.count) {
+    case ("host", 4):
+      guard let number = CommandWords.number(values[1], as: Int.self), number > 0,
+        let endpoint = CommandWords.number(values[2], as: UInt32.self),
+        let site = CommandWords.number(values[3], as: UInt16.self),
+        let name = CommandWords.name(values[4])
+      else { return nil }
+      self = .host(SwitchHost(number: number, endpoint: EndpointID(endpoint), site: SiteID(site), name: name))
+    case ("link", 2...):
+      guard let from = CommandWords.number(values[1], as: UInt16.self),
+        let to = CommandWords.number(values[2], as: UInt16.self),
+        let model = LinkModel(words: values.dropFirst(2))
+      else { return nil }
+      self = .link(from: SiteID(from), to: SiteID(to), model)
+    case ("cut", 2), ("join", 2):
+      guard let from = CommandWords.number(values[1], as: UInt32.self),
+        let to = CommandWords.number(values[2], as: UInt32.self)
+      else { return nil }
+      let (source, target) = (EndpointID(from), EndpointID(to))
+      self = order == "cut" ? .cut(from: source, to: target) : .join(from: source, to: target)
+    case ("origin", 1):
+      guard let moment = CommandWords.number(values[1], as: Int64.self) else { return nil }
+      self = .origin(moment)
+    case ("go", 0): self = .go
+    case ("count", 0): self = .count
+    default: return nil
+    }
+  }
+
+  /// The order as a line, without a line feed; reading it gives the same order again.
+  package var line: String {
+    switch self {
+    case .host(let host):
+      "host \(host.number) \(host.endpoint.rawValue) \(host.site.rawValue) \(CommandWords.word(forName: host.name))"
+    case .link(let from, let to, let model): "link \(from.rawValue) \(to.rawValue) \(model.words)"
+    case .cut(let from, let to): "cut \(from.rawValue) \(to.rawValue)"
+    case .join(let from, let to): "join \(from.rawValue) \(to.rawValue)"
+    case .origin(let moment): "origin \(moment)"
+    case .go: "go"
+    case .count: "count"
+    }
+  }
+}

@@ -1,0 +1,45 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNetworkModel
+import RaftWire
+
+/// Who stands at an end of the network: a node, or the clients of a site.
+enum NetworkEndpoint: Hashable {
+  case node(NodeID)
+  case clients(SiteID)
+}
+
+/// One direction between two ends of the network.
+struct LinkKey: Hashable {
+  var from: NetworkEndpoint
+  var to: NetworkEndpoint
+}
+
+/// A node or client process that needs a network address.
+struct NewEndpoint {
+  var end: NetworkEndpoint
+  /// What people call it.
+  var name: String
+  var site: SiteID
+  var siteName: String
+  /// What it is.
+  var guest: HostMachine.Guest
+  /// Its number in the network of the run.
+  var endpoint: EndpointID
+  /// The rate of its network card; nil: unlimited.
+  var egress: Bandwidth?
+}
+
+extension HostMachine.Guest {
+  init(_ role: StartRole) {
+    self =
+      switch role {
+      case .voter: .voter
+      case .learner: .learner
+      case .secretary: .secretary
+      case .observer: .observer
+      }
+  }
+}
