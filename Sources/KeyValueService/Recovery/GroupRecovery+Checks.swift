@@ -41,7 +41,7 @@ extension GroupRecovery {
       """)
   }
 
-  /// A member that runs knows things that nobody else may know, and stays in the old group.
+  /// Throws if a member is still running: it may have entries that no survivor has, and would stay in the old group.
   static func expectNoMember(of former: Configuration, in answers: [NodeStatus]) throws(GroupRecoveryRefusal) {
     let running = answers.filter { status in
       let node = status.node.node
@@ -58,7 +58,7 @@ extension GroupRecovery {
       """)
   }
 
-  /// The members whose files lie beside those of the survivors and that have disks, too: none may run or know more.
+  /// The other members with storage whose files are in the survivors' folders. None may be running or have a newer log.
   static func leftOut(
     beside files: [String], of cluster: ClusterID, _ best: Survivor, format: any NodeFileFormat.Type
   ) throws(GroupRecoveryRefusal) -> ExcludedMembers {

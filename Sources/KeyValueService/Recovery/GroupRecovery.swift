@@ -6,8 +6,8 @@ import RaftOfflineStorage
 import RaftStorage
 import RaftWire
 
-/// A way back for a group that lost its majority for good: its survivors become a new group, with the log of the one that
-/// is most up to date.
+/// Disaster recovery for a group that has permanently lost its majority: the survivors form a new group from the most
+/// up-to-date log.
 ///
 /// The new group has a cluster name of its own. The handshake rejects the old one regardless of term and log, which fences
 /// off returning members, messages in flight and fleets. The old storage of a
@@ -123,7 +123,7 @@ package struct GroupRecovery: Sendable {
 
   // MARK: Files
 
-  /// Within the old directory, which may be a file system of its own, and belongs to whoever runs the node.
+  /// Inside the old directory, which may be a separate file system and is owned by the node's user.
   private var newDirectory: String { "recovered-\(mark)" }
 
   /// Copies the ownership and permissions of the old files to the new ones.

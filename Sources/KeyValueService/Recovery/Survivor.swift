@@ -65,7 +65,7 @@ package struct Survivor: Sendable {
     }
   }
 
-  /// The other files of nodes that lie beside some, each with what it says.
+  /// The other node files in the folders of `files`, each with its configuration.
   static func filesBeside(
     _ files: [String], format: any NodeFileFormat.Type
   ) -> [(file: String, configuration: NodeConfiguration)] {
@@ -81,7 +81,7 @@ package struct Survivor: Sendable {
 
 /// Why a group is not recovered.
 package enum GroupRecoveryRefusal: Error, Hashable, Sendable, CustomStringConvertible {
-  /// What was given is of no use.
+  /// The input is invalid.
   case unusable(String)
   /// It would do harm, or need not be.
   case refused(String)

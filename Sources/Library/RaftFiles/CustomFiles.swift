@@ -1,6 +1,6 @@
 import RaftStorage
 
-/// Files of a user's own, as the log uses them.
+/// Adapts a user's `LogFiles` to the file system interface of the log.
 package struct CustomFiles<Base: LogFiles>: FileSystem {
   /// An open file, and its name for messages.
   package struct File: Sendable {

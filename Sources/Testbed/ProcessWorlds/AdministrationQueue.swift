@@ -5,9 +5,9 @@ import RaftRuntime
 import RaftWire
 import Synchronization
 
-/// Sends orders to nodes while the run goes on; their answers are taken when the run looks for them.
+/// Sends admin operations to nodes asynchronously; the run polls for the replies.
 final class AdministrationQueue: Sendable {
-  /// What came of an order.
+  /// The outcome of an operation.
   typealias Answer = Result<AdminAnswer, AdministrationError>
 
   private let answers = Mutex<[(order: Int, answer: Answer)]>([])

@@ -3,8 +3,8 @@ import RaftExperimentEngine
 import RaftNetworkModel
 import RaftSimulation
 
-/// Follows who leads a group of real processes, by what nodes report and what the driver does to them, in the order of
-/// time: the same judgement as the simulation's, from outside.
+/// Tracks the leader of a group of real processes from the nodes' reports and the driver's faults, in time order. It
+/// applies the same rules as the simulation, from outside.
 struct LeadershipMonitor {
   private var tracker = LeadershipTracker()
   private var roles: [Role] = []
@@ -58,7 +58,7 @@ struct LeadershipMonitor {
     (configuration, configurationIndex) = (new, index)
   }
 
-  /// A node's process started, stopped, or stands still.
+  /// Records that a node's process started, stopped or was paused.
   mutating func set(_ node: NodeID, running: Bool, cause: LeaderLoss, at now: Instant) -> [LeadershipChange] {
     know(node)
     isRunning[node.slot] = running

@@ -74,7 +74,7 @@ extension ProcessWorld {
 
   private func file(of id: NodeID) -> String { "\(directory.path)/node-\(id.rawValue).yaml" }
 
-  /// What a node is told at its start: a new group's members know each other, others know everybody there is.
+  /// A node's start-up configuration: the members of a new group know each other, other nodes know all existing nodes.
   func nodeFile(of node: ProcessNode) -> NodeConfiguration {
     var configuration = NodeConfiguration()
     configuration.cluster = cluster
@@ -263,9 +263,9 @@ extension ProcessWorld {
     failures.append("\(nodes[slot].name) ended by itself: \(log)")
   }
 
-  // MARK: Orders
+  // MARK: Control commands
 
-  /// Sends an order to a node, and does something with its answer.
+  /// Sends an admin operation to a node, and handles its reply.
   func ask(
     _ order: AdminOperation, of slot: Int,
     then: @escaping (ProcessWorld, AdministrationQueue.Answer) -> Void = { _, _ in }

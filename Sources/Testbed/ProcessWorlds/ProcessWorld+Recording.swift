@@ -7,7 +7,7 @@ import RaftNetworkModel
 import RaftTraces
 import RaftWire
 
-/// What a run of real processes writes down beside what they report.
+/// What the driver records itself, in addition to the processes' reports.
 extension ProcessWorld {
   /// Ends a window of `traffic.csv`.
   func sample() { merger.beginSample(of: requestSamples(), at: now, into: traces) }

@@ -48,7 +48,7 @@ struct ReportMerger {
   var router = KeyRouter()
   /// How much has been reported.
   private(set) var count = 0
-  /// The sites whose clients were lost with their machine: nobody knows what they had asked for last.
+  /// The sites whose clients were lost with their machine, so that their last requests are unknown.
   var lostClients: [String] = []
   /// The end of the last operation.
   private(set) var last = Instant.zero

@@ -63,7 +63,7 @@ struct TrafficSamples {
     self.subjects = subjects
     for subject in subjects { sites[subject.node] = subject.site }
     (found, repliedSites, clients) = ([:], [], latestClients)
-    // Where nobody answered in time, the window goes on.
+    // If no node replied in time, the window stays open.
     (start, end) = (isOpen ? start : end, now)
     isOpen = true
   }

@@ -3,7 +3,7 @@ import Foundation
 /// Prints the seeds that were running when the process traps: a failed precondition is a finding, and needs its seed to be
 /// reproduced.
 ///
-/// There is one note in a process at a time. What the signal handler reads is plain memory that it may read at any time.
+/// A process has one reporter at a time. The signal handler reads only plain memory, which is safe at any time.
 struct CrashReporter {
   private static let signals = [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT]
 

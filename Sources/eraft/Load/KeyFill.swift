@@ -18,7 +18,6 @@ final class KeyFill: Sendable {
   private let total: Int
   private let state = Mutex(State())
 
-  /// Makes the filling of so many keys.
   init(of total: Int) { self.total = total }
 
   /// Runs the clients that write the keys; whether all keys exist.

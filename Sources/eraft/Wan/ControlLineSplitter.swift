@@ -1,10 +1,10 @@
 import RaftNetns
 
-/// Cuts what comes on standard input into orders, however it arrives.
+/// Splits standard input into control commands, one per line, regardless of how it is chunked.
 struct ControlLineSplitter {
   /// What is to be done next.
   enum Step: Hashable {
-    /// These orders came together.
+    /// These commands arrived together.
     case follow([SwitchCommand])
     /// This line is no order.
     case refuse(String)

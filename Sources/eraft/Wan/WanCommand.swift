@@ -56,7 +56,7 @@ struct WanCommand: ParsableCommand {
       return
     }
     running.preferThisThread()
-    // Orders that came together are followed one after the other, without a way to this thread and back between them.
+    // Commands that arrived together are applied back to back, without a round trip to this thread between them.
     var orders = ControlLineSplitter()
     var input = [UInt8](repeating: 0, count: 65_536)
     while case let count = read(STDIN_FILENO, &input, input.count), count > 0 || (count < 0 && errno == EINTR) {

@@ -2,7 +2,7 @@
 package struct PackedOperations: Sendable {
   private var writer: ByteWriter
 
-  /// None so far, and room for so many bytes.
+  /// Creates an empty list with `capacity` bytes reserved.
   package init(capacity: Int) { writer = ByteWriter(capacity: capacity) }
 
   /// How many bytes they take.

@@ -40,7 +40,7 @@ struct Arguments {
     return value
   }
 
-  /// The part of so many elements that two arguments name, of which negative ones count from the end; nil when it is empty.
+  /// The index range that two arguments select from `count` elements (negative: from the end); nil if it is empty.
   func range(_ first: Int, _ last: Int, of count: Int) throws(DataError) -> Range<Int>? {
     func place(_ argument: Int) throws(DataError) -> Int {
       let value = Int(try integer(argument))

@@ -33,7 +33,7 @@ package enum DataCommand: UInt8, Hashable, Sendable, CaseIterable {
 
   /// What `WATCH` asks for: a token for each key, which differs when the key does.
   case tokens = 0xF0
-  /// A reply that whoever queued the command knows already; it stands among those of a transaction.
+  /// A reply that was already known when the command was queued; it is returned among the transaction's replies.
   case literal = 0xF1
 
   /// What commands of a kind have in common.

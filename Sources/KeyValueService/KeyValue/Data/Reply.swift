@@ -25,13 +25,13 @@ package struct Reply: Hashable, Sendable {
     case null
     /// The absence of an array.
     case nullArray
-    /// So many replies follow.
+    /// This many replies follow.
     case array(Int)
-    /// So many different replies follow.
+    /// This many distinct replies follow.
     case set(Int)
-    /// So many pairs of a key and a value follow.
+    /// This many key-value pairs follow.
     case map(Int)
-    /// So many pairs follow: a list of them in the newer version of the protocol, their halves in a row in the older one.
+    /// This many pairs follow: nested arrays in RESP3, a flat array in RESP2.
     case pairs(Int)
     /// Bytes that are a reply of the protocol.
     case literal(ArraySlice<UInt8>)

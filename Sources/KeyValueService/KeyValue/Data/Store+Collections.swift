@@ -170,7 +170,7 @@ extension Records {
     return next
   }
 
-  /// Random members of a collection that has some: a random place in their order, and whoever comes next.
+  /// Picks a member of a non-empty collection: the first one at or after a random position in their order.
   func randomMember(of collection: StoredCollection, _ random: inout RandomSource) -> (name: [UInt8], value: [UInt8])? {
     var found: (name: [UInt8], value: [UInt8])?
     for start in [random.next(), 0] where found == nil {

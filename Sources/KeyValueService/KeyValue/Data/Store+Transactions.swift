@@ -5,7 +5,7 @@ extension Store {
   /// How many keys expire, and how many elements of removed collections go, with one entry: a turn of the server is not to
   /// take long.
   private static let clearedAtOnce = 1_000
-  /// The most bytes of a command's reply, beside one value.
+  /// The maximum size of a command's reply in bytes, not counting one value.
   static let largestReply = 16 << 20
   /// The bytes of replies from which on a transaction executes no further command, and a command removes no further element
   /// to answer it: with one more value the whole answer still fits into a message between nodes.
@@ -16,7 +16,7 @@ extension Store {
   @inlinable
   package var hasTransactions: Bool { records != nil }
 
-  /// The time from which on the log needs an entry that passes it on: keys expire then. Nil while none is needed.
+  /// When the log next needs an entry that advances the clock, so that keys expire; nil if it needs none.
   package var nextExpiry: Int64? {
     guard let records else { return nil }
     if records.abandonedCount > 0 { return records.clock }

@@ -63,7 +63,7 @@ extension Store {
     return true
   }
 
-  /// What stands in the sum of the entries' hashes for a prepared key that is absent.
+  /// The term that an absent prepared key contributes to the sum of the entries' hashes.
   private static func absenceHash(_ key: Key) -> UInt64 {
     var hash = StableHash(seed: 0xAB5E)
     hash.combine(key)

@@ -1,5 +1,5 @@
 #if RocksDB
-  /// The table of a store's records: in memory, or in a database of its own beside that of the strings.
+  /// The table of a store's records: in memory, or in a database separate from that of the strings.
   struct RecordTable: Sendable {
     private var memory = SortedTable()
     /// Takes the place of `memory` when it is there.

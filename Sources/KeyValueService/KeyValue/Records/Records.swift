@@ -1,6 +1,6 @@
 import Raft
 
-/// What a store holds beside the values of plain keys: collections and their elements, and when keys expire.
+/// A store's data other than plain values: collections, their elements, and expiry times.
 ///
 /// A store has none until the first transaction is applied (``Store/execute(_:)-transaction``); until then it is, to the
 /// byte of its snapshots, a store of the versions that knew no transactions.

@@ -71,7 +71,7 @@ package enum MessageSizes {
     return frame + 24 + operation
   }
 
-  /// The bytes of a request of whoever moves keys.
+  /// The size of a key mover's request in bytes.
   package static func bytes(_ request: ShardRequest) -> Int {
     switch request.order {
     case .commit(let command): frame + 16 + command.estimatedSize

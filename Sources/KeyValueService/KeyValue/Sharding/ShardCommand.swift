@@ -12,7 +12,7 @@ package enum ShardCommand: Hashable, Sendable {
   case release(RoutingVersion)
 }
 
-/// What a group answers to whoever moves its keys.
+/// A group's response to the key mover.
 package enum ShardAnswer: Hashable, Sendable {
   /// The group's state is as the command wants it, by this command or an earlier one.
   case done

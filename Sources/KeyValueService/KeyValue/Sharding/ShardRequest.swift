@@ -1,6 +1,6 @@
 import Raft
 
-/// What whoever moves keys between groups asks of a group's leader; it is answered with ``ClientReply``.
+/// A request from the key mover to a group's leader. The response is a ``ClientReply``.
 package struct ShardRequest: Hashable, Sendable {
   /// Who asks; no client of the store has this name.
   package var mover: ClientID

@@ -38,7 +38,7 @@ extension Store {
     _ key: Key, _ value: Value, _ condition: PutCondition
   ) -> OperationResult {
     switch condition {
-    // Whoever stores a value whatever there was wants to have the old one.
+    // An unconditional put returns the old value, which must be a string.
     case .always: return .refused(.wrongType)
     case .ifAbsent: return .exchanged(false, old: nil)
     case .ifPresent:

@@ -35,7 +35,7 @@ struct KeyOrder: Sendable {
   }
 
   private mutating func sort() {
-    // Ranges of keys that agree in so many bytes.
+    // Ranges of keys that share a prefix of `depth` bytes.
     var unsorted = [(range: positions.indices, depth: commonPrefixLength)]
     while let (range, depth) = unsorted.popLast() {
       for place in range {
@@ -82,8 +82,8 @@ struct KeyOrder: Sendable {
     withEntry(at: place) { $0.pointee!.key.withBytes(look) }
   }
 
-  /// Has the processor fetch what follows on a place, each step of the way to it a stretch before the next. A whole stretch is asked for at
-  /// once: in a large table it has to look each address up first, which it does side by side only for those that it is given together.
+  /// Prefetches the entries after an index, with each level of indirection one batch ahead of the next. A whole batch
+  /// is requested together, because the CPU overlaps the address translations only of prefetches issued back to back.
   @inline(__always)
   func prefetch(ahead place: Int, values: Bool) {
     let stretch = KeyOrder.prefetchedAtOnce

@@ -1,9 +1,8 @@
 /// The keys of a ``Store`` with their values and the hashes of their entries: what differs between one that lies in
 /// memory and one in a database. Everything else, sessions, digests and sharding, is the store's.
 ///
-/// A table is a value: a copy stays as it is whatever is written to the other. Keys are ordered by their bytes. A table
-/// that cannot reach its keys any more keeps the ``failure`` and answers anything from then on; whoever answers clients
-/// looks at it before an answer leaves.
+/// A table has value semantics, and orders its keys bytewise. A table that can no longer read its keys records the
+/// ``failure`` and returns arbitrary results from then on, so the caller must check it before replying to a client.
 protocol KeyTable: Sendable {
   /// Goes through the entries of one moment.
   associatedtype Entries: IteratorProtocol, Sendable where Entries.Element == (key: Key, value: Value)

@@ -36,7 +36,7 @@ struct MemoryTable: KeyTable {
     return parts[part(of: place)].withSlot(of: key, at: place) { $1.pointee!.value.count }
   }
 
-  /// Has the processor fetch what it needs to set a key, while it goes on.
+  /// Prefetches the memory needed to set a key.
   func prefetch(_ key: Key) {
     let place = key.place
     parts[part(of: place)].prefetch(place, bytes: 64)

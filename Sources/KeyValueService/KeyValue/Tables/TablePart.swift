@@ -22,7 +22,7 @@ struct TablePart: Sendable {
 
   init() {}
 
-  /// A part with as few slots as so many entries need.
+  /// Creates a part with the fewest slots that hold `entries`.
   private init(roomFor entries: Int) {
     var slots = 4
     while 4 * entries > 3 * slots { slots *= 2 }
@@ -59,7 +59,7 @@ struct TablePart: Sendable {
     }
   }
 
-  /// Has the processor fetch so many bytes of the slots at which the search for a place begins.
+  /// Prefetches `bytes` of the slots at which the probe for a hash starts.
   @inline(__always)
   func prefetch(_ place: UInt64, bytes: Int) {
     guard count > 0 else { return }
@@ -97,8 +97,8 @@ struct TablePart: Sendable {
     count += 1
   }
 
-  // Neither this nor the next is inlined: beside a change of `slots` the compiler copies an entry to read it, and retaining its value
-  // misses the cache.
+  // This function and the next are not inlined: near a mutation of `slots` the compiler copies an entry to read it, and
+  // retaining its value misses the cache.
   @inline(never)
   private func freeSlot(for place: UInt64) -> Int {
     slots.withUnsafeBufferPointer { buffer in
@@ -163,8 +163,7 @@ struct TablePart: Sendable {
 }
 
 extension Key {
-  /// Where the key belongs in a table. It differs between processes, so that nobody can choose keys that all belong in one
-  /// place, and no order may depend on it.
+  /// The key's hash. It is seeded per process to prevent hash flooding, so no observable order may depend on it.
   var place: UInt64 {
     var hasher = Hasher()
     withBytes { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }

@@ -30,7 +30,7 @@ package enum TableSource: Hashable, Sendable {
   /// A source of tables of a kind; those on disk are kept in `directory`, which is made when it is not there and
   /// cleared of what earlier processes left in it.
   ///
-  /// Throws when the build lacks the kind, or the directory is of no use.
+  /// Throws if this build does not support the kind, or the directory is unusable.
   package init(_ kind: TableKind, in directory: @autoclosure () -> String) throws(StateFailure) {
     switch kind {
     case .memory: self = .memory

@@ -29,7 +29,7 @@ extension KeyRouter: WireCodable {
   }
 }
 
-/// The kind of answer, then what the kind needs; a part of the keys stands in the form of the command that installs it.
+/// The kind of response, then its fields. A part of the keys is encoded as the command that installs it.
 extension ShardAnswer: WireCodable {
   private enum Kind: UInt8 {
     case done = 1

@@ -5,7 +5,7 @@ import RaftRESP
 import RaftRuntime
 import RaftWire
 
-/// The commands that ask about the node rather than the store.
+/// The commands that query the node rather than the store.
 extension RESPHandler {
   func clientEndpoint(of node: NodeID) -> ClientEndpoint? {
     host.peers[node]?.clients.map { ClientEndpoint(host: $0.host, port: $0.port) }

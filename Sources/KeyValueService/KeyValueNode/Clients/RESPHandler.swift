@@ -120,7 +120,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
 
   // MARK: Requests and completions
 
-  /// Passes on the requests that are ready. `arrival` is the time of a chunk that has just been read.
+  /// Dispatches the requests that are ready. `arrival` is the time of a chunk that has just been read.
   private func handOver(at arrival: Instant? = nil) {
     // A request that completes immediately re-enters through `complete` while it is still in the list. The requests
     // that it unblocks are appended, and the loop below handles them. Restarting would execute requests twice, without

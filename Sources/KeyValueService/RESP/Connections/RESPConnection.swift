@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// One client's connection, without I/O: turns its bytes into requests, and their outcomes into replies in order.
+/// One Redis protocol (RESP) connection, without I/O: turns bytes into requests, and outcomes into replies in order.
 ///
 /// The host feeds it bytes, drains ``requests``, reports each outcome, and writes ``output``. Replies are in request
 /// order. Consecutive reads, or consecutive writes, are in flight concurrently. A read waits for all earlier writes,

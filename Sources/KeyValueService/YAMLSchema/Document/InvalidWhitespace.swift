@@ -1,11 +1,10 @@
-/// Blanks that YAML refuses although people mean nothing by them: tabs in the indentation, and no-break spaces from pages
-/// of the web.
+/// Accidental whitespace that YAML rejects: tabs in the indentation, and no-break spaces pasted from web pages.
 enum InvalidWhitespace: Equatable {
   /// There are none.
   case none
   /// The text with a space for each of them, so that everything else keeps its place.
   case mended(String)
-  /// Lines are indented by tabs and by spaces, and how many spaces a tab stands for is anybody's guess.
+  /// The file mixes tab and space indentation, so the width of a tab is ambiguous.
   case mixed(tabLine: Int, spaceLine: Int)
 
   /// Looks for such blanks in a text that is no YAML as it stands.

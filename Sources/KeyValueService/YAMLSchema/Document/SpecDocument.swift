@@ -146,7 +146,7 @@ package enum SpecDocument {
 // exponential size when it compares keys. It knows nothing of quotes and comments and so cannot be led astray by them.
 // (The parser itself bounds the depth of nesting.)
 extension SpecDocument {
-  /// An alias in the text whose anchor stands in the text too.
+  /// An alias in the text whose anchor is also defined there.
   static func alias(in text: String) -> (name: String, line: Int, column: Int)? {
     var anchors: Set<[UInt8]> = []
     var uses: [(name: [UInt8], line: Int, column: Int)] = []

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A spec's bytes, and how to get at the files beside it.
+/// A spec's bytes, and access to the files that it refers to.
 package struct SpecFile {
   /// The file name as the user gave it.
   package let source: String
@@ -14,7 +14,7 @@ package struct SpecFile {
     self.readFile = readFile
   }
 
-  /// Reads a file; the files that it names are looked for beside it. Throws why it cannot be read.
+  /// Reads a file, or throws the reason why it cannot. Paths in it are relative to its directory.
   package init(path: String) throws(SpecRefusal) {
     switch BoundedFile.read(path, limit: SpecDocument.byteLimit) {
     case .success(let content): bytes = content

@@ -1,4 +1,4 @@
-/// Where in a spec something stands: a line and column of a file, or an option of the command line.
+/// A source location in a spec: a line and column of a file, or a command-line option.
 package enum SpecLocation: Hashable, Sendable, CustomStringConvertible {
   /// A file as a whole.
   case file(String)

@@ -68,8 +68,8 @@ package struct Field<Root>: Sendable {
   package var read: @Sendable (SpecNode, _ key: String, inout Root, SpecReading) -> Bool
   package var write: @Sendable (Root) -> SpecNode?
 
-  /// Makes a key whose value lives at a place of the root; `fallback` stands in the reference where the value that
-  /// the root has at first does not say enough.
+  /// Creates a key for a property of the root. `fallback` describes the default in the reference where the root's
+  /// initial value does not explain it.
   package init<Value>(
     _ name: String, _ codec: Codec<Value>, _ path: any WritableKeyPath<Root, Value> & Sendable,
     isRequired: Bool = false,

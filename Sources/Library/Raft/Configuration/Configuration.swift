@@ -1,4 +1,4 @@
-/// A group's voters and learners, including joint configurations (Raft thesis, 4.3).
+/// A group's voters and learners, with joint consensus for membership changes (Raft thesis, 4.3).
 ///
 /// While joint, agreement needs a majority of `voters` and a majority of `outgoing`. All lists are sorted and hold no
 /// duplicates.

@@ -1,4 +1,4 @@
-/// The algebra of configurations: what a change makes of a configuration, or why it cannot (Raft thesis, 4.3).
+/// Membership changes and joint consensus: applies a change to a configuration, or rejects it (Raft thesis, 4.3).
 ///
 /// Every member computes the same result when it applies the entry, so refusals happen before the entry exists.
 /// Entering a joint configuration whose halves share no voter is legal: both majorities must agree.

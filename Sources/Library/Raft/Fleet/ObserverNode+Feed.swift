@@ -156,7 +156,7 @@ extension ObserverNode {
 
   mutating func request(from source: Upstream, want: FeedRequest.Want) {
     var request = FeedRequest(stream: source.stream, want: want)
-    // An observer that feeds nobody yet can form no cycle. Conditions matter only until the source has accepted.
+    // An observer that feeds no others cannot form a cycle. Conditions matter only until the source has accepted.
     request.conditions =
       source.accepted == nil
       ? sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)

@@ -67,7 +67,7 @@ extension ObserverNode {
     log.removeEntries(through: min(first.previous, last.index))
   }
 
-  /// Passes on what arrived in this turn; call after the last input of a turn.
+  /// Forwards what arrived in this turn; call after the turn's last input.
   package mutating func endTurn(at now: Instant) {
     guard feeds != nil else { return }
     observe(now)

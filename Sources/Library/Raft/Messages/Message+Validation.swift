@@ -1,4 +1,4 @@
-/// Numbers that no correct member ever says: a message with one of them is dropped before it is understood.
+/// Range checks: a message with a value that no correct member sends is dropped before it is processed.
 ///
 /// This is no defence against a member that lies; it keeps arithmetic from overflowing and logs from losing their
 /// order when a frame was damaged or comes from another program.

@@ -1,5 +1,5 @@
 #if Mutants
-  /// What a known-bad secretary remembers, which a real one must not.
+  /// State that a mutant secretary keeps, and a correct one must not.
   struct RelayMutations: Sendable {
     /// The newest batch relayed, and its leader.
     var last: (batch: RelayAppend, leader: NodeID)?

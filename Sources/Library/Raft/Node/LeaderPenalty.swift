@@ -1,4 +1,4 @@
-/// What makes a member a bad leader. Each field outweighs those after it.
+/// How unsuitable a member is as leader. Fields are compared in order of priority.
 struct LeaderPenalty: Sendable, Comparable {
   var storage = StorageCondition.sound
   var isStorageSlow = false

@@ -1,4 +1,4 @@
-/// A leader transfers leadership by itself when another voter is fitter: see ``LeaderPenalty``.
+/// Automatic leadership transfer to a voter that is better suited to lead: see ``LeaderPenalty``.
 extension RaftNode {
   /// Tells the node that its machine is about to be shut down, as after a spot notice.
   ///

@@ -1,4 +1,4 @@
-/// Background catch-up of members that are new, were down or were sent a snapshot.
+/// State transfer: background catch-up of members that are new (scale-out), were down or were sent a snapshot.
 ///
 /// A member that merely lags under load is not catching up: replication to it stays foreground traffic.
 extension RaftNode {

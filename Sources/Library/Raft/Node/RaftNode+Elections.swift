@@ -1,3 +1,4 @@
+/// Leader election, with pre-vote and leader stickiness.
 extension RaftNode {
   /// Whether the node may campaign: it votes in the configuration in force, has applied every configuration that it
   /// knows to be committed, is not putting a snapshot in its log's stead, and can make its own vote durable.

@@ -1,4 +1,4 @@
-/// A follower as the secretary of its locality, itself included. The leader treats it like any other secretary.
+/// Follower relays: a follower serves its locality, itself included. The leader treats it like any other secretary.
 extension RaftNode {
   /// The members that this leader sends entries through.
   package var followerRelays: [NodeID] {

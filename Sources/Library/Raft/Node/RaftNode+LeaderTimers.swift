@@ -1,4 +1,4 @@
-/// What a leader does as time passes.
+/// The leader's timers: heartbeats, check quorum, and the deadlines of commits and of a leadership transfer.
 extension RaftNode {
   mutating func advanceLeadership() {
     if now >= leadership.quorumDeadline { checkQuorum() }

@@ -1,4 +1,4 @@
-/// Read index: reads that are linearizable without a log entry (Raft thesis, 6.4).
+/// ReadIndex: linearizable reads without a log entry (Raft thesis, 6.4).
 ///
 /// The order is: note the commit index, confirm leadership by a round that started afterwards, wait until that index
 /// is applied, serve.

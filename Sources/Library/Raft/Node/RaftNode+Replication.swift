@@ -1,3 +1,4 @@
+/// Log replication at the leader, with batching and pipelining.
 extension RaftNode {
   // MARK: Appending
 

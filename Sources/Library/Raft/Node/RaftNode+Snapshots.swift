@@ -1,4 +1,3 @@
-/// A snapshot on its way to this node.
 struct ArrivingSnapshot: Sendable {
   enum State: Sendable {
     /// Chunks up to this offset in bytes are here.
@@ -16,7 +15,7 @@ struct ArrivingSnapshot: Sendable {
   var early = EarlyChunks<InstallSnapshot>()
 }
 
-/// Compaction, and taking in snapshots of the leader (Raft thesis, 5).
+/// Log compaction, and installing the leader's snapshots (Raft thesis, 5).
 extension RaftNode {
   // MARK: The node's own snapshots
 

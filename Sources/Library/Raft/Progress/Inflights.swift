@@ -1,4 +1,4 @@
-/// The messages with entries on their way to one receiver, by the last index of each.
+/// Flow control for pipelining: the window of in-flight appends to one receiver, by the last index of each.
 struct Inflights: Sendable {
   private struct Message: Sendable {
     var end: LogIndex
@@ -6,7 +6,6 @@ struct Inflights: Sendable {
   }
 
   private var messages = Queue<Message>()
-  /// What the messages carry together.
   private(set) var bytes = 0
 
   var count: Int { messages.count }

@@ -1,4 +1,4 @@
-/// Where a member stands with the leader's advice to fetch its snapshot from another member.
+/// The state of a member's snapshot fetch from a delegate: a follower that sends it in place of the leader.
 indirect enum SnapshotDelegation: Sendable {
   case none
   case fetching(Fetch)

@@ -1,4 +1,4 @@
-/// A pipelined snapshot transfer to a member or an observer.
+/// State transfer of a snapshot to a member or an observer, in pipelined chunks.
 ///
 /// Acknowledgements are cumulative. Duplicates of one bring the missing chunk again, as in TCP NewReno (RFC 6582), and a timeout
 /// everything after it (go-back-N). This also works for receivers that accept chunks only in order, or do not acknowledge the last.

@@ -1,6 +1,6 @@
 import Raft
 
-/// Limits the requests in flight to one bottleneck, so that they queue there for about `target` at most.
+/// Admission control: limits the requests in flight to one bottleneck, so that they queue for about `target` at most.
 ///
 /// Queueing delay is latency above the lowest latency seen, as in TCP Vegas. Only the minimum of each round counts, as in CoDel,
 /// so a burst that drains is not overload. A longer path, jitter and loss raise the latency too, so there is no limit until

@@ -1,7 +1,7 @@
 import Raft
 import RaftStorage
 
-/// States that leave the group: for backups, and for a new group that takes the place of one that lost its majority.
+/// Exports the state for backups, and for a new group that replaces one that lost its majority.
 extension ReplicaServer {
   /// The current state, to be copied while the server continues; nil if nothing was ever applied.
   package var frozen: FrozenState? {

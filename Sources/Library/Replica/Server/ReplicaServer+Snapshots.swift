@@ -18,7 +18,7 @@ indirect enum SnapshotArrival<State: ReplicatedState>: Sendable {
   case snapshot(RestoringSnapshot<State>)
 }
 
-/// Snapshots: taking them, sending them to lagging members, and restoring those from the leader (thesis, 5).
+/// Snapshots for log compaction: taking them, sending them to lagging members, and restoring the leader's (thesis, 5).
 extension ReplicaServer {
   /// The chunk size in bytes for restoring a snapshot at startup.
   private static var restoredAtOnce: Int { 1 << 20 }

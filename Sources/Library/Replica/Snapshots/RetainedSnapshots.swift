@@ -11,7 +11,7 @@ struct RetainedSnapshots: Sendable {
   /// Oldest first.
   private var saves: [SnapshotSave] = []
 
-  /// Makes a shelf for the latest snapshot, and a different one for each of the concurrent `transfers`.
+  /// Retains the latest snapshot, and up to one more for each of the concurrent `transfers`.
   init(model: SnapshotModel?, transfers: Int) {
     self.model = model
     capacity = min(max(2, transfers), .max - 1) + 1

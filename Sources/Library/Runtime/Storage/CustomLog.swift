@@ -30,7 +30,7 @@ struct CustomLog {
     on files: Files, _ configuration: NodeConfiguration, creates: Bool
   ) throws(StorageError) -> (log: CustomLog, recovered: RecoveredStorage) {
     let (opened, recovered) = try OpenedLog.open(CustomFiles(files), configuration, creates: creates)
-    // Passed on by the closure's single call, and not used anywhere else.
+    // Transferred by the closure's single call, and not used anywhere else.
     nonisolated(unsafe) let log = opened
     let foreign = CustomLog(
       incarnation: log.identity.incarnation, start: try countStart(in: CustomFiles(files)),

@@ -1,10 +1,10 @@
 import Dispatch
 import Synchronization
 
-/// Folds items into a state on another thread, in their order, while its owner makes the next ones.
+/// Reduces items into a state on a background thread, in order, while the owner produces the next ones.
 ///
-/// A few items wait at most, so that memory is bounded; each should be worth waking a thread for. What comes of it is what one thread
-/// would have made. A fold has one owner, who waits for the thread before it touches what that has.
+/// The queue is bounded, and each item should be large enough to justify a wake-up. The result equals that of a
+/// sequential reduce. There is one owner, which waits for the thread before it accesses the state.
 package final class BackgroundReducer<State, Item: Sendable, Failure: Error>: @unchecked Sendable {
   /// How many items may wait, or be worked on, before the owner waits, too.
   package static var backlog: Int { 4 }

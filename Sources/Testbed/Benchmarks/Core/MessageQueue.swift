@@ -11,7 +11,7 @@ struct MessageQueue: ~Copyable {
   private var capacity: Int
   private var head = 0
   private var count = 0
-  /// The largest of the empty arrays, for whoever left many messages: a leader would have each of the ring's grow in turn.
+  /// The largest empty array, reused for senders of many messages, so that a leader need not grow each array.
   private var largest: ContiguousArray<Envelope> = []
 
   init(capacity: Int = 16) {

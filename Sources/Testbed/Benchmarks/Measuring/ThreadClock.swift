@@ -1,15 +1,14 @@
 import Glibc
 
-/// The processor time of the calling thread, which other load on the machine does not lengthen as it does wall time.
+/// The calling thread's CPU time, which unlike wall time does not depend on other load on the machine.
 enum ThreadClock {
-  /// Seconds of processor time that the thread has used.
   static var seconds: Double {
     var time = timespec()
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
     return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
   }
 
-  /// The processor time that `body` takes, in seconds.
+  /// The CPU time that `body` takes, in seconds.
   static func measure(_ body: () -> Void) -> Double {
     let start = seconds
     body()

@@ -30,7 +30,7 @@ struct SimulationBenchmark: Benchmark {
     for _ in 0..<(effort == .full ? 5 : 1) {
       let directory = NSTemporaryDirectory() + "eraft-bench-\(UUID().uuidString)"
       defer { try? FileManager.default.removeItem(atPath: directory) }
-      // Of all threads: traces are written beside the simulation.
+      // CPU time of all threads, because traces are written off-thread.
       let start = MonotonicClock.ofProcess
       let outcome = try ExperimentRun(spec, directory: directory).run()
       rates.append(Double(outcome.events) / (MonotonicClock.ofProcess - start).seconds)

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import RaftStorage
 
-/// The log on a real disk: writes of 128 bytes made durable per second, so many at once, by wall time.
+/// Durable 128-byte writes per second of wall time, for the log on a real disk at a given batch size.
 struct StorageBenchmark: Benchmark {
   /// How many writes share a durable write.
   var together: Int

@@ -2,7 +2,7 @@ import AllocationCounter
 import Raft
 import RaftWire
 
-/// What it costs to put a message into bytes and to take it out again, in processor time of one thread.
+/// The CPU time to encode and decode a message on one thread.
 struct WireBenchmark: Benchmark {
   /// How many entries of 128 bytes the message carries; nil for a heartbeat.
   var entries: Int?

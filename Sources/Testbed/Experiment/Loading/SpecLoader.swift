@@ -17,8 +17,8 @@ package enum SpecLoader {
   /// Reads the spec in a file; `overrides` are the `key=value` of `--set`, `seed` that of `--seed`, and `policies` the
   /// names of a `PolicyRegistry` that come to those of eraft.
   ///
-  /// Files that the spec names are looked for beside it. What the file `hosts` holds takes the place of the spec's `hosts`.
-  /// Throws everything that is wrong, each in one line.
+  /// Paths in the spec are relative to its directory. The contents of the file `hosts` replace the spec's `hosts`.
+  /// Throws all problems, one line each.
   package static func load(
     path: String, overrides: [String] = [], seed: UInt64? = nil, policies: [String] = [], hosts: String? = nil
   ) throws(SpecRefusal) -> LoadedSpec {

@@ -5,7 +5,7 @@ import RaftExperiment
 import RaftPolicies
 import RaftTraces
 
-/// Carries out what a policy has decided, within the budget, and logs it for `actions.csv`.
+/// Executes a policy's actions, such as hire and dismiss, within the budget, and logs them for `actions.csv`.
 struct ActionExecutor {
   let deployment: Deployment
   let epoch: Int

@@ -1,7 +1,7 @@
 import RaftBase
 import Synchronization
 
-/// Checks the specs of many seeds, on several threads.
+/// The experiment fuzzer: runs and checks the random specs of many seeds, on several threads.
 package struct ExperimentCampaign: Sendable {
   package struct Report: Sendable {
     package fileprivate(set) var seeds = 0

@@ -3,7 +3,7 @@ import RaftBase
 import RaftSimulation
 import Synchronization
 
-/// Runs many seeds of one profile on several threads.
+/// The protocol fuzzer (deterministic simulation testing): runs many seeds of one profile on several threads.
 ///
 /// Which thread runs a seed has no influence on what the seed does, nor on the result of a campaign that runs all seeds.
 package struct FuzzCampaign: Sendable {

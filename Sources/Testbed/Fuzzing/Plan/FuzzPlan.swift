@@ -57,9 +57,9 @@ package struct FuzzPlan: Sendable {
     return age + age * (clockError + 1) / (1_000_000 - clockError) + .nanoseconds(2)
   }
 
-  /// The bound on recovery: within so many longest election timeouts after the faults stopped, a connected majority has
-  /// elected a leader and applied a write that began after that; every member is brought up to date by then, or no more
-  /// than that bound after the slowest one last moved.
+  /// The recovery bound, in maximum election timeouts. Within it, after faults stop, a connected majority elects a
+  /// leader and applies a write that started after that. Every member catches up by then, or within the same bound
+  /// after the slowest one last made progress.
   ///
   /// Votes split by chance, time and again where timeouts are narrow and links slow: with 60, one plan in a million did
   /// not make it.

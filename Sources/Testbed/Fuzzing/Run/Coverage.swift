@@ -61,7 +61,7 @@ package struct Coverage: Sendable, Hashable {
     }
   }
 
-  /// What no run reached; that every history was decided, and that nobody disturbed a recovery, is nothing to miss.
+  /// The items that no run reached, except undecided histories and disrupted recoveries, which need not occur.
   package var missing: [Item] {
     Item.allCases.filter { $0 != .historiesUndecided && $0 != .disruptersHeldUp && runs(reaching: $0) == 0 }
   }

@@ -143,7 +143,7 @@ extension FuzzRun {
     let operation = Int(random.next(below: random.nextBool(probability: 0.5) ? 8 : 48))
     guard simulation.crashInsideDiskWrite(node, operation: operation) else { return nil }
     schedule.add(.disarmAndRestart(node), at: simulation.now + span)
-    // What one loss of power left behind is where the next one finds it.
+    // A second power loss tests recovery from what the first one left on disk.
     if random.nextBool(probability: 0.4) {
       schedule.add(.crashAgain(node, operation: Int(random.next(below: 3)), span), at: simulation.now + span)
     }

@@ -75,7 +75,7 @@ extension FuzzRun {
   /// Whether a node will be there at the end; a number that belongs to no machine (a damaged one) will not.
   private func isThereToStay(_ node: NodeID) -> Bool { node.slot < isDoomed.count && !isDoomed[node.slot] }
 
-  /// Whether machines that will be there at the end are a majority of each half, beside `lost`.
+  /// Whether the machines that will still run at the end, excluding `lost`, are a majority of each half.
   private func hasHealthyMajority(_ configuration: Configuration, without lost: NodeID? = nil) -> Bool {
     configuration.isQuorum { isThereToStay($0) && $0 != lost }
   }

@@ -52,7 +52,7 @@ extension FuzzRun {
   private mutating func stopFormerMembers(of group: GroupID) {
     // During a change, a node may be about to be added again.
     guard let leader = leader(of: group), !simulation.hasPendingConfiguration(leader) else { return }
-    // Nobody is given a place any more that it might be switched off in.
+    // Stop replacing members: a replacement could add a node that is about to be shut down.
     schedule.endReplacements()
     let configuration = simulation.configuration(of: leader)
     for slot in 0..<simulation.machineCount where simulation.group(of: NodeID(UInt32(slot))) == group {
@@ -70,9 +70,9 @@ extension FuzzRun {
 
   /// Holds up those who campaign though a change that is in progress removes them, and says who they are.
   ///
-  /// Without pre-vote and without leader stickiness nothing keeps them from ending every leadership before the change is
-  /// committed, where timeouts are short beside the delays (thesis, 4.2.3). They cannot be switched off yet: if the change
-  /// comes to nothing, they are members.
+  /// Without pre-vote and leader stickiness they can depose every leader before the change commits, if timeouts are
+  /// short compared with the delays (thesis, 4.2.3). They cannot be shut down yet: if the change fails, they remain
+  /// members.
   private mutating func holdUpDisrupters() -> [NodeID] {
     guard !plan.setup.raft.usesPreVote, !plan.setup.raft.checksQuorum else { return [] }
     let running = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }.filter { simulation.status($0) == .running }
@@ -90,8 +90,8 @@ extension FuzzRun {
     return disrupters
   }
 
-  /// How far the members that run have come which are furthest behind: the lowest index that one of a leader's configuration has
-  /// applied, of all groups together; nothing for those that nobody leads.
+  /// The sum over all groups of the lowest applied index among the running members of the leader's configuration.
+  /// Leaderless groups count as zero.
   private var slowestMembers: UInt64 {
     simulation.groupIDs.reduce(0) { sum, group in
       guard let leader = leader(of: group) else { return sum }

@@ -53,7 +53,7 @@ final class MeasuredSwitch {
     do { return try process.count().totals } catch { throw .process(error) }
   }
 
-  /// Has orders followed before it returns.
+  /// Sends control commands, and returns once they are applied.
   private func follow(_ orders: [SwitchCommand]) throws(MeasurementFailure) {
     do {
       process.give(orders)

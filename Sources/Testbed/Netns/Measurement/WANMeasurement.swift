@@ -14,7 +14,7 @@ package struct WANMeasurement: Sendable {
   /// Whether a link that loses 1 % is measured, too: three seconds.
   package var measuresLoss = true
 
-  /// A datagram that did not come for so long after it was due is lost.
+  /// A datagram that is overdue by this long counts as lost.
   private static let timeout = TimeSpan.milliseconds(500)
 
   /// Makes the usual measurement.

@@ -49,7 +49,7 @@ struct ReadDemand {
   /// The load of one read per second; nil if unknown.
   var costOfRead: Double? { cost.perRead }
 
-  /// Whether so many reads failed that the measurements are unreliable.
+  /// Whether failed reads make the measurements unreliable.
   var isFailing: Bool { site.reads.okPerSecond < 0.9 * site.reads.offeredPerSecond }
 
   /// Whether the site has no replica that shares its reads, so that they all move to the first observers.

@@ -6,8 +6,8 @@ import Synchronization
 
 /// The driver's end of the line protocol with a ``HostAgent``.
 ///
-/// A thread reads the replies and compares the clocks throughout the run, which is also the attendant's keepalive. The driver's
-/// own thread cannot: it would timestamp a reply whenever it next looks.
+/// A thread reads the replies and compares the clocks throughout the run, which is also the agent's keepalive. The
+/// driver's own thread cannot: it would timestamp a reply only when it next polls.
 final class AgentChannel: Sendable {
   private static let clockInterval = TimeSpan.milliseconds(100)
   /// The most unread lines that are kept, and the longest line. Only a login script comes near either.
@@ -51,7 +51,7 @@ final class AgentChannel: Sendable {
     input.withLock { input in input.map { Descriptor.send(bytes, over: $0) } ?? false }
   }
 
-  /// To be called once the attendant runs.
+  /// Call once the agent is running.
   func beginComparingClocks() {
     state.withLock { $0.comparesClocks = true }
     requestClock()

@@ -3,7 +3,7 @@ import Glibc
 import Raft
 import RaftBase
 
-/// Looks after a run's processes on a machine that its driver reaches over ssh.
+/// The agent (`eraft host`): manages a run's processes on a machine that the driver reaches over ssh.
 ///
 /// Reads one command per line from standard input, and replies with one line. At EOF, or after ``silence`` without input, the
 /// driver is considered lost: all processes of the run are killed and its directory is removed. Each process runs in its own
@@ -65,7 +65,7 @@ package final class HostAgent {
     }
   }
 
-  // MARK: Orders
+  // MARK: Control commands
 
   private func answer(to order: String) -> String {
     let words = order.split(separator: " ").map(String.init)
@@ -175,7 +175,7 @@ package final class HostAgent {
     utimes("\(directory)/\(Self.heartbeat)", nil)
   }
 
-  /// Removes the directories of runs whose attendants died without doing so, for example by power loss.
+  /// Removes the directories of runs whose agents died without doing so, for example by power loss.
   ///
   /// Machines may share the parent directory, so a process ID proves nothing. Ages are relative to this run's heartbeat, which
   /// has its time from the same file server.

@@ -8,8 +8,8 @@ import RaftRuntime
 
 /// One machine of a run, over one connection of `ssh` that all of its processes share.
 ///
-/// The connection belongs to the machine's attendant: when the driver is gone, its input ends, it ends the run's processes and
-/// itself, and with it the connection does.
+/// The machine's agent owns the connection. When the driver exits, the agent reads EOF, kills the run's processes and
+/// exits, which closes the connection.
 final class HostConnection {
   /// How long `ssh` may take to connect, and a machine to answer.
   static let timeout = TimeSpan.seconds(20)
@@ -19,7 +19,7 @@ final class HostConnection {
   let machine: HostMachine
   /// Where the other machines reach it.
   private(set) var address = ""
-  /// Where processes there listen, and a port on which the attendant accepts connections.
+  /// Where processes there listen, and a port on which the agent accepts connections.
   private(set) var listeningAddress = ""
   private(set) var probePort: UInt16 = 0
   /// Why it is not reached any more; nil while it is.
@@ -30,7 +30,7 @@ final class HostConnection {
   private let number: Int
   private let run: String
   private let programName: String
-  /// The command that connects and starts the attendant.
+  /// The command that connects and starts the agent.
   private let login: [String]
   private var master: PipedProcess
   private var channel: AgentChannel
@@ -40,7 +40,7 @@ final class HostConnection {
   private var libc = ""
   /// The number of replies in flight that will be discarded.
   private var owed = 0
-  /// The connections beside the attendant's, and the sessions on all of them.
+  /// The connections in addition to the agent's, and the sessions on all of them.
   private var further: [PipedProcess] = []
   private var sessions = [Sessions()]
 
@@ -109,7 +109,7 @@ final class HostConnection {
     base = (words[5], (Int(words[3]) ?? 0) << 10)
   }
 
-  /// Copies the program if the machine has none, starts the attendant, and checks that nodes there can be administered.
+  /// Copies the program if the machine has none, starts the agent, and checks that nodes there can be administered.
   func arrive(with program: RemoteProgram) throws {
     try awaitLogin()
     // Machines may share the directory: only now does it hold what the one before was given.
@@ -162,29 +162,29 @@ final class HostConnection {
     channel.write(Array("\(sums.count) files\n".utf8) + sums + Array("end 0\n".utf8))
   }
 
-  // MARK: Orders
+  // MARK: Control commands
 
-  /// Asks the attendant something; the words of its answer, of which the first is known.
+  /// Sends the agent a request, and returns the words of its reply, which must start with the expected word.
   func ask(_ order: String, _ word: String = "done", _ count: Int = 1) throws -> [String] {
     try send(order)
     return try words(word, count)
   }
 
-  /// Tells the attendant something and does not wait.
+  /// Sends the agent a command without waiting for a reply.
   func tell(_ order: String) {
     guard (try? send(order)) != nil else { return }
     owed += 1
   }
 
-  /// Sends an order, whose answer ``words(_:_:within:)`` is to take.
+  /// Sends a control command; read its reply with ``words(_:_:within:)``.
   func send(_ order: String) throws {
     if let loss { throw refusal(loss) }
     if !channel.write(Array("\(order)\n".utf8)) { throw refusal("the connection ended: \(said)") }
   }
 
-  /// Waits for an answer of so many words at least, of which the first is known.
+  /// Waits for a reply that starts with `word` and has at least `count` words.
   func words(_ word: String, _ count: Int, within span: TimeSpan = timeout) throws -> [String] {
-    // Should it come too late, it is not to be taken for that to the next order.
+    // A late reply must not be mistaken for the reply to the next command.
     owed += 1
     while owed > 1 {
       _ = try nextLine(within: span)

@@ -5,7 +5,7 @@ enum HostScript {
   /// The line with which both scripts' output begins. What precedes it comes from a login script, such as `.bashrc`.
   static let marker = "eraft-session-begins"
 
-  /// Describes the machine, receives the program if it is not there yet, and becomes the attendant.
+  /// Describes the machine, receives the program if it is not there yet, and becomes the agent.
   ///
   /// The machine's own C library is preferred, because name service modules are built for it. Where it is too old, the
   /// program runs on a copy of the driver's.

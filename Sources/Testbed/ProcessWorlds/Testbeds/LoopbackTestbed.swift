@@ -26,7 +26,7 @@ final class LoopbackTestbed: Testbed {
 
   func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan) {
     configuration.links = links
-    // Beside the node files, which all lie in one directory.
+    // Relative to the node files, which share one directory.
     configuration.sharedLinks = "link-reservations"
     configuration.egress = egress[.node(configuration.node)]
   }

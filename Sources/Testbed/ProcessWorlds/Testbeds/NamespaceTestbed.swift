@@ -10,7 +10,7 @@ import RaftRuntime
 /// Each node, and each site's clients, run in their own network namespace with the kernel's TCP. A switch between them delays
 /// packets.
 final class NamespaceTestbed: Testbed {
-  /// Where nodes listen; nobody else is in their namespaces.
+  /// The port on which nodes listen; each has a namespace to itself.
   private static let port: UInt16 = 7_000
   /// How many namespaces are made at a time once the run goes on.
   private static let reserve = 4

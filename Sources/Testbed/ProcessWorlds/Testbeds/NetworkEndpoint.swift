@@ -5,7 +5,7 @@ import RaftExperimentEngine
 import RaftNetworkModel
 import RaftWire
 
-/// Who stands at an end of the network: a node, or the clients of a site.
+/// An endpoint of the network: a node, or the clients of a site.
 enum NetworkEndpoint: Hashable {
   case node(NodeID)
   case clients(SiteID)

@@ -13,7 +13,7 @@ import RaftWire
 /// Nodes and clients stand on machines that are reached over ssh, with the links that lie between those.
 ///
 /// Who sends keeps partitions, as on loopback; the links of the spec are added to the real ones only if it says so. Nodes know
-/// each other by certificates that are made for the run, and orders to them go through the machine's connection: the driver
+/// each other by certificates that are made for the run, and admin requests use the machine's connection: the driver
 /// needs no other way to them.
 final class RemoteTestbed: Testbed {
   /// How often the way between two machines is measured.

@@ -42,7 +42,7 @@ protocol Testbed: AnyObject {
   /// The round trip between the hosts of two sites, to which emulated delays add.
   func physicalRoundTrip(between one: String, and other: String) -> TimeSpan
 
-  /// Who gives orders to a node.
+  /// The admin client for a node.
   func administrator(of node: NodeID) throws -> Administrator
 
   /// Where that one reaches it.

@@ -89,7 +89,7 @@ public struct FilesTrial<Files: LogFiles>: Sendable {
   }
 }
 
-/// Writes to a file at random, and reads it beside what it should hold.
+/// Writes to a file at random, and compares what it reads with the expected contents.
 private struct ContentCheck<Files: LogFiles> {
   private let files: Files
 

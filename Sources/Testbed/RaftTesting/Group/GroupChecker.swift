@@ -4,7 +4,7 @@ import RaftKeyValue
 import RaftSimulation
 import RaftWorkload
 
-/// Holds what clients of a group saw, and the states that its members ended with, against one copy of the state machine.
+/// Checks a group's client history and its members' final states against a single copy of the state machine.
 struct GroupChecker<Machine: StateMachine>: Sendable {
   let make: @Sendable () -> Machine
   let model: (any SequentialModel)?

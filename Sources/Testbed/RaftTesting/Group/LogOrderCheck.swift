@@ -28,7 +28,7 @@ struct LogOrderCheck {
   /// The queries that were answered.
   let queries: [ClientCall]
 
-  /// The first contradiction; `apply` and `answer` are those of one copy that nobody has asked anything.
+  /// The first contradiction, if any. `apply` and `answer` must belong to one fresh copy of the state machine.
   func contradiction(apply: ([UInt8]) -> [UInt8], answer: ([UInt8]) -> [UInt8]) -> Contradiction? {
     if let found = timeContradiction() { return found }
     var waiting = waitingQueries()
@@ -82,8 +82,8 @@ struct LogOrderCheck {
     }
   }
 
-  /// Takes out the queries that the state after so many commands answers. The first state that does is the best one: it leaves
-  /// most to those that began later.
+  /// Removes the queries that the state after `count` commands explains. The earliest such state is best, because it
+  /// leaves the most options for later queries.
   private func settle(
     _ waiting: inout [Waiting], after count: Int, _ answer: ([UInt8]) -> [UInt8]
   ) -> Contradiction? {

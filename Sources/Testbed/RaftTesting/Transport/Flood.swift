@@ -25,7 +25,7 @@ final class Flood: Sendable {
     var isOver = false
   }
 
-  /// What a stream may take though nobody reads it: all that the system and the program put aside.
+  /// The most that a stream may accept without a reader: all kernel and user-space buffers together.
   private static let most = 64 << 20
   private static let piece = 64 << 10
 

@@ -222,7 +222,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
     let writing = Task { try await flood.run(over: ends.opener) }
     try await waitUntilStuck(flood)
     flood.stop()
-    // What is under way goes on as soon as somebody reads.
+    // The blocked write continues as soon as the other end reads.
     async let closed: Void = {
       _ = await writing.result
       await ends.opener.close()

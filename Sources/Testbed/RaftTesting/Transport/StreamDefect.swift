@@ -55,7 +55,7 @@ enum CallEnd<Result: Sendable>: Sendable {
       // In steps, since a call has no time either while other tests keep all threads.
       for _ in 0..<1_000 { try await Task.sleep(for: limit / 1_000) }
       end.yield(.late)
-      // Whoever heeds that ends; nobody waits for the others.
+      // A call that honours cancellation ends; other calls are not awaited.
       calling.cancel()
     }
     defer { timer.cancel() }

@@ -17,7 +17,7 @@ extension Simulation {
   ///
   /// - Parameters:
   ///   - nodes: The voters' machines, at least one.
-  ///   - site: Where the group is to be led from, and where whoever moves the keys works.
+  ///   - site: Where the group is to be led from, and where the key mover runs.
   /// - Returns: The group's number; nil while an earlier change is in progress.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func scaleOut(_ nodes: [SimulationSetup.Node], ledFrom site: SiteID) throws -> GroupID? {
@@ -31,7 +31,7 @@ extension Simulation {
   ///
   /// - Parameters:
   ///   - group: The group, which is not the first one.
-  ///   - site: Where whoever moves the keys works.
+  ///   - site: Where the key mover runs.
   /// - Returns: Whether it began: not while an earlier change is in progress, nor for a group that has no keys.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func scaleIn(_ group: GroupID, from site: SiteID) throws(NetworkError) -> Bool {

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// A machine's network card: messages leave it in the order of an ``RaftNetworkModel/InterfaceQueue``.
+/// A machine's NIC: messages leave it in the order of an ``RaftNetworkModel/InterfaceQueue``.
 ///
 /// What leaves within the ``horizon`` is given to the network at once, with the time at which it leaves: an idle card costs
 /// no event. Everything else waits here for its turn, so that urgent messages overtake it and a crash loses it.

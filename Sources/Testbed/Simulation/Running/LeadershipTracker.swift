@@ -14,8 +14,8 @@ package struct LeadershipTracker: Sendable {
   /// There has been no leader yet.
   package init() {}
 
-  /// Why a leader gave up in a term: one that hands over gives up in the very term in which the other one campaigns.
-  /// Once that term has a leader the transfer is over, and whoever gives up in it does so for another reason.
+  /// Why a leader stepped down in a term. After a leadership transfer it steps down in the term in which the target
+  /// campaigns. Once that term has a leader the transfer is over, so a later step-down has another cause.
   package func causeOfStepDown(in term: Term) -> LeaderLoss {
     term == transferTerm && term > self.term ? .transfer : .stepDown
   }

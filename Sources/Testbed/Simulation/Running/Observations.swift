@@ -23,7 +23,7 @@ package struct LagObservation: Hashable, Sendable {
   package var progress: MemberProgress
 }
 
-/// A machine whose process has caught up for the first time since it was launched, and does the work of its role.
+/// A machine became ready: its process has caught up for the first time since launch, and serves its role.
 package struct ReadyObservation: Hashable, Sendable {
   /// When, in virtual time.
   package var at: Instant

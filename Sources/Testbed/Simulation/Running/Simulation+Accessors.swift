@@ -3,7 +3,7 @@ import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 
-/// Single facts about nodes: cheaper than a copy of a node, for owners that ask all the time.
+/// Accessors for single properties of a node: cheaper than copying the node, for callers that poll.
 extension Simulation {
   /// The part that a node plays, or played when it stopped.
   package func role(of node: NodeID) -> Role { machines[node.slot].process.server.node.role }

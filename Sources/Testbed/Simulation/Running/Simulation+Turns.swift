@@ -5,11 +5,11 @@ import RaftNetworkModel
 
 /// What a machine's CPU does.
 ///
-/// A server works in turns, like an event loop on real sockets: it takes in what has arrived (up to a bound), ends the
-/// turn, and sends what follows. A turn begins when the CPU is free and something waits; taking in its inputs takes
-/// their service times; at that moment the server sees them all. What it executed and what it sends then occupies the
-/// CPU, each message leaving when the CPU is done with it. What arrives meanwhile waits for the next turn. So an idle
-/// server reacts to each message by itself, and a busy one batches. With service times of zero nothing waits.
+/// A server works in turns, like an event loop on real sockets: it reads a bounded batch of inputs, ends the turn, and
+/// sends its output. A turn starts when the CPU is free and input is waiting. The server sees all of the inputs once
+/// their service times have passed. Execution and sending then occupy the CPU, and each message leaves when the CPU is
+/// done with it. Input that arrives meanwhile waits for the next turn. So an idle server handles each message
+/// separately, and a busy one batches. With service times of zero nothing waits.
 extension Simulation {
   /// Lets a machine begin its next turn; carried out at once when that takes no time.
   mutating func serve(_ slot: Int) {

@@ -240,7 +240,7 @@ package struct Simulation: ~Copyable {
   /// Runs to `end`; everything that is due by then has taken place, up to the first ``violation``.
   package mutating func run(until end: Instant) { _ = run(until: end, orCommands: .max) }
 
-  /// The same, but it stops when ``observations`` has so many commands; whether it has come to the end.
+  /// The same, but stops early when ``observations`` has `limit` commands. Returns whether it reached `end`.
   package mutating func run(until end: Instant, orCommands limit: Int) -> Bool {
     while !isHalted, let (time, slot) = queue.next(notAfter: end) {
       now = time

@@ -8,9 +8,9 @@ import Raft
 /// else is in a 4-ary heap: what is far away, and what comes on a day that is too busy. The earliest of the ordered events and
 /// of the heap is next, so that the order holds wherever an event lies, and most events cost no descent of a heap.
 ///
-/// A key is `time << 64 | sequence << 24 | slot`: it is the whole order, so that two runs pop the same events whatever the
-/// queue's shape. Payloads stay in a slab, where whoever took an event out of the order may leave them for a while. Room for
-/// 2^24 payloads and 2^40 scheduled events.
+/// A key is `time << 64 | sequence << 24 | slot`. This is a total order, so two runs pop the same events whatever the
+/// queue's shape. Payloads live in a slab, where they may stay after their event is popped. The capacity is 2^24
+/// payloads and 2^40 scheduled events.
 struct EventQueue<Payload>: ~Copyable {
   /// The most payloads at once.
   static var capacityLimit: Int { 1 << 24 }

@@ -69,8 +69,8 @@ extension Simulation {
     return end - now <= weights.resolution / 16 ? now : end
   }
 
-  /// A state transfer sends in turns that find the card idle. Separate operations would cause such a turn half a cycle after
-  /// the card drains; with only the turns of bundles, the transfer would leave spare capacity unused.
+  /// A state transfer sends in turns that find the NIC idle. Separate operations would cause such a turn half a cycle
+  /// after the NIC drains; with only the turns of bundles, the transfer would leave spare capacity unused.
   mutating func planTransferPoll(_ slot: Int) {
     let (machine, host) = (machines + slot, host(of: slot))
     machine.pointee.transferPoll = .distantFuture

@@ -1,6 +1,6 @@
 import Raft
 
-/// Follows whether voters come to hold what their group has committed.
+/// Tracks whether voters catch up with their group's commit index.
 ///
 /// A voter has caught up when, at the end of a window, it has applied all that its group had committed some time before: it
 /// hears of commits only later. It has to catch up when it joins, and again when it comes back from being down.

@@ -1,6 +1,6 @@
 import Raft
 
-/// Gathers the summary while the run goes on.
+/// Accumulates the run's summary, including goodput and latency, while the run is in progress.
 struct SummaryBuilder: Sendable {
   private let clock: RunClock
   /// The end of the warm-up in simulated time; it moves with each skip before it.

@@ -47,7 +47,7 @@ package final class RunTraces {
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
   /// `initial` are the keys that exist when the run begins, which its history tells of; `switchOrders` says whether the
-  /// run has a switch between network namespaces, whose orders are recorded.
+  /// run has a switch between network namespaces, whose control commands are recorded.
   package init(
     path: String, manifest: Manifest, recorder: Recorder, history: Bool, initial: PreparedKeys? = nil,
     switchOrders: Bool = false

@@ -1,9 +1,9 @@
 import Raft
 
-/// A secretary carries a follower's rejection as the follower said it, or not at all.
+/// A secretary relays a follower's rejection unchanged, or not at all.
 ///
-/// Rules R3 and R4 of `docs/elastic.md`. A leader goes back in a follower's log on such words. The newest rejections of
-/// each follower are remembered; older ones are not judged.
+/// Rules R3 and R4 of `docs/elastic.md`. A rejection makes the leader back up in the follower's log. Only each
+/// follower's newest rejections are kept and checked.
 struct RelayedRejections {
   private static let limit = 256
 

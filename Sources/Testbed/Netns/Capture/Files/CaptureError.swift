@@ -15,7 +15,7 @@ package enum CaptureError: FileFailure, Hashable, Sendable {
   case traces(TraceError)
   /// A recorded order to the switch is none that this version knows.
   case unknownOrder(line: Int, order: String)
-  /// The recorded orders never said when the run began, so that nothing can be set against them.
+  /// The recorded control commands lack the run's start time, so packets cannot be compared with them.
   case noOrigin
 }
 

@@ -2,9 +2,8 @@ import RaftBase
 
 /// Reads a capture file packet by packet, and believes no byte of it.
 ///
-/// Whatever the bytes are, it returns packets or throws, and holds one block of the file at a time. It reads both byte
-/// orders, and times in micro- and nanoseconds. A file that ends within a record was cut off, which is no error: whoever
-/// wrote it was killed.
+/// For any input it returns packets or throws, and buffers one block of the file at a time. It reads both byte orders,
+/// and microsecond and nanosecond timestamps. A truncated last record is not an error: the writer was killed.
 final class CaptureReader {
   /// Whether the file ends within a record, or within its header; known once ``next()`` has returned nil.
   private(set) var isCutOff = false
@@ -94,7 +93,7 @@ final class CaptureReader {
     offset += UInt64(count)
   }
 
-  /// Reads until so many bytes are there; false when the file ends before.
+  /// Reads until `count` bytes are buffered; false if the file ends first.
   private func fill(_ count: Int) throws(CaptureError) -> Bool {
     while unread.count < count {
       if buffer.count - unread.lowerBound < count {

@@ -2,7 +2,7 @@ import Raft
 import RaftNetworkModel
 import RaftTraces
 
-/// Turns what the packets of a link say into its row and its verdict.
+/// Turns a link's statistics into its row and its verdict.
 struct LinkEvaluation {
   /// From how many packets on a median is worth something, and a 99th percentile.
   static let fewestForMedian = 20

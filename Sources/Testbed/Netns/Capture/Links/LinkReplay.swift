@@ -2,7 +2,7 @@ import Raft
 import RaftNetworkModel
 import RaftTraces
 
-/// Replays the switch's orders over the packets that were seen, and gathers what they say of each link.
+/// Replays the switch's control commands over the captured packets, and collects statistics for each link.
 struct LinkReplay {
   private let timeline: SwitchTimeline
   private var tails: JitterTails

@@ -2,7 +2,7 @@ import Raft
 import RaftNetworkModel
 import RaftTraces
 
-/// What the packets of one link say, between two hosts in one direction.
+/// Statistics of the captured packets from one host to another.
 struct LinkStatistics {
   /// Packets that entered.
   var packets = 0

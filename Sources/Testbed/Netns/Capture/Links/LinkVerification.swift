@@ -7,7 +7,7 @@ package enum LinkVerification {
   /// How much later than their models say packets are still known again.
   private static let timeout: Int64 = 1_000_000_000
 
-  /// Reads the capture and the switch's orders of a run, and says what its links were; writes nothing.
+  /// Verifies a run's links from its capture and the switch's control commands; writes nothing.
   ///
   /// It takes some 40 bytes of memory for each packet captured. Throws ``CaptureError/noCapture(directory:)`` when the
   /// run has no capture, and other errors when its files cannot be read.

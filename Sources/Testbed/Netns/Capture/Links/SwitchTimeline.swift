@@ -8,9 +8,9 @@ import RaftTraces
 /// Moments are nanoseconds since 1970, as in captures. An order is in force from somewhere between ``earliness``
 /// before the moment that was recorded for it and ``settling`` after it, when the switch has surely read it.
 struct SwitchTimeline {
-  /// How long an order may take to be in force, on a machine that has much else to do.
+  /// How long a control command may take to come into effect on a busy machine.
   static let settling: Int64 = 100_000_000
-  /// How long before the recorded moment an order may be in force: whoever gave it may have looked at the clock later.
+  /// How long before its recorded time a control command may take effect: the sender may read the clock after sending.
   static let earliness: Int64 = 50_000_000
 
   /// The moment from which the run counts.
@@ -32,7 +32,7 @@ struct SwitchTimeline {
     var to: EndpointID
   }
 
-  /// Reads the orders of a run.
+  /// Reads a run's control commands.
   init(run: String) throws(CaptureError) {
     let rows: [SwitchRow]
     do throws(TraceError) {
@@ -41,7 +41,7 @@ struct SwitchTimeline {
     try self.init(rows)
   }
 
-  /// Takes recorded orders.
+  /// Builds the timeline from recorded control commands.
   init(_ rows: [SwitchRow]) throws(CaptureError) {
     var orders: [(at: Int64, order: SwitchCommand)] = []
     var origin: Int64?
@@ -55,7 +55,7 @@ struct SwitchTimeline {
     self.origin = origin
     var latest = Int64.min
     for (at, order) in orders {
-      // Orders are followed in their order, whatever two clocks say.
+      // Commands apply in the recorded order, even if their timestamps disagree.
       latest = max(latest, origin &+ at)
       follow(order, at: latest)
     }
@@ -91,7 +91,7 @@ struct SwitchTimeline {
 
   /// The link between two hosts' sites at a moment; nil when there was none.
   ///
-  /// Within a site there is one without delay when nobody said otherwise.
+  /// A link within a site has no delay unless one was set.
   func model(_ pair: SitePair, at time: Int64) -> LinkModel? {
     links[pair]?.value(at: time) ?? (pair.from == pair.to ? LinkModel(delay: .zero) : nil)
   }

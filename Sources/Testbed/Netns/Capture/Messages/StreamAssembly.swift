@@ -7,7 +7,7 @@ struct StreamAssembly {
   enum Piece {
     /// Bytes that follow those before: those of a segment, or what is new of them.
     case bytes(Bytes)
-    /// So many bytes are missing here.
+    /// This many bytes are missing here.
     case hole(Int64)
   }
 

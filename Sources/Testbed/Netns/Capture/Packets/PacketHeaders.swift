@@ -99,7 +99,7 @@ struct TCPHeader {
   /// How many bytes of the stream the segment carries, kept or not.
   var payloadLength: Int
 
-  /// Reads a header from the bytes that were kept of a segment with so many bytes in all; nil when it is none.
+  /// Parses the header from the captured bytes of a segment of `length` bytes; nil if it is invalid.
   init?(_ bytes: UnsafeRawBufferPointer, length: Int) {
     guard bytes.count >= 20 else { return nil }
     sourcePort = PacketHeaders.short(bytes, 0)

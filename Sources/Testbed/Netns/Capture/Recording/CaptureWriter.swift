@@ -78,7 +78,7 @@ final class CaptureWriter {
     try output.writeAll(buffer.bytes)
   }
 
-  /// Writes what is left, and leaves the report beside the files.
+  /// Flushes the remaining packets, and writes the report next to the capture files.
   func finish(dropped: Int) throws(CaptureError) -> RecordingReport {
     try flush()
     report.dropped = dropped

@@ -1,7 +1,7 @@
-/// Records what passes the switch: each packet twice, as it comes and as it goes.
+/// Packet capture at the switch: records each packet twice, on ingress and on egress.
 ///
-/// It runs in the network's own namespace, beside the switch and in a process of its own. The kernel gives the times, so
-/// that it does not matter when the recorder gets to run, as long as the kernel's ring does not overflow.
+/// It runs as a separate process in the switch's namespace. The kernel timestamps the packets, so scheduling delays of
+/// the recorder do not matter unless the kernel's ring overflows.
 package final class PacketRecorder {
   private let source: PacketSource
   private let writer: CaptureWriter

@@ -18,7 +18,7 @@ package enum MeasurementFailure: Error, Hashable, Sendable, CustomStringConverti
     }
   }
 
-  /// Starts a thread that works beside this one.
+  /// Starts a background thread.
   static func thread(_ body: @escaping @Sendable () -> Void) throws(MeasurementFailure) -> SystemThread {
     do { return try SystemThread(body) } catch { throw .system("\(error)") }
   }

@@ -1,7 +1,7 @@
 import Glibc
 import PacketIntrinsics
 
-/// A socket of a host, which stays in the host's namespace whoever uses it.
+/// A socket that stays in its host's namespace, whichever thread uses it.
 final class HostSocket: Sendable {
   private static let port: UInt16 = 7_700
 

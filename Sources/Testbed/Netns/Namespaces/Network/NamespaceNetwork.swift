@@ -119,8 +119,8 @@ package final class NamespaceNetwork: Sendable {
 
   /// Runs `body` while this thread is in a namespace; a process that is started there, and a socket that is made, stay.
   ///
-  /// The host must have been added. After ``remove()`` the body runs in an empty namespace, from which nothing is reached:
-  /// whoever comes too late does no harm.
+  /// The host must have been added. After ``remove()`` the body runs in an empty namespace that reaches nothing, so a
+  /// late call is harmless.
   package func run<Value, Failure: Error>(
     in place: Place, _ body: () throws(Failure) -> Value
   ) throws(Failure) -> Value {

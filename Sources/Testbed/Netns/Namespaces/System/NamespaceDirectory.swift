@@ -22,10 +22,10 @@ enum NamespaceDirectory {
     return names.sorted()
   }
 
-  /// Takes a namespace's name away, and with it the namespace once nobody uses it; false when there was no such name.
+  /// Unlinks a namespace's name, which frees the namespace once it is unused; false if there was no such name.
   @discardableResult
   static func remove(_ name: String) -> Bool {
-    // Without the mount the name is an empty file, left by somebody who was killed between the two steps.
+    // Without the mount the name is an empty file, left by a process that was killed between the two steps.
     _ = mount_detach("\(path)/\(name)")
     return unlink("\(path)/\(name)") == 0
   }

@@ -28,7 +28,7 @@ struct ThreadNamespace: ~Copyable {
 
   /// Whether this process can make a network namespace, come back from it, and give it a name.
   ///
-  /// It is tried out, in a thread of its own: whoever cannot come back stays there.
+  /// The probe runs on its own thread, because a thread that fails to switch back stays in the new namespace.
   static func canBeMade() -> Bool {
     // What can be mounted can be unmounted: here nothing is, and only who may not is told so.
     if mount_detach("/proc/self/ns") != 0, errno == EPERM { return false }

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// How numbers, spans of time and names are written in orders and reports.
+/// The text format of numbers, durations and names in control commands and reports.
 ///
 /// Everything is read exactly as it was written: no rounding, no locale.
 enum CommandWords {

@@ -21,7 +21,7 @@ package struct SwitchHost: Hashable, Sendable {
   }
 }
 
-/// What the switch is told to do: one line of text each.
+/// A control command for the switch: one line of text.
 ///
 /// ```
 /// host 1 0 0 us-east-1.0
@@ -29,8 +29,8 @@ package struct SwitchHost: Hashable, Sendable {
 /// cut 0 3
 /// ```
 ///
-/// Words stand a space apart. Of a link's values those that are left out are as in ``RaftNetworkModel/LinkModel/init(delay:)``;
-/// ``line`` writes all of them, so that a recorded order needs no defaults to be understood.
+/// Words are separated by a space. Omitted link values default as in ``RaftNetworkModel/LinkModel/init(delay:)``;
+/// ``line`` writes all of them, so that a recorded command does not depend on the defaults.
 package enum SwitchCommand: Hashable, Sendable {
   /// There is a host: `host <number> <endpoint> <site> <name>`. Said again of a number, it replaces what was said.
   case host(SwitchHost)
@@ -47,7 +47,7 @@ package enum SwitchCommand: Hashable, Sendable {
   /// Say what went through: `count`.
   case count
 
-  /// Reads an order; nil when the line is none, or asks for a link that cannot be.
+  /// Parses a control command; nil if the line is malformed or describes an invalid link.
   package init?(line: String) {
     let words = line.split(separator: " ")
     guard let order = words.first else { return nil }

@@ -33,11 +33,11 @@ package struct PairCounters: Hashable, Sendable {
 package struct SwitchTotals: Hashable, Sendable {
   /// Packets between hosts that it took from the kernel.
   package var received: UInt64 = 0
-  /// Packets that the kernel dropped because the switch did not take them in time: loss that nobody asked for.
+  /// Unintended loss: packets that the kernel dropped because the switch did not read them in time.
   package var missed: UInt64 = 0
-  /// Packets for which the switch had no memory: loss that nobody asked for.
+  /// Unintended loss: packets for which the switch had no memory.
   package var crowded: UInt64 = 0
-  /// Packets that the kernel did not take back: loss that nobody asked for.
+  /// Unintended loss: packets that the kernel did not accept for sending.
   package var unsent: UInt64 = 0
   /// Packets from or to an address that is no host's; they are dropped.
   package var strange: UInt64 = 0

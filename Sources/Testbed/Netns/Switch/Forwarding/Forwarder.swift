@@ -166,15 +166,15 @@ struct Forwarder: ~Copyable {
     for place in 0..<doneCount { pool.give(done[place]) }
   }
 
-  /// What ends a sleep: a packet, an order, or so many nanoseconds, when they are not below zero.
+  /// What ends a sleep: a packet, a control command or a timeout in nanoseconds. A negative value disables one.
   private struct Sleep {
     var packets: Int32 = -1
     var orders: Int32 = -1
     var nanoseconds: Int64
   }
 
-  /// How to wait for the next packet, the next due time or an order; nil when that is near, and, unless the thread has to
-  /// sleep, with work at hand.
+  /// How to wait for the next packet, due time or control command. Nil if the due time is near, or if work is pending
+  /// and the thread need not sleep.
   private func rest(hasWork: Bool) -> Sleep? {
     // Whatever comes meanwhile: that is the point.
     if governor.isTired { return Sleep(nanoseconds: SpinGovernor.nap.nanoseconds) }
@@ -192,7 +192,7 @@ struct Forwarder: ~Copyable {
       packets: failure == nil ? receiver.descriptor : -1, orders: mailbox.bell, nanoseconds: span.nanoseconds)
   }
 
-  // MARK: Orders
+  // MARK: Control commands
 
   private mutating func followNextOrder() {
     // The mailbox is not part of what the closure changes.

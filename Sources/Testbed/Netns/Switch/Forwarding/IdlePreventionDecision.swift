@@ -2,7 +2,7 @@ import Raft
 
 /// Decides, by how late threads wake up, whether the CPUs are to be kept awake.
 struct IdlePreventionDecision {
-  /// A thread is late when it wakes so long after its time, and too many are when they are so many of a thousand.
+  /// A wake-up is late after `lateness`; `bearable` is the limit on late wake-ups per thousand.
   private static let lateness = TimeSpan.microseconds(200)
   private static let bearable = 5
   private static let window = TimeSpan.milliseconds(250)

@@ -9,7 +9,7 @@ package final class RunningSwitch: Sendable {
   private let mailbox: SwitchMailbox
   private let threads: [SystemThread]
   private let idlePrevention: IdlePrevention
-  /// Orders are given by one thread at a time.
+  /// Only one thread at a time sends control commands.
   private let turn = Mutex<Void>(())
 
   /// What the threads share; the lock says whose turn it is.
@@ -52,8 +52,8 @@ package final class RunningSwitch: Sendable {
     for thread in threads { thread.join() }
   }
 
-  /// Puts this thread, which is to give the orders, before all ordinary ones if that is allowed: on a busy machine a cut would else
-  /// begin late. The threads that forward still go first.
+  /// Raises the priority of this thread, which sends the control commands, if permitted: otherwise a partition would
+  /// start late on a busy machine. The forwarding threads still have a higher priority.
   package func preferThisThread() { _ = RealTimeScheduling.makePunctual(priority: 1) }
 
   /// Follows orders between packets and returns what there is to report on them, in their order.

@@ -10,8 +10,8 @@ enum StandbyThread {
   private static let interval = TimeSpan.microseconds(200)
   private static let idleInterval = TimeSpan.milliseconds(2)
 
-  /// Stands by in this thread until the mailbox is closed, or not at all where that would help nobody; says whether the
-  /// CPUs must be kept from idling.
+  /// Runs the standby loop on this thread until the mailbox closes, and decides whether to keep the CPUs from idling.
+  /// Returns immediately if the thread cannot get real-time priority and CPU affinity.
   static func run(_ work: UnsafeMutablePointer<Forwarder>, _ lock: ForwardingLock, _ idlePrevention: IdlePrevention) {
     guard RealTimeScheduling.makeRealTime() == .realTime, thread_keeps_to(1) == 0 else { return }
     let mailbox = work.pointee.mailbox

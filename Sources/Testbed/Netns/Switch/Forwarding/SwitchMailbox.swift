@@ -3,7 +3,7 @@ import PacketIntrinsics
 import RaftBase
 import Synchronization
 
-/// Where orders are handed to the switch's thread, and its reports are handed back.
+/// Passes control commands to the switch's thread, and its reports back.
 ///
 /// The two never wait for a lock: what is in the mailbox belongs to the switch while ``isOccupied`` holds, and to the other
 /// side else. So a thread of the real-time class cannot be held up by an ordinary one that was put to sleep.
@@ -12,7 +12,7 @@ final class SwitchMailbox: @unchecked Sendable {
   private let closed = Atomic<Bool>(false)
   private var orders: ArraySlice<SwitchCommand> = []
   private var reports: [SwitchReport] = []
-  /// Becomes readable when there are orders.
+  /// Becomes readable when commands are pending.
   let bell: Int32
   private let answerBell: Int32
 
@@ -30,7 +30,7 @@ final class SwitchMailbox: @unchecked Sendable {
     Glibc.close(answerBell)
   }
 
-  /// Gives orders and waits for what the switch reports; from one thread at a time.
+  /// Sends commands and waits for the switch's reports; call from one thread at a time.
   func give(_ orders: [SwitchCommand]) -> [SwitchReport] {
     guard !orders.isEmpty else { return [] }
     self.orders = orders[...]
@@ -51,7 +51,7 @@ final class SwitchMailbox: @unchecked Sendable {
   @inline(__always)
   var isClosed: Bool { closed.load(ordering: .relaxed) }
 
-  /// Whether there are orders to be followed.
+  /// Whether commands are pending.
   @inline(__always)
   var isOccupied: Bool { occupied.load(ordering: .acquiring) }
 

@@ -2,7 +2,7 @@ import Glibc
 import Raft
 import RaftBase
 
-/// A switch in a process of its own: `eraft wan`, to whose standard input orders go and from whose output reports come.
+/// A switch in a separate process, `eraft wan`, with control commands on standard input and reports on standard output.
 ///
 /// It is to be made by a thread in the wide-area namespace, and used by one thread at a time.
 package final class SwitchProcess {
@@ -14,7 +14,7 @@ package final class SwitchProcess {
     case ended
     /// It did not answer in time.
     case timedOut
-    /// It refused an order; the text says which and why.
+    /// It rejected a command; the text says which and why.
     case refused(String)
 
     /// What went wrong, in one line.
@@ -40,7 +40,7 @@ package final class SwitchProcess {
     do { child = try PipedProcess(command, errors: errors) } catch { throw .notStarted("\(error)") }
   }
 
-  /// Gives orders that are followed in silence; one that is refused is thrown by the next call that reads reports.
+  /// Sends commands that have no reply. A rejection is thrown by the next call that reads reports.
   package func give(_ orders: [SwitchCommand]) { for order in orders { child.send(order.line) } }
 
   /// Gives `go` and waits until packets are forwarded.
@@ -80,7 +80,7 @@ package final class SwitchProcess {
   /// Ends the process and waits for its end; a second time does nothing. Packets on their way are lost.
   package func stop() { child.end() }
 
-  /// The next report; throws those that refuse an order.
+  /// The next report; throws if it is the rejection of a command.
   private func next() throws(Failure) -> SwitchReport {
     let deadline = MonotonicClock.now + Self.timeout
     while unread.isEmpty {

@@ -2,9 +2,8 @@ import Raft
 
 /// A packet on its way, in the order in which packets leave.
 ///
-/// The queue of them is a `Heap` of swift-collections: with 100 to 30,000 packets in it a packet's way in and out took it
-/// 10 to 25 % longer than a four-ary heap made for the purpose, a tenth of a microsecond beside the several that the
-/// kernel takes for a packet.
+/// The queue is a swift-collections `Heap`. With 100 to 30,000 packets, an insertion and a removal took 10 to 25 %
+/// longer than in a purpose-built 4-ary heap: 0.1 us, compared with the kernel's several microseconds per packet.
 struct DuePacket: Comparable {
   /// When it leaves.
   var due: Instant

@@ -1,6 +1,6 @@
 import Raft
 
-/// What becomes of a packet that a host sent.
+/// What the switch does with a packet that a host sent.
 @frozen
 package enum ForwardingDecision: Hashable, Sendable {
   /// It is due at the other host then, unless a cut lies between the two at that time.

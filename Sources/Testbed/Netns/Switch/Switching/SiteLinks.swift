@@ -72,7 +72,7 @@ struct SiteLinks: Sendable {
     for from in named {
       for to in named {
         guard let model = models[Pair(from: from, to: to)] else {
-          // Within a site there is no distance that somebody could have forgotten.
+          // A link within a site needs no model.
           if from == to { continue }
           throw .missingLink(from: from, to: to)
         }

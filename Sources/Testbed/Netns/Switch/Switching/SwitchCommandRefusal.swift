@@ -1,7 +1,7 @@
 import RaftBase
 import RaftNetworkModel
 
-/// Why the switch does not follow an order.
+/// Why the switch rejects a control command.
 package enum SwitchCommandRefusal: Error, Hashable, Sendable, CustomStringConvertible {
   /// Packets cannot be forwarded while a link between two sites is not described.
   case missingLink(from: SiteID, to: SiteID)

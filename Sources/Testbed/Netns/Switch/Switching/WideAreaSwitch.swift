@@ -121,9 +121,9 @@ package struct WideAreaSwitch: Sendable {
         to: UInt16(truncatingIfNeeded: to), isLast: isLast))
   }
 
-  // MARK: Orders
+  // MARK: Control commands
 
-  /// Follows an order; what only the host of the switch can do (`origin`, `count`) changes nothing.
+  /// Applies a control command. Those that only the switch's host can execute (`origin`, `count`) change nothing.
   ///
   /// When it throws, nothing has changed.
   package mutating func follow(_ order: SwitchCommand, at now: Instant) throws(SwitchCommandRefusal) {
