@@ -13,7 +13,7 @@ struct LeadershipMonitor {
   private var configuration: Configuration
   private var configurationIndex = LogIndex.zero
   private var network: Network
-  /// The place of a node in the network.
+  /// A node's network endpoint.
   private let endpoint: (NodeID) -> EndpointID
   /// The first two leaders seen of one term; nil while there are none.
   private(set) var twoLeaders: (term: Term, first: NodeID, second: NodeID)?
@@ -71,13 +71,13 @@ struct LeadershipMonitor {
     return review(after: cause, at: now)
   }
 
-  /// The network is another.
+  /// Records a change of the network.
   mutating func set(_ network: Network, at now: Instant) -> [LeadershipChange] {
     self.network = network
     return review(after: .partition, at: now)
   }
 
-  /// Looks anew whether the leader reaches a quorum.
+  /// Rechecks whether the leader reaches a quorum.
   private mutating func review(after cause: LeaderLoss, at now: Instant) -> [LeadershipChange] {
     guard let leader = tracker.leader, isRunning[leader.slot], roles[leader.slot] == .leader,
       terms[leader.slot] == tracker.term

@@ -7,7 +7,7 @@ import Foundation
 struct CrashReporter {
   private static let signals = [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT]
 
-  /// Begins to watch over as many threads.
+  /// Installs the signal handlers, for `jobs` threads.
   init(jobs: Int) {
     CrashMemory.begin(jobs: jobs)
     for number in Self.signals { CrashMemory.watch(number) }
@@ -18,7 +18,7 @@ struct CrashReporter {
     CrashMemory.recordSeed(job, seed, " \(options)" + (mutant.map { " --mutant \($0)" } ?? ""))
   }
 
-  /// Ends the watch.
+  /// Restores the previous signal handlers.
   func end() {
     for number in Self.signals { CrashMemory.unwatch(number) }
   }

@@ -6,7 +6,7 @@ struct ControlLineSplitter {
   enum Step: Hashable {
     /// These commands arrived together.
     case follow([SwitchCommand])
-    /// This line is no order.
+    /// This line is not a valid command.
     case refuse(String)
   }
 

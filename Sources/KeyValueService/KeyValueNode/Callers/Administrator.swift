@@ -37,7 +37,8 @@ package struct Administrator: Sendable {
   package func end() { try? group.syncShutdownGracefully() }
 
   /// Asks one node; throws ``AdministrationError`` when there is no answer.
-  package func ask(_ order: AdminOperation, of address: NetworkAddress) async throws(AdministrationError) -> AdminAnswer {
+  package func ask(_ order: AdminOperation, of address: NetworkAddress) async throws(AdministrationError) -> AdminAnswer
+  {
     try await ask(order, of: address, expecting: nil)
   }
 

@@ -2,12 +2,12 @@
 enum InvalidWhitespace: Equatable {
   /// There are none.
   case none
-  /// The text with a space for each of them, so that everything else keeps its place.
+  /// The text with each replaced by a space, which preserves lines and columns.
   case mended(String)
   /// The file mixes tab and space indentation, so the width of a tab is ambiguous.
   case mixed(tabLine: Int, spaceLine: Int)
 
-  /// Looks for such blanks in a text that is no YAML as it stands.
+  /// Looks for such whitespace in a text that failed to parse.
   init(in text: String) {
     var result = ""
     var (tabLine, spaceLine): (Int?, Int?)
@@ -21,7 +21,7 @@ enum InvalidWhitespace: Equatable {
       result += String(repeating: " ", count: indentation.count)
       var last: Unicode.Scalar = " "
       for scalar in rest {
-        // Behind a mark of YAML a no-break space was meant to part it from the value.
+        // A no-break space after a YAML indicator was meant as a separator.
         last = scalar == "\u{A0}" && ":,- ".unicodeScalars.contains(last) ? " " : scalar
         result.unicodeScalars.append(last)
       }

@@ -7,7 +7,7 @@ package enum SpecLocation: Hashable, Sendable, CustomStringConvertible {
   /// An option of the command line, such as `--set group.heartbeat=50ms`.
   case option(String)
 
-  /// The place as compilers print it: `spec.yaml:12:5`.
+  /// The location as compilers print it: `spec.yaml:12:5`.
   package var description: String {
     switch self {
     case .file(let name): name

@@ -43,7 +43,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
     leased = LeasedReads(id: id, incarnation: incarnation, raft, now: now)
     node.serveFeeds(raft, retaining: settings.maximumRetainedBytes)
-    source = ObserverSnapshots(RetainedSnapshots(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers))
+    source = ObserverSnapshots(
+      RetainedSnapshots(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers))
     nextDeadline = node.nextDeadline
   }
 

@@ -19,7 +19,6 @@ struct MetadataRequest: Hashable, Sendable {
   var timeout = TimeSpan.seconds(2)
 }
 
-/// The outcome of a request.
 enum MetadataResponse: Hashable, Sendable, CustomStringConvertible {
   /// The service responded.
   case response(status: Int, etag: String? = nil, body: String = "")

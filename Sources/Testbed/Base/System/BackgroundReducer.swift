@@ -16,7 +16,7 @@ package final class BackgroundReducer<State, Item: Sendable, Failure: Error>: @u
   /// The queue's, while it works.
   private var state: State
 
-  /// A fold on a serial queue. Folds that share a queue use at most one CPU core together.
+  /// Runs on a serial queue. Reducers that share a queue use at most one CPU core together.
   package init(
     _ state: State, on queue: DispatchQueue, _ work: @escaping @Sendable (inout State, Item) throws(Failure) -> Void
   ) {
@@ -25,7 +25,7 @@ package final class BackgroundReducer<State, Item: Sendable, Failure: Error>: @u
     self.work = work
   }
 
-  /// Takes an item. It may throw what an earlier one failed with, after which none is worked on.
+  /// Enqueues an item. May throw an earlier item's error, after which no more items are processed.
   package func add(_ item: Item) throws(Failure) {
     try throwFailure()
     room.wait()

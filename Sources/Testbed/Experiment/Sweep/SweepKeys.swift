@@ -90,7 +90,8 @@ enum SweepKeys {
     return choices
   }
 
-  private static func isSettable(_ key: String, _ path: String, at place: SpecLocation, _ reading: SpecReading) -> Bool {
+  private static func isSettable(_ key: String, _ path: String, at place: SpecLocation, _ reading: SpecReading) -> Bool
+  {
     guard let steps = SpecOverride.steps(key), case .key(let first)? = steps.first, first != "sweep" else {
       reading.refuse(
         path, at: place,

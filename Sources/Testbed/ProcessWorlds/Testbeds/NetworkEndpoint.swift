@@ -11,7 +11,7 @@ enum NetworkEndpoint: Hashable {
   case clients(SiteID)
 }
 
-/// One direction between two ends of the network.
+/// One direction between two endpoints.
 struct LinkKey: Hashable {
   var from: NetworkEndpoint
   var to: NetworkEndpoint
@@ -28,7 +28,7 @@ struct NewEndpoint {
   var guest: HostMachine.Guest
   /// Its number in the network of the run.
   var endpoint: EndpointID
-  /// The rate of its network card; nil: unlimited.
+  /// The rate of its NIC; nil: unlimited.
   var egress: Bandwidth?
 }
 

@@ -9,7 +9,7 @@ struct GroupChecker<Machine: StateMachine>: Sendable {
   let make: @Sendable () -> Machine
   let model: (any SequentialModel)?
 
-  /// What a run shows to be wrong.
+  /// The violation that a run shows, if any.
   func failure(in record: GroupRecord) -> FuzzFailure? {
     var calls: [Request: ClientCall] = [:]
     var queries: [ClientCall] = []
@@ -40,7 +40,7 @@ struct GroupChecker<Machine: StateMachine>: Sendable {
     return stateFailure(record, expected: Array(copy.snapshot()))
   }
 
-  /// A command that was acknowledged and never took effect; the first one to be.
+  /// The first command that was acknowledged but never applied.
   private func loss(of calls: [Request: ClientCall], applied: Set<Request>) -> FuzzFailure? {
     let lost = calls.filter { $0.value.answer != nil && !applied.contains($0.key) }.values
     guard let first = lost.min(by: { $0.started < $1.started }) else { return nil }

@@ -4,22 +4,21 @@ import RaftTraces
 
 /// Turns a link's statistics into its row and its verdict.
 struct LinkEvaluation {
-  /// From how many packets on a median is worth something, and a 99th percentile.
+  /// The minimum number of packets for a meaningful median, and for a 99th percentile.
   static let fewestForMedian = 20
   static let fewestForTail = 100
   /// How far a bandwidth may be off, as a share of it: seconds begin within packets, and bursts within seconds.
   static let bandwidthTolerance = 0.07
   /// The share of packets that the outer bound holds for.
   static let tail = 0.99
-  /// How many deviations of chance are allowed for where delays are random.
+  /// The tolerance for random delays, in standard deviations.
   private static let deviations = 4.5
 
-  /// The bounds.
   let bounds: LinkBounds
-  /// Sightings that the recorder missed: as many packets may seem lost that were not.
+  /// Packets that the recorder missed: this many may wrongly appear lost.
   let unseen: Int
 
-  /// Something that a link is not as it should be.
+  /// A deviation of a link from its model.
   private struct Fault {
     var verdict: LinkVerdict
     var detail: String

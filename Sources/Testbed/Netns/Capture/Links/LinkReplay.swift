@@ -6,14 +6,14 @@ import RaftTraces
 struct LinkReplay {
   private let timeline: SwitchTimeline
   private var tails: JitterTails
-  /// The last moment of the capture: what was on its way then is not lost.
+  /// The last moment of the capture: packets in flight then do not count as lost.
   private let end: Int64
   private var lines: [SwitchTimeline.SitePair: LinkLine] = [:]
   private var links: [Pair: LinkStatistics] = [:]
-  /// Packets of links with jitter, which is played again to know what the model says of it.
+  /// Packets of links with jitter, which is resampled to get the model's distribution.
   private var jittered: [Jittered] = []
 
-  /// How often jitter is played again, with other draws each time.
+  /// How many times jitter is resampled, with different draws each time.
   private static let plays = 16
 
   private struct Pair: Hashable, Comparable {
@@ -35,7 +35,7 @@ struct LinkReplay {
     var isOrdered: Bool
   }
 
-  /// What is to happen to a packet.
+  /// A packet's expected outcome.
   private enum Fate {
     /// It passes, but for the link's random losses.
     case passes

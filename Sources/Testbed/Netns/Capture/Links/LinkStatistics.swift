@@ -22,9 +22,9 @@ struct LinkStatistics {
   var expectedCopies = 0.0
   /// Packets that overtook another although the link keeps order.
   var overtakings = 0
-  /// How long packets were on their way, in nanoseconds.
+  /// The packets' transit times, in nanoseconds.
   var residences: [Int64] = []
-  /// How much longer they were on their way than the model says without jitter.
+  /// Their excess over the model's delay without jitter.
   var residuals: [Int64] = []
   /// The same by the model, jitter included, one list for each time that it was played; none without jitter.
   var played: [[Int64]] = []
@@ -38,7 +38,7 @@ struct LinkStatistics {
   /// The last exit of one of them.
   var lastExit = Int64.min
 
-  /// What a link is said to be.
+  /// A link's configured parameters.
   struct Configured: Hashable {
     var delay: TimeSpan
     var bandwidth: Bandwidth?

@@ -32,11 +32,11 @@ package struct SwitchHost: Hashable, Sendable {
 /// Words are separated by a space. Omitted link values default as in ``RaftNetworkModel/LinkModel/init(delay:)``;
 /// ``line`` writes all of them, so that a recorded command does not depend on the defaults.
 package enum SwitchCommand: Hashable, Sendable {
-  /// There is a host: `host <number> <endpoint> <site> <name>`. Said again of a number, it replaces what was said.
+  /// Declares a host, replacing any with the same number: `host <number> <endpoint> <site> <name>`.
   case host(SwitchHost)
-  /// The link between two sites is like this from now on, in one direction: `link <from site> <to site> <values>`.
+  /// Sets the link between two sites, in one direction: `link <from site> <to site> <values>`.
   case link(from: SiteID, to: SiteID, LinkModel)
-  /// Nothing passes from one endpoint to another any more, what is on its way included: `cut <from> <to>`.
+  /// Drops all packets from one endpoint to another, including those in flight: `cut <from> <to>`.
   case cut(from: EndpointID, to: EndpointID)
   /// Undoes a cut: `join <from> <to>`.
   case join(from: EndpointID, to: EndpointID)
@@ -44,7 +44,7 @@ package enum SwitchCommand: Hashable, Sendable {
   case origin(Int64)
   /// Forward from now on: `go`.
   case go
-  /// Say what went through: `count`.
+  /// Requests the counters: `count`.
   case count
 
   /// Parses a control command; nil if the line is malformed or describes an invalid link.
@@ -81,7 +81,7 @@ package enum SwitchCommand: Hashable, Sendable {
     }
   }
 
-  /// The order as a line, without a line feed; reading it gives the same order again.
+  /// The command as a line without a line feed, which parses back to the same command.
   package var line: String {
     switch self {
     case .host(let host):
