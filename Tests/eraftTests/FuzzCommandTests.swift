@@ -6,7 +6,7 @@ import Testing
 
 @testable import eraft
 
-/// One after the other: a process has one note of the seeds that are under way.
+/// Serialized, because a process has only one crash reporter for the seeds in progress.
 @Suite("eraft fuzz", .serialized)
 struct FuzzCommandTests {
   private func refusal(_ arguments: String...) -> CommandOutcome? {

@@ -173,7 +173,7 @@ import Testing
     #expect(try run.leftovers().isEmpty)
   }
 
-  /// A run that has to be ended; once one of its nodes stands still it is under way.
+  /// A run that must be interrupted; it is known to be in progress once one of its nodes is paused.
   private static let endless = """
     duration: 60s
     faults: [{at: 2s, pause: any, for: 50s}]

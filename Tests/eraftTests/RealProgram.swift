@@ -40,7 +40,7 @@ final class RealProgram {
     try process.run()
   }
 
-  /// The program, which is built beside the tests.
+  /// The program, which is built into the same directory as the tests.
   static var path: String {
     let own = try! FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
     return URL(fileURLWithPath: own).deletingLastPathComponent().appendingPathComponent("eraft").path
@@ -48,7 +48,7 @@ final class RealProgram {
 
   var pid: pid_t { process.processIdentifier }
 
-  /// Waits for its end; how it ended. All tests share as many threads as there are processors: it holds none of them up.
+  /// Waits for it to exit and returns its status, without blocking a thread of the pool that all tests share.
   func finish() async throws -> Int32 {
     while process.isRunning { try await Task.sleep(for: .milliseconds(20)) }
     return process.terminationStatus
@@ -62,7 +62,7 @@ final class RealProgram {
     try CSVReader<Row>.readAll(path: directory + "/" + Row.schema.file.name).rows
   }
 
-  /// All processes that work for the run: their commands, and whether they stand still.
+  /// All processes of the run: their commands, and whether they are stopped.
   func processes() throws -> [(command: String, stands: Bool)] {
     try FileManager.default.contentsOfDirectory(atPath: "/proc").compactMap { entry in
       guard Int(entry) != nil, let command = text(of: "/proc/\(entry)/cmdline"),
@@ -77,7 +77,7 @@ final class RealProgram {
     FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) }
   }
 
-  /// What is left of the run beside its traces.
+  /// What the run left behind, other than its traces.
   func leftovers() throws -> [String] {
     let path = directory + "/processes"
     return try processes().map(\.command) + (FileManager.default.fileExists(atPath: path) ? [path] : [])

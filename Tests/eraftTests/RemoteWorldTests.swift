@@ -38,7 +38,7 @@ import Testing
     #expect(line(of: attendant).hasPrefix("failed "))
     #expect(attendant.finish(within: .seconds(20)) == .exit(code: 0))
     #expect(!FileManager.default.fileExists(atPath: directory))
-    // It stood still, and was killed all the same.
+    // It was stopped, and was still killed.
     _ = sleeper.takeLines()
     #expect(sleeper.output == nil && sleeper.finish(within: .seconds(20)) == .signal(SIGKILL))
   }

@@ -27,7 +27,7 @@ struct ReportCommandTests {
     }
   }
 
-  @Test("An environment without the analysis beside it is passed over for the installed one")
+  @Test("A virtual environment without the analysis package is skipped in favour of the installed one")
   func passesOver() throws {
     let scratch = try Scratch()
     let found = Analysis.find(programDirectory: "/", workingDirectory: scratch.path, path: "/a:/b") {

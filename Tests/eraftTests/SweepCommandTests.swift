@@ -80,7 +80,7 @@ struct SweepCommandTests {
     #expect(try RunDirectory.verify("\(out)/2-seed-7").isEmpty)
   }
 
-  @Test("Nothing begins when any run is of no use")
+  @Test("No run starts if any is invalid")
   func validatesFirst() throws {
     let scratch = try Scratch()
     let out = "\(scratch.path)/runs"

@@ -114,7 +114,7 @@ struct SweepPlanTests {
     #expect(try [identity("\(out)/02-seed-2"), identity("\(out)/04-seed-4")] == kept)
     #expect(try sweep("--plan", out, "--gather").output.contains("missing: 1,3,5-10"))
 
-    // The run of a dropped value stays, and an outdated one is replaced rather than left beside the new one.
+    // The run of a dropped value stays, and an outdated one is replaced rather than kept with the new one.
     #expect(try sweep(spec, "--out", out, "--set", "sweep.seed=[4]", "--set", "duration=1s").code == .success)
     #expect(try runs(in: out) == ["02-seed-2", "1-seed-4"])
     #expect(try Manifest(directory: "\(out)/1-seed-4").spec.contains("duration: 1s"))
@@ -132,7 +132,7 @@ struct SweepPlanTests {
   }
 
   @Test(
-    "Of the files beside a policy, logs, plots and specs invalidate no run",
+    "Logs, plots and specs in a policy's folder do not invalidate runs",
     arguments: [
       ("sweep.log", false), ("policy.log", false), ("sweep.log.1", false), ("nohup.out", false), ("wider.yaml", false),
       ("notes.txt", false), ("cost.png", false), (".policy.py.swp", false), ("policy.py", true), ("helper.py", true),
@@ -174,7 +174,7 @@ struct SweepPlanTests {
     #expect(shown.contains("the rest here:  eraft sweep --plan '\(scratch.path)/it'\\''s here'\n"))
   }
 
-  @Test("What a killed task left is in nobody's way, and goes when all is complete")
+  @Test("The leftovers of a killed task block nothing, and are removed when the sweep completes")
   func leftovers() throws {
     let plan = path("plan")
     _ = try sweep(spec, "--plan", plan)

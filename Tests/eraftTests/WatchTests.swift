@@ -9,7 +9,7 @@ private let analysis = Analysis.find(
 
 @Suite("Runs that are watched", .enabled(if: analysis != nil, "make python installs the analysis"))
 struct WatchTests {
-  /// What a browser gets from the address that a program printed; nil while there is nobody.
+  /// What a browser gets from the address that a program printed; nil while no server listens.
   private func ask(_ program: RealProgram, for path: String) async throws -> String? {
     guard let place = program.text.firstMatch(of: /http:\/\/(127\.0\.0\.1:[0-9]+)\//)?.output.1 else { return nil }
     let script = """
@@ -58,7 +58,7 @@ struct WatchTests {
     let program = try RealProgram("duration: 600s", options: "--watch")
     try await program.wait { program.text.contains("http://127.0.0.1:") }
     #expect(try await ask(program, for: "/") == "running</strong>\n")
-    // Before somebody leads, the run has not begun.
+    // The run does not start until there is a leader.
     let elections = "\(program.directory)/elections.csv"
     try await program.wait { FileManager.default.contents(atPath: elections)?.split(separator: 10).count ?? 0 > 1 }
     kill(program.pid, SIGINT)

@@ -124,7 +124,7 @@ import Testing
     let digests = (pair.old.store.digest, pair.new.store.digest)
     #expect(pair.old.run(.reroute(.first, from: Self.one, to: Self.two)) == .done)
     #expect(pair.new.run(.reroute(GroupID(1), from: Self.one, to: Self.two)) == .done)
-    // While keys move nobody begins another move, nor one from a routing that is not in force, nor in another's name.
+    // During a move, a group rejects another move, a move from a stale routing, and a command for another group.
     #expect(pair.old.run(.reroute(.first, from: Self.two, to: three)) == .refused(at: Self.two.version))
     #expect(pair.new.run(.reroute(GroupID(1), from: Self.two, to: three)) == .refused(at: Self.two.version))
     #expect(pair.old.run(.reroute(GroupID(1), from: Self.two, to: three)) == .refused(at: Self.two.version))

@@ -49,7 +49,7 @@ struct SortedTableTests {
     }
   }
 
-  @Test("A list that grows at its front beside others takes no more room than one that grows at its end")
+  @Test("A list that grows at its front among other lists uses no more memory than one that grows at its end")
   func growth() {
     var table = SortedTable()
     for place in 0..<10_000 as Range<Int64> {

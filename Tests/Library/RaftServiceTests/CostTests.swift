@@ -31,7 +31,7 @@ struct CostTests {
 
   private static let command = [UInt8](repeating: 7, count: 136)
 
-  /// Has all clients write, and returns what one write took of the processors, in microseconds.
+  /// Runs writes from all clients, and returns the CPU time per write in microseconds.
   private func measure(_ write: @escaping @Sendable (_ client: Int, _ number: Int) async throws -> Void) async throws
     -> Double
   {

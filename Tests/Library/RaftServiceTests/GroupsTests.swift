@@ -30,14 +30,14 @@ struct GroupsTests {
     }
   }
 
-  @Test("Each has its own state, rests when nobody asks for anything, and is there when somebody does")
+  @Test("Each group has its own state, quiesces when idle, and wakes on a request")
   func rest() async throws {
     let group = try TestReplicas { $0.groups = Self.groups.count + 1 }
     #expect(try await note("first", in: group) { NodeID(UInt32($0 % 3 + 1)) } == [1])
     for node in [1, 2, 3] as [NodeID] { try await waitForQuiescence(of: node, in: group) }
     #expect(try await note("second", in: group) { NodeID(UInt32(($0 + 1) % 3 + 1)) } == [2])
     for node in [1, 2, 3] as [NodeID] { try await waitForQuiescence(of: node, in: group) }
-    // Whoever led them is gone: they wake and elect others.
+    // Their leader is gone: they wake and elect new ones.
     await group.stop(1)
     #expect(try await note("third", in: group) { NodeID(UInt32($0 % 2 + 2)) } == [3])
     group.start(1)

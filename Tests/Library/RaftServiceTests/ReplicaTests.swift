@@ -72,7 +72,7 @@ struct ReplicaTests {
     await group.stopAll()
   }
 
-  @Test("A newcomer that nobody reaches stays a learner, and costs the group nothing")
+  @Test("An unreachable new node stays a learner, and does not affect the group")
   func unreachable() async throws {
     let group = try TestReplicas(1)
     _ = try await group[1].submit("first", within: patient)
@@ -127,7 +127,7 @@ struct ReplicaTests {
     let nonsense: [UInt8] = try await group[1].submit([1, 2, 3], within: patient)
     #expect(nonsense.isEmpty)
 
-    // Nobody leads without a majority, so nothing is done; what the last leader still took in is uncertain.
+    // Without a majority there is no leader and nothing commits; what the last leader accepted has an unknown outcome.
     await group.stop(2)
     await group.stop(3)
     let late = await #expect(throws: ReplicaError.self) {

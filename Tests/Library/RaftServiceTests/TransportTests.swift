@@ -106,7 +106,7 @@ struct TransportTests {
 
   @Test("A group that has stopped leaves no descriptor behind")
   func descriptors() async throws {
-    // In a process of its own, where nobody else opens files.
+    // In a separate process, so that no other test opens files.
     await #expect(processExitsWith: .success) {
       func runOnce() async throws {
         let group = try replicas(over: UnixSockets())
@@ -132,7 +132,7 @@ struct TransportTests {
     let issuer = try CertificateAuthority(days: 1)
     try issuer.authority.write(toFile: "\(folder)/authority.pem", atomically: true, encoding: .utf8)
     for node in 1...3 {
-      // The third one has the certificate of somebody else.
+      // The third node has another node's certificate.
       let (certificate, key) = try issuer.make(node == 3 ? "node-4" : "node-\(node)")
       try certificate.write(toFile: "\(folder)/\(node).pem", atomically: true, encoding: .utf8)
       try key.write(toFile: "\(folder)/\(node).key", atomically: true, encoding: .utf8)

@@ -14,7 +14,7 @@ import Testing
     return settings
   }
 
-  /// Puts, appends and deletions over so many keys that the table has many parts.
+  /// Puts, appends and deletions over enough keys to split the table into many parts.
   func operation(_ number: UInt64) -> Operation {
     let key = Key("k\(number &* 7_919 % 1_000)")
     switch number % 5 {

@@ -77,7 +77,7 @@ import Testing
     group.elect(0)
     group.silent = [1, 2]
     group.ask(0, .get(key), sequence: 1)
-    // Without a quorum the leader steps down; whoever waits may ask somebody else, and never back to it.
+    // Without a quorum the leader steps down, and redirects waiting reads without naming itself.
     for _ in 0..<20 { group.advance(0, by: .milliseconds(200)) }
     #expect(group.outcomes(1) == [.redirect(to: nil)])
   }

@@ -44,7 +44,7 @@ import Testing
     Self.ask(&group, 0, .commit(.reroute(.first, from: Self.one, to: Self.one.adding(GroupID(5)))), 3)
     group.deliver()
     #expect(group.outcomes(3, client: 99) == [.sharded(.refused(at: Self.two.version))])
-    // Whoever loses office does not know what becomes of a command.
+    // A deposed leader does not know the outcome of its command.
     group.silent = [0]
     Self.ask(&group, 0, .commit(.release(Self.two.version)), 4)
     group.elect(1)
@@ -72,7 +72,7 @@ import Testing
     #expect(group.outcomes(14) == [.done(.value([2]))] && group.outcomes(15) == [.done(.stored)])
   }
 
-  @Test("What is under way when the key goes is refused, not served from what is left", arguments: TableKind.available)
+  @Test("A request in flight when its key moves is rejected, not served stale", arguments: TableKind.available)
   func underWay(in kind: TableKind) throws {
     var group = try ServerGroup(in: kind)
     group.elect(0)

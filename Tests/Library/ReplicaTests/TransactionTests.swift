@@ -10,7 +10,7 @@ import Testing
     .transaction(Transaction(Transaction.Call(command, arguments.map { Array($0.utf8) }), seed: 1))
   }
 
-  @Test("Keys expire by the leader's clock, at the same position everywhere, without anybody asking")
+  @Test("Keys expire by the leader's clock, at the same log position everywhere, without a request")
   func expiry() throws {
     var group = try ServerGroup()
     group.elect(0)
@@ -85,7 +85,7 @@ import Testing
     group.servers[0].timedOperationObstacle = nil
     group.ask(0, call(.lpush, "l", "x"), sequence: 4)
     group.deliver()
-    // From the first one on the group has them for good.
+    // After the first transaction, the group supports them permanently.
     group.servers[0].timedOperationObstacle = "node 2 is old"
     group.ask(0, call(.lpush, "l", "x"), sequence: 5)
     group.deliver()

@@ -37,7 +37,7 @@ struct CertificateTests {
     #expect(said.contains("Hostname mismatch"))
   }
 
-  /// Nodes know each other by these names: whoever could get another one's would be that one.
+  /// Nodes identify each other by these names, so a certificate with another node's name would allow impersonation.
   @Test(arguments: ["node-2.eraft", "admin.eraft", "ADMIN.eraft.", "a b", "a\nDNS.9 = admin.eraft", ""])
   func noHostGivesACertificateAnothersName(host: String) throws {
     let issuer = try CertificateAuthority(days: 1)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Where answers go, and what was passed on.
+/// The routing of replies, and the tracking of forwarded requests.
 struct ClientBookkeepingTests {
   private func begin(_ client: UInt64, _ node: NodeID, _ forwarding: inout Forwarding<Store>) -> SequenceNumber {
     let request = ClientRequest(sessionless: .delete(Key("k")), consistency: .linearizable)

@@ -158,7 +158,7 @@ import Testing
   @Test func aRestartedMemberWaitsUntilTheConnectionOfBeforeHasEnded() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
-    // Its machine lost power: nobody ended the connection, and nobody answers on it. Earlier versions say less of themselves.
+    // Its machine lost power: the connection stays open but is silent. Earlier versions send less in the handshake.
     for before in [1, nil] as [UInt64?] {
       let dead = try await member(before, of: group, isAlive: false)
       try await eventually("the member is not taken") { dead.isReady }

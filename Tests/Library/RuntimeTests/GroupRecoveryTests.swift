@@ -12,7 +12,7 @@ import Testing
 @testable import RaftNodeHarness
 @testable import RaftRuntime
 
-/// Groups that lost their majority for good.
+/// Groups that have permanently lost their majority.
 @Suite(.serialized) struct GroupRecoveryTests {
   private static let all = [1, 2, 3].map { NodeID($0) }
 
@@ -101,7 +101,7 @@ import Testing
       performing: { try GroupRecovery(files: [files[0]], answers: [], format: NodeFile.self) })
     let recovery = try GroupRecovery(files: files, answers: [], format: NodeFile.self)
     #expect(recovery.best.node == leader && recovery.lost == [lost])
-    // Whoever holds the plan keeps the nodes from starting.
+    // While the plan exists, the nodes cannot start.
     await #expect(throws: NodeRefusal.self) { try await group.start(behind, .voter) }
     try recovery.carryOut()
     #expect(try InterruptedRecovery(at: files, format: NodeFile.self) == nil)

@@ -8,7 +8,7 @@ import Testing
 
 @testable import RaftRuntime
 
-/// How exactly a node keeps the delay of an emulated link; the figures are printed, and stand in the documentation.
+/// How accurately a node emulates a link's delay. The results are printed, and quoted in the documentation.
 @Suite struct LinkAccuracyTests {
   /// The delays of the links from the first node to the others.
   static let delays: [Int64] = [1, 10, 50, 110]

@@ -36,7 +36,7 @@ import Testing
     await group.stopAll()
   }
 
-  /// Proposes a change to whoever leads, again as long as an earlier change keeps it from being taken.
+  /// Proposes a change to the current leader, and retries while an earlier change blocks it.
   private func propose(_ steps: [ConfigurationChange.Step], in group: TestGroup) async throws {
     try await eventually("the change is not taken") {
       let leader = try await group.leader()

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Writes that reach an observer: it passes them on to the leader, for clients of either protocol.
+/// Writes that reach an observer: it forwards them to the leader, for clients of either protocol.
 @Suite(.serialized) struct ObserverWriteTests {
   private let observer = NodeID(11)
 

@@ -68,7 +68,7 @@ import Testing
     let first = try RESPClient(group.clients(of: NodeID(11)))
     try await eventually("the observer does not answer") { (try? first.ask("GET", "a")) == .bulk(nil) }
     #expect(try await group.ask(.retire, of: NodeID(11)) == .done)
-    // The observer is to go and takes nobody new; who is there is told so, and stays connected.
+    // The retiring observer accepts no new clients; existing ones get an error and stay connected.
     let second = try RESPClient(group.clients(of: NodeID(11)))
     #expect(second.isClosedByServer())
     #expect(try first.ask("PING") == .status("PONG"))
@@ -79,7 +79,7 @@ import Testing
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let wiped = NodeID(leader.rawValue % 3 + 1)
-    // Nobody can tell other storage from the first that it ever hears of.
+    // Peers can detect replaced storage only if they have seen the original.
     try await eventually("the node does not follow") { try await group.status(of: wiped).lastIndex > .zero }
     await group.stop(wiped)
     try group.removeData(of: wiped)

@@ -86,7 +86,7 @@ import Testing
     #expect(rounds.filter { $0 != 1_000 } == Array(1...UInt64(count)))
   }
 
-  /// The rounds of so many messages with entries and of a heartbeat that is sent when the system takes no more, as they come.
+  /// The rounds, in arrival order, of `count` appends and of a heartbeat that is sent while the socket buffer is full.
   private static func roundsOfSlowFollower(_ count: Int) async throws -> [UInt64] {
     let peer = try SlowPeer(NodeID(2))
     let group = TestGroup()
@@ -95,7 +95,7 @@ import Testing
         KnownNode(node: NodeID(1), role: .voter, address: configuration.listen),
         KnownNode(node: NodeID(2), role: .voter, address: peer.address),
       ]
-      // Nobody campaigns while the test lasts.
+      // No node campaigns during the test.
       configuration.group.raft.electionTimeout = .seconds(60)...(.seconds(61))
     }
     let host = node.host
@@ -198,7 +198,7 @@ private final class SlowPeer: @unchecked Sendable {
     guard send(connection, answer, answer.count, 0) == answer.count else { throw TestProblem("cannot answer") }
   }
 
-  /// Reads messages until there are so many; the rounds that they bear.
+  /// Reads `count` messages, and returns their rounds.
   func rounds(_ count: Int) throws -> [UInt64] {
     var frames = Frames()
     var bytes = [UInt8](repeating: 0, count: 1 << 18)

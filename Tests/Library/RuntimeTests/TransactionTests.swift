@@ -36,7 +36,7 @@ import Testing
     #expect(replies[2].isError("runs an older one") && replies[5] == .array([.bulk(nil)]))
     #expect(try await group.ownStatus(of: leader).lastIndex == before)
     #expect(try client.ask("SET", "k", "v", "KEEPTTL", "GET") == .bulk(nil))
-    // A follower that takes the leader for an older node does not pass on what that would not understand.
+    // A follower that believes the leader is older does not forward commands that it would not understand.
     try await pretend(group, other, takes: leader, for: ProtocolVersion(1))
     let second = try RESPClient(group.clients(of: other))
     #expect(try second.ask("LPUSH", "l", "x").isError("the leader, node \(leader.rawValue), runs an older version"))

@@ -49,7 +49,7 @@ import Testing
       ChannelError.eof, ChannelError.ioOnClosedChannel, SocketAddressError.unsupported, TestProblem("unknown"),
     ]
     for error in errors { #expect(Self.isForPeople(TransportErrorText.words(error)), "\(error)") }
-    // A port that nobody listens on.
+    // A port without a listener.
     let address = NetworkAddress(host: "127.0.0.1", port: try FreePort.next())
     let administrator = try Administrator(of: ClusterID(high: 1, low: 2), tls: nil)
     let error = await #expect(throws: AdministrationError.self) { try await administrator.ask(.status, of: address) }

@@ -96,7 +96,7 @@ private struct CrashTrial {
         starts += 1
         if recovered.discarded != nil { discarded += 1 }
       } catch {
-        // The power failed during the start. It may have made durable what nobody was told of, and no more.
+        // The power failed during start-up. At most, that made unacknowledged writes durable.
         guard case .file(let failure) = error, failure.reason == .powerLost else { throw error }
         crashes += 1
         files = DefectiveFiles(files.base.afterPowerLoss(.none, &random))

@@ -50,7 +50,7 @@ import Testing
       try log.append(save)
       #expect(try log.flush().snapshot?.description == Self.description)
       #expect(!(try names(path).contains { $0.hasPrefix(FileName.draft) }))
-      // The next one takes its place; whoever is being given this one can read on.
+      // The next snapshot replaces it; an open reader of this one can continue.
       var next = try snapshot(of: 5_000, in: directory).save
       next.description.last.index = LogIndex(4)
       try log.append(next)
@@ -79,7 +79,7 @@ import Testing
         content.stored != nil && recovered.state.snapshot == Self.description && recovered.state.entries.count == 1)
       #expect(try content.joined == bytes)
 
-      // What the disk spoils later is found by whoever reads it.
+      // Later disk corruption is detected on read.
       let files = try DiskFiles(existing: path)
       let name = try #require(try names(path).first { SnapshotFile.number($0) != nil })
       try files.writeAllForTest([bytes[9 << 20] ^ 1], name, at: 9 << 20)

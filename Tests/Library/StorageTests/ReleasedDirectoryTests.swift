@@ -16,7 +16,7 @@ import Testing
     return life.model
   }
 
-  /// Several segments; a snapshot and the log after it; a loss of power in the middle of a write.
+  /// Several segments; a snapshot and the log after it; a power loss in the middle of a write.
   @Test(arguments: ["segments", "snapshot", "torn"]) func aDirectoryOpensWholeAndGoesOn(name: String) throws {
     let expected = try String(contentsOfFile: "\(Self.folder)/\(name).txt", encoding: .utf8)
     try DirectoryTests.withDirectory { path in

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Volatile files: a killed process loses what a loss of power would") struct VolatileFilesTests {
+@Suite("Volatile files: a killed process loses what a power loss would") struct VolatileFilesTests {
   /// The same directory twice: on a real disk that is held back, and in memory.
   private struct Twins {
     var real: VolatileFiles

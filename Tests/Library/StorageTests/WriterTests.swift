@@ -93,7 +93,7 @@ private final class Reports: Sendable {
     var base = try Member.setUp(DefectiveFiles()).base
     let probe = try Member.open(DefectiveFiles(base)).log
     let spent = probe.files.base.operations
-    // A spare is made, allocated and synchronised, then a batch written: its synchronisation fails.
+    // A spare is created, allocated and fsynced, then a batch is written, whose fsync fails.
     base.faults = [(at: spent + 4, fault: .failure)]
     let log = try Member.open(DefectiveFiles(base)).log
     let reports = Reports()

@@ -33,7 +33,7 @@ import Testing
     }
   }
 
-  @Test("Greetings and enlistments as earlier versions write them are understood")
+  @Test("Handshakes and enlistments of earlier versions are decoded")
   func earlierGreetings() throws {
     for (kind, added) in [(FrameKind.hello, 17), (.helloReply, 17), (.enlistment, 37), (.enlistmentAnswer, 9)] {
       let bytes = [UInt8](hexadecimal: try #require(GoldenFrames.bytes[kind]))

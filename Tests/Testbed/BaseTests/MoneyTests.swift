@@ -29,7 +29,7 @@ struct MoneyTests {
     #expect(HourlyRate(nanoUSDPerHour: 1_001).microUSDPerHour == 2 && HourlyRate.microUSD(2).microUSDPerHour == 2)
   }
 
-  @Test("Numbers with so many decimals are written and read alike", arguments: [Int64.min + 1, -1, 0, 7, 1_500, .max])
+  @Test("Fixed-point numbers round-trip through text", arguments: [Int64.min + 1, -1, 0, 7, 1_500, .max])
   func fixedPoint(value: Int64) {
     for decimals in [0, 1, 3, 9] {
       let text = FixedDecimals.text(value, decimals: decimals)

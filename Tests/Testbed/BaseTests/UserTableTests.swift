@@ -165,7 +165,7 @@ struct UserTableTests {
     #expect(read("at_s,usd_per_hour,note\n0,1,\"\(long)").hasPrefix("line 2: found an unterminated quote"))
   }
 
-  @Test("Columns that nobody asked for are known")
+  @Test("Unused columns are reported")
   func ignored() throws {
     let table = try UserTable(UserText("note,at_s,,usd_per_hour,Remarks\n".utf8), needs: [[Column.seconds], [.price]])
     #expect(table.ignored == ["note", "Remarks"])

@@ -274,7 +274,7 @@ import Testing
   }
 }
 
-/// What a file has is said to whoever asks for something else.
+/// A request for prices that a file lacks is told which ones it has.
 @Suite struct PriceWishTests {
   private static let history = SpotPriceHistory(
     [

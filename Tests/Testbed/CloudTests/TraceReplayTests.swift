@@ -189,7 +189,7 @@ import Testing
     #expect(markets.advance(to: .at(299)).filter { $0.kind == .launched }.count == 2)
   }
 
-  @Test("Whoever asked for one instance alone learnt nothing of a second")
+  @Test("An availability trace of one instance does not limit the capacity to one")
   func oneAvailable() throws {
     let capacity = TraceReplay.capacity(ofAvailability: steps([(0, 1), (60, 0)], period: 90))
     #expect(capacity == steps([(0, TraceReplay.mostInstances), (60, 0)], period: 90))

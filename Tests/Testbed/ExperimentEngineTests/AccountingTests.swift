@@ -174,7 +174,7 @@ import Testing
           .observer, group: GroupID(0),
           at: Placement(site: SiteID(0), instance: InstanceTypeName(type), market: .onDemand))
       } + [
-        // Nobody offers the members' type on the spot market.
+        // The members' instance type has no spot market.
         .hire(
           .observer, group: GroupID(0),
           at: Placement(site: SiteID(0), instance: InstanceTypeName("m5.large"), market: .spot))

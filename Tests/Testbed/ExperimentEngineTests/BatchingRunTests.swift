@@ -27,7 +27,7 @@ import Testing
     return (latencies.sorted(), try rows(TrafficRow.self, outcome).reduce(0) { $0 + $1.counters.messagesOut })
   }
 
-  @Test("Clients that ask again at once come to share one synchronisation") func closedLoop() throws {
+  @Test("Closed-loop clients converge on sharing one fsync") func closedLoop() throws {
     let load = "mix: {update: 1}, clients: 16"
     let (plain, batched) = (try run(load, "write_batch: 0s"), try run(load, "write_batch: 5ms"))
     let alone = try run("mix: {update: 1}, clients: 1", "write_batch: 5ms").latencies.last!
@@ -37,7 +37,7 @@ import Testing
   }
 
   @Test(
-    "Under a load that does not depend on answers hardly anybody waits for more than the batch before",
+    "Under an open-loop load almost no write waits for more than the previous batch",
     arguments: [300, 3_000])
   func openLoop(rate: Int) throws {
     let latencies = try run("mix: {update: 1}, rate: \(rate)/s", "write_batch: 5ms").latencies
@@ -45,7 +45,7 @@ import Testing
     #expect(latencies[latencies.count * 99 / 100] < .microseconds(2_850))
   }
 
-  @Test("A steady load that is taken for a crowd is later by the interval at most") func steadyCrowd() throws {
+  @Test("Group commit delays a steady load by at most the batch interval") func steadyCrowd() throws {
     let load = "mix: {update: 1}, rate: 15000/s"
     let (plain, batched) = (try run(load, "write_batch: 0s").latencies, try run(load, "write_batch: 5ms").latencies)
     try #require(batched[batched.count / 2] > plain.last! + .microseconds(500), "it is not taken for a crowd")

@@ -77,7 +77,7 @@ import Testing
       ])
   }
 
-  @Test("The bill of an instance that a fault takes ends when the fault strikes")
+  @Test("Billing of an instance that a fault terminates ends when the fault is injected")
   func bills() throws {
     let scratch = try Scratch()
     let outcome = try run(

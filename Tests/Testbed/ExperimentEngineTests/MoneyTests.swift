@@ -54,7 +54,7 @@ import Testing
     #expect(try total(outcome) == 84_000_000)
   }
 
-  @Test("From the bill's lives and the prices anybody can work out what instances cost", arguments: [false, true])
+  @Test("Instance costs can be recomputed from the billed lifetimes and the prices", arguments: [false, true])
   func prices(isHourly: Bool) throws {
     let scratch = try Scratch()
     let outcome = try run(

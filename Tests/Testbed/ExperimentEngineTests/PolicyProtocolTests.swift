@@ -155,7 +155,7 @@ final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {
     #expect(markets(at: 300) == ["on-demand"] && markets(at: 850) == ["on-demand"] && markets(at: 1_750) == ["spot"])
   }
 
-  @Test("A command is found beside its spec, and its observations, replies and standard error are recorded")
+  @Test("A command is found next to its spec, and its observations, replies and standard error are recorded")
   func recording() throws {
     let scratch = try Scratch()
     try "while read -r line; do echo thinking >&2; echo '[]'; done; echo bye >&2"

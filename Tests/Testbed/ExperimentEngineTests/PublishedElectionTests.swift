@@ -24,8 +24,8 @@ import Testing
     return elections.map { Double($0.leaderless.nanoseconds) / 1e6 }.sorted()
   }
 
-  /// The published median is missed by far, see docs/model.md. But candidates that restart their timers when they are
-  /// rejected stay in lock-step, and elect nobody in the whole run.
+  /// The result is far from the published median; see docs/model.md. But candidates that restart their timers when they
+  /// are rejected stay in lock-step, and elect no leader in the whole run.
   @Test("5 ms of randomness are enough to elect leaders")
   func narrowRange() throws {
     let times = try downtimes("lan") {

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What a whole run says of itself, held against its raw rows.
+/// Compares a run's reported metrics with its raw rows.
 @Suite struct RunFiguresTests {
   private func spec(_ more: String, duration: String = "10s", seed: UInt64 = 1) throws -> ExperimentSpec {
     try SpecLoader.parse(

@@ -87,7 +87,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     #expect(try !Manifest(directory: outcome.directory).isComplete)
   }
 
-  /// What was under way when the run ended may have been seen by others, so it belongs to the history.
+  /// Operations in flight when the run ended may have been observed by others, so they belong to the history.
   @Test func aRunThatIsInterruptedAnywhereIsLinearizable() throws {
     let scratch = try Scratch()
     let spec = try SpecLoader.parse(

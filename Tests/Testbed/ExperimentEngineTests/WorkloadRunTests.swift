@@ -75,7 +75,7 @@ import Testing
     }
   }
 
-  /// Whoever has nothing but the file knows what the keys held.
+  /// The history file alone gives the keys' initial values.
   @Test func aHistoryTellsWhatKeysHeldAtTheStart() throws {
     let scratch = try Scratch()
     let outcome = try Self.run("{mix: ycsb-a, rate: 200/s, keys: {count: 100}}", in: scratch)

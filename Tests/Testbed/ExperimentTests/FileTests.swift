@@ -55,7 +55,7 @@ struct FileTests {
     }
   }
 
-  @Test("matrices and rate traces beside the spec are read, and written back without the files")
+  @Test("matrices and rate traces next to the spec are read, and written back without the files")
   func companions() throws {
     let spec = Samples.minimal(with: "links: {matrix: rtt.csv}\n")
       .replacing("rate: 100/s", with: "trace: load.csv")

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RaftExperiment
 
-@Suite("Specs that nobody meant")
+@Suite("Fuzzed specs")
 struct FuzzTests {
   /// `ERAFT_FUZZ_ROUNDS` sets how many specs are tried for each seed.
   @Test("a mangled quickstart gives a spec or errors, never a crash", arguments: 0..<8)

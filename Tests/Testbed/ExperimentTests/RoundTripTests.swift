@@ -151,7 +151,7 @@ struct RoundTripTests {
     #expect(patch.selections(sites: spec.sites) == [.from([a], to: [c]), .from([b], to: [c]), .from([c], to: [a, b])])
   }
 
-  @Test("repeated faults strike at their times")
+  @Test("repeated faults are injected at their times")
   func times() throws {
     let spec = try SpecLoader.parse(Self.everything).spec
     #expect(spec.faults[1].times(within: spec.duration) == [.seconds(2), .seconds(22), .seconds(42)])

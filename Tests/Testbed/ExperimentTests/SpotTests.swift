@@ -112,7 +112,7 @@ struct SpotTests {
       ])
   }
 
-  @Test("availability of several instances is a capacity, beside sites where one alone was asked for")
+  @Test("availability of several instances is a capacity, and mixes with single-instance traces of other sites")
   func severalAvailable() throws {
     let spec = try loadAgain(
       "revocation: {model: trace, replays: availability, file: {us-east-1: four.json, us-west-2: zone.json}, repeats: true}"
@@ -130,7 +130,7 @@ struct SpotTests {
     #expect(spec.revocation(at: "us-west-2").base == .trace(.counts(try #require(any), .capacity)))
   }
 
-  @Test("whoever asks a history for what it lacks is told what it has")
+  @Test("the error for prices that a history lacks lists those that it has")
   func missingPrices() {
     let holdings =
       "type m3.medium; product Linux/UNIX; zones us-east-1b, us-east-1c, us-west-2a; from 2016-04-25T00:00:00Z to "

@@ -89,7 +89,7 @@ struct SweepTests {
     #expect(found.first?.hasPrefix(problem) == true, "\(found)")
   }
 
-  @Test("all runs are held against the spec before any begins: a bad value is named with its place and key")
+  @Test("all runs are validated before any starts: a bad value is reported with its location and key")
   func badValues() {
     #expect(
       Self.problems("sweep: {seed: 1..3, group.heartbeat: [50ms, -5ms]}") == [

@@ -25,7 +25,7 @@ struct CampaignTests {
     #expect(last.seeds == 3)
   }
 
-  @Test("A campaign stops after so many failures, and lists them in order")
+  @Test("A campaign stops at its failure limit, and lists the failures in order")
   func failures() throws {
     let variant = try #require(FuzzMutant.named("votes-always-granted"))
     var campaign = FuzzCampaign(seeds: 1...10_000, profile: .standard, variant: variant, jobs: 2)
@@ -47,7 +47,7 @@ struct CampaignTests {
 }
 
 #if Mutants
-  @Suite("Known-bad variants")
+  @Suite("Mutants")
   struct VariantTests {
     /// Variants that a few seeds find; the others are found by `eraft fuzz --mutants` in a release build.
     static let quick = [

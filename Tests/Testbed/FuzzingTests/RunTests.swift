@@ -76,7 +76,7 @@ struct RunTests {
   @Test("Leaving a fault out does not change what the others draw")
   func independence() throws {
     var plan = try FuzzPlan.draw(seed: 11, profile: .standard)
-    // Before anybody leads, so that whom they meet is drawn and nothing else.
+    // Before the first election, so that the targets depend only on the random draw.
     plan.faults = (0..<3).map { number in
       PlannedFault(number: number, at: .zero + .milliseconds(Int64(number + 1)), span: .seconds(1), kind: .skewClock)
     }

@@ -58,7 +58,7 @@ struct SharedBandwidthTests {
     #expect(arrivals(of: [shaper]) == [[50, 60, 70, 80]])
   }
 
-  /// With a turn for each frame, the follower that got the smaller batches fell behind for good and the other made the quorum.
+  /// With per-frame round robin, the follower with smaller batches lagged permanently and the other formed the quorum.
   @Test func sendersGetEqualBytesWhateverTheSizeOfTheirFrames() throws {
     let reservations = try LinkReservations(siteCount: 3, path: nil)
     var (large, small) = try (sender(reservations), sender(reservations))

@@ -12,7 +12,7 @@ struct LegalityTests {
 
   static let observer = Action.hire(.observer, group: Sample.shard, at: Sample.placement(0))
 
-  @Test("One change of voters or leadership a group and epoch is allowed, none while one is under way")
+  @Test("One change of voters or leadership is allowed per group and epoch, and none while one is in progress")
   func onlyOneChange() {
     let sample = Sample()
     let actions: [Action] = [

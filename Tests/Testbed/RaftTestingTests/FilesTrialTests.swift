@@ -37,7 +37,7 @@ private struct VeiledFiles: LogFiles {
 }
 
 @Suite("Files of a user's own for logs") struct FilesTrialTests {
-  @Test("A log on sound files survives a loss of power in every operation")
+  @Test("A log on correct files survives a power loss in every operation")
   func sound() throws {
     #expect(try FilesTrial { VeiledFiles(disk: $0) }.run(seeds: 1...3) > 150)
   }

@@ -85,7 +85,7 @@ private final class Line: Sendable {
   }
 }
 
-/// What is put in comes out in order; whoever puts waits for room.
+/// A bounded FIFO queue; the producer waits for free space.
 private final class Queue<Element: Sendable>: Sendable {
   private struct State {
     var elements: [Element] = []
@@ -121,7 +121,7 @@ private final class Queue<Element: Sendable>: Sendable {
   private func once<Result: Sendable>(_ attempt: (inout State) -> Result?) async -> Result {
     while true {
       if let result = state.withLock({ attempt(&$0) }) { return result }
-      // Nobody waits for a cancelled call any more.
+      // A cancelled call is no longer awaited.
       if Task.isCancelled { close() }
       try? await Task.sleep(for: .milliseconds(1))
     }

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Whoever was away, or is new, gets what it lacks while clients write on, and nobody else suffers from that.
+/// A returning or new member catches up while clients keep writing, without affecting the others.
 @Suite("Catching up") struct CatchingUpTests {
   /// The entries that members lack at most that are 200 ms away and keep up.
   static let usualLag = 200

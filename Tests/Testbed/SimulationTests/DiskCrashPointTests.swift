@@ -34,7 +34,7 @@ import Testing
     #expect(counts.crashesAfterWrite == (point == .afterWrite ? 1 : 0))
     #expect(counts.crashesBeforeMessages == (point == .beforeMessages ? 1 : 0))
 
-    // One entry was sent to it: it is on the medium or not, the node knows or not, and nobody heard of it.
+    // One entry was sent to it. It may be on disk, and the node may know that, but no ack was sent.
     let (after, heard, late) = (
       simulation.contents(node), simulation.node(node).durableIndex, simulation.node(leader).commitIndex
     )

@@ -51,7 +51,7 @@ import Testing
     #expect(failure?.description.hasPrefix("\(record) is damaged: its checksum is 0x") == true)
     let total = simulation.diskFaultCounts
     #expect(total.corruptionsDetected == 1)
-    // It stays down for good, and the others do without it.
+    // It stays down permanently, and the others continue without it.
     let again = simulation.restart(node)
     simulation.drain()
     let (violation, agree) = (simulation.violation, simulation.replicasAgree())

@@ -93,7 +93,7 @@ import Testing
     simulation.drain()
     let (counts, violation, agree) = (simulation.storageCounts, simulation.violation, simulation.replicasAgree())
     #expect(counts.snapshotsContinued > 5 && counts.snapshotsPlaced > 5 && violation == nil && agree)
-    // Nothing is left half done, though nobody writes any more.
+    // Nothing is left half done, although the writes have stopped.
     for slot in 0..<3 {
       let isStaging = simulation.machines[slot].disk.hasWork
       #expect(!isStaging)

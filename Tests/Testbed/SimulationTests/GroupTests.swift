@@ -68,7 +68,7 @@ import Testing
     }
   }
 
-  @Test("A group that is removed is gone for good, and its leader is lost to that; the first group stays")
+  @Test("A group's removal is permanent and is the cause of its leader loss; the first group stays")
   func removal() throws {
     var simulation = try Self.several(further: 2)
     simulation.run(until: simulation.now + .seconds(5))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Everything that can go wrong with disks, at random, while at most two of five members are lost for good.
+/// Random disk faults of every kind, with at most two of five members lost permanently.
 @Suite("Disks at random") struct RandomDiskFaultTests {
   struct Outcome {
     var violation: String?
@@ -67,7 +67,7 @@ import Testing
     }
   }
 
-  /// Whoever can run again does, without orders to crash; then the group has time to agree.
+  /// Restarts every node that can run, with no crash points armed; then gives the group time to converge.
   private static func settle(_ simulation: inout Simulation) {
     for node in nodes {
       simulation.slowDisk(node, by: .zero)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftSimulation
 
-@Suite("Network cards, processors and disks are booked when they work") struct SimulatedNICTests {
+@Suite("NICs, CPUs and disks are charged when they are busy") struct SimulatedNICTests {
   /// A machine that sends a megabyte in a second.
   static let slow = MachineModel(
     name: "slow", cpuPerTurn: .microseconds(20), cpuPerMessage: .microseconds(5), cpuPerKibibyte: .microseconds(1),
@@ -54,7 +54,7 @@ import Testing
     var sum = Array(repeating: MachineCounters(), count: 3)
     let window = TimeSpan.milliseconds(137)
     for round in 0..<60 {
-      // What stands still, or is down, does nothing.
+      // A paused or crashed node does no work.
       if round == 20 { simulation.pause(leader) }
       if round == 22 { simulation.resume(leader) }
       if round == 45 { simulation.crash(leader) }
@@ -95,7 +95,7 @@ import Testing
   }
 
   @Test func aMachineThatStandsStillDoesNoWorkAndEndsItLater() throws {
-    // Every operation takes 10 ms, so that there is always a turn under way.
+    // Every operation takes 10 ms, so that a turn is always in progress.
     var machine = Self.slow
     machine.cpuPerOperation = .milliseconds(10)
     var simulation = try makeGroup(machine: machine)

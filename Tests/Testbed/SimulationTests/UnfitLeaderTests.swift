@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// What becomes of a group whose leader's disk is nearly full or stands still, under load and with every step checked.
+/// A group whose leader's disk is nearly full or stalled, under load and with every step checked.
 @Suite("Leaders whose disks take no writes") struct UnfitLeaderTests {
   enum PlannedFault: CaseIterable { case full, stalled }
 
@@ -20,7 +20,7 @@ import Testing
     case .full: simulation.fillDisk(leader, true)
     case .stalled: simulation.stallDisk(leader, true)
     }
-    // A disk without room is known of at once, one that stands still after two long election timeouts.
+    // A full disk is detected immediately, a stalled one after two maximum election timeouts.
     let timeout =
       trouble == .full ? TimeSpan.milliseconds(500) : Settings().electionTimeout.upperBound * 2 + .seconds(1)
     simulation.run(until: simulation.now + timeout)

@@ -14,7 +14,7 @@ import Testing
 
   /// A made-up run, in whole milliseconds.
   private struct Run {
-    /// Who leads from when to when; in between nobody does.
+    /// Each leader's tenure; in between there is no leader.
     var reigns: [(node: Int, start: Double, end: Double)] = []
     var operations: [OperationRecord] = []
   }
@@ -90,7 +90,7 @@ import Testing
   private func outages(_ run: Run, _ kind: OutageKind) -> [[Double]] {
     let operations = run.operations.filter { $0.kind.isRead == (kind == .read) }
     func milliseconds(_ instant: Instant) -> Int { Int(instant.nanoseconds / 1_000_000) }
-    // isWaiting[t]: somebody waits during the millisecond that begins at t.
+    // isWaiting[t]: a client waits during the millisecond that begins at t.
     var isWaiting = [Bool](repeating: false, count: Int(Self.length))
     for operation in operations {
       for moment in milliseconds(operation.intended)..<milliseconds(operation.ended) { isWaiting[moment] = true }

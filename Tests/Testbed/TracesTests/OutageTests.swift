@@ -24,7 +24,7 @@ import Testing
     return found.map { [$0.start.seconds * 1e3, $0.end.seconds * 1e3] }
   }
 
-  /// The leader crashes; whoever asks then is served soon after the next one is there, and who asked before only later.
+  /// The leader crashes. New requests are served soon after the next election, and earlier ones only later.
   @Test func whoWaitedThroughAnOutageAndEndsAfterItCounts() {
     let waits = [
       Wait(intended: 4_990, ended: 5_000), Wait(intended: 6_900, ended: 7_000), Wait(intended: 6_990, ended: 7_010),

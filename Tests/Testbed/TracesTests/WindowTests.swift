@@ -70,7 +70,7 @@ import Testing
     #expect(try summary.goodput(of: #require(summary.total)) == Rate(thousandths: 1_000))
   }
 
-  /// What is still under way when the load ends may take long, and nothing more is asked for meanwhile.
+  /// Operations in flight when the load ends may take long, and no new ones are issued meanwhile.
   @Test(arguments: [(21_000.0, Int64(9_000)), (8_000, 7_000)])
   func goodputIsThatOfTheLoad(end: Double, measured: Int64) throws {
     let settings = try RecorderSettings(warmup: .seconds(1), load: .seconds(10))

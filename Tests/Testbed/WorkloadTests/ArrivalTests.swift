@@ -90,7 +90,7 @@ struct ArrivalTests {
     }
     #expect(try rates("time_s,path\n0.1,/a\n1.5,/a\n0.7,/b\n4.2,/c") == [[0, 2], [1, 1], [2, 0], [4, 1], [5, 0]])
     #expect(try rates("time\n2025-01-01 10:00\n2025-01-01 10:01") == [[0, 1 / 60.0], [60, 1 / 60.0], [120, 0]])
-    // Numbers beside irregular times describe requests, and beside regular ones they are the load.
+    // With irregular times each row is a request; with regular times the numbers are the load.
     let irregular = (0..<200).map { "\(Double($0 * $0) / 100),512" }.joined(separator: "\n")
     #expect(try rates("time_s,bytes\n" + irregular).reduce(0) { $0 + $1[1] } == 200)
     let regular = (0..<200).map { "\($0 * 300 + $0 % 3),512" }.joined(separator: "\n")

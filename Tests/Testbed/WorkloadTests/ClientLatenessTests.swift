@@ -29,7 +29,7 @@ import Testing
     #expect(world.records.count > 100 && world.records.allSatisfy { $0.isOK && $0.server == NodeID(1) })
   }
 
-  @Test("A late answer to the operation under way ends it, and its server is asked again")
+  @Test("A late reply completes the operation in flight, and its server is used again")
   func lateForTheAttempt() throws {
     var world = try Self.world(stop: .milliseconds(151))
     world.run(until: .distantFuture) { send, now in
@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test(
-    "A late refusal of an earlier attempt changes nothing about the one under way",
+    "A late rejection of an earlier attempt does not affect the one in flight",
     arguments: [.busy, .redirect(to: NodeID(2)), .redirect(to: nil), .unknown(leader: nil)] as [ClientReply.Outcome])
   func lateRefusal(_ refusal: ClientReply.Outcome) throws {
     var world = try Self.world(.writeOnly, stop: .milliseconds(1))
@@ -73,7 +73,7 @@ import Testing
     }
   }
 
-  @Test("An attempt that the operation's deadline cuts short is not held against the server")
+  @Test("An attempt that the operation's deadline cuts short does not penalise the server")
   func cutShort() throws {
     var world = try Self.world(stop: .milliseconds(400)) { $0.operationDeadline = .milliseconds(150) }
     world.run(until: .distantFuture) { send, _ in

@@ -106,7 +106,7 @@ struct ClientLoadTests {
     #expect(world.records.allSatisfy { $0.ended < milliseconds(3_010) || $0.intended < milliseconds(3_000) })
   }
 
-  @Test("A stop at any time lets what is under way end")
+  @Test("A stop at any time lets the operations in flight finish")
   func stopsEarly() throws {
     var world = World(try clients([phase(.ycsbA, .poisson(rate: 1_000))]))
     world.run(until: milliseconds(500), prompt)
@@ -117,7 +117,7 @@ struct ClientLoadTests {
     #expect(world.clients.nextDeadline == .distantFuture)
   }
 
-  @Test("Abandoned clients account for everything that was under way or waiting, and begin nothing")
+  @Test("Abandoned clients account for all in-flight and queued operations, and start no more")
   func abandoned() throws {
     var world = World(try clients([phase(.ycsbA, .poisson(rate: 1_000))]))
     world.run(until: milliseconds(500)) { _, _ in .silence }

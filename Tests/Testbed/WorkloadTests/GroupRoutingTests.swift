@@ -76,7 +76,7 @@ import Testing
         ? prompt(send, .zero) : .answer(.moved(Self.router), after: .milliseconds(10))
     }
     #expect(world.records.allSatisfy(\.isOK) && world.clients.routes.router == Self.router)
-    // Only what was under way when the routing was learnt was asked twice.
+    // Only operations in flight when the routing was learnt were retried.
     let retried = world.records.filter { $0.attempts > 1 }
     #expect(
       (1...4).contains(retried.count) && retried.allSatisfy { $0.attempts == 2 && $0.latency == .milliseconds(20) })

@@ -7,7 +7,7 @@ import Testing
 @Suite("Clients: which servers are avoided, and for how long") struct ServerTableTests {
   static let avoidance = TimeSpan.milliseconds(10)
 
-  /// Two servers, the nearer of which was silent so many times in a row, last at `now`.
+  /// Two servers, the nearer of which timed out `silences` times in a row, last at `now`.
   static func table(silences: Int, at now: Instant) -> ServerTable {
     var table = ServerTable([NodeID(0), NodeID(1)])
     for _ in 0..<silences { table.recordTimeout(of: NodeID(0), at: now, avoidance: avoidance) }
@@ -25,7 +25,7 @@ import Testing
     #expect(table.pick(skipping: 0, at: end) == NodeID(0))
   }
 
-  @Test("One that somebody points to is avoided only as long as at first", arguments: [1, 2, 7, 100])
+  @Test("A server that is the target of a redirect is avoided only for the initial backoff", arguments: [1, 2, 7, 100])
   func distrust(silences: Int) {
     let now = milliseconds(1_000)
     let table = Self.table(silences: silences, at: now)
@@ -60,7 +60,7 @@ import Testing
     #expect(table.pick(skipping: 0, at: now) == NodeID(0))
   }
 
-  @Test("When all are to be avoided, the nearest are asked nevertheless, in turns")
+  @Test("If all servers are avoided, the nearest are still tried, round robin")
   func allSilent() {
     let now = milliseconds(1_000)
     var table = Self.table(silences: 1, at: now)
@@ -88,7 +88,7 @@ import Testing
     #expect(table.leader == nil)
   }
 
-  @Test("Those that share the load are asked in turns; one that was silent is tried by one client at a time")
+  @Test("Servers that share the load are used round robin; one that timed out is probed by one client at a time")
   func trial() {
     let start = milliseconds(1_000)
     let trial = TimeSpan.milliseconds(100)

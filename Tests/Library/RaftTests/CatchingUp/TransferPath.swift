@@ -38,7 +38,7 @@ struct TransferPath {
 
   static let limits = TransferLimits(Settings())
 
-  /// Sends so many bytes; nil when they have not arrived after two minutes.
+  /// Sends `size` bytes; nil if they have not arrived after two minutes.
   func send(_ size: Int, seed: UInt64 = 1) -> Outcome? {
     var random = RandomSource(seed: seed)
     let description = SnapshotDescription(last: at(9, 1), configuration: Configuration(voters: [n(0)]))

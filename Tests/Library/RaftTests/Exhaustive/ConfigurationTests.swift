@@ -7,7 +7,7 @@ import Testing
 @Suite struct ConfigurationTests {
   private static let size = 4
 
-  /// Every node is a voter, a learner or neither, and somebody votes.
+  /// Every node is a voter, a learner or neither, and there is at least one voter.
   private static let configurations: [Configuration] = (0..<81).compactMap { code in
     let roles = (0..<size).map { code / [1, 3, 9, 27][$0] % 3 }
     let voters = (0..<size).filter { roles[$0] == 0 }

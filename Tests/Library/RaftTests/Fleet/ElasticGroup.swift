@@ -5,7 +5,7 @@ struct ElasticGroup {
   var group: TestGroup
   var secretaries: [SecretaryNode] = []
   var observers: [Observer] = []
-  /// Fleet nodes that are gone or stand still: nothing reaches them and they say nothing.
+  /// Fleet nodes that are down or paused: they neither receive nor send.
   var silent: Set<NodeID> = []
   /// Every message that was delivered or lost, in order.
   var seen: [Envelope] = []

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// What a leader sends a secretary for the observers that it feeds, beside what its followers need (elastic Raft, 4.3).
+/// What a leader sends a secretary for its observers, in addition to what its followers need (elastic Raft, 4.3).
 @Suite struct FeedThroughTests {
   /// A group whose secretary stands where there are no followers, and serves none.
   private func group(_ change: (inout Settings) -> Void = { _ in }) -> ElasticGroup {
@@ -46,7 +46,7 @@ import Testing
     #expect(observer.entries.count == elastic.group[0].lastPosition.index - .zero, sourceLocation: sourceLocation)
   }
 
-  @Test("A secretary is sent nothing while nobody wants a feed of it")
+  @Test("A secretary is sent nothing while it has no feed subscribers")
   func idle() throws {
     var elastic = group()
     try propose(20, in: &elastic)

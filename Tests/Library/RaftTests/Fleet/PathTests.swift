@@ -115,7 +115,7 @@ import Testing
 
   // MARK: Who serves whom
 
-  /// A fleet whose secretaries, 100 and up, are so many milliseconds from the leader and from followers 1 and up.
+  /// A fleet whose secretaries, 100 and up, have these delays in milliseconds to the leader and to followers 1 and up.
   private func fleet(_ paths: [(toLeader: Int64, toFollowers: [Int64?])], localities: [UInt16]? = nil) -> Fleet {
     var fleet = Fleet()
     for (place, path) in paths.enumerated() {

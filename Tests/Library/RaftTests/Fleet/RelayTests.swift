@@ -74,7 +74,7 @@ import Testing
     #expect(elastic.group[0].commitIndex == LogIndex(2))
   }
 
-  @Test("What a silent secretary was to pass on is sent directly within the relay timeout, and nobody campaigns")
+  @Test("The leader bypasses a silent secretary within the relay timeout, and no follower campaigns")
   func takeOver() throws {
     var elastic = group()
     // The secretary was heard from when its last enlistment came, an interval ago at most.

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// Signs of life are rounds (rules F1 to F3): a secretary that goes on cannot keep a dead leader alive.
+/// Only new rounds count as heartbeats (rules F1 to F3), so a running secretary cannot keep a dead leader alive.
 @Suite struct ZombieTests {
   @Test("A zombie that repeats a dead leader's batches for ever does not delay the election")
   func zombie() throws {

@@ -3,7 +3,7 @@ import Testing
 @testable import Raft
 
 @Suite("A campaign that the host asks for") struct CampaignNowTests {
-  @Test("A node that follows nobody asks for votes at once, and a group is led within a round trip")
+  @Test("A node without a leader requests votes immediately, and a leader is elected within a round trip")
   func campaign() {
     var solo = Solo()
     let sent = solo.turn { $0.campaign(at: $1) }

@@ -26,7 +26,7 @@ import Testing
       group.with(slot) { $0.wake(at: $1, hearsLeader: hearsLeader) }
     }
 
-    /// Lets time pass for those who are awake; whoever gets a message wakes.
+    /// Advances time for the nodes that are awake; a message wakes its receiver.
     mutating func run(for span: TimeSpan) {
       let end = group.now + span
       while true {
@@ -86,7 +86,7 @@ import Testing
   }
 
   @Test(
-    "Whatever fails and whoever rests meanwhile: one leader a term, one log, and a group that goes on",
+    "Under any faults and quiescence: one leader per term, one log, and progress",
     arguments: 1...40)
   func schedules(seed: Int) throws {
     var random = RandomSource(seed: UInt64(seed))

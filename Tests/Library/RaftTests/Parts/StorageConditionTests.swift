@@ -2,8 +2,8 @@ import Testing
 
 @testable import Raft
 
-@Suite("Members whose storage is nearly full, or stands still") struct StorageConditionTests {
-  /// A group led by member 0 in which everybody has answered a heartbeat.
+@Suite("Members whose storage is nearly full or stalled") struct StorageConditionTests {
+  /// A group led by member 0 in which every follower has acknowledged a heartbeat.
   private func group(voters: Int = 3) -> TestGroup {
     var group = TestGroup(voters: voters)
     group.elect(0)
@@ -15,7 +15,7 @@ import Testing
     group.with(slot) { node, now in node.setStorageNearlyFull(isNearlyFull, at: now) }
   }
 
-  /// Lets everybody answer a few heartbeats.
+  /// Runs the group for a few heartbeat intervals.
   private func tick(_ group: inout TestGroup) { group.run(for: group.settings.heartbeatInterval * 3) }
 
   // MARK: Leaders
@@ -37,7 +37,7 @@ import Testing
     #expect(group.leaders == [2] && group.violations.isEmpty)
   }
 
-  @Test("Where nobody has room the leader stays and serves reads, until somebody has")
+  @Test("If all disks are nearly full, the leader stays and serves reads until one has free space")
   func staysWhenAllAreFull() throws {
     var group = group()
     for slot in [1, 2, 0] {
@@ -59,7 +59,7 @@ import Testing
   func handsOverAfterElection() {
     var group = TestGroup(voters: 3)
     fill(0, in: &group)
-    // As a host asks for it: nobody else can be waited for.
+    // The host requests the campaign, so the node does not defer to the others.
     group.with(0) { node, now in node.campaign(at: now) }
     group.deliverAll()
     #expect(group.leaders == [0])
@@ -78,7 +78,7 @@ import Testing
     #expect(group.leaders == [2] && group[0].counters.storageHandovers == 2)
   }
 
-  @Test("A leader whose writes stand still hands over once they have for two long election timeouts")
+  @Test("A leader whose writes stall transfers leadership after two maximum election timeouts")
   func stalledLeader() throws {
     var group = group()
     group.members[0].autoPersist = false
@@ -107,7 +107,7 @@ import Testing
     #expect(group.commands(0) == [bytes("a"), bytes("b")])
   }
 
-  @Test("A leader whose writes stand still stays where the others are no quorum without it")
+  @Test("A leader whose writes stall stays if the others are not a quorum without it")
   func stalledLeaderOfTwo() throws {
     var group = group(voters: 2)
     group.members[0].autoPersist = false
@@ -128,7 +128,7 @@ import Testing
     #expect(!group.members[0].events.contains { if case .campaignStarted = $0 { true } else { false } })
   }
 
-  @Test("It is elected all the same when nobody else can be")
+  @Test("It is still elected if no other node can be")
   func lastResort() throws {
     var full = TestGroup(voters: 3)
     for slot in 0..<3 { fill(slot, in: &full) }
@@ -182,7 +182,7 @@ import Testing
     member.receive(append(1, after: 0, 0, [1], round: 3))
     member.wait(.milliseconds(4_001))
     #expect(storage(member.receive(beat(1, round: 4))) == [.stalled])
-    // Told to take over, it would depose the leader and elect nobody.
+    // If it obeyed TimeoutNow, it would depose the leader and could not win.
     member.receive(.timeoutNow(TimeoutNow(term: Term(1), last: at(1, 1))))
     #expect(member.node.role == .follower && member.node.term == Term(1))
     member.persist()

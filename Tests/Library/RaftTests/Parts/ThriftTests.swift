@@ -101,7 +101,7 @@ import Testing
 
   @Test func nobodyIsLeftOutWhileThereIsASecretary() throws {
     var leader = busyLeader()
-    // It has room for nobody, so that all are sent their entries directly.
+    // Its capacity is zero, so all followers get their entries directly.
     let enlistment = Enlistment(
       incarnation: Incarnation(1), locality: Locality(0), capacity: 0, isRetiring: false, feed: nil)
     leader.receive(.enlistment(enlistment), from: 100)

@@ -224,7 +224,7 @@ struct Schedule {
       if case .stopped(let fault) = event { failure = "n\(slot) stopped: \(fault)" }
     }
     for request in effects.snapshotChunkRequests where request.last == machines[slot].node.snapshot.last.index {
-      // Two chunks; the state travels beside the bytes, which are only counted.
+      // Two chunks; the state is passed separately from the bytes, which are only counted.
       let bytes: [UInt8] = [0, 1]
       let offset = min(request.offset, bytes.count)
       let end = min(bytes.count, offset + 1)

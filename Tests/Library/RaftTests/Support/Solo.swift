@@ -97,7 +97,7 @@ struct Solo {
     return turn { node, now in node.advance(to: now) }
   }
 
-  /// Wins an election with everybody's votes and returns what the new leader sends.
+  /// Wins an election unanimously, and returns what the new leader sends.
   @discardableResult
   mutating func lead() -> [Envelope] {
     timeOut()

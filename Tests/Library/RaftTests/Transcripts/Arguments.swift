@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// The words of a command line, taken one by one; what nobody takes is an error.
+/// The words of a command line, consumed one by one; a leftover word is an error.
 struct Arguments {
   private var words: [String] = []
   private var options: [(name: String, value: String)] = []
@@ -45,7 +45,7 @@ struct Arguments {
     return try Arguments.number(text)
   }
 
-  /// A list of nodes, or everybody when the word is `all`; nil when there is no word.
+  /// A list of nodes, or all nodes for the word `all`; nil if there is no word.
   mutating func nodes(all: [Int]) throws -> [Int]? {
     guard let text = word() else { return nil }
     return text == "all" ? all : try Arguments.nodes(text)

@@ -36,7 +36,7 @@ extension Interpreter {
     }
   }
 
-  /// wait 300ms: the clock moves on, and nobody is told
+  /// wait 300ms: advances the clock without notifying any node
   mutating func wait(_ arguments: inout Arguments) throws {
     stage.now = stage.now + (try arguments.span())
   }

@@ -2,7 +2,7 @@
 
 /// Commands that move, lose, repeat and delay messages.
 extension Interpreter {
-  /// Which of the messages under way are meant.
+  /// Selects messages in flight.
   struct Selector {
     var from: [Int]?
     var to: [Int]?
@@ -49,7 +49,7 @@ extension Interpreter {
     for envelope in messages { stage.lines.append("\(action) \(envelope.words)") }
   }
 
-  /// deliver [which]: those that are under way now, not what they give rise to
+  /// deliver [which]: the messages now in flight, but not those that they cause
   mutating func deliver(_ arguments: inout Arguments) throws {
     let taken = try Selector(&arguments).take(from: &stage.mailbox)
     if taken.isEmpty { stage.lines.append("no such message") }
@@ -66,7 +66,7 @@ extension Interpreter {
     note("duplicate", copies)
   }
 
-  /// hold [which]: they stay under way until they are released
+  /// hold [which]: the messages stay in flight until they are released
   mutating func hold(_ arguments: inout Arguments) throws {
     let taken = try Selector(&arguments).take(from: &stage.mailbox)
     stage.held += taken
@@ -93,7 +93,7 @@ extension Interpreter {
 
   mutating func heal(_ arguments: inout Arguments) throws { stage.cuts = [] }
 
-  /// stabilize [1,2] [quiet]: until nothing is under way among these nodes, and nothing is to be written or applied
+  /// stabilize [1,2] [quiet]: until these nodes have no messages in flight, and nothing to write or apply
   mutating func stabilize(_ arguments: inout Arguments) throws {
     let isQuiet = arguments.flag("quiet")
     let mark = stage.lines.count

@@ -53,7 +53,7 @@ extension Interpreter {
     }
   }
 
-  /// messages [which]: those under way
+  /// messages [which]: those in flight
   mutating func messages(_ arguments: inout Arguments) throws {
     let places = try Selector(&arguments).places(in: stage.mailbox)
     if places.isEmpty { stage.lines.append("no such message") }

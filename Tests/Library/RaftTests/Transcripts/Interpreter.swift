@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// Runs the commands of one transcript; `README.md` beside this file describes them.
+/// Runs the commands of one transcript; `README.md` in this folder describes them.
 struct Interpreter {
   var stage = Stage()
 

@@ -33,7 +33,7 @@ struct Stage {
   /// By slot; slots that no node has are empty.
   var machines: [Machine?] = []
   var mailbox: [Envelope] = []
-  /// Messages under way that only `release` moves on.
+  /// Messages in flight that are held until `release`.
   var held: [Envelope] = []
   /// Links that lose everything, as pairs of slots.
   var cuts: [(from: Int, to: Int)] = []

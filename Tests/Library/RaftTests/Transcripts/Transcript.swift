@@ -1,4 +1,4 @@
-/// A file of commands and what they are expected to print; `README.md` beside this file describes the format.
+/// A file of commands and their expected output; `README.md` in this folder describes the format.
 struct Transcript {
   /// A few commands and what they print together.
   struct Block {

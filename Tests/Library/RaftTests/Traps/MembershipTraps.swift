@@ -71,7 +71,7 @@ import Testing
     group.elect(0)
     let change = ConfigurationChange([.remove(n(0)), .addVoter(n(3)), .addVoter(n(4))])
     try group.with(0) { node, _ in _ = try node.propose(change) }
-    // Everybody enters; the leader dies before the entry that leaves can travel.
+    // All members enter the joint configuration; the leader dies before it replicates the entry that leaves it.
     group.isLost = { envelope in
       guard case .appendEntries(let message) = envelope.message else { return false }
       return message.entries.contains {

@@ -105,7 +105,7 @@ import Testing
     leader.now = sent + .milliseconds(991)
     _ = read(&leader, 3)
     #expect(leader.reads.count == 2, "the lease outlived the drift bound")
-    // Whoever restarts may have acknowledged a lease that it forgot, even in term zero.
+    // A restarted node may have acknowledged a lease that it forgot, even in term zero.
     for term in [0, 4] as [UInt64] {
       var voter = Solo(voters: 3, term: term) { $0.readConfirmation = .lease(clockDriftPartsPerMillion: 0) }
       voter.now = .zero + .milliseconds(999)

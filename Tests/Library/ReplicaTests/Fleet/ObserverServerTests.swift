@@ -105,7 +105,7 @@ import Testing
     #expect(!awaits(fed))
   }
 
-  @Test("What was applied is reported to those who ask for it, and to nobody else") func reports() {
+  @Test("Applied commands are reported only on request") func reports() {
     for reports in [false, true] {
       var settings = ServerSettings()
       settings.reportsObserved = reports
@@ -175,7 +175,7 @@ import Testing
     #expect(fed.server.applied.index == LogIndex(excess == 0 ? 3 : 1))
   }
 
-  @Test("Local reads are served at once and ask nobody") func local() {
+  @Test("Local reads are served immediately, without messages") func local() {
     var fed = Fed(fed: [1, 2])
     fed.ask(1, .local)
     fed.settle()

@@ -15,7 +15,7 @@ struct ServerGroup {
   var events: [[Event]] = []
   /// Servers that neither hear nor say anything.
   var silent: Set<Int> = []
-  /// Servers whose writes and snapshots stay under way.
+  /// Servers whose writes and snapshots never complete.
   var stuckDisks: Set<Int> = []
   /// Servers whose states are not encoded yet, and those states.
   var slowEncoders: Set<Int> = []

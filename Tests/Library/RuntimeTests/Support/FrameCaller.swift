@@ -9,7 +9,7 @@ import Synchronization
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// Somebody who speaks frames over a connection: a client, or a node that the test plays.
+/// A peer that exchanges frames over a connection: a client, or a node that the test plays.
 final class FrameCaller: Sendable {
   private struct State {
     var isReady = false

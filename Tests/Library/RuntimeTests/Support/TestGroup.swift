@@ -91,12 +91,12 @@ final class TestGroup {
     return try await start(configuration.node, configuration.role)
   }
 
-  /// Stops a node in good order.
+  /// Stops a node gracefully.
   func stop(_ node: NodeID) async {
     await nodes.removeValue(forKey: node)?.stop()
   }
 
-  /// Ends a node without a word to anybody, as SIGKILL does.
+  /// Stops a node without notifying its peers, as SIGKILL does.
   func stopAtOnce(_ node: NodeID) async {
     guard let running = nodes.removeValue(forKey: node) else { return }
     try? await running.host.loop.submit { running.host.closeEverything() }.get()
@@ -190,7 +190,7 @@ func eventually(
   }
 }
 
-/// Ports that nobody listens on, each given out once, and where no other tests look for any.
+/// Free ports, each given out once, from a range that no other tests use.
 enum FreePort {
   private static let pool = Mutex(PortPool(in: 3_000..<12_000))
 

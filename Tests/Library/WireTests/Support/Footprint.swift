@@ -4,8 +4,8 @@ import Raft
 @testable import RaftReplica
 @testable import RaftWire
 
-/// The memory that a decoded frame holds beside its own value: every array with its header and its whole capacity, and
-/// every box. Rings of routings are counted apart, in groups.
+/// The heap memory of a decoded frame: every array with its header and its whole capacity, and every box. The hash
+/// rings of routings are counted separately, in groups.
 struct Footprint {
   private(set) var bytes = 0
   private(set) var routedGroups = 0

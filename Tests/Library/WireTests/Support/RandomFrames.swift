@@ -61,7 +61,7 @@ struct RandomFrames {
   mutating func index() -> LogIndex { LogIndex(number()) }
   mutating func round() -> Round { Round(number()) }
   mutating func position() -> LogPosition { LogPosition(index: index(), term: term()) }
-  /// A node that is not the number that stands for nobody.
+  /// A node ID other than the sentinel for none.
   mutating func node() -> NodeID { NodeID(UInt32(truncatingIfNeeded: number()) & 0x7FFF_FFFF) }
   mutating func optionalNode() -> NodeID? { isTrue() ? node() : nil }
 

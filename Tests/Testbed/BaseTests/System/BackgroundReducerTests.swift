@@ -2,7 +2,7 @@ import Dispatch
 import RaftBase
 import Testing
 
-@Suite("A fold beside its owner") struct BackgroundReducerTests {
+@Suite("A reducer on a background thread") struct BackgroundReducerTests {
   private struct Refused: Error, Equatable { var item: Int }
 
   private let queue = DispatchQueue(label: "folds")
@@ -16,7 +16,8 @@ import Testing
   }
 
   @Test func theFirstFailureComesWithinTheBacklogAndStays() {
-    let fold = BackgroundReducer<Void, Int, Refused>((), on: queue) { (_, item) throws(Refused) in throw Refused(item: item)
+    let fold = BackgroundReducer<Void, Int, Refused>((), on: queue) { (_, item) throws(Refused) in
+      throw Refused(item: item)
     }
     // The owner waits for room, and so cannot get further without hearing of it.
     #expect(throws: Refused(item: 1)) {
@@ -27,7 +28,8 @@ import Testing
   }
 
   @Test func aFailureOfTheLastItemIsNotLost() throws {
-    let fold = BackgroundReducer<Void, Int, Refused>((), on: queue) { (_, item) throws(Refused) in throw Refused(item: item)
+    let fold = BackgroundReducer<Void, Int, Refused>((), on: queue) { (_, item) throws(Refused) in
+      throw Refused(item: item)
     }
     try fold.add(1)
     #expect(throws: Refused(item: 1)) { try fold.settled() }

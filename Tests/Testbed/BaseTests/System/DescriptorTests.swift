@@ -23,7 +23,7 @@ struct DescriptorTests {
     close(pipe.read)
   }
 
-  @Test("nobody takes what is sent to a reader that is gone, and the process goes on")
+  @Test("sending to a closed pipe fails, and does not kill the process")
   func goneReader() throws {
     let pipe = try PipeEnds()
     defer { close(pipe.write) }
@@ -62,7 +62,7 @@ struct FreePortsTests {
     }
   }
 
-  @Test("none is given out twice, and none on which somebody listens")
+  @Test("no port is given out twice, and none that has a listener")
   func choosing() throws {
     let range: Range<UInt16> = 2_000..<2_040
     let (listener, taken) = try FreePorts.take(in: range)

@@ -46,7 +46,7 @@ struct ProcessTests {
     let grandchild = try #require(lines.first.flatMap(Int32.init))
     #expect(process.finish(within: .zero) == .signal(SIGKILL))
     #expect(process.finish(within: .zero) == .signal(SIGKILL), "it is asked only once")
-    // Whoever adopts it may leave it to be reaped for a while: it is gone, or it is a zombie.
+    // Its new parent may not reap it immediately: it is gone, or it is a zombie.
     while let status = try? String(contentsOfFile: "/proc/\(grandchild)/stat", encoding: .utf8),
       !status.contains(") Z ")
     {

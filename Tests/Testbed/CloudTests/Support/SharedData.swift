@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// Measured data beside the project, which need not be there.
+/// Optional measured data outside the repository.
 enum SharedData {
   /// Whether prices and traces are at hand.
   static let isPresent = text(of: "aws_prices.csv") != nil

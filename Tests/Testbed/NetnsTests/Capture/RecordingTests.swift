@@ -34,7 +34,7 @@ struct RecordingTests {
       wide = try network.run(in: .wideArea) { () throws(SwitchRefusal) in try RunningSwitch(seed: 3) }
       sockets = (1...2).map { host in
         let descriptor = network.run(in: .host(host)) { socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0) }
-        // Somebody has to listen, or the other host says that nobody does.
+        // Without a listener, the other host would reply that the port is unreachable.
         Self.withAddress(of: host) { _ = bind(descriptor, $0, $1) }
         return descriptor
       }
@@ -154,7 +154,7 @@ struct RecordingTests {
     }
     let row = try #require(try run.verify(Self.patient).rows.first)
     #expect(row.verdict == .ok && row.packets == 3_000 && row.lost > 1_000)
-    // Without the cut, what it stopped would be losses that nobody asked for.
+    // Without the cut, the packets that it blocked would count as unintended loss.
     run.rows.removeAll { $0.order.hasPrefix("cut") }
     #expect(try run.verify(Self.patient).rows.first?.verdict == .lossy)
   }

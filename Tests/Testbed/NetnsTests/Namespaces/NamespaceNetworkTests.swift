@@ -128,7 +128,7 @@ struct NamespaceNetworkTests {
   @Test func whatCannotBeMadeIsTakenBack() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
-    // Somebody took the second host's name.
+    // The second host's name is already taken.
     try IPTool.run(batch: ["netns add \(network.name)-2"])
     #expect(throws: NamespaceRefusal.self) { try network.addHosts(2) }
     #expect(Self.names(of: network) == [network.name + "-wan"])

@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// Measured data beside the project, which need not be there.
+/// Optional measured data outside the repository.
 enum SharedData {
   /// Whether the measured latencies are at hand.
   static let isPresent = text(of: "aws_rtt_icmp.csv") != nil && text(of: "gcp_rtt.csv") != nil

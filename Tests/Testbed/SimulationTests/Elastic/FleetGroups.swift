@@ -67,7 +67,7 @@ extension Simulation {
     #expect(verdict == .linearizable, "\(comment) \(verdict)")
   }
 
-  /// Whether somebody won an election since the last look.
+  /// Whether a node has won an election since the last check.
   var sawElection: Bool {
     observations.leadership.contains { change in
       if case .elected = change { true } else { false }

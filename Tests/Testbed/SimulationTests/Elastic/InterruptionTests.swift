@@ -28,7 +28,7 @@ import Testing
     }
   }
 
-  /// Four voters beside a leader that is alone at its site: every commit needs two of them.
+  /// Four voters and a leader that is alone at its site: every commit needs two of the four.
   func group(_ loss: Loss) throws -> Simulation {
     let matrix = try LatencyTable.named("aws-2020-06").matrix(of: Self.sites)
     var link = LinkModel(delay: .zero)
@@ -100,8 +100,8 @@ import Testing
   func withoutNotice(loss: Loss) throws {
     let (before, after, takenOver, within) = try lose(loss, notice: nil)
     print("\(loss.testDescription): \(before) before, \(after) after a loss, \(takenOver) taken over within \(within)")
-    // What the secretary passed on last is answered a hop and a message's delay later; a millisecond is how often the
-    // test looks.
+    // The secretary's last relayed batch is acknowledged one hop and one message delay later; the test polls every
+    // millisecond.
     let matrix = try LatencyTable.named("aws-2020-06").matrix(of: Self.sites)
     let site = SiteID(UInt16(loss.site))
     let answer = matrix.delay(from: site, to: site) + matrix.delay(from: site, to: SiteID(0)) + .milliseconds(1)

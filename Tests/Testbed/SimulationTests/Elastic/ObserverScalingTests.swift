@@ -14,7 +14,7 @@ import Testing
     name: "busy", cpuPerMessage: .microseconds(20), cpuPerKibibyte: .zero, cpuPerOperation: .milliseconds(5),
     egress: nil, diskSync: .zero, diskThroughput: nil)
 
-  /// Linearizable reads per second of a group with so many observers at its site, all of them busy.
+  /// Linearizable reads per second of a group with this many saturated observers at its site.
   func throughput(_ observers: Int) throws -> Double {
     var simulation = try makeGroup(at: [0, 0, 0], machine: Self.busy)
     try simulation.hire(observers, .observer(ObserverSettings()), at: 0, machine: Self.busy)
@@ -75,7 +75,7 @@ import Testing
     return simulation
   }
 
-  /// What the leader receives from observers per second while they serve so many reads per second together.
+  /// The messages per second from observers to the leader while they serve `reads` per second in total.
   func leaderMessages(observers: Int, reads: Double) throws -> Double {
     var simulation = try remote(observers: observers)
     let leader = try simulation.begin(at: 0)
@@ -207,7 +207,7 @@ import Testing
     }
   }
 
-  @Test("Clients ask the observer of their site, and others when it stands still") func failover() throws {
+  @Test("Clients use their site's observer, and fail over when it is paused") func failover() throws {
     var simulation = try remote(observers: 1, followers: 2)
     let leader = try simulation.begin(at: 0)
     let observer = simulation.fleet[0]
@@ -221,7 +221,7 @@ import Testing
     for record in simulation.observations.records {
       #expect((record.server == observer) == (record.site == SiteID(1)))
     }
-    // Nobody tells the clients.
+    // The clients are not notified.
     simulation.pause(observer)
     let paused = simulation.now
     simulation.run(until: paused + .seconds(3))
@@ -233,7 +233,7 @@ import Testing
         continue
       }
       #expect(record.server == leader)
-      // Whoever asked before the first silence was noticed waits for it, and nobody else.
+      // Only requests sent before the first timeout was detected wait for it.
       if record.started > paused + timeout { #expect(record.attempts == 1) } else { waited += 1 }
     }
     #expect(waited > 50)

@@ -37,7 +37,7 @@ import Testing
     var bytes: Int
     /// What the entries take in the log.
     var log: Int
-    /// What the leader says beside entries: frames of batches, commit indices, signs of life, answers.
+    /// The leader's bytes other than entries: batch frames, commit indices, heartbeats and responses.
     var framing: Int
     /// The most by which enlistments may differ, whose times are not known to the test.
     var slack: Int

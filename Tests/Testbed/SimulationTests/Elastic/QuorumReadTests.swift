@@ -11,7 +11,7 @@ import Testing
 /// Quorum reads over a wide area: nearer than the leader, and as fresh.
 @Suite("Quorum reads") struct QuorumReadTests {
   func group(seed: UInt64 = 1, server: ServerSettings = ServerSettings()) throws -> Simulation {
-    // The leader is alone overseas; the observer is beside a majority.
+    // The leader is alone overseas; the observer is near a majority.
     var simulation = try makeWANGroup(
       ["us-east-1", "us-west-2", "eu-central-1"], voters: [1, 2, 2], seed: seed, server: server)
     var settings = ObserverSettings()

@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test(
-    "A secretary that stood still while leaders changed does no harm when it comes back", arguments: [UInt64(1), 2, 3])
+    "A secretary that was paused during leader changes does no harm when it resumes", arguments: [UInt64(1), 2, 3])
   func staleSecretary(seed: UInt64) throws {
     var simulation = try group(seed: seed)
     let secretaries = try simulation.hire(2, .secretary(capacity: 64), at: 1)
@@ -87,7 +87,7 @@ import Testing
     simulation.expectSound("seed \(seed)")
   }
 
-  @Test("A secretary that is given notice while it stands still retires when it goes on")
+  @Test("A secretary that gets a notice while paused retires when it resumes")
   func noticeWhilePaused() throws {
     var simulation = try group(seed: 1)
     let secretary = try simulation.hire(1, .secretary(capacity: 64), at: 1)[0]

@@ -5,7 +5,7 @@ import RaftWorkload
 
 @testable import RaftSimulation
 
-/// A group that somebody leads and whose clients have written for a second, without a pause, and go on until `stop`.
+/// A group with a leader, whose clients have written continuously for a second and continue until `stop`.
 func makeBusyGroup(
   voters: Int = 3, seed: UInt64 = 1, stop: TimeSpan = .seconds(12), server: ServerSettings = ServerSettings(),
   mix: [(OperationKind, Double)] = [(.update, 1)], storage: StorageSettings? = nil

@@ -45,7 +45,7 @@ func makeClients(
 }
 
 extension Simulation {
-  /// Runs until somebody leads, and returns who.
+  /// Runs until there is a leader, and returns it.
   mutating func electLeader() -> NodeID? {
     let limit = now + .seconds(30)
     while now < limit {

@@ -3,7 +3,7 @@
 
 /// Stories about a leader that counts what it must not count.
 extension Story {
-  /// A leader of term 2 whose log holds an entry of term 1 that nobody committed, and one of its own.
+  /// A leader of term 2 whose log holds an uncommitted entry of term 1, and one of its own.
   private static func successor() -> (watch: Watch, leader: ForgedNode) {
     var (watch, _, followers) = Watch.settled()
     followers[0].append(1, 4)

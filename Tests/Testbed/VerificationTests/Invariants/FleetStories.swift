@@ -47,8 +47,8 @@ extension Story {
         sentBy: secretary)
   }
 
-  /// What is found when a secretary carries a rejection for node 2 that is what `change` makes of one that it said, among
-  /// so many others.
+  /// The findings when a secretary relays one of node 2's rejections, altered by `change`. The node has also sent
+  /// `others` more.
   private static func carryingRejection(
     said others: Int = 0, _ change: (inout AppendRejected) -> Void
   ) -> InvariantViolation? {
@@ -72,7 +72,7 @@ extension Story {
 
   static let relays: [Story] = [
     Story("a secretary passes a batch on", breaks: nil) { relaying { _ in } },
-    Story("a secretary passes on the rest of a batch", breaks: nil) {
+    Story("a secretary relays the rest of a batch", breaks: nil) {
       relaying {
         $0.previous = LogPosition(index: LogIndex(2), term: Term(1))
         $0.entries.removeFirst()
@@ -95,7 +95,7 @@ extension Story {
     Story("a secretary says what comes before its cut wrongly", breaks: .relayHonesty) {
       relaying { $0.previous = LogPosition(index: LogIndex(1), term: .zero) }
     },
-    Story("a secretary sends a batch in the name of somebody else", breaks: .relayHonesty) {
+    Story("a secretary sends a batch in another node's name", breaks: .relayHonesty) {
       relaying(from: 3) { _ in }
     },
     Story("a secretary carries what a follower said", breaks: nil) { carrying(2) },
@@ -107,7 +107,7 @@ extension Story {
     Story("a secretary carries a rejection that came long before many others", breaks: nil) {
       carryingRejection(said: 2_000) { _ in }
     },
-    Story("a secretary carries a rejection that nobody said, after many others", breaks: .relayHonesty) {
+    Story("a secretary relays a forged rejection, after many others", breaks: .relayHonesty) {
       carryingRejection(said: 2_000) { $0.round = Round(9_000) }
     },
     Story("a secretary carries a rejection into another term", breaks: .relayHonesty) {
@@ -132,7 +132,7 @@ extension Story {
           Enlistment(
             incarnation: Incarnation(1), locality: Locality(0), capacity: 1, isRetiring: false, feed: nil)))
     },
-    Story("a secretary enlists somebody else", breaks: .fleetSilence) {
+    Story("a secretary enlists another node", breaks: .fleetSilence) {
       saying(
         .enlistment(
           Enlistment(
@@ -150,7 +150,7 @@ extension Story {
         .appendAccepted(AppendAccepted(term: Term(1), round: Round(7), match: LogIndex(2))), from: NodeID(2),
         via: secretary)
     },
-    Story("a secretary sends a leader's sign of life", breaks: .fleetSilence) {
+    Story("a secretary sends a leader's heartbeat", breaks: .fleetSilence) {
       saying(.heartbeat(Heartbeat(term: Term(1), round: Round(8), commit: .zero)))
     },
     Story("a secretary sends entries of its own", breaks: .fleetSilence) { saying(.appendEntries(batch)) },
@@ -160,7 +160,7 @@ extension Story {
     Story("an observer applies what was committed", breaks: nil) { applying(3, 3, term: 1) },
     Story("an observer applies another entry", breaks: .committedFeed) { applying(3, 9, term: 1) },
     Story("an observer applies the entry of another term", breaks: .committedFeed) { applying(3, 3, term: 2) },
-    Story("an observer applies an entry that nobody committed", breaks: .committedFeed) { applying(4, 4, term: 1) },
+    Story("an observer applies an uncommitted entry", breaks: .committedFeed) { applying(4, 4, term: 1) },
   ]
 
   private static func applying(_ index: UInt64, _ content: UInt8, term: UInt64) -> InvariantViolation? {

@@ -308,7 +308,7 @@ struct Story: Sendable, CustomTestStringConvertible {
       watch.see(followers[0], incarnation: 1)
       return watch.violation
     },
-    Story("a restart forgets a vote that nobody heard of", breaks: nil) {
+    Story("a restart forgets a vote that was never sent", breaks: nil) {
       var (watch, _, followers) = Watch.settled()
       followers[0].term = Term(2)
       followers[0].vote = NodeID(1)

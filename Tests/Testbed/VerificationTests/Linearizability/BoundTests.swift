@@ -7,7 +7,7 @@ import Testing
 
 private let k = Key("k")
 
-/// Writes of unknown outcome under way on one key all the time, of which others see some or none.
+/// One key always has writes of unknown outcome in flight, of which other clients see some or none.
 struct OpenWrites: Sendable, CustomTestStringConvertible {
   var testDescription: String
   var records: [CommandRecord]

@@ -5,7 +5,7 @@ import RaftWorkload
 @testable import RaftVerification
 
 /// Decides whether a history is linearizable by going through time once and keeping every configuration that the
-/// system may be in: which of the operations under way have taken effect, and what the key holds.
+/// system may be in: which of the operations in flight have taken effect, and what the key holds.
 ///
 /// Operations take effect only when one that returns has to (Lowe: Testing for linearizability, 2017, just-in-time
 /// linearization). It shares no idea with the checker's search, holds values instead of numbers, and prunes nothing.

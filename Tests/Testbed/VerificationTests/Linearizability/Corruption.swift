@@ -90,7 +90,7 @@ enum Corruption: String, CaseIterable, Sendable {
     }
   }
 
-  /// Every value that anybody wrote or saw, one that nobody did, and absence.
+  /// Every value that was written or read, one that was not, and absence.
   static func values(in records: [CommandRecord]) -> [Value?] {
     var values: [Value?] = [nil, Array("none".utf8)]
     for record in records {

@@ -35,8 +35,8 @@ func quietCorruption(_ corruption: Corruption) {
 }
 
 extension CommandRecord {
-  /// Whether only one answer is possible: no other operation on the key was under way, and neither was any during the
-  /// last one before it, whose answer tells what the key held then.
+  /// Whether only one result is possible: no other operation on the key overlapped this one or the previous one, whose
+  /// result gives the key's value at that time.
   fileprivate func isDetermined(among others: [CommandRecord]) -> Bool {
     guard matters, isQuiet(among: others) else { return false }
     guard let last = others.filter({ $0.precedes(self) }).max(by: { $0.ended < $1.ended }) else { return false }

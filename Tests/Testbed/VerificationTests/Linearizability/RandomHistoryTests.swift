@@ -204,7 +204,7 @@ private func mutate(_ records: inout [CommandRecord], _ mutant: Mutant, around p
       records[index].outcome = .ok(.value(Array(value.dropFirst(12))))
       return true
     case (.earlyRead, .value(.some(let value))):
-      // The read ended before anybody had asked for the write that it saw.
+      // The read ended before the write that it saw was invoked.
       guard let write = records.first(where: { $0.operation == .put(record.operation.key, value) }) else { continue }
       records[index].ended = write.started - .nanoseconds(1)
       records[index].started = write.started - .nanoseconds(2)

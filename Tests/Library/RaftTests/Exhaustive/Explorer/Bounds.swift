@@ -12,7 +12,7 @@ struct Bounds: Sendable {
   var proposals = 1
   /// The crashes, each of any node at any time; it loses any end of what is not durable and starts again.
   var crashes = 1
-  /// The heartbeat timers of leaders that may fire, beside the heartbeats of every new leader.
+  /// The number of heartbeat timers that may fire, in addition to each new leader's first heartbeats.
   var heartbeats = 0
   /// The changes of the configuration that may be proposed, each once, by any leader at any time.
   var changes: [ConfigurationChange] = []
@@ -31,8 +31,8 @@ struct Bounds: Sendable {
   /// The states after which a search gives up.
   var states = Int.max
 
-  /// Settings under which time decides nothing: every span is zero and the clock stands still, so that every timer may
-  /// fire whenever its node is asked, and nobody is believed because of when it spoke.
+  /// Settings that make time irrelevant: every span is zero and the clock is frozen, so any timer may fire whenever its
+  /// node is polled, and no decision depends on when a message arrived.
   var settings: Settings {
     var settings = Settings()
     settings.electionTimeout = .zero ... .zero
@@ -57,8 +57,8 @@ struct Bounds: Sendable {
 
   /// Which rounds can make a difference.
   ///
-  /// Rounds refresh timers and confirm reads, neither of which there is here. Beside that, the round of a heartbeat's
-  /// answer is compared with that of the last append, and a leader that was removed counts answers of later rounds.
+  /// Rounds refresh timers and confirm reads, neither of which is modelled. In addition, the round of a heartbeat
+  /// response is compared with that of the last append, and a removed leader counts responses of later rounds.
   enum RoundUse { case none, heartbeats, all }
 
   var rounds: RoundUse { !changes.isEmpty ? .all : heartbeats > 0 ? .heartbeats : .none }

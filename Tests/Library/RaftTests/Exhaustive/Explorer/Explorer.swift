@@ -12,12 +12,12 @@
 /// **The network** is the set of all messages ever sent. Any of them may arrive at any time, in any order, any number of
 /// times or never: loss, delay, repetition, reordering and partition are all there, and none of them is bounded.
 ///
-/// **Bounds** (``Bounds``): terms, commands, crashes, heartbeats beside those of new leaders, changes each once. Log
+/// **Bounds** (``Bounds``): terms, commands, crashes, heartbeats besides those of new leaders, changes each once. Log
 /// lengths follow: an empty entry for each term, the commands, the changes. Within them nothing else ends the search but
 /// a depth or a number of states, if given.
 ///
-/// **Abstracted**: time, which stands still with all spans zero, so that any timer may fire whenever its node is asked;
-/// check quorum and leader stickiness, which rest on time, are off, and pre-vote is off unless asked for. The numbers
+/// **Abstracted**: time, which is frozen with all spans zero, so that any timer may fire whenever its node is asked;
+/// check quorum and leader stickiness, which depend on time, are off, and pre-vote is off unless asked for. The numbers
 /// of writes, and rounds where nothing depends on them. States are told apart by 128 bits of what ``Machine/write(to:)``
 /// says of each machine, and by the whole set of what was seen.
 ///

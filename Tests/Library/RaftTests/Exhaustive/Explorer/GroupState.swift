@@ -10,7 +10,7 @@ struct GroupState {
   var proposals = 0
 }
 
-/// The committed entries, as first seen by anyone: nobody may ever contradict or lose them.
+/// The committed entries as first seen by any node. No node may ever contradict or lose them.
 struct Committed: Hashable {
   private(set) var log = PackedLog()
   /// The term in which each of them was committed, four bits each.

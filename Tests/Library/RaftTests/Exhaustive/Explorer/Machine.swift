@@ -14,7 +14,7 @@ struct Machine {
     case timeOut
     /// The first waiting write is durable, and the node is told.
     case persist
-    /// The machine crashes when so many of the waiting writes are durable, and starts again.
+    /// The machine crashes once `kept` of the pending writes are durable, and restarts.
     case reboot(kept: Int)
     /// The leader is given a command.
     case propose(UInt8)

@@ -2,8 +2,8 @@
 
 /// What of a machine can make a difference to what it will ever do, and nothing else.
 ///
-/// Left out, and why (a test holds the list to the fields that there are):
-/// - what time decides, since the clock stands still and every span is zero: `now`, `random`, `electionTimeout`,
+/// Left out, and why (a test compares this list with the actual fields):
+/// - what time decides, since the clock is frozen and every span is zero: `now`, `random`, `electionTimeout`,
 ///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd`, `groupCommit`, `thrift` and round times of a leadership,
 ///   `lastSent`, `lastHeard` and whether it is spare of a member, `lastProgress` and the durations of writes;
 /// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `timeoutsPassed`, `handicap` of a
@@ -41,7 +41,7 @@ extension Machine {
     }
   }
 
-  /// What the node takes for durable, now and after each write that is under way, and what it will say then.
+  /// What the node considers durable, now and after each write in flight, and what it will send then.
   private func writePromises(to writer: inout StateWriter) {
     var tracker = node.writes
     writer.put(tracker.isHardStateDirty)

@@ -5,7 +5,7 @@ struct Renaming: Equatable {
   /// The new slot of each node.
   let names: [UInt8]
 
-  /// All renamings of so many nodes, the one that changes nothing first.
+  /// All permutations of `count` nodes, starting with the identity.
   static func all(of count: Int) -> [Renaming] {
     var all: [[UInt8]] = [[]]
     for slot in 0..<UInt8(count) {

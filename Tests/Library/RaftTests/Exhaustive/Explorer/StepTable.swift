@@ -12,7 +12,7 @@ struct StepTable {
     /// What is seen of it, as a range of `outputs`.
     var first: Int
     var end: Int
-    /// Whether the message is of no use to the machine for ever.
+    /// Whether the message can never affect the machine again.
     var isOver: Bool
   }
 

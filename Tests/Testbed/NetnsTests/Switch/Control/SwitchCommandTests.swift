@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("Orders are lines of text that mean exactly one thing")
+@Suite("Control commands are unambiguous lines of text")
 struct SwitchCommandTests {
   static let jitters: [Jitter] = [
     .none, .normal(deviation: .microseconds(350)), .lognormal(median: .nanoseconds(12_345), sigma: 0.1 + 0.2),
@@ -55,7 +55,8 @@ struct SwitchCommandTests {
     #expect(SwitchCommand(line: "link 0 1 delay=35ms") == .link(from: SiteID(0), to: SiteID(1), expected))
     expected.bandwidth = Bandwidth(bitsPerSecond: 1_000_000)
     #expect(
-      SwitchCommand(line: "link 0 1  bandwidth=1000000 delay=35000us") == .link(from: SiteID(0), to: SiteID(1), expected))
+      SwitchCommand(line: "link 0 1  bandwidth=1000000 delay=35000us")
+        == .link(from: SiteID(0), to: SiteID(1), expected))
   }
 
   @Test func aRecordedLinkNeedsNoDefaults() {

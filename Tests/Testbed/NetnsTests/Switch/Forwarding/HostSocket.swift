@@ -1,7 +1,7 @@
 import Glibc
 import RaftNetns
 
-/// A socket of a host; it stays in the host's namespace whoever uses it.
+/// A socket that stays in its host's namespace, whichever thread uses it.
 final class HostSocket {
   static let port: UInt16 = 7_000
   let descriptor: Int32
@@ -14,7 +14,7 @@ final class HostSocket {
     if kind == SOCK_STREAM { listen(descriptor, 8) }
   }
 
-  /// Makes a connection from a host; nil when nobody answers within the milliseconds.
+  /// Connects from a host; nil if there is no response within `wait` milliseconds.
   init?(_ network: NamespaceNetwork, from host: Int, to other: Int, waitingMilliseconds wait: Int32) {
     let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
     descriptor = network.run(in: .host(host)) { socket(AF_INET, kind, 0) }

@@ -3,10 +3,10 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("When the processors are kept awake")
+@Suite("When the CPUs are kept from idling")
 struct IdlePreventionDecisionTests {
-  /// Lets a thread wake every millisecond, late so many times of a hundred, by what is decided; returns for how long the
-  /// processors were kept awake.
+  /// Wakes a thread every millisecond, late in `watched` percent of cases with idle prevention and `unwatched` without.
+  /// Returns how long the CPUs were kept from idling.
   private func watched(for span: TimeSpan, unwatched: Int, watched: Int) -> TimeSpan {
     var decision = IdlePreventionDecision(at: .zero)
     var total = TimeSpan.zero

@@ -98,7 +98,9 @@ struct SwitchChangeTests {
     }
     let fate = area.admit(packet: 1, from: 1, to: 2, bytes: 1, at: .zero)
     #expect(fate == .strange)
-    #expect(throws: SwitchCommandRefusal.missingLink(from: SiteID(1), to: SiteID(2))) { try area.follow(.go, at: .zero) }
+    #expect(throws: SwitchCommandRefusal.missingLink(from: SiteID(1), to: SiteID(2))) {
+      try area.follow(.go, at: .zero)
+    }
     for (from, to) in [(1, 2), (2, 1)] as [(UInt16, UInt16)] {
       try area.follow(.link(from: SiteID(from), to: SiteID(to), LinkModel(delay: .zero)), at: .zero)
     }

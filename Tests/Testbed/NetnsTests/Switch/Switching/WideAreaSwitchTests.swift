@@ -25,7 +25,9 @@ final class TestedSwitch {
     try follow(.go)
   }
 
-  func follow(_ order: SwitchCommand, at now: Instant = .zero) throws(SwitchCommandRefusal) { try area.follow(order, at: now) }
+  func follow(_ order: SwitchCommand, at now: Instant = .zero) throws(SwitchCommandRefusal) {
+    try area.follow(order, at: now)
+  }
 
   /// Sends a packet with the next number; its fate.
   @discardableResult
