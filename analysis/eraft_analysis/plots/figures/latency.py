@@ -32,10 +32,10 @@ def draw(run: Run) -> Figure:
     for panel, operation in zip(made.panels, operations, strict=True):
         panel.sharey(made.panels[0])
         percentile_lines(panel, run, ALL, operation, made.clock)
-        log_milliseconds(panel)
         frame.panel_title(panel, operation)
         panel.set_ylabel("Latency (ms)")
         handles += slo_line(panel, run.slo_ms(operation))
+    log_milliseconds(made.panels[0])
     return made.finish(handles, "Percentiles")
 
 

@@ -45,7 +45,6 @@ def draw(run: Run) -> Figure:
                 continue
             site = block[column]
             percentile_lines(panel, run, site, operation, clock)
-            log_milliseconds(panel)
             tint(panel, run, clock)
             handles += slo_line(panel, run.slo_ms(operation))
             size = frame.full_width() / across - 0.35
@@ -55,6 +54,7 @@ def draw(run: Run) -> Figure:
                 panel.set_xlabel(f"Time ({clock.unit})")
         grid[row, 0].set_ylabel("Latency (ms)")
     first = grid[0, 0]
+    log_milliseconds(first)
     first.set_xlim(0, run.duration / clock.seconds)
     first.xaxis.set_major_locator(MaxNLocator(nbins=4, steps=clock.steps, prune="upper"))
     events = event_handles(run)

@@ -77,7 +77,7 @@ def rate_axis(panel: Axes) -> None:
 
 
 def log_milliseconds(panel: Axes) -> None:
-    """Make the y axis logarithmic with plain numbers."""
+    """Make the y axis logarithmic with plain numbers. It may fix the limits, so draw all that shares the axis first."""
     panel.set_yscale("log")
     low, high = panel.get_ylim()
     if high / low < 10:
