@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import pickle
 import re
@@ -53,21 +54,20 @@ class PolicyStore:
     def __init__(self, out: Path) -> None:
         """The directory is created for the first policy."""
         self._directory = Path(f"{out.resolve()}.policies")
-        self._count = 0
 
     def settings(self, policy: PolicyObject) -> dict[str, Any]:
         """Store a policy, and return the `policy` keys that run it."""
         name, instance = name_of(policy), policy() if isinstance(policy, type) else policy
         try:
-            data = pickle.dumps([os.path.abspath(entry) for entry in sys.path]) + cloudpickle.dumps(instance)
+            data = cloudpickle.dumps(instance)
         except (TypeError, pickle.PicklingError) as error:
             advice = "open files, locks and connections in decide(), not in an attribute or a global"
             raise AnalysisError(f"{name} cannot be copied to the run's process: {error}; {advice}") from error
-        self._count += 1
         self._directory.mkdir(parents=True, exist_ok=True)
-        path = self._directory / f"{self._count}-{re.sub('[^A-Za-z0-9]', '_', name)}.pickle"
+        # Named by its content, so that another policy makes another spec, and leaves this one's file alone.
+        path = self._directory / f"{re.sub('[^A-Za-z0-9]', '_', name)}-{hashlib.sha256(data).hexdigest()[:8]}.pickle"
         # The new modification time makes a sweep repeat this policy's runs: a module that it uses may have changed.
-        path.write_bytes(data)
+        path.write_bytes(pickle.dumps([os.path.abspath(entry) for entry in sys.path]) + data)
         return {
             "name": "external",
             "command": [sys.executable, "-P", "-m", "eraft_policy.pickled", str(path)],
