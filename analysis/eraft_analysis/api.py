@@ -118,9 +118,13 @@ def _chart(
     if name not in CHARTS:
         raise AnalysisError(f"found no chart {name}, expected one of {', '.join(CHARTS)}")
     check_options([name], baseline, span)
-    chart, *others = make(name, view(study.sound(), by, x, at, baseline, span))
+    whole = view(study.sound(), by, x, at, baseline, span)
+    chart, *others = make(name, whole)
     if others:
         raise AnalysisError(f"{name} has {len(others) + 1} cases, such as {chart.context}: select one with where()")
+    # A data frame and a paper's figure have no title that would say so.
+    if at is None and whole.x and whole.at and (shown := whole.condition(whole.x, whole.at)) in chart.context:
+        study.warn(f"{name} shows only {shown}; choose with at=")
     return chart if panel is None else chart.only(panel)
 
 

@@ -154,6 +154,61 @@ def test_a_sweep_over_the_parameters_of_a_policy():
     assert study.trace("actions")["policy.params.count"].to_list() == [1, 2, 2]
 
 
+def test_runs_of_one_policy_object_are_pooled_across_calls():
+    policy = hiring()
+    study = eraft.load(*(eraft.sweep(SPEC, {"policy": ["static", policy]}, seeds=[seed]).path for seed in (1, 2)))
+    assert (study.axes, len(study.where(policy=policy))) == (["policy"], 2)
+
+
+def test_a_changed_policy_object_keeps_the_earlier_run_and_its_policy():
+    policy = hiring()()
+    first = actions(eraft.run(SPEC, policy=policy, out="same"))
+    policy.count = 2
+    with pytest.warns(UserWarning, match=r"\.previous"):
+        assert len(actions(eraft.run(SPEC, policy=policy, out="same"))) == 2
+    earlier = json.loads(Path("same/.previous/manifest.json").read_text())["spec"]
+    Path("earlier.yaml").write_text(earlier)
+    assert actions(eraft.run("earlier.yaml")) == first
+
+
+def test_a_policy_without_any_effect_gets_a_remark():
+    (remark,) = eraft.run(SPEC, set={"system": "raft"}, policy=hiring()).remarks
+    assert "skipped, the first as not-in-this-system" in remark.text
+
+
+def test_sweeps_under_other_conditions_are_not_compared_in_silence():
+    paths = [
+        eraft.sweep(SPEC, {"group.heartbeat": [heartbeat]}, set={"slo.read": slo}).path
+        for heartbeat, slo in (("50ms", "1ms"), ("100ms", "200ms"))
+    ]
+    with pytest.warns(UserWarning, match="specs also differ in slo.read"):
+        study = eraft.load(*paths)
+    with pytest.warns(UserWarning, match="baseline also differ in slo.read"):
+        study.plotted("differences")
+
+
+def test_values_select_runs_as_they_were_swept_and_a_chart_of_one_load_says_so():
+    fleets = [{}, {"us-east-1": 1}]
+    study = eraft.sweep(SPEC, {"fleet.observers": fleets, "workload[0].rate": ["10/s", "20/s", "30/s"]})
+    assert [len(study.where({"fleet.observers": fleet})) for fleet in fleets] == [3, 3]
+    with pytest.warns(UserWarning, match="shows only rate 20/s"):
+        study.plotted("latency-tail")
+
+
+def test_labels_that_are_the_same_number_stay_apart():
+    study = eraft.sweep(SPEC, {"policy": {"1.10": "static", "1.1": "reactive"}})
+    assert study.table()["policy"].to_list() == ["1.10", "1.1"]
+
+
+@pytest.mark.parametrize("name", ["latency", "latency-by-site"])
+def test_a_flat_first_panel_does_not_push_the_others_out_of_view(name):
+    settings = {"sites": ["us-east-1", "us-west-2"], "clients.read_from": "nearest", "workload[0].read": "local"}
+    run = eraft.run(SPEC, set=settings | {"group.voters": {"us-east-1": 1, "us-west-2": 2}})
+    slowest = run.trace("latency_windows")["p99_ms"].max()
+    assert slowest > 70
+    assert all(axes.get_ylim()[1] >= slowest for axes in run.plot(name).axes if axes.get_yscale() == "log")
+
+
 def test_a_resumed_sweep_sees_an_edited_module(tmp_path, monkeypatch):
     (tmp_path / "code").mkdir()
     monkeypatch.syspath_prepend(tmp_path / "code")

@@ -89,6 +89,8 @@ def table(view: View) -> Table:
     """A row for each configuration. Columns in which every run has nothing to report are left out."""
     study = view.study
     metrics = [("goodput_per_s", "Goodput", "ops/s", 1), ("success_ratio", "Succeeded", "%", 100)]
+    if any(run.manifest.slo_ms for run in study.runs):
+        metrics.append(("within_slo_ratio", "Within SLO", "%", 100))
     metrics += [
         (latency_metric(operation, name), f"{operation.capitalize()} {name}", "ms", 1)
         for operation in main_operations(study)

@@ -6,6 +6,7 @@ import math
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
+from pathlib import Path
 
 import yaml
 
@@ -13,11 +14,12 @@ from eraft_analysis.traces.quantity import Scale, scale, spaced
 from eraft_analysis.traces.run import Run
 
 #: The keys that say how much load is offered.
-LOAD = re.compile(r"workload\[\d+\]\.(rate|clients|think)\b.*")
+LOAD = re.compile(r"workload\[\d+\]\.(rate|scale|clients|think)\b.*")
 #: The keys that say how much is asked of a system. Runs that differ in one have costs that cannot be compared.
-DEMAND = re.compile(r"(workload\[\d+\]\.(rate|clients|think|trace|mix|value)|duration|slo)\b.*")
+DEMAND = re.compile(r"(workload\[\d+\]\.(rate|scale|clients|think|trace|mix|value)|duration|slo)\b.*")
 #: The keys that describe what a system faces, rather than a choice in its design.
 CONDITION = re.compile(r"(workload|duration|warmup|slo|faults|links|costs|world|spot\.(revocation|price|shock)s?)\b.*")
+_PICKLED = re.compile(r"eraft_policy\.pickled, .*/(\w+-[0-9a-f]{8})\.pickle")
 #: The values of these keys are clear without the key.
 _NAMING = ("name", "model", "preset", "distribution")
 #: These name a run best, if they differ.
@@ -34,6 +36,9 @@ def settings(run: Run) -> dict[str, str]:
     found = dict(
         _flattened({name: value for name, value in run.manifest.spec.items() if name not in ("seed", "sweep")})
     )
+    # Each call from Python stores its own copy of a policy object, under a name that identifies the content.
+    if stored := _PICKLED.search(found.get("policy.command", "")):
+        found["policy.command"] = stored[1]
     return found | {"name": run.manifest.name, "world": run.manifest.world or _ABSENT}
 
 
@@ -66,8 +71,17 @@ def axes(runs: Sequence[Run], swept: Sequence[Mapping[str, str]]) -> tuple[Colum
             if _count([*chosen.values(), seeds, places]) == len(runs):
                 chosen["directory"] = places
                 break
-    unnamed = [] if is_sweep else [key for key in differing if key not in chosen and key != "name"]
-    return (chosen if is_sweep else _dense(chosen)), unnamed
+    unnamed = [key for key in differing if key not in chosen and key != "name"]
+    return (chosen, _conditions_between_sweeps(runs, unnamed)) if is_sweep else (_dense(chosen), unnamed)
+
+
+def _conditions_between_sweeps(runs: Sequence[Run], keys: Sequence[str]) -> list[str]:
+    """The conditions among these keys that no sweep varies itself, so that its axes cannot stand for them."""
+    sweeps: dict[Path, list[dict[str, str]]] = {}
+    for run in runs:
+        sweeps.setdefault(run.path.parent, []).append(settings(run))
+    varied = {key for specs in sweeps.values() for key in differences(specs)}
+    return [key for key in keys if CONDITION.fullmatch(key) and key not in varied]
 
 
 def names(runs: Sequence[Run]) -> list[str]:

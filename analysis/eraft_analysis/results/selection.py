@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from eraft_analysis.traces.quantity import scale
 
 
 def as_text(value: object) -> str:
-    """A value as a spec or a CSV file spells it."""
+    """A value as a spec or a CSV file spells it; a policy class by its name."""
+    if isinstance(value, Mapping):
+        return "{" + ", ".join(f"{key}: {as_text(member)}" for key, member in value.items()) + "}"
+    if isinstance(value, type):
+        return value.__name__
     return "" if value is None else str(value).lower() if isinstance(value, bool) else str(value)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from statistics import fmean
 
@@ -9,6 +10,7 @@ from eraft_analysis.errors import NothingToDrawError
 from eraft_analysis.plots.charts import curves
 from eraft_analysis.plots.charts.model import Chart, Series
 from eraft_analysis.plots.charts.view import View, seed_count
+from eraft_analysis.results import labels
 from eraft_analysis.results.statistics import Interval, interval
 from eraft_analysis.results.study import Study, latency_metric
 
@@ -57,6 +59,9 @@ def differences(view: View) -> Chart:
     )
     if paired < len(others):
         caption += f" Runs without such a partner are omitted: {len(others) - paired} of {len(others)}."
+    if key := _unequal_demand(view, [pair for own in pairs for pair in own.values()]):
+        caption += f" The runs of a pair also differ in {key}."
+        view.study.warn(f"differences: runs and their baseline also differ in {key}")
     is_same = not any(any(seeds) for panel in panels for one in panel.series for seeds in one.samples)
     reason = "the runs differ only in their load" if view.study.is_load(view.by) and not view.baseline else ""
     return Chart(
@@ -69,6 +74,15 @@ def differences(view: View) -> Chart:
         has_panel_titles=False,
         degenerate="every difference is 0" if is_same else reason,
     )
+
+
+def _unequal_demand(view: View, pairs: Sequence[tuple[Study, Study]]) -> str | None:
+    """A key in which more is asked of one side of a pair, unless that is what the chart is about."""
+    if view.by and view.study.is_load(view.by):
+        return None
+    specs = ([labels.settings(side.runs[0]) for side in pair] for pair in pairs)
+    keys = (key for both in specs for key in labels.differences(both) if not key.startswith(view.by or ""))
+    return next(filter(labels.DEMAND.fullmatch, keys), None)
 
 
 def _metrics(view: View) -> list[tuple[str, str, str]]:

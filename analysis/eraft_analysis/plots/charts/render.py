@@ -61,11 +61,17 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
 def draw_onto(chart: Chart, places: Sequence[Axes]) -> None:
     """Draw a panel onto each of the user's axes, with their settings."""
     with mpl.rc_context({"text.parse_math": False}):
-        entries = _draw(chart, places, places[0].bbox.width / places[0].figure.dpi + 0.5)
-        for axes, own in zip(places, entries if _has_own_legends(entries) else [_merged(entries)], strict=False):
-            if own:
+        width = places[0].bbox.width / places[0].figure.dpi + 0.5
+        entries = _draw(chart, places, width)
+        legends = entries if _has_own_legends(entries) else [_merged(entries)]
+        for axes, panel, own in zip(places, chart.panels, legends, strict=False):
+            # Rows fill the panel. Elsewhere, a frame tells the legend's markers from data.
+            if panel.is_horizontal and not axes.get_title():
+                _legend(axes, own, chart.legend_title, width)
+            elif own:
                 names = _names(own, chart.legend_title)
-                axes.legend(own.values(), names, title=chart.legend_title, handlelength=2.2, labelspacing=0.25)
+                frame = {"frameon": True, "framealpha": 0.5, "edgecolor": theme.GREY, "fancybox": False}
+                axes.legend(own.values(), names, title=chart.legend_title, handlelength=2.2, labelspacing=0.25, **frame)
 
 
 def _columns(chart: Chart, is_narrow: bool) -> int:

@@ -93,9 +93,11 @@ class View:
         """The values of the axes on which these runs are all alike, in words."""
         varied = (*self.study.axes, self.by, self.x)
         values = self.study.members[0].labels
-        return ", ".join(
-            f"{labels.short(axis)} {self.names(axis)[values[axis]]}" for axis in values if axis not in varied
-        )
+        return ", ".join(self.condition(axis, values[axis]) for axis in values if axis not in varied)
+
+    def condition(self, axis: str, value: str) -> str:
+        """An axis and one of its values, in words."""
+        return f"{labels.short(axis)} {self.names(axis)[value]}"
 
     @property
     def groups(self) -> list[Group]:
