@@ -6,11 +6,13 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from benchmark import ERAFT, HEADROOM, SUITE, needs_program, small_suite
+from benchmark import ERAFT, HEADROOM, SUITE, needs_program, result, small_suite
 
 from eraft_analysis.cli import main
-from eraft_analysis.evaluate import bound, entrants, hindsight, tuning
+from eraft_analysis.evaluate import bound, entrants, hindsight, tables, tuning
+from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.runner import Runner, locked
+from eraft_analysis.evaluate.score import Bound
 from eraft_analysis.evaluate.suite import Suite
 from eraft_analysis.traces.cells import table
 
@@ -157,6 +159,20 @@ def test_options_reach_the_policy(evaluate, spare, tmp_path, options, hired_at):
 def test_foresight_shows_in_the_version(evaluate, tmp_path):
     assert evaluate(*SHORT, "--policy=peek") == 0
     assert table(tmp_path / "out" / "scoreboard.csv")[0]["suite"].endswith(" with foresight")
+
+
+def test_an_epoch_that_is_given_as_a_parameter_shows_in_the_version(evaluate, tmp_path):
+    assert evaluate(*SHORT, "--policy=reactive", "--param=epoch=5min") == 0
+    assert table(tmp_path / "out" / "scoreboard.csv")[0]["suite"].endswith(" with policy.epoch=5min")
+
+
+def test_the_summary_names_a_policy_that_concentrated_its_voters():
+    entrant, suite = entrants.Entrant("mine", {}), Suite("7", 0.99, [])
+    bounds = {"a": [Bound(1.0, 0.5)]}
+    for seconds in (0.0, 60.0):
+        results = {("a", "mine"): [result(2.0) | {"concentrated_s": seconds}]}
+        text = tables.subject(Evaluation(suite, range(1, 2), [entrant], results, bounds))
+        assert ("counts as missed: mine in 1 run;" in text) == bool(seconds)
 
 
 def test_names_and_reasons_stay_text(evaluate, spare, tmp_path):

@@ -142,11 +142,14 @@ def _with_conditions(suite: Suite, options: argparse.Namespace, policies: Sequen
     """Record how the policies were run: advantages in the version, and the rest in notes."""
     advantages = sorted({key for policy in policies for key in policy.privileges})
     advantages += [setting for setting in options.set if setting.startswith("policy.epoch=")]
+    # A built-in policy's parameters may be keys of `policy`.
+    epochs = {f"epoch={policy.settings.get('policy.epoch')}" for policy in policies}
+    advantages += [f"policy.{param}" for param in options.param if param in epochs]
     given = [*options.param, *filter(_is_policy_setting, options.set), f"wake {options.wake or 'all'}"]
     notes = [f"Policy: {'; '.join([policy, *given])}" for policy in (*options.policy, *options.agent)]
     if names := [policy.name for policy in policies if "policy.epoch" not in policy.settings]:
-        epochs = sorted({scenario.spec["policy"]["epoch"] for scenario in suite.scenarios}, key=duration)
-        notes.append(f"{', '.join(names)}: a decision every {' or '.join(epochs)}, the scenario's policy.epoch")
+        default = sorted({scenario.spec["policy"]["epoch"] for scenario in suite.scenarios}, key=duration)
+        notes.append(f"{', '.join(names)}: a decision every {' or '.join(default)}, the scenario's policy.epoch")
         _tell(notes[-1])
     return replace(suite, version=" with ".join([suite.version, *advantages]), notes=[*notes, *suite.notes])
 

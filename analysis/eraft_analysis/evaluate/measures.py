@@ -30,7 +30,7 @@ class Result(TypedDict):
     #: The time after the warm-up, and the part of it without a leader.
     measured_s: float
     leaderless_s: float
-    #: The part in which the voters were spread over fewer regions or zones than the spec asks for.
+    #: The part in which the voters were spread over fewer regions or zones than at the start.
     concentrated_s: float
     unavailable_s: float
     no_spare_voter_s: float

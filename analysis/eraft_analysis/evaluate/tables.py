@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from eraft_analysis.evaluate import ranking, scoreboard
 from eraft_analysis.evaluate.evaluation import Evaluation
-from eraft_analysis.plots.markup import aligned
+from eraft_analysis.plots.markup import aligned, plain
 
 Table = list[list[str]]
 
@@ -14,11 +16,16 @@ def subject(evaluation: Evaluation) -> str:
     suite, seeds, count = evaluation.suite, evaluation.seeds, len(evaluation.suite.scenarios)
     span = f"seeds {seeds[0]} to {seeds[-1]}" if len(seeds) > 1 else f"seed {seeds[0]}"
     enough = len(seeds) >= ranking.FEWEST_SEEDS
-    return (
+    lines = [
         f"Suite {suite.version}, {count} scenario{'s' * (count > 1)}, {span}. "
-        + ("Intervals are 95 %." if enough else f"Intervals need {ranking.FEWEST_SEEDS} seeds.")
-        + f"\nScore = (bill + {suite.penalty_usd_per_hour:g} USD/h × share missed) / lower bound; lower is better."
-    )
+        + ("Intervals are 95 %." if enough else f"Intervals need {ranking.FEWEST_SEEDS} seeds."),
+        f"Score = (bill + {suite.penalty_usd_per_hour:g} USD/h × hours × share missed) / lower bound; lower is better.",
+    ]
+    # No operation shows this part of the penalty.
+    if concentrated := Counter(plain(each.policy) for each in evaluation.scores if each.concentrated_s):
+        runs = ", ".join(f"{policy} in {count} run{'s' * (count > 1)}" for policy, count in concentrated.items())
+        lines.append(f"Time with voters concentrated in a zone or region counts as missed: {runs}; see scores.csv.")
+    return "\n".join(lines)
 
 
 def by_scenario(evaluation: Evaluation) -> Table:
