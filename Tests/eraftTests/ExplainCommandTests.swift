@@ -230,6 +230,56 @@ struct ExplainCommandTests {
     #expect(Int64(link.bytes) * 8 / 3 <= explanation.duration * 11 / 10)
   }
 
+  @Test("A lost majority is traced to all the failures that it took, in any order", arguments: [false, true])
+  func lostMajority(isReversed: Bool) throws {
+    let faults = ["us-west-2", "eu-central-1"].map { "{at: 3s, crash: \($0), restart_after: 3s}" }
+    let explanation = try slowest([
+      "sites=[us-east-1, us-west-2, eu-central-1]", "links={}", "duration=9s", "workload[0].sites=[us-east-1]",
+      "group.voters={us-east-1: 2, us-west-2: 2, eu-central-1: 1}",
+      "faults=[\((isReversed ? faults.reversed() : faults).joined(separator: ", "))]",
+    ])
+    #expect(explanation.cause?.part == .regionOutage)
+    #expect(
+      explanation.cause?.step.reason
+        == "all 2 machines in us-west-2 went down and eu-central-1.0 went down, which left 2 of 5 voters")
+  }
+
+  @Test("Cutting off the leader's region is an outage of that region, although the others need an election")
+  func isolatedLeaderRegion() throws {
+    let explanation = try slowest([
+      "sites=[us-east-1, us-west-2, eu-central-1]", "links={}", "duration=16s", "workload[0].mix=write-only",
+      "group={voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}",
+      "faults=[{at: 4s, partition: [[us-east-1], [us-west-2, eu-central-1]], for: 11s}]",
+    ])
+    #expect(explanation.siteOutage?.site == "us-east-1")
+    #expect(explanation.siteOutage?.servedSites == ["eu-central-1", "us-west-2"])
+  }
+
+  @Test("A queue behind too few sessions is not blamed on the ordinary round trips ahead")
+  func tooFewSessions() throws {
+    let explanation = try slowest(Self.twoSites + ["clients.sessions=1"])
+    #expect(explanation.cause?.part == .clientQueue && Render.cause(of: explanation).contains("clients.sessions"))
+  }
+
+  @Test("A leadership transfer after a notice is traced to the revocation")
+  func transferAfterNotice() throws {
+    let explanation = try slowest([
+      "group.market=spot", "duration=4s", "faults=[{at: 2s, revoke: leader, notice: 1s}]", "workload[0].rate=2000/s",
+    ])
+    #expect(explanation.cause?.part == .revocation && Render.cause(of: explanation).hasSuffix("revocation notice"))
+  }
+
+  @Test("A link that a state transfer fills is named, even where propagation takes longer")
+  func transferOnALongLink() throws {
+    let explanation = try slowest([
+      "sites=[us-east-1, ap-northeast-1]", "links={bandwidth: 20Mbps}", "duration=8s", "spot={start_up: 0s, boot: 0s}",
+      "faults=[{at: 6s, add: ap-northeast-1, as: learner}]",
+      "workload=[{mix: ycsb-b, rate: 300/s, value: 4KiB, keys: {count: 10000}}]",
+    ])
+    #expect(explanation.cause?.part == .network && explanation.bottleneck?.cause == .linkQueue)
+    #expect(Render.explanation(explanation).contains("also: link-queue"))
+  }
+
   // MARK: The replay
 
   @Test("Tracing does not change the run")

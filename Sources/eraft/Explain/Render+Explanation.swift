@@ -29,6 +29,11 @@ extension Render {
       ])
     }
     var lines = [title(of: explanation), "cause: \(cause(of: explanation))"]
+    if let bottleneck = explanation.bottleneck,
+      let (part, length) = explanation.causes.dropFirst().first(where: { $0.part == bottleneck.cause })
+    {
+      lines.append("also: \(part.rawValue), \(share(length, of: explanation)); \(mainFlow(of: bottleneck))")
+    }
     if let outage = explanation.siteOutage {
       lines.append(
         "outage of \(outage.site): none of its \(outage.kind.rawValue)s succeeded for \(seconds(outage.duration, decimals: 3)) s, "
@@ -75,10 +80,15 @@ extension Render {
     let isQueued = part != .clientQueue && explanation.stepsAhead.contains { $0.cause == part }
     let head =
       "\(part.rawValue), \(share(length, of: explanation))\(isQueued ? " with the client queue behind it" : "")"
-    if let bottleneck = explanation.bottleneck, let flow = bottleneck.flows.first {
-      return "\(head); \(bottleneck.resource) carried \(share(flow, of: bottleneck)) \(flow.kind) from \(flow.sender)"
+    if let bottleneck = explanation.bottleneck, bottleneck.cause == part {
+      return "\(head); \(mainFlow(of: bottleneck))"
     }
     return "\(head); \(step.reason ?? "longest at \(step.location): \(step.detail)")"
+  }
+
+  private static func mainFlow(of bottleneck: Bottleneck) -> String {
+    let flow = bottleneck.flows[0]
+    return "\(bottleneck.resource) carried \(share(flow, of: bottleneck)) \(flow.kind) from \(flow.sender)"
   }
 
   private static func share(_ flow: Bottleneck.Flow, of bottleneck: Bottleneck) -> String {

@@ -11,6 +11,7 @@ package struct Bottleneck: Sendable {
     package var bytes: Int
   }
 
+  package var cause: DelayPart
   /// Such as "the NIC of us-east-1.0".
   package var resource: String
   /// Largest first; never empty.
@@ -44,6 +45,7 @@ package struct Bottleneck: Sendable {
       flows[[sender, kind]] = flow
     }
     guard !flows.isEmpty else { return nil }
+    self.cause = cause
     self.resource = path.names.name(of: resource, at: span.start)
     self.flows = flows.values.sorted { ($1.bytes, $0.sender, $0.kind) < ($0.bytes, $1.sender, $1.kind) }
   }

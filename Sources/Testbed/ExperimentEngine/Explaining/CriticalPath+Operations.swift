@@ -26,10 +26,15 @@ extension CriticalPath {
     }
     ahead.add(.clientQueue, since: floor, at: clients, queued)
     // Clients limit their concurrency in response to a bottleneck, so it also accounts for the ordinary round trips ahead.
-    if let (cause, length) = ahead.mainObstacle(in: ahead.steps[...]), length * 10 >= cursor - floor {
-      for index in ahead.steps.indices where ahead.obstacle(in: ahead.steps[index]) == nil {
-        ahead.steps[index].cause = RootCause(cause.kind, cause.reason)
-      }
+    // Without one, the limit itself is too low.
+    let bottleneck = ahead.mainObstacle(in: ahead.steps[...]).flatMap {
+      $0.length * 10 >= cursor - floor ? $0.cause : nil
+    }
+    let cause =
+      bottleneck
+      ?? RootCause(.clientQueue, "the site had no free session (clients.sessions), or was at its concurrency limit")
+    for index in ahead.steps.indices where ahead.obstacle(in: ahead.steps[index]) == nil {
+      ahead.steps[index].cause = RootCause(cause.kind, cause.reason)
     }
     stepsAhead = ahead.steps
     add(.clientQueue, since: floor, at: clients, queued)

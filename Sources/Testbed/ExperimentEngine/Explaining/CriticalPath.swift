@@ -215,7 +215,8 @@ struct CriticalPath {
     switch loss {
     case .crash:
       let crashes = trace.crashes.filter { $0.at == time }
-      return (crashes.first { $0.node == leader } ?? crashes.last).map(obstacles.cause)
+      return obstacles.causeOfLostMajority(of: leader, at: time)
+        ?? (crashes.first { $0.node == leader } ?? crashes.last).map(obstacles.cause)
         ?? RootCause(.crash, "\(name) lost its quorum")
     case .pause:
       let paused = trace.pauses.filter { $0.start == time }.map(\.node)
@@ -224,6 +225,8 @@ struct CriticalPath {
     case .partition: return RootCause(.partition, "a partition cut \(name) off from its quorum")
     case .transfer where time >= trace.start && obstacles.turn(of: leader, at: time)?.isDiskFull == true:
       return RootCause(.diskFull, "the disk of \(name) was full")
+    case .transfer where names.hasNotice(leader, at: time):
+      return RootCause(.revocation, "\(name) transferred leadership after its revocation notice")
     case .transfer: return RootCause(.transfer, "\(name) transferred leadership")
     case .removal: return RootCause(.election, "\(name) was removed from the group")
     case .stepDown:

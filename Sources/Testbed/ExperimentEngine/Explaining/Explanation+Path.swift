@@ -58,7 +58,9 @@ extension Explanation {
       subject: subject, steps: convert(path.steps), stepsAhead: convert(path.stepsAhead), messages: messages,
       omittedMessages: omitted,
       syncs: syncs, marks: marks.sorted { $0.at < $1.at })
-    bottleneck = cause.flatMap { Bottleneck(of: $0.part, on: path) }
+    // Between regions, ordinary propagation can take longer than the queue that made the operation slow.
+    let large = causes.filter { $0.part == cause?.part || $0.length * 4 >= duration }
+    bottleneck = large.compactMap { Bottleneck(of: $0.part, on: path) }.first
     if case .operation(let row) = subject {
       siteOutage = SiteOutage(during: row, TraceSpan(start, end), in: trace, names: names.names)
     }

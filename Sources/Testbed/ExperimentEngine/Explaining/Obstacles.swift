@@ -94,6 +94,17 @@ final class Obstacles {
     return RootCause(.regionOutage, "all \(machines) machines in \(names.names.site(crash.site)) went down")
   }
 
+  /// Nil unless it took several failures to leave a leader's group without a majority, so that none of them is the cause alone.
+  func causeOfLostMajority(of leader: NodeID, at time: Instant) -> RootCause? {
+    let voters = turn(of: leader, at: time)?.peers.voters.sorted() ?? []
+    let causes = voters.compactMap { absences(of: $0).last { $0.span.start <= time && time <= $0.span.end }?.cause }
+    let reasons = causes.map(\.reason).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
+    let left = voters.count - causes.count
+    guard left < voters.count.majority, reasons.count > 1 else { return nil }
+    let kind = [DelayPart.regionOutage, .revocation].first(where: causes.map(\.kind).contains) ?? .crash
+    return RootCause(kind, "\(reasons.joined(separator: " and ")), which left \(left) of \(voters.count) voters")
+  }
+
   func pauses(of node: NodeID) -> [Obstacle] {
     trace.pauses.filter { $0.node == node }.map {
       (TraceSpan($0.start, min($0.end, end)), RootCause(.pause, "\(name(node, at: $0.start)) was paused"))
@@ -234,7 +245,8 @@ final class Obstacles {
       return RootCause(.linkQueue, "\(name) was full", queue: (.link(link), span))
     }
     if totals(at: span.end).losses > totals(at: left - max(span.length, Self.aftermath)).losses {
-      return RootCause(.loss, "\(name) lost packets")
+      // Retransmissions count too, and their cause may lie in the other direction.
+      return RootCause(.loss, "packets on \(name), or their acks, were lost")
     }
     return causeOfSlowRoundTrip(message) ?? RootCause(.tcpWindow, "TCP held it back, although \(name) had capacity")
   }

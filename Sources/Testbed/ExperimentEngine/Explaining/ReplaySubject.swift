@@ -58,4 +58,10 @@ struct ReplayNames {
     let (name, at) = (name(of: .node(node), at: time), clock.run(time).inMicroseconds)
     return (name, revocations.contains { $0.node == name && $0.at <= at })
   }
+
+  /// Whether a node had been told of its revocation by then.
+  func hasNotice(_ node: NodeID, at time: Instant) -> Bool {
+    let (name, at) = (name(of: .node(node), at: time), clock.run(time).inMicroseconds)
+    return revocations.contains { $0.node == name && ($0.noticed ?? $0.at) <= at && at <= $0.at }
+  }
 }

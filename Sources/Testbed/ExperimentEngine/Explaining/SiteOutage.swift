@@ -26,7 +26,8 @@ package struct SiteOutage: Sendable {
     // When the whole group fails, the sites' gaps are only shifted against each other.
     let served = successes.keys.filter {
       let own = longestGap(at: $0, within: gap).length
-      return own <= Self.threshold && own * 2 <= gap.length
+      // If the site had the leader, the others need an election first.
+      return own * (own <= Self.threshold ? 2 : 3) <= gap.length
     }
     guard gap.length > Self.threshold, !served.isEmpty else { return nil }
     (site, self.kind, duration, servedSites) = (operation.site, kind, gap.length, served.sorted())
