@@ -36,6 +36,30 @@ struct ImportMetricsTests {
     try ImportedFiles([matrix(["5 4 6 3 7"])], "--values counter").fails(with: "not restarts")
   }
 
+  @Test func countersThatGiveFalsePeaksGetAWarning() throws {
+    let stairs = [matrix(["0 0 200 200 400 400 600 600 800"])]
+    try ImportedFiles(stairs, "--values counter --step 20s").gives("0,10", warning: "only about every 20s")
+    try ImportedFiles([matrix(["1000 1200 700 900"])], "--values counter").gives(
+      "0,20 10,70 20,20", warning: "sum of counters")
+  }
+
+  @Test func aTotalIsKnownByItsValues() throws {
+    func table(last: Int) -> [String] { ["time_s,eu,us,All regions\n0,10,20,30\n10,30,20,\(last)"] }
+    try ImportedFiles(table(last: 50), "--sum --values rate").gives("0,30 10,50", warning: "All regions is the sum")
+    try ImportedFiles(table(last: 51), "--sum --values rate").gives("0,60 10,101")
+  }
+
+  @Test func summingDifferentMetricsGetsAWarning() throws {
+    let files = [matrix(["0 10"], name: "requests_total"), matrix(["0 500"], name: "bytes_total")]
+    try ImportedFiles(files, "--sum").gives("0,51", warning: "the metrics")
+  }
+
+  @Test func aLogInLocalTimeAtTheEndOfSummerGetsAWarning() throws {
+    let times = ["02:00:00", "02:59:59", "02:00:00", "02:59:59"].map { "2026-10-25 \($0),/a" }
+    let log = (["timestamp,path"] + times).joined(separator: "\n")
+    #expect(try ImportedFiles([log], "--values events").messages.contains("go back by an hour"))
+  }
+
   @Test func grafana() throws {
     let wide = [
       "\"Time\",\"200\",\"500\"\n2026-03-01 10:00:00,1.2K req/s,undefined\n2026-03-01 10:00:30,900 req/s,2 req/s"
@@ -80,5 +104,9 @@ struct ImportMetricsTests {
     try ImportedFiles([export]).fails(with: "--value-column")
     try ImportedFiles([export], "--value-column Invocations").gives("0,10 60,0 300,1", warning: "4 of 6 periods")
     try ImportedFiles([export], "--sum").fails(with: "--values")
+    let twins = export.replacing("Duration Average", with: "b Sum").replacing("10:05", with: "10:01")
+      .replacing("Invocations,Duration", with: "RequestCount,RequestCount").replacing("3.5", with: "60")
+      .replacing(",4", with: ",120")
+    try ImportedFiles([twins], "--sum").gives("0,11 60,3")
   }
 }

@@ -87,9 +87,32 @@ extension [LoadSeries] {
         found: "statistics that cannot be added up", expected: "--value-column or --where to select one")
     }
     if let note = summaries.note { noting(note) }
+    if let total = parts.indexOfTotal {
+      let found = "that \(parts.remove(at: total).identity) is the sum of the other series"
+      noting(TableNote(found: found, readAs: "a total and left out", advice: "import it separately if it is not one"))
+    }
+    // The columns of a table are often sites or pods, but a metric's name says what it measures.
+    if case let metrics = parts.filter(\.isNamedMetric).map(\.identity.name), Set(metrics).count > 1 {
+      noting(
+        TableNote(
+          found: "the metrics \(ImportProblem.list(metrics))", readAs: "parts of one load",
+          advice: "select one with --value-column unless all count requests"))
+    }
     // A sparse series, such as that of errors, does not show the period that it shares with the others.
     let periods = parts.filter { $0.samples.count > 1 }.compactMap { PeriodicSamples($0.samples).period }
     for index in parts.indices { parts[index].period = parts[index].period ?? periods.min() }
     return parts
+  }
+
+  /// The series that is the sum of at least two others at all times, whatever its name.
+  private var indexOfTotal: Int? {
+    let totals = map { $0.samples.reduce(0) { $0 + $1.value } }
+    guard totals.count(where: { $0 > 0 }) > 2, let largest = indices.max(by: { totals[$0] < totals[$1] }),
+      self[largest].samples.count > 1
+    else { return nil }
+    let sums = Dictionary(flatMap(\.samples).map { ($0.at, $0.value) }, uniquingKeysWith: +)
+    let own = Dictionary(self[largest].samples.map { ($0.at, $0.value) }, uniquingKeysWith: +)
+    // Exports round to about three digits.
+    return sums.allSatisfy { abs($0.value - 2 * own[$0.key, default: 0]) <= $0.value / 200 } ? largest : nil
   }
 }

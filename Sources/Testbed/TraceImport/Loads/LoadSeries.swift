@@ -26,6 +26,8 @@ struct LoadSeries {
   var isRelative = false
   /// Whether it is a table that specs read too, whose rows may be unevenly spaced.
   var isNative = false
+  /// Whether its name is that of a Prometheus metric.
+  var isNamedMetric = false
 
   /// Whether a field stands for a missing value.
   static func isMissing(_ text: String) -> Bool {
@@ -145,7 +147,15 @@ struct LoadSeries {
       noting(
         TableNote(
           found: "\(resets == 1 ? "a decrease" : "\(resets) decreases") of \(identity)", readAs: "a restart from zero",
-          advice: "set --values if it is not a counter"))
+          advice: peakAtReset > 1.5 * peak
+            ? "that gives the highest rate; instead of a sum of counters, export each one"
+            : "set --values if it is not a counter"))
+    }
+    if let interval = Self.updateInterval(of: samples) {
+      noting(
+        TableNote(
+          found: "that \(identity) changes only about every \(DurationText.format(interval))", readAs: "bursts",
+          advice: "if it was scraped that rarely, average with a --step of at least that"))
     }
     if PeriodicSamples.isGap(longest, period: shortest) {
       noting(
@@ -156,5 +166,14 @@ struct LoadSeries {
     // One sample shows no increase.
     guard !points.isEmpty else { return LoadCurve(points: [RatePoint(time: samples[0].at, rate: 0)]) }
     return LoadCurve(points: points, end: samples[samples.count - 1].at)
+  }
+
+  /// Nil unless a counter regularly repeats its value, as it does when a query's step is below the scrape interval.
+  private static func updateInterval(of samples: [PeriodicSamples.Sample]) -> TimeSpan? {
+    let changes = samples.indices.dropFirst().filter { samples[$0].value != samples[$0 - 1].value }
+    let steps = zip(changes, changes.dropFirst()).map { $1 - $0 }
+    guard steps.count > 2, let shortest = steps.min(), let longest = steps.max(), longest > 1, longest - shortest <= 1
+    else { return nil }
+    return zip(changes, changes.dropFirst()).map { samples[$1].at - samples[$0].at }.max()
   }
 }

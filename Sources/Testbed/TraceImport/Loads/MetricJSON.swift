@@ -97,7 +97,7 @@ struct MetricJSON {
       LoadSeries(
         identity: identity,
         samples: zip(members.times, members.values).compactMap { time, value in value.map { (time, $0) } },
-        meaning: isCounter ? .counter : nil))
+        meaning: isCounter ? .counter : nil, isNamedMetric: metric != nil))
   }
 
   private mutating func readMember(_ key: String, _ reader: inout JSONReader, into members: inout Members)

@@ -62,8 +62,10 @@ struct MetricTable {
       choice.time = "period"
       if options.meaning != .events { choice.value = choice.value ?? "count" }
     }
-    // A column named `requests` must not hide the other series of an export.
-    table = try Self.open(text, choice, findsValue: cloudWatch == nil && options.meaning != .events)
+    // A column named `requests` must not hide the other series of an export, which may even have the same label.
+    var opening = choice
+    if cloudWatch != nil, options.meaning != .events { opening.value = choice.value ?? "2" }
+    table = try Self.open(text, opening, findsValue: cloudWatch == nil && options.meaning != .events)
     // Read as any other table, its milliseconds would pass for seconds, and its calls for requests.
     if choice.unit == nil,
       let layout = AlibabaTable.Layout(firstLine: ArraySlice(table.names.joined(separator: ",").utf8))
@@ -145,6 +147,12 @@ struct MetricTable {
     let used = isLog ? filters.map(\.place) : known + values
     if let note = TableNote(ignored: otherPlaces.filter { !used.contains($0) }.map { table.names[$0] }) { noting(note) }
     if isLog {
+      if Self.repeatsAnHour(unsorted) {
+        noting(
+          TableNote(
+            found: "times that go back by an hour", readAs: "written, which doubles that hour's load",
+            advice: "export times in UTC or with their offset if the clocks changed"))
+      }
       let samples = sorted.map { (at: TimeSpan(nanoseconds: $0), value: 1.0) }
       return [LoadSeries(identity: .init(name: "requests"), samples: samples, meaning: .events, isRelative: isRelative)]
     }
@@ -160,6 +168,13 @@ struct MetricTable {
       noting(TableNote(found: "rows out of order", readAs: "if sorted by time", advice: "check their times"))
     }
     return try values.flatMap { try series(at: $0, labels: labels, noting) }
+  }
+
+  /// Whether times in nanoseconds, oldest or newest first, have the step back with which daylight saving time ends.
+  private static func repeatsAnHour(_ times: [Int64]) -> Bool {
+    let direction: Int64 = times.first ?? 0 <= times.last ?? 0 ? 1 : -1
+    let stepsBack = zip(times, times.dropFirst()).map { direction * ($0 - $1) / 1_000_000_000 }.filter { $0 > 60 }
+    return stepsBack.count == 1 && (3_000...3_600).contains(stepsBack[0])
   }
 
   /// The series of one value column.
