@@ -36,6 +36,47 @@ import Testing
     #expect(three.last?.cost == Int64((Double(all) * 2e7 / 0x1p30).rounded()))
   }
 
+  private static let threeZones = "duration: 20s\nsites: [us-east-1]\nzones: 3\n"
+
+  @Test("A voter's successor without a zone takes the zone that it vacates")
+  func replacementKeepsTheSpread() throws {
+    let scratch = try Scratch()
+    let action =
+      #"[{"action": "replace-voter", "node": 2, "site": "us-east-1", "instance": "m5.large", "market": "on-demand", "reason": "a test"}]"#
+    let script = "\(scratch.path)/policy.sh"
+    try "read line; echo '\(action)'; while read line; do echo '[]'; done".write(
+      toFile: script, atomically: true, encoding: .utf8)
+    let keys = """
+      group: {voters: {us-east-1: 3}}
+      resources: m5.large
+      spot: {start_up: 1s}
+      policy: {name: external, command: [sh, \(script)], epoch: 5s}
+      """
+    let zones = try rows(CostRow.self, run(Self.threeZones + keys, scratch)).filter { $0.market != nil }.compactMap(
+      \.zone)
+    #expect(zones == ["us-east-1a", "us-east-1b", "us-east-1c", "us-east-1c"])
+  }
+
+  @Test("An initial voter starts on demand rather than share a zone")
+  func emptyZoneAtTheStart() throws {
+    let scratch = try Scratch()
+    let keys = """
+      group: {voters: {us-east-1: 3}, market: spot}
+      spot: {pools: [{zone: us-east-1b, revocation: {model: trace, replays: availability, steps: [[0s, 0], [10s, 1]]}}]}
+      """
+    let bill = try rows(CostRow.self, run(Self.threeZones + keys, scratch)).filter { $0.market != nil }
+    #expect(bill.compactMap(\.zone) == ["us-east-1a", "us-east-1c", "us-east-1b"])
+    #expect(bill.map(\.market) == ["spot", "spot", "on-demand"])
+  }
+
+  @Test("Time without a leader ends with the load, like the outage")
+  func leaderlessUntilTheEnd() throws {
+    let scratch = try Scratch()
+    let keys = "warmup: 5s\ngroup: {voters: {us-east-1: 3}}\nfaults: [{at: 12s, crash: us-east-1}]"
+    let outcome = try run(Self.threeZones + keys, scratch)
+    #expect(outcome.summary.leaderless == .seconds(8) && outcome.summary.end > outcome.summary.loadEnd)
+  }
+
   @Test("A price step within an instance-hour is not billed on AWS")
   func priceStep() throws {
     let scratch = try Scratch()

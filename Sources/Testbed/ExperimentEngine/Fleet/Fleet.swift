@@ -102,11 +102,14 @@ final class Fleet {
 
   // MARK: Starting
 
+  /// The nodes in `outgoing` are being replaced, so their zones count as free.
   @discardableResult
   func request(
-    _ role: NodeRole, at placement: Placement, in group: GroupID = .first, called name: String? = nil, _ origin: Origin
+    _ role: NodeRole, at placement: Placement, in group: GroupID = .first, called name: String? = nil,
+    outgoing: [NodeID] = [], _ origin: Origin
   ) throws(MarketError) -> InstanceID {
-    let id = try feed.markets.request(placement.market, from: MarketID(placement), peers: peers(role, in: group))
+    let staying = peers(role, in: group).filter { self[$0].node.map(outgoing.contains) != true }
+    let id = try feed.markets.request(placement.market, from: MarketID(placement), peers: staying)
     liveIDs.append(id)
     instances.append(
       FleetInstance(
@@ -125,7 +128,9 @@ final class Fleet {
       var placement = Placement(
         site: run.site(of: node), zone: run.plan.layout?.machine(of: node).zone, instance: run.plan.memberType,
         market: own ?? run.spec.group.market)
-      if placement.market == .spot, !markets.hasSpotCapacity(in: MarketID(placement)) {
+      if placement.market == .spot,
+        !markets.hasSpotCapacity(in: MarketID(placement)) || (role == .voter && wouldCrowdAZone(placement, in: group))
+      {
         placement.market = .onDemand
         startedOnDemand.append(run.name(of: node))
       }
@@ -135,6 +140,16 @@ final class Fleet {
     }
     initialCount = instances.count
     recordCounts(at: .zero)
+  }
+
+  /// Whether the zones with the fewest voters have no spot capacity. Starting elsewhere would cost the group fault tolerance.
+  private func wouldCrowdAZone(_ placement: Placement, in group: GroupID) -> Bool {
+    let voters = peers(.voter, in: group)
+    func neighbours(_ purchase: Purchase) -> Int {
+      let pool = markets.pool(for: purchase, from: MarketID(placement), peers: voters).map { markets.settings[$0].id }
+      return voters.count { self[$0].pool.site == pool?.site && self[$0].pool.zone == pool?.zone }
+    }
+    return neighbours(.spot) > neighbours(.onDemand)
   }
 
   /// Starts the node of an instance that has booted. A member starts as a learner.

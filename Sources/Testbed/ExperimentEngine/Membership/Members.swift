@@ -31,7 +31,8 @@ final class Members {
     _ role: NodeRole, at placement: Placement, to group: GroupID, called name: String? = nil,
     replacing voter: NodeID? = nil, _ origin: Origin
   ) throws(MarketError) -> ActionLog.Effect {
-    let id = try fleet.request(role, at: placement, in: group, called: name, origin)
+    let outgoing = predecessors.values + [voter].compactMap { $0 }
+    let id = try fleet.request(role, at: placement, in: group, called: name, outgoing: outgoing, origin)
     predecessors[id] = voter
     return .hasJoined(id)
   }

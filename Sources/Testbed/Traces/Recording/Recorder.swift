@@ -154,7 +154,7 @@ package struct Recorder: Sendable {
         outages[lane(group, kind)].finish { found.append($0) }
         report(found, group: group, kind: kind)
       }
-      if let loss = elections[group].loss { summary.addLeaderless(from: loss.start, to: end) }
+      if let loss = elections[group].loss { summary.addLeaderless(from: loss.start, to: min(loadEnd, end)) }
     }
     rows.faults.append(contentsOf: openFaults.map(\.row))
     openFaults.removeAll()
