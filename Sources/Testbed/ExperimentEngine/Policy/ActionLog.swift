@@ -78,10 +78,13 @@ package struct ActionLog {
     }
   }
 
-  /// Caveats for the verdict: a run whose policy failed does not evaluate that policy.
+  /// Caveats for the verdict: a run whose policy failed, or had no effect, does not evaluate that policy.
   package var remarks: [String] {
     let faults = rows.filter { $0.outcome == .fault }
     let incomplete = recordingProblem.map { [$0] } ?? []
+    if let reason = rows.first?.refusal, rows.allSatisfy({ $0.outcome == .skipped }) {
+      return ["all of the policy's actions were skipped, the first as \(reason); see actions.csv"] + incomplete
+    }
     guard let first = faults.first else { return incomplete }
     let times = faults.count == 1 ? "" : "\(faults.count) times, first "
     return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"] + incomplete
