@@ -159,7 +159,7 @@ test: test-swift test-python test-clusters ## Run all tests, Swift and Python.
 
 test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 	$(call say,Testing the Swift modules)
-	@if [[ "$(SWIFT_TEST_ARGS)" == *--filter* ]]; then $(SWIFT_TEST) $(SWIFT_TEST_ARGS); else \
+	@if [[ -n '$(findstring --filter,$(SWIFT_TEST_ARGS))' ]]; then $(SWIFT_TEST) $(SWIFT_TEST_ARGS); else \
 	  $(SWIFT_TEST) $(SWIFT_TEST_ARGS) --skip '$(REAL_TIME_TESTS)'; \
 	  printf '\n== %s\n' 'Running the real-time tests, which need idle CPUs'; \
 	  $(SWIFT_TEST) $(SWIFT_TEST_ARGS) --skip-build --filter '$(REAL_TIME_TESTS)'; fi
