@@ -10,8 +10,11 @@ package struct SpecDifference: Hashable, Sendable, CustomStringConvertible {
   package init(key: String, old: String?, new: String?) { (self.key, self.old, self.new) = (key, old, new) }
 
   package var description: String {
-    let values = [old, new].map { $0 ?? "(not set)" }
-      .map { $0.count > Self.longestValue ? $0.prefix(Self.longestValue) + "..." : $0 }
+    var values = [old, new].map { $0 ?? "(not set)" }
+    // Long values, such as commands, may differ only near their ends.
+    let shared = zip(values[0], values[1]).prefix { $0 == $1 }.count
+    if shared >= Self.longestValue { values = values.map { "..." + $0.dropFirst(shared - Self.longestValue / 3) } }
+    values = values.map { $0.count > Self.longestValue ? $0.prefix(Self.longestValue) + "..." : $0 }
     return "\(key): \(values[0]) -> \(values[1])"
   }
 
