@@ -22,6 +22,8 @@ from eraft_analysis.traces.cells import ESCAPED
 class Study(api.Study):
     """One run or many, with their metrics as data frames, their traces and their figures."""
 
+    warns_of_defaults = True
+
     @property
     def path(self) -> Path:
         """The directory of a single run, or the one that contains all the runs."""

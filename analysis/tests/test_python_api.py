@@ -164,7 +164,7 @@ def test_a_changed_policy_object_keeps_the_earlier_run_and_its_policy():
     policy = hiring()()
     first = actions(eraft.run(SPEC, policy=policy, out="same"))
     policy.count = 2
-    with pytest.warns(UserWarning, match=r"\.previous"):
+    with pytest.warns(UserWarning, match=r"(?s)Hiring-\w+\.pickle.* -> .*Hiring-\w+\.pickle.*\.previous"):
         assert len(actions(eraft.run(SPEC, policy=policy, out="same"))) == 2
     earlier = json.loads(Path("same/.previous/manifest.json").read_text())["spec"]
     Path("earlier.yaml").write_text(earlier)
@@ -212,16 +212,16 @@ def test_a_flat_first_panel_does_not_push_the_others_out_of_view(name):
 def test_a_resumed_sweep_sees_an_edited_module(tmp_path, monkeypatch):
     (tmp_path / "code").mkdir()
     monkeypatch.syspath_prepend(tmp_path / "code")
+    Path("code/reasons.py").touch()
+
+    class Importing(Policy):
+        _module = importlib.import_module("reasons")
+
+        def decide(self, seen):
+            yield hire("observer", seen.offers[0], self._module.TEXT)
+
     for reason in ("first", "the second"):
         Path("code/reasons.py").write_text(f"print('imported')\nTEXT = {reason!r}")
-        importlib.invalidate_caches()
-
-        class Importing(Policy):
-            _module = importlib.import_module("reasons")
-
-            def decide(self, seen):
-                yield hire("observer", seen.offers[0], self._module.TEXT)
-
         assert actions(eraft.sweep(SPEC, seeds=1, policy=Importing, out="out"))[0] == (2, reason)
 
 

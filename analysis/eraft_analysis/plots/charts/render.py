@@ -69,9 +69,17 @@ def draw_onto(chart: Chart, places: Sequence[Axes]) -> None:
             if panel.is_horizontal and not axes.get_title():
                 _legend(axes, own, chart.legend_title, width)
             elif own:
-                names = _names(own, chart.legend_title)
-                frame = {"frameon": True, "framealpha": 0.5, "edgecolor": theme.GREY, "fancybox": False}
-                axes.legend(own.values(), names, title=chart.legend_title, handlelength=2.2, labelspacing=0.25, **frame)
+                axes.legend(
+                    own.values(),
+                    _names(own, chart.legend_title),
+                    title=chart.legend_title,
+                    handlelength=2.2,
+                    labelspacing=0.25,
+                    frameon=True,
+                    framealpha=0.5,
+                    edgecolor=theme.GREY,
+                    fancybox=False,
+                )
 
 
 def _columns(chart: Chart, is_narrow: bool) -> int:
