@@ -1,6 +1,7 @@
 """The launcher's exit codes, and the audit of histories. Needs no eraft executable."""
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -69,3 +70,13 @@ def test_the_audit_finds_lost_writes(second_write, value_read, loss):
         for index, each in enumerate(operations)
     ]
     assert [found.endswith(loss) for found in find_losses(history)] == ([True] if loss else [])
+
+
+def test_every_end_to_end_file_runs_in_ci():
+    recipes = re.findall(r"^(?:test[\w-]*|clients):.*\n((?:\t.*\n)+)", (CHECKOUT / "Makefile").read_text(), re.M)
+    ci = re.sub(r"^ *(#|step ).*", "", (CHECKOUT / ".ci/run").read_text(), flags=re.M)
+    # compare-worlds runs its remote world through remote-demo.
+    commands = "".join([*recipes, ci, (CHECKOUT / "Tests/EndToEnd/test_compare_worlds.py").read_text()])
+    for path in (CHECKOUT / "Tests/EndToEnd").glob("test_*.py"):
+        script = "scripts/" + path.stem.removeprefix("test_").replace("_", "-")
+        assert path.name in commands or re.search(rf"{script}(?![\w-])", commands), f"{path.name} runs nowhere"
