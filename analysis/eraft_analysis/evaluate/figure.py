@@ -41,7 +41,7 @@ def ranking(evaluation: Evaluation) -> Chart:
         own = [each for each in evaluation.sensitivities if each.policy == rank.policy]
         x, y = np.array([(each.penalty_usd_per_hour, each.score) for each in own]).T
         curves.append(Series(rank.policy, "points", x, y / reference, numbers[rank.policy]))
-    names = [rank.policy + " (FAILED)" * bool(rank.failed_runs) for rank in evaluation.ranks]
+    names = [rank.label for rank in evaluation.ranks]
     panels = [
         Panel(
             "",

@@ -44,6 +44,11 @@ class Rank:
     bound_usd: float
     failed_runs: int
 
+    @property
+    def label(self) -> str:
+        """The policy's name, marked if any of its runs failed."""
+        return self.policy + " (FAILED)" * bool(self.failed_runs)
+
 
 @dataclass(frozen=True)
 class Comparison:

@@ -48,7 +48,7 @@ def ranks(evaluation: Evaluation) -> Table:
     }
     rows = [
         [
-            rank.policy + " (FAILED)" * bool(rank.failed_runs),
+            rank.label,
             _interval(rank.score, rank.score_low, rank.score_high),
             f"{rank.interquartile_mean:.2f}",
             wins.get(rank.policy, "-"),

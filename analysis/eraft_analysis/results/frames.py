@@ -25,8 +25,7 @@ def column(study: Study, name: str) -> pl.Series:
 def _axis(study: Study, axis: str) -> pl.Series:
     """Quantities are in base units, and names are an Enum."""
     texts, numbers = [member.get(axis) or "" for member in study], study.scale(axis)
-    # Labels such as `1.1` and `1.10` must stay apart.
-    if numbers is None or len(set(numbers.values.values())) < len(numbers.values):
+    if numbers is None or not numbers.is_distinct:
         return pl.Series(axis, texts, pl.Enum(study.whole.values(axis)))
     if all(text.isdigit() for text in numbers.values):
         return pl.Series(axis, [int(text) for text in texts], pl.Int64)

@@ -57,7 +57,8 @@ def axes(runs: Sequence[Run], swept: Sequence[Mapping[str, str]]) -> tuple[Colum
     common = [name for name in swept[0] if name != "seed" and all(name in values for values in swept)]
     chosen = differences([{name: values[name] for name in common} for values in swept])
     is_sweep = bool(chosen)
-    differing = differences([settings(run) for run in runs])
+    specs = [settings(run) for run in runs]
+    differing = differences(specs)
     first = [*_FIRST, "name"] if len(differing) > _FEW else _FIRST
     order = sorted(differing, key=lambda key: (key not in first, key == "name" != first[-1], not LOAD.fullmatch(key)))
     for key in sorted(order, key=lambda key: first.index(key) if key in first else len(first)):
@@ -72,15 +73,17 @@ def axes(runs: Sequence[Run], swept: Sequence[Mapping[str, str]]) -> tuple[Colum
                 chosen["directory"] = places
                 break
     unnamed = [key for key in differing if key not in chosen and key != "name"]
-    return (chosen, _conditions_between_sweeps(runs, unnamed)) if is_sweep else (_dense(chosen), unnamed)
+    return (chosen, _conditions_between_sweeps(runs, specs, unnamed)) if is_sweep else (_dense(chosen), unnamed)
 
 
-def _conditions_between_sweeps(runs: Sequence[Run], keys: Sequence[str]) -> list[str]:
+def _conditions_between_sweeps(
+    runs: Sequence[Run], specs: Sequence[Mapping[str, str]], keys: Sequence[str]
+) -> list[str]:
     """The conditions among these keys that no sweep varies itself, so that its axes cannot stand for them."""
-    sweeps: dict[Path, list[dict[str, str]]] = {}
-    for run in runs:
-        sweeps.setdefault(run.path.parent, []).append(settings(run))
-    varied = {key for specs in sweeps.values() for key in differences(specs)}
+    sweeps: dict[Path, list[Mapping[str, str]]] = {}
+    for run, spec in zip(runs, specs, strict=True):
+        sweeps.setdefault(run.path.parent, []).append(spec)
+    varied = {key for own in sweeps.values() for key in differences(own)}
     return [key for key in keys if CONDITION.fullmatch(key) and key not in varied]
 
 

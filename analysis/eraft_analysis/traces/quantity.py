@@ -32,6 +32,11 @@ class Scale:
         unit = f"1{self.unit}" if self.unit.startswith("/") else self.unit
         return f"{name} ({unit})" if unit else name
 
+    @property
+    def is_distinct(self) -> bool:
+        """Whether no two texts are the same number, as `1.1` and `1.10` are."""
+        return len(set(self.values.values())) == len(self.values)
+
 
 def spaced(text: str) -> str:
     """A quantity as prose has it, such as `3 h` for `3h`; any other text unchanged."""

@@ -79,7 +79,7 @@ class View:
         name, numbers = labels.short(axis), self.study.scale(axis)
         if inner := labels.inner_scale(self.study.whole.values(axis)):
             name, numbers = f"{name}.{inner[0]}", inner[1]
-        if numbers and len(set(numbers.values.values())) == len(numbers.values):
+        if numbers and numbers.is_distinct:
             return Along(axis, numbers.label(name), numbers.values)
         return self.categories(axis)
 
