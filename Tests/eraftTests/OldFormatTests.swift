@@ -16,6 +16,6 @@ struct OldFormatTests {
     #expect(outcome.code == .success, "\(outcome)")
     let text = outcome.output.joined(separator: "\n")
     #expect(text.contains("older definitions"))
-    for figure in RunFormat.first.olderFigures { #expect(text.contains(figure)) }
+    for figure in RunFormat.first.metricsWithOlderDefinitions { #expect(text.contains(figure)) }
   }
 }

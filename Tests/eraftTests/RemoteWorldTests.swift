@@ -12,31 +12,31 @@ import Testing
   private static let canRun =
     NamespaceNetwork.refusal() == nil && geteuid() == 0 && FileManager.default.fileExists(atPath: "/usr/sbin/sshd")
 
-  /// The next line of an attendant; empty when there is none in time.
-  private func line(of attendant: PipedProcess) -> String {
+  /// The next line of an agent; empty when there is none in time.
+  private func line(of agent: PipedProcess) -> String {
     for _ in 0..<10_000 {
-      if let line = attendant.takeLines().first { return line }
+      if let line = agent.takeLines().first { return line }
       usleep(1_000)
     }
     return ""
   }
 
-  @Test func anAttendantEndsWhatStandsInItsDirectoryWhenItsDriverIsGone() throws {
+  @Test func anAgentKillsItsProcessesWhenTheDriverExits() throws {
     let scratch = try Scratch()
     let directory = URL(fileURLWithPath: scratch.path).resolvingSymlinksInPath().path + "/run-1"
-    let attendant = try PipedProcess([RealProgram.path, "host", directory], errors: .shared)
-    #expect(line(of: attendant) == "ready")
-    attendant.send("file node-3/a.txt 6869")
-    #expect(line(of: attendant) == "done")
+    let agent = try PipedProcess([RealProgram.path, "host", directory], errors: .shared)
+    #expect(line(of: agent) == "ready")
+    agent.send("file node-3/a.txt 6869")
+    #expect(line(of: agent) == "done")
     #expect(try String(contentsOfFile: "\(directory)/node-3/a.txt", encoding: .utf8) == "hi")
     let sleeper = try PipedProcess(
       ["/bin/sh", "-c", "cd \(directory)/node-3 && echo $$ >pid && echo up && exec sleep 600"], errors: .shared)
     #expect(line(of: sleeper) == "up")
-    attendant.send("signal node-3 \(SIGSTOP)")
-    #expect(line(of: attendant) == "done")
-    attendant.send("nonsense")
-    #expect(line(of: attendant).hasPrefix("failed "))
-    #expect(attendant.finish(within: .seconds(20)) == .exit(code: 0))
+    agent.send("signal node-3 \(SIGSTOP)")
+    #expect(line(of: agent) == "done")
+    agent.send("nonsense")
+    #expect(line(of: agent).hasPrefix("failed "))
+    #expect(agent.finish(within: .seconds(20)) == .exit(code: 0))
     #expect(!FileManager.default.fileExists(atPath: directory))
     // It was stopped, and was still killed.
     _ = sleeper.takeLines()

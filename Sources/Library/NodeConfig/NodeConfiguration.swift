@@ -24,7 +24,7 @@ package struct NodeConfiguration: Hashable, Sendable {
   /// The directory of the node's log and snapshots; members need one.
   package var data: String?
   /// What happens to a member's unsynced writes when its process is killed.
-  package var unsynced = UnsyncedFate.kept
+  package var unsynced = UnsyncedWriteLoss.kept
   /// The disk space to keep free in addition to the log. With less, a member leaves leadership to others.
   package var diskReserve = 128 << 20
   /// The incarnation of a diskless node; nil derives it from the time.
@@ -66,7 +66,7 @@ package struct NodeConfiguration: Hashable, Sendable {
   }
 
   /// What happens to a member's unsynced writes when its process is killed.
-  package enum UnsyncedFate: String, Hashable, Sendable, CaseIterable {
+  package enum UnsyncedWriteLoss: String, Hashable, Sendable, CaseIterable {
     /// They stay in the page cache.
     case kept
     /// They are lost, as in a power loss. For tests.

@@ -28,7 +28,7 @@ struct Attempt {
   }
 
   /// How long the next attempt may take.
-  mutating func timeForAnswer() throws(ReplicaError) -> TimeSpan { TimeSpan(min(try timeLeft(), longestWait)) }
+  mutating func replyTimeout() throws(ReplicaError) -> TimeSpan { TimeSpan(min(try timeLeft(), longestWait)) }
 
   private mutating func timeLeft() throws(ReplicaError) -> Duration {
     if Task.isCancelled { throw error(.cancelled) }

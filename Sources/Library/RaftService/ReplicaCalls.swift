@@ -80,7 +80,7 @@ final class ReplicaCalls: Sendable {
       let request = MachineRequest(
         client: ClientID(session.client), sequence: SequenceNumber(session.sequence),
         operation: MachineOperation(.submit(command)), consistency: .linearizable)
-      let answer = await client.execute(request, in: group, on: node, within: try attempt.timeForAnswer())
+      let answer = await client.execute(request, in: group, on: node, within: try attempt.replyTimeout())
       if case .answered(.sessionExpired(let last)) = answer, !attempt.mayHaveHappened {
         // Nothing was executed under this sequence number: the session restarts above all expired ones.
         session.sequence = max(session.sequence, last.rawValue) + 1
@@ -116,7 +116,7 @@ final class ReplicaCalls: Sendable {
     while true {
       let node = if let node = try node(attempt) { node } else { try await running(&attempt) }
       let request = MachineRequest(sessionless: MachineOperation(.ask(query)), consistency: consistency)
-      let answer = await client.execute(request, in: group, on: node, within: try attempt.timeForAnswer())
+      let answer = await client.execute(request, in: group, on: node, within: try attempt.replyTimeout())
       do throws(ReplicaError) {
         if let result = try attempt.result(of: answer) { return result }
       } catch {

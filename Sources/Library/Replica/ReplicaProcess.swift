@@ -143,9 +143,9 @@ extension ReplicaProcess {
   }
 
   /// Whether requests are blocked on the disk or on another node.
-  package var awaitsAnswer: Bool {
+  package var isBlockedOnIO: Bool {
     switch self {
-    case .member(let server): server.pointee.awaitsAnswer
+    case .member(let server): server.pointee.isBlockedOnIO
     case .secretary: false
     case .observer(let server): server.pointee.reads.count > 0
     }

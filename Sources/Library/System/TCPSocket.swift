@@ -10,7 +10,7 @@ package enum TCPSocket {
 
   /// Closes a socket that never listened, so that a ``listener(at:_:)`` can bind its port immediately. `close` alone is
   /// not enough: a child that another thread is spawning holds copies of all descriptors until it calls exec.
-  package static func giveBack(_ descriptor: Int32) {
+  package static func closeForReuse(_ descriptor: Int32) {
     set(SO_REUSEADDR, at: SOL_SOCKET, of: descriptor, to: true)
     close(descriptor)
   }

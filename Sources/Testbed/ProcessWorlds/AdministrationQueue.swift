@@ -8,7 +8,7 @@ import Synchronization
 /// Sends admin operations to nodes asynchronously; the run polls for the replies.
 final class AdministrationQueue: Sendable {
   /// The outcome of an operation.
-  typealias Answer = Result<AdminAnswer, AdministrationError>
+  typealias Answer = Result<AdminResponse, AdministrationError>
 
   private let answers = Mutex<[(order: Int, answer: Answer)]>([])
 

@@ -67,7 +67,7 @@ final class KeyLoading {
   }
 
   /// Waits until every member has applied all that any of its group has.
-  func settle(unless isInterrupted: () -> Bool) throws {
+  func waitUntilApplied(unless isInterrupted: () -> Bool) throws {
     var asked = Instant.zero
     try wait("the members do not have the same keys", unless: isInterrupted) { loading in
       let areSettled = stride(from: 0, to: loading.samples.count, by: loading.groupSize).allSatisfy { first in
@@ -155,6 +155,6 @@ extension ProcessWorld {
     try loading.write(by: load, clock: testbed.clock(of: writer), unless: isInterrupted) { count in
       progress(RunProgress(done: .zero, total: length, events: 0, keys: (present: count, total: total)))
     }
-    try loading.settle(unless: isInterrupted)
+    try loading.waitUntilApplied(unless: isInterrupted)
   }
 }

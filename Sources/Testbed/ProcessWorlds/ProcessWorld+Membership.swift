@@ -71,7 +71,8 @@ extension ProcessWorld {
         endpoint: try network.addEndpoint(at: site), egress: plan.machine(of: type).egress)
       nodes.append(
         ProcessNode(
-          id: id, group: group, name: name, site: site, role: role, address: try testbed.settle(place), type: type))
+          id: id, group: group, name: name, site: site, role: role, address: try testbed.allocateAddress(place),
+          type: type))
       merger.registerNode(in: group)
     } catch {
       failures.append("\(name): \(error)")

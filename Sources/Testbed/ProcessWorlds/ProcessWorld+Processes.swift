@@ -270,12 +270,12 @@ extension ProcessWorld {
     _ order: AdminOperation, of slot: Int,
     then: @escaping (ProcessWorld, AdministrationQueue.Answer) -> Void = { _, _ in }
   ) {
-    orderCount += 1
-    awaited[orderCount] = then
+    adminCommandCount += 1
+    awaited[adminCommandCount] = then
     do {
       let administrator = try testbed.administrator(of: nodes[slot].id)
       let address = testbed.administeredAddress(of: nodes[slot].id, listeningAt: nodes[slot].address)
-      administration.send(order, to: address, by: administrator, number: orderCount)
+      administration.send(order, to: address, by: administrator, number: adminCommandCount)
     } catch {
       failures.append("\(nodes[slot].name) cannot be asked: \(error)")
     }

@@ -31,7 +31,7 @@ extension ProcessWorld {
         case .voter, .learner: memberGroups[node.group.place].configuration.isLearner(node.id) ? .learner : .voter
         }
       return TrafficSamples.Subject(
-        node: node.id, group: node.group, site: node.site, role: role, card: plan.machine(of: node.type).egress)
+        node: node.id, group: node.group, site: node.site, role: role, nic: plan.machine(of: node.type).egress)
     }
     for node in working { node.child?.send("sample") }
     for load in loads where !load.isDone { load.child.send("sample") }

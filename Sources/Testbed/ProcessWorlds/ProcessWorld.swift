@@ -46,7 +46,7 @@ final class ProcessWorld: WorldBackend {
   var missedLinkUpdates: [NodeID: String] = [:]
   /// What is to be done with answers that have not come.
   var awaited: [Int: (ProcessWorld, AdministrationQueue.Answer) -> Void] = [:]
-  var orderCount = 0
+  var adminCommandCount = 0
   var leaseSites: Set<SiteID>? { didSet { sendLeaseSites() } }
 
   /// The groups that there are or were, by number.
@@ -88,14 +88,14 @@ final class ProcessWorld: WorldBackend {
       nodes.append(
         ProcessNode(
           id: node.id, name: node.name, site: node.site, role: node.origin == .voter ? .voter : .learner,
-          address: try testbed.settle(place), type: plan.memberType))
+          address: try testbed.allocateAddress(place), type: plan.memberType))
     }
     for site in spec.busySites {
       let place = NewEndpoint(
         end: .clients(SiteID(UInt16(site))), name: "clients@\(spec.sites[site])", site: SiteID(UInt16(site)),
         siteName: spec.sites[site], guest: .clients,
         endpoint: EndpointID(UInt32(plan.nodes.count + site)))
-      _ = try testbed.settle(place)
+      _ = try testbed.allocateAddress(place)
     }
     self.directory = try ProcessDirectory(in: recording.traces.directory.path, keeps: keepsFiles)
     self.plan = plan
@@ -159,7 +159,7 @@ final class ProcessWorld: WorldBackend {
 
   func collect(through limit: Instant) throws -> [WorldEvent] {
     defer { events.removeAll() }
-    for case .elected(let node, _, let at) in try merger.settle(through: min(known, limit), into: recording) {
+    for case .elected(let node, _, let at) in try merger.merge(through: min(known, limit), into: recording) {
       events.append(.elected(node, in: nodes[node.slot].group, at: at))
     }
     return events
@@ -182,7 +182,7 @@ final class ProcessWorld: WorldBackend {
     while now < answered, !merger.hasAllSamples { pump(for: .milliseconds(10)) }
     tearDown()
     merger.endSamples(into: traces)
-    for order in testbed.switchOrders { traces.recorder.switchOrder(order.order, at: order.at) }
+    for order in testbed.switchCommands { traces.recorder.recordSwitchCommand(order.order, at: order.at) }
     stopped = isComplete ? max(ended, merger.last) : ended
     return now
   }

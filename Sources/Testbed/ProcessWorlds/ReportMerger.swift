@@ -176,19 +176,19 @@ struct ReportMerger {
   // MARK: Settling
 
   /// Turns all that happened until a moment into traces; what became of the leadership.
-  mutating func settle(through moment: Instant, into recording: RunRecording) throws -> [LeadershipChange] {
+  mutating func merge(through moment: Instant, into recording: RunRecording) throws -> [LeadershipChange] {
     let traces = recording.traces
     var changes: [LeadershipChange] = []
     while let next = pending.min?.at, next <= moment {
       let event = pending.removeMin()
       switch event.what {
       case .command(let command):
-        try settle(command, into: traces)
+        try merge(command, into: traces)
         recording.count(command)
       case .record(let record):
         try recording.record(record, group: router.group(of: record.key).place)
       case .report(let node, let report):
-        changes += settle(report, of: node, at: event.at, into: traces)
+        changes += merge(report, of: node, at: event.at, into: traces)
       case .status(let node, let running, let cause):
         let group = place(of: node)
         let change = groups[group].watch.set(node, running: running, cause: cause, at: event.at)
@@ -208,14 +208,14 @@ struct ReportMerger {
     return changes
   }
 
-  private mutating func settle(_ command: CommandRecord, into traces: RunTraces) throws {
+  private mutating func merge(_ command: CommandRecord, into traces: RunTraces) throws {
     try traces.record(command)
     guard plan.spec.record.checks != .none else { return }
     if plan.spec.record.history { history.append(command) }
     audit.acknowledged(command)
   }
 
-  private mutating func settle(
+  private mutating func merge(
     _ report: NodeReport, of node: NodeID, at now: Instant, into traces: RunTraces
   ) -> [LeadershipChange] {
     let group = place(of: node)
@@ -292,7 +292,7 @@ struct ReportMerger {
     } else {
       report.add(
         .linearizability, .unknown,
-        details: ["the clients at \(lostClients.joined(separator: ", ")) were lost with what they had under way"])
+        details: ["the clients at \(lostClients.joined(separator: ", ")) were lost with their operations in flight"])
     }
     return report
   }

@@ -16,8 +16,8 @@ struct TrafficSamples {
     var group: GroupID
     var site: SiteID
     var role: NodeRole
-    /// The network card that the spec gives its machine; nil for one without a limit.
-    var card: Bandwidth?
+    /// The NIC that the spec gives its machine; nil for one without a limit.
+    var nic: Bandwidth?
   }
 
   /// What a node's process said; the next process of the node counts from nothing.
@@ -108,18 +108,18 @@ struct TrafficSamples {
         from: start, to: end, node: subject.node,
         role: sample.role.map { subject.role == .learner ? .learner : .init($0) } ?? subject.role,
         counters: TrafficCounters(counters), cpuBusy: counters.cpuBusy,
-        nicBusy: subject.card.map { _ in counters.egressBusy },
+        nicBusy: subject.nic.map { _ in counters.egressBusy },
         log: LogGauges(last: sample.last, commit: sample.commit, applied: sample.applied),
         behind: subject.role.isMember ? committed.entriesMissing(after: sample.applied, in: subject.group) : nil)
     }
   }
 
-  /// What a node did in the window. Its process may have used several CPUs, and the card of this machine may be
+  /// What a node did in the window. Its process may have used several CPUs, and the NIC of this machine may be
   /// faster than the spec's: neither works for longer than the window.
   private mutating func counters(_ sample: NodeSample, of subject: Subject) -> MachineCounters {
     var counters = MachineCounters()
     counters.until = end
-    counters.cpuBusy = min(sample.processor, end - start)
+    counters.cpuBusy = min(sample.cpuTime, end - start)
     for link in sample.links {
       count(link, with: sites[link.node], from: subject.site, in: &counters)
       counters.transferBytesOut += transfers.count(link.bytesOut, to: link.node)
@@ -148,7 +148,7 @@ struct TrafficSamples {
       }
       clientsBefore[site, default: [:]][subject.node] = link
     }
-    counters.egressBusy = min(subject.card?.time(forBytes: counters.bytesOut) ?? .zero, end - start)
+    counters.egressBusy = min(subject.nic?.time(forBytes: counters.bytesOut) ?? .zero, end - start)
     counters.estimateSlack(turns: sample.turns, operations: sample.operations)
     return counters
   }
@@ -185,7 +185,7 @@ extension NodeSample {
   func since(_ before: NodeSample?) -> NodeSample {
     guard let before else { return self }
     var change = self
-    change.processor = processor - before.processor
+    change.cpuTime = cpuTime - before.cpuTime
     (change.turns, change.operations) = (turns - before.turns, operations - before.operations)
     for place in change.links.indices {
       change.links[place] = change.links[place].since(before.links.first { $0.node == change.links[place].node })

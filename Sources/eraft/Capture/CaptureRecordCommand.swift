@@ -27,7 +27,7 @@ struct CaptureRecordCommand: ParsableCommand {
     do throws(CaptureError) {
       let recorder = try PacketRecorder(directory: directory, limit: limit.bytes)
       try? CommandOutcome(output: ["ready"]).deliver()
-      let report = try recorder.record { Self.rests(interruption) }
+      let report = try recorder.record { Self.pollForStop(interruption) }
       try? CommandOutcome(output: [report.line]).deliver()
     } catch {
       try CommandOutcome(errors: ["eraft: \(error)"], code: .unusable).deliver()
@@ -37,11 +37,11 @@ struct CaptureRecordCommand: ParsableCommand {
   /// Waits a few milliseconds; whether the recorder is to end.
   ///
   /// The kernel's ring buffers packets meanwhile, which leaves the CPU to the nodes.
-  private static func rests(_ interruption: Interruption) -> Bool {
+  private static func pollForStop(_ interruption: Interruption) -> Bool {
     var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
     if poll(&input, 1, 5) > 0 {
       var bytes = [UInt8](repeating: 0, count: 256)
-      // Whatever is said is not listened to; the end of it is.
+      // Input is ignored; EOF stops the recording.
       if read(STDIN_FILENO, &bytes, bytes.count) == 0 { return true }
     }
     return interruption.wasAsked

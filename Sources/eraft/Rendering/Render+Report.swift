@@ -16,7 +16,7 @@ extension Render {
 
   /// The manifest's remarks, and the metrics whose definitions are older than this program's, one per line.
   static func remarks(on manifest: Manifest) -> [String] {
-    let older = manifest.format.olderFigures
+    let older = manifest.format.metricsWithOlderDefinitions
     let heading =
       "remark: made in format \(manifest.format.rawValue), before format \(RunFormat.current.rawValue); older definitions "
       + "hold for"

@@ -245,7 +245,7 @@ import Testing
 
 extension TestStore {
   @discardableResult
-  mutating func run(_ command: ShardCommand) -> ShardAnswer {
+  mutating func run(_ command: ShardCommand) -> ShardResponse {
     index += 1
     // Replicas apply what was encoded.
     guard let decoded = try? ShardCommand(decoding: command.encoded()), decoded == command else {

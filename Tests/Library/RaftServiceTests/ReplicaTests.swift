@@ -100,13 +100,13 @@ struct ReplicaTests {
   @Test("A command whose answer does not come is repeated while there is time")
   func lostAnswers() throws {
     var attempt = Attempt(.seconds(3_600))
-    let first = try attempt.timeForAnswer()
+    let first = try attempt.replyTimeout()
     #expect(try attempt.result(of: .late) == nil)
     #expect(attempt.mayHaveHappened)
-    #expect(try first < .seconds(60) && attempt.timeForAnswer() == first * 2)
+    #expect(try first < .seconds(60) && attempt.replyTimeout() == first * 2)
     var last = Attempt(.zero)
     #expect(try last.result(of: .late) == nil)
-    #expect(throws: ReplicaError(.deadline, mayHaveHappened: true)) { try last.timeForAnswer() }
+    #expect(throws: ReplicaError(.deadline, mayHaveHappened: true)) { try last.replyTimeout() }
   }
 
   @Test("No limit is too long")

@@ -12,7 +12,7 @@ import Testing
     group.elect(0)
   }
 
-  private mutating func awaiting() -> [Int] { (0..<3).filter { group.servers[$0].awaitsAnswer } }
+  private mutating func awaiting() -> [Int] { (0..<3).filter { group.servers[$0].isBlockedOnIO } }
 
   @Test mutating func aLeaderDoesUntilItsEntriesAreCommitted() {
     #expect(awaiting() == [])

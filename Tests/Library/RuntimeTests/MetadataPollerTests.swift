@@ -129,7 +129,7 @@ import Testing
     }
     var source = source(.azure, service.address)
     source.acknowledges = true
-    let node = PolledNode(source, isHandingOver: true)
+    let node = PolledNode(source, isHandoffPending: true)
     try await eventually("the service is not asked") { service.questions.count >= 4 }
     #expect(node.notices.isEmpty)
     events.withLock { $0.append(AzureModel.event("C", "Preempt", "machine")) }
@@ -137,7 +137,7 @@ import Testing
       node.notices == [.metadata(action: "preempt", time: "Mon, 11 Apr 2022 22:26:58 GMT")]
     }
     #expect(!service.questions.contains { $0.method == "POST" })
-    node.finishHandingOver()
+    node.finishHandoff()
     try await eventually("no acknowledgement") { !node.remarks.isEmpty }
     #expect(
       service.questions.filter { $0.method == "POST" }.map(\.body) == ["{\"StartRequests\":[{\"EventId\":\"C\"}]}"])

@@ -14,7 +14,7 @@ struct MetadataInquiryTests {
 
   /// Asks what is due and answers it; what was asked, and what follows.
   private mutating func ask(_ answer: MetadataResponse) throws -> (asked: String, step: MetadataSession.Step) {
-    let request = try #require(inquiry.request(at: now, isHandingOver: false))
+    let request = try #require(inquiry.request(at: now, isHandoffPending: false))
     let token = request.fields.first { $0.name == "X-aws-ec2-metadata-token" }?.value
     let step = inquiry.handleResponse(answer, to: request, at: now)
     return (request.method.rawValue + (token.map { " " + $0 } ?? ""), step)
@@ -51,7 +51,7 @@ struct MetadataInquiryTests {
   @Test mutating func aQuestionIsAnsweredAsItWasMeant() throws {
     _ = try ask(.response(status: 200, body: "a"))
     now = .zero + .seconds(20_999)
-    let request = try #require(inquiry.request(at: now, isHandingOver: false))
+    let request = try #require(inquiry.request(at: now, isHandoffPending: false))
     #expect(request.method == .get)
     // The token's renewal falls due before the answer is there.
     let step = inquiry.handleResponse(.response(status: 404), to: request, at: .zero + .seconds(21_001))

@@ -11,12 +11,12 @@ import Testing
 
     /// Takes a turn after a wait; whether it looks for input then.
     @discardableResult
-    mutating func turn(after wait: TimeSpan = .microseconds(100), operations: Int = 1, awaitsAnswer: Bool = false)
+    mutating func turn(after wait: TimeSpan = .microseconds(100), operations: Int = 1, isBlockedOnIO: Bool = false)
       -> Bool
     {
       let began = now + wait
       now = began + .microseconds(20)
-      window.recordTurn(from: began, to: now, operations: operations, awaitsAnswer: awaitsAnswer)
+      window.recordTurn(from: began, to: now, operations: operations, isBlockedOnIO: isBlockedOnIO)
       return window.isOpen(at: now)
     }
 
@@ -57,17 +57,17 @@ import Testing
 
   @Test func betweenBatchesThereIsOneWhileAnAnswerIsAwaited() {
     var loop = busy
-    let opened = [true, false, true].map { loop.turn(operations: 50, awaitsAnswer: $0) }
+    let opened = [true, false, true].map { loop.turn(operations: 50, isBlockedOnIO: $0) }
     #expect(opened == [true, false, true])
   }
 
   @Test func anAnswerIsNotLookedForAfterALongWaitNorBesideOtherWork() {
     var loop = busy
-    let afterLongWait = loop.turn(after: .milliseconds(5), awaitsAnswer: true)
+    let afterLongWait = loop.turn(after: .milliseconds(5), isBlockedOnIO: true)
     loop.yield(for: .milliseconds(3))
     // So that the next wait is short again.
     loop.turn()
-    let besideOtherWork = loop.turn(awaitsAnswer: true)
+    let besideOtherWork = loop.turn(isBlockedOnIO: true)
     #expect(!afterLongWait && !besideOtherWork)
   }
 

@@ -52,18 +52,18 @@ import Testing
 
   @Test func whatWaitsIsBounded() {
     var (lanes, encoder) = (SendQueue(allocator: ByteBufferAllocator()), BatchEncoder())
-    while lanes.hasRoom(isUrgent: false) { Self.add(Self.entries(1 << 20), to: &lanes, &encoder) }
+    while lanes.hasSpareCapacity(isUrgent: false) { Self.add(Self.entries(1 << 20), to: &lanes, &encoder) }
     #expect(lanes.waiting >= SendQueue.choke.high && lanes.waiting < SendQueue.choke.high + (2 << 20))
     // Urgent frames have room of their own.
     var urgentCount = 0
-    while lanes.hasRoom(isUrgent: true) {
+    while lanes.hasSpareCapacity(isUrgent: true) {
       Self.add(Self.beat(1), to: &lanes, &encoder)
       urgentCount += 1
     }
     let urgent = lanes.takeUrgent()!
     #expect(urgentCount > 1_000 && urgent.bytes.readableBytes < SendQueue.mostUrgent + 100)
     // It takes nothing new until most of what waits has gone.
-    while !lanes.hasRoom(isUrgent: false) { _ = lanes.takeNext() }
+    while !lanes.hasSpareCapacity(isUrgent: false) { _ = lanes.takeNext() }
     #expect(lanes.waiting <= SendQueue.choke.low && lanes.waiting > SendQueue.choke.low - (2 << 20))
   }
 

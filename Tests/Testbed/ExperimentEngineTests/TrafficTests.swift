@@ -8,7 +8,7 @@ import Testing
 
 /// What `traffic.csv` says is what machines can do, and what the bill is for.
 @Suite struct TrafficTests {
-  /// One machine with a card of 64 Mbit/s and clients elsewhere that read more than it can send.
+  /// One machine with a NIC of 64 Mbit/s and clients elsewhere that read more than it can send.
   private func run(_ more: String, rate: Int = 600, in scratch: borrowing Scratch) throws -> RunOutcome {
     let spec = try SpecLoader.parse(
       """

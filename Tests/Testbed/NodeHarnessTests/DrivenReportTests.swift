@@ -24,7 +24,7 @@ import Testing
       leavesAutomatically: true)
     let sample = NodeSample(
       at: at, links: [.init(node: NodeID(1), framesOut: 1, bytesOut: 2, framesIn: 3, bytesIn: 4)],
-      processor: .milliseconds(5), role: .preCandidate, last: LogIndex(9), commit: LogIndex(8), applied: LogIndex(7),
+      cpuTime: .milliseconds(5), role: .preCandidate, last: LogIndex(9), commit: LogIndex(8), applied: LogIndex(7),
       digest: .max, turns: 11, operations: 12)
     let reports: [NodeReport] = [
       .up, .ready(at: at), .caughtUp(bytesReceived: 5_000_000_000, at: at), .failed("cannot listen: in use"),

@@ -8,7 +8,7 @@ import Testing
 @testable import RaftNodeHarness
 @testable import RaftRuntime
 
-/// Senders of one site pair share its bandwidth, and all that a node sends shares its card. At 1.2 Mbit/s a frame takes 10 ms.
+/// Senders of one site pair share its bandwidth, and all that a node sends shares its NIC. At 1.2 Mbit/s a frame takes 10 ms.
 struct SharedBandwidthTests {
   private static let rate = Bandwidth(bitsPerSecond: 1_200_000)
   /// One segment: 1,500 bytes with its headers.
@@ -87,24 +87,24 @@ struct SharedBandwidthTests {
   }
 
   @Test func aCardSendsAtItsRateAndUrgentFramesFirst() {
-    var card = EgressLimiter<String>(rate: Self.rate)
+    var nic = EgressLimiter<String>(rate: Self.rate)
     for name in ["a", "b", "heartbeat"] {
-      card.append(name, bytes: Self.frameBytes, connection: 1, isUrgent: name == "heartbeat", at: .zero)
-      let early = card.popDeparting(at: .zero)
+      nic.append(name, bytes: Self.frameBytes, connection: 1, isUrgent: name == "heartbeat", at: .zero)
+      let early = nic.popDeparting(at: .zero)
       #expect(early == nil)
     }
-    let mayBypass = card.bypass(bytes: 1, at: .zero)
-    #expect(!mayBypass && card.nextDeparture == time(10))
+    let mayBypass = nic.bypass(bytes: 1, at: .zero)
+    #expect(!mayBypass && nic.nextDeparture == time(10))
     // Polling late costs no capacity.
     var left: [(payload: String, departure: Instant)] = []
-    while let frame = card.popDeparting(at: time(500)) { left.append(frame) }
+    while let frame = nic.popDeparting(at: time(500)) { left.append(frame) }
     #expect(left.map(\.payload) == ["a", "heartbeat", "b"])
     #expect(left.map(\.departure) == [time(10), time(20), time(30)])
   }
 
   @Test func anIdleCardLetsAMillisecondOfBytesThrough() {
-    var card = EgressLimiter<String>(rate: Self.rate)
-    let admitted = (0..<10).count { _ in card.bypass(bytes: 27, at: time(7)) }
+    var nic = EgressLimiter<String>(rate: Self.rate)
+    let admitted = (0..<10).count { _ in nic.bypass(bytes: 27, at: time(7)) }
     #expect(admitted == 5)
   }
 }

@@ -15,9 +15,9 @@ struct EpochSamplesTests {
   /// The node has replied that it was busy for a second; its clients have not replied.
   private func samples(turns: Int = 0) -> EpochSamples {
     var samples = EpochSamples(epoch: .seconds(2))
-    samples.begin([.init(node: node, group: .first, site: site, role: .voter, card: nil)], clients: [site], at: end)
+    samples.begin([.init(node: node, group: .first, site: site, role: .voter, nic: nil)], clients: [site], at: end)
     let sample = NodeSample(
-      at: end, links: [], processor: .seconds(1), role: .leader, last: .zero, commit: .zero, applied: .zero,
+      at: end, links: [], cpuTime: .seconds(1), role: .leader, last: .zero, commit: .zero, applied: .zero,
       digest: nil, turns: turns, operations: 6_400)
     samples.ingest(sample, of: node, life: 1)
     samples.closeIfComplete(at: end)
@@ -53,9 +53,9 @@ struct EpochSamplesTests {
       let links = [NodeID(1), NodeID(2)].map {
         NodeSample.Link(node: $0, framesOut: epoch, bytesOut: 100 * epoch, framesIn: 0, bytesIn: 0)
       }
-      samples.begin([.init(node: node, group: .first, site: site, role: .voter, card: nil)], clients: [], at: now)
+      samples.begin([.init(node: node, group: .first, site: site, role: .voter, nic: nil)], clients: [], at: now)
       let sample = NodeSample(
-        at: now, links: links, processor: .zero, role: .leader, last: .zero, commit: .zero, applied: .zero,
+        at: now, links: links, cpuTime: .zero, role: .leader, last: .zero, commit: .zero, applied: .zero,
         digest: nil, turns: 0, operations: 0)
       samples.ingest(sample, of: node, life: 1)
       samples.closeIfComplete(at: now)

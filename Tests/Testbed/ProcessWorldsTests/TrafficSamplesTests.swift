@@ -25,7 +25,7 @@ import Testing
     for (second, answers) in answering.enumerated() {
       samples.begin(
         (0..<2).map {
-          TrafficSamples.Subject(node: NodeID(UInt32($0)), group: .first, site: SiteID(0), role: .voter, card: nil)
+          TrafficSamples.Subject(node: NodeID(UInt32($0)), group: .first, site: SiteID(0), role: .voter, nic: nil)
         }, at: Instant.zero + .seconds(Int64(second + 1)))
       for (number, sent) in answers.enumerated() {
         let node = NodeID(UInt32(number))
@@ -43,7 +43,7 @@ import Testing
     let other = NodeID(1 - node.rawValue)
     return NodeSample(
       at: Instant.zero, links: [.init(node: other, framesOut: sent, bytesOut: 10 * sent, framesIn: 0, bytesIn: 0)],
-      processor: .zero, role: .follower, last: .zero, commit: .zero, applied: .zero, digest: nil)
+      cpuTime: .zero, role: .follower, last: .zero, commit: .zero, applied: .zero, digest: nil)
   }
 
   @Test func eachWindowHasWhatWasDoneInIt() throws {
@@ -57,7 +57,7 @@ import Testing
     var samples = TrafficSamples()
     let (node, near, far) = (NodeID(0), SiteID(0), SiteID(1))
     samples.zones[node] = (index: 0, count: 3)
-    samples.begin([.init(node: node, group: .first, site: near, role: .voter, card: nil)], at: .zero + .seconds(1))
+    samples.begin([.init(node: node, group: .first, site: near, role: .voter, nic: nil)], at: .zero + .seconds(1))
     samples.ingest(sample(of: node, sent: 0), of: node, life: 1)
     samples.ingest([.init(node: node, framesOut: 1, bytesOut: 600, framesIn: 1, bytesIn: 30)], ofClientsAt: near)
     samples.ingest([.init(node: node, framesOut: 1, bytesOut: 500, framesIn: 1, bytesIn: 20)], ofClientsAt: far)

@@ -33,7 +33,7 @@ import Testing
   }
 
   @Test func heartbeatsDoNotWaitBehindEntries() throws {
-    // Four megabytes wait for a card that sends one in a second, and followers wait for two seconds at most.
+    // Four megabytes wait for a NIC that sends one in a second, and followers wait for two seconds at most.
     var simulation = try Self.makeChokedGroup()
     let leader = simulation.leader!
     let term = simulation.term(of: leader)

@@ -10,19 +10,19 @@ struct AddedTraceTests {
     sent: .zero, arrived: nil, from: "us-east-1.0", to: "us-west-2.0", group: "g0", message: "heartbeat", bytes: 44)
 
   /// Leaves a run directory as a run does, with the orders to a switch when it has one.
-  private func run(_ path: String, verdict: String? = "pass", switchOrders: Bool = true) throws {
+  private func run(_ path: String, verdict: String? = "pass", switchCommands: Bool = true) throws {
     let manifest = Manifest(name: "quick", world: "netns", seed: 1, spec: "name: quick\n", version: "0.1.0")
     let traces = try RunTraces(
       path: path, manifest: manifest, recorder: Recorder(names: threeSites(), settings: try RecorderSettings()),
-      history: true, switchOrders: switchOrders)
-    traces.recorder.switchOrder("go", at: at(-1_500))
+      history: true, switchCommands: switchCommands)
+    traces.recorder.recordSwitchCommand("go", at: at(-1_500))
     _ = try traces.finish(at: at(1_000), complete: true) { _ in verdict }
   }
 
   @Test func onlyRunsWithASwitchHaveItsOrders() throws {
     let scratch = try Scratch()
     try run(scratch.file("with"))
-    try run(scratch.file("without"), switchOrders: false)
+    try run(scratch.file("without"), switchCommands: false)
     #expect(try scratch.read("with/switch.csv") == "at_s,order\n-1.500000,go\n")
     #expect(try Manifest(directory: scratch.file("with")).files.contains { $0.name == "switch.csv" })
     #expect(!FileManager.default.fileExists(atPath: scratch.file("without/switch.csv")))

@@ -129,8 +129,10 @@ private struct GrownRow: TraceRow {
   @Test func thePageOnFormatsNamesWhatIsOlder() throws {
     let page = try String(contentsOfFile: "\(Self.package)/docs/formats.md", encoding: .utf8)
     let lines = page.replacing("`", with: "").split(separator: "\n")
-    for figure in RunFormat.allCases.flatMap(\.olderFigures) { #expect(lines.contains("- \(figure)"), "\(figure)") }
-    #expect(RunFormat.current.olderFigures == [])
+    for figure in RunFormat.allCases.flatMap(\.metricsWithOlderDefinitions) {
+      #expect(lines.contains("- \(figure)"), "\(figure)")
+    }
+    #expect(RunFormat.current.metricsWithOlderDefinitions == [])
     for format in RunFormat.allCases { #expect(lines.contains { $0.hasPrefix("| \(format.rawValue) | ") }) }
   }
 }

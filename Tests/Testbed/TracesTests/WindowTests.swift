@@ -7,7 +7,7 @@ import Testing
 @Suite struct WindowTests {
   @Test func latencyWindowsCountEndsAndAvailabilityWindowsIntendedStarts() throws {
     let settings = try RecorderSettings(
-      horizon: .seconds(2), objective: LatencyObjective(read: .milliseconds(100), write: .milliseconds(400)),
+      horizon: .seconds(2), objective: LatencySLO(read: .milliseconds(100), write: .milliseconds(400)),
       kinds: [.read, .update])
     var recorder = Recorder(names: threeSites(), settings: settings)
     recorder.record(operation(isRead: true, intended: 0, ended: 100))

@@ -11,7 +11,7 @@ extension DataCommand {
   }
 
   /// Which arguments are keys.
-  package enum KeyPlaces: Sendable {
+  package enum KeyPositions: Sendable {
     /// None.
     case none
     /// The first.
@@ -35,14 +35,14 @@ extension DataCommand {
     /// Whether it needs the log.
     package let access: Access
     /// Which arguments are keys.
-    package let keys: KeyPlaces
+    package let keys: KeyPositions
     /// The flags of Redis, separated by blanks.
     package let flags: StaticString
     /// One line on what it does.
     package let summary: StaticString
 
     init(
-      _ name: StaticString, _ arity: Int, _ access: Access, _ keys: KeyPlaces, _ flags: StaticString,
+      _ name: StaticString, _ arity: Int, _ access: Access, _ keys: KeyPositions, _ flags: StaticString,
       _ summary: StaticString
     ) {
       self.name = name

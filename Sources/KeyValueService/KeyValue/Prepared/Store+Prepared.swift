@@ -42,7 +42,7 @@ extension Store {
 
   /// Notes that a key that the table did not have is in it.
   @inline(never)
-  mutating func notePreparedWritten(_ key: Key) {
+  mutating func markPreparedWritten(_ key: Key) {
     guard let length = prepared!.keys.length(of: key) else { return }
     prepared!.written += 1
     if prepared!.removed.remove(key) != nil {

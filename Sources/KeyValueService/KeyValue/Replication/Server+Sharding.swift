@@ -21,8 +21,9 @@ extension Server {
 }
 
 extension Store {
-  package mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (reply: ShardAnswer, operations: Int)?
-  {
+  package mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (
+    reply: ShardResponse, operations: Int
+  )? {
     guard let command = try? ShardCommand(decoding: bytes) else { return nil }
     let answer = apply(command, at: index)
     if case .install(let part) = command { return (answer, 1 + part.keyCount) }

@@ -23,7 +23,7 @@ extension Store: ReplicatedState {
   package typealias Output = OperationResult
   package typealias Restorer = StoreRestorer
   package typealias Router = KeyRouter
-  package typealias ShardReply = ShardAnswer
+  package typealias ShardReply = ShardResponse
 
   package init(_ setup: StoreSetup) {
     self.init(limits: setup.limits, in: setup.tables, prepared: setup.prepared, machine: setup.machine)

@@ -65,7 +65,7 @@ struct Shard: Sendable {
   }
 
   /// The part that was set aside for a group under a number.
-  func part(_ number: Int, for target: GroupID, by version: RoutingVersion) -> ShardAnswer {
+  func part(_ number: Int, for target: GroupID, by version: RoutingVersion) -> ShardResponse {
     guard router.version >= version else { return .refused(at: router.version) }
     guard router.version == version, let parts = outgoing.first(where: { $0.to == target })?.parts,
       parts.indices.contains(number)
@@ -74,7 +74,7 @@ struct Shard: Sendable {
   }
 
   /// Whether a part is to be installed now; else what to answer.
-  func refusal(of part: MovedPart) -> ShardAnswer? {
+  func refusal(of part: MovedPart) -> ShardResponse? {
     guard part.to == group, router.version >= part.version else { return .refused(at: router.version) }
     guard router.version == part.version, let place = incoming.first(where: { $0.from == part.from }) else {
       return .done
@@ -83,14 +83,14 @@ struct Shard: Sendable {
   }
 
   /// Notes that a part was installed.
-  mutating func note(_ part: MovedPart) {
+  mutating func recordInstalled(_ part: MovedPart) {
     guard let place = incoming.firstIndex(where: { $0.from == part.from }) else { return }
     incoming[place].nextPart += 1
     if part.isLast { incoming.remove(at: place) }
     rehash()
   }
 
-  mutating func release(_ version: RoutingVersion) -> ShardAnswer {
+  mutating func release(_ version: RoutingVersion) -> ShardResponse {
     guard router.version >= version else { return .refused(at: router.version) }
     if router.version == version, !outgoing.isEmpty {
       outgoing = []

@@ -13,7 +13,7 @@ package enum ShardCommand: Hashable, Sendable {
 }
 
 /// A group's response to the key mover.
-package enum ShardAnswer: Hashable, Sendable {
+package enum ShardResponse: Hashable, Sendable {
   /// The group's state is as the command wants it, by this command or an earlier one.
   case done
   /// The part does not follow on what was installed; this one is to come next.
@@ -27,4 +27,4 @@ package enum ShardAnswer: Hashable, Sendable {
 }
 
 /// Where a key is to be looked for.
-package typealias KeyPlace = ShardPlace<KeyRouter>
+package typealias KeyPlace = ShardLocation<KeyRouter>

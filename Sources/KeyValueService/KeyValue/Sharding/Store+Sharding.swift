@@ -57,12 +57,12 @@ extension Store {
   }
 
   /// The part under a number of what was set aside for a group with the routing of a version.
-  package func part(_ number: Int, for target: GroupID, by version: RoutingVersion) -> ShardAnswer {
+  package func part(_ number: Int, for target: GroupID, by version: RoutingVersion) -> ShardResponse {
     shard?.part(number, for: target, by: version) ?? .refused(at: nil)
   }
 
   /// Applies the command at a position of the log. Positions rise; those without a command are left out.
-  package mutating func apply(_ command: ShardCommand, at index: LogIndex) -> ShardAnswer {
+  package mutating func apply(_ command: ShardCommand, at index: LogIndex) -> ShardResponse {
     guard index > appliedIndex else { return .done }
     appliedIndex = index
     switch command {
@@ -72,7 +72,7 @@ extension Store {
     }
   }
 
-  private mutating func reroute(_ group: GroupID, from old: KeyRouter, to new: KeyRouter) -> ShardAnswer {
+  private mutating func reroute(_ group: GroupID, from old: KeyRouter, to new: KeyRouter) -> ShardResponse {
     if let shard {
       guard shard.group == group else { return .refused(at: shard.router.version) }
       if shard.router == new { return .done }
@@ -107,13 +107,13 @@ extension Store {
     }
   }
 
-  private mutating func install(_ part: MovedPart, at index: LogIndex) -> ShardAnswer {
+  private mutating func install(_ part: MovedPart, at index: LogIndex) -> ShardResponse {
     guard let shard else { return .refused(at: nil) }
     if let refusal = shard.refusal(of: part) { return refusal }
     if let remembered = part.sessions { sessions.merge(remembered, at: index) }
     for entry in part.entries { set(entry.key, entry.value) }
     for record in part.records { install(record) }
-    self.shard?.note(part)
+    self.shard?.recordInstalled(part)
     return .done
   }
 }

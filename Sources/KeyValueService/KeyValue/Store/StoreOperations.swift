@@ -114,7 +114,7 @@ extension Store {
     if let old = table.set(key, value, hash: hash) {
       hashSum &-= old
     } else if prepared != nil {
-      notePreparedWritten(key)
+      markPreparedWritten(key)
     }
     hashSum &+= hash
   }

@@ -30,7 +30,7 @@
       rocksdb_writeoptions_disable_WAL(writing, 1)
       var error: UnsafeMutablePointer<CChar>?
       handle = rocksdb_open(options, path, &error)
-      note(error)
+      recordError(error)
     }
 
     deinit {
@@ -66,7 +66,7 @@
 
     /// Takes an error message of RocksDB over; whether there is none.
     @discardableResult
-    private func note(_ error: UnsafeMutablePointer<CChar>?) -> Bool {
+    private func recordError(_ error: UnsafeMutablePointer<CChar>?) -> Bool {
       guard let error else { return true }
       fail(String(cString: error))
       rocksdb_free(error)
@@ -87,7 +87,7 @@
       let found = key.withBytes {
         rocksdb_get_pinned(handle, snapshot?.reading ?? live, $0.baseAddress, $0.count, &error)
       }
-      guard note(error), let found else { return nil }
+      guard recordError(error), let found else { return nil }
       defer { rocksdb_pinnableslice_destroy(found) }
       var count = 0
       let start = rocksdb_pinnableslice_value(found, &count)
@@ -102,14 +102,14 @@
           rocksdb_put(handle, writing, key.baseAddress, key.count, $0.baseAddress, $0.count, &error)
         }
       }
-      note(error)
+      recordError(error)
     }
 
     func delete(_ key: Key) {
       guard let handle, failure == nil else { return }
       var error: UnsafeMutablePointer<CChar>?
       key.withBytes { rocksdb_delete(handle, writing, $0.baseAddress, $0.count, &error) }
-      note(error)
+      recordError(error)
     }
 
     /// An iterator over the state of this moment or over that of a snapshot, whatever is written later; nil when there is no
@@ -132,7 +132,7 @@
         rocksdb_iter_seek_to_first(iterator)
       }
       while rocksdb_iter_valid(iterator) != 0, RocksDatabase.look(at: iterator, visit) { rocksdb_iter_next(iterator) }
-      noteFailure(of: iterator)
+      recordIteratorError(of: iterator)
     }
 
     /// Goes through a range of records, or backwards, while a closure says so.
@@ -160,13 +160,13 @@
       while rocksdb_iter_valid(iterator) != 0, RocksDatabase.look(at: iterator, visitWithin) {
         if backwards { rocksdb_iter_prev(iterator) } else { rocksdb_iter_next(iterator) }
       }
-      noteFailure(of: iterator)
+      recordIteratorError(of: iterator)
     }
 
-    private func noteFailure(of iterator: OpaquePointer?) {
+    private func recordIteratorError(of iterator: OpaquePointer?) {
       var error: UnsafeMutablePointer<CChar>?
       rocksdb_iter_get_error(iterator, &error)
-      note(error)
+      recordError(error)
     }
 
     private static func look(

@@ -30,7 +30,7 @@ extension KeyRouter: WireCodable {
 }
 
 /// The kind of response, then its fields. A part of the keys is encoded as the command that installs it.
-extension ShardAnswer: WireCodable {
+extension ShardResponse: WireCodable {
   private enum Kind: UInt8 {
     case done = 1
     case expects = 2

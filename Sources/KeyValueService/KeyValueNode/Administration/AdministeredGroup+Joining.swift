@@ -29,7 +29,7 @@ extension AdministeredGroup {
     let status: NodeStatus
     do { status = try await self.status(of: newcomer) } catch let error as AdministrationError {
       let failure = JoinFailure(error)
-      throw failure.isForGood ? GroupProblem.cannotJoin(newcomer.node, failure) : .silent(newcomer.node, error)
+      throw failure.isPermanent ? GroupProblem.cannotJoin(newcomer.node, failure) : .silent(newcomer.node, error)
     }
     guard !status.node.role.isMember else { throw GroupProblem.notFleet(newcomer.node, status.node.role) }
     guard !status.isRetiring else { throw GroupProblem.leaving(newcomer.node) }
@@ -42,7 +42,7 @@ extension AdministeredGroup {
   /// The leader's configuration; throws if the node is already a voter, or can never join.
   private func check(_ newcomer: KnownNode) async throws -> Configuration {
     let leader = try await electedLeader().status
-    if let trouble = await trouble(of: newcomer, by: leader), trouble.isForGood {
+    if let trouble = await trouble(of: newcomer, by: leader), trouble.isPermanent {
       throw GroupProblem.cannotJoin(newcomer.node, trouble)
     }
     guard let configuration = leader.configuration else { throw GroupProblem.misunderstood("status") }

@@ -26,7 +26,7 @@ extension AdministeredGroup {
 
   /// Throws ``GroupProblem/membership(_:)`` when the procedure fails.
   func run(_ procedure: inout MembershipProcedure, isForced: Bool = false) async throws -> ChangeResult {
-    var lastOrder = ContinuousClock.now
+    var lastCommandTime = ContinuousClock.now
     var lastAsked: KnownNode?
     while true {
       let leader = try? await leader()
@@ -50,13 +50,13 @@ extension AdministeredGroup {
       case .failed(let failure): throw GroupProblem.membership(failure)
       }
       if let order, let leader {
-        (lastOrder, lastAsked) = (ContinuousClock.now, leader.node)
+        (lastCommandTime, lastAsked) = (ContinuousClock.now, leader.node)
         if case .refused(let refusal) = try? await ask(order, of: leader.node), !refusal.isFromRaft {
           throw GroupProblem.refused("change of the configuration", refusal)
         }
       }
       // Each poll queries all nodes, and catching up may take hours.
-      try await Task.sleep(for: min(max((ContinuousClock.now - lastOrder) / 10, .milliseconds(50)), .seconds(1)))
+      try await Task.sleep(for: min(max((ContinuousClock.now - lastCommandTime) / 10, .milliseconds(50)), .seconds(1)))
     }
   }
 }

@@ -38,7 +38,7 @@ package final class AdministeredGroup: Sendable {
   }
 
   /// A node that responded.
-  package struct Standing: Sendable {
+  package struct NodeWithStatus: Sendable {
     package var node: KnownNode
     package var status: NodeStatus
   }
@@ -46,7 +46,7 @@ package final class AdministeredGroup: Sendable {
   // MARK: Asking nodes
 
   /// Sends a request to a node, after verifying that the peer at its address is that node.
-  package func ask(_ order: AdminOperation, of node: KnownNode) async throws(AdministrationError) -> AdminAnswer {
+  package func ask(_ order: AdminOperation, of node: KnownNode) async throws(AdministrationError) -> AdminResponse {
     try await administrator.ask(order, of: node.address, expecting: node.node)
   }
 
@@ -71,7 +71,7 @@ package final class AdministeredGroup: Sendable {
     return status
   }
 
-  func refusal(_ answer: AdminAnswer, _ what: String) -> GroupProblem {
+  func refusal(_ answer: AdminResponse, _ what: String) -> GroupProblem {
     if case .refused(let refusal) = answer { return .refused(what, refusal) }
     return .misunderstood(what)
   }
@@ -82,10 +82,11 @@ package final class AdministeredGroup: Sendable {
   package var nodes: [KnownNode] { configuration.cast }
 
   /// Queries all nodes in the file and all discovered members concurrently, until one response is sufficient.
-  private func survey(until isEnough: (Standing) -> Bool) async -> (standing: [Standing], silence: AdministrationError?)
-  {
-    await withTaskGroup(of: Result<Standing, any Error>.self) { tasks in
-      var (asked, standing, silence) = (0, [Standing](), AdministrationError?.none)
+  private func survey(until isEnough: (NodeWithStatus) -> Bool) async -> (
+    standing: [NodeWithStatus], silence: AdministrationError?
+  ) {
+    await withTaskGroup(of: Result<NodeWithStatus, any Error>.self) { tasks in
+      var (asked, standing, silence) = (0, [NodeWithStatus](), AdministrationError?.none)
       while true {
         let places = directory.withLock { directory in
           directory.places.indices.map { (node: directory.places[$0], isOwn: directory.isOwn($0)) }
@@ -93,7 +94,7 @@ package final class AdministeredGroup: Sendable {
         for place in places[asked...] where place.isOwn || place.node.role.isMember {
           let node = place.node
           tasks.addTask {
-            do { return .success(Standing(node: node, status: try await self.status(of: node))) } catch {
+            do { return .success(NodeWithStatus(node: node, status: try await self.status(of: node))) } catch {
               return .failure(error)
             }
           }
@@ -174,7 +175,7 @@ package final class AdministeredGroup: Sendable {
   }
 
   /// Those of the nodes that reply within two seconds.
-  func standings(of nodes: [NodeID]) async -> [Standing] {
+  func standings(of nodes: [NodeID]) async -> [NodeWithStatus] {
     enum Outcome { case status(KnownNode, NodeStatus?), timeout }
     let places = directory.withLock { directory in nodes.flatMap { directory.places(of: $0) } }
     return await withTaskGroup(of: Outcome.self) { tasks in
@@ -183,10 +184,10 @@ package final class AdministeredGroup: Sendable {
         try? await Task.sleep(for: .seconds(2))
         return .timeout
       }
-      var (found, outstanding) = ([Standing](), places.count)
+      var (found, outstanding) = ([NodeWithStatus](), places.count)
       while outstanding > 0, found.count < nodes.count, case .status(let place, let status) = await tasks.next() {
         outstanding -= 1
-        if let status { found.append(Standing(node: place, status: status)) }
+        if let status { found.append(NodeWithStatus(node: place, status: status)) }
       }
       tasks.cancelAll()
       return found
@@ -223,7 +224,7 @@ package final class AdministeredGroup: Sendable {
   /// Has the leader execute a control command, and retries transient rejections.
   func order(
     _ order: AdminOperation, called what: String
-  ) async throws -> (leader: KnownNode, answer: AdminAnswer) {
+  ) async throws -> (leader: KnownNode, answer: AdminResponse) {
     let end = ContinuousClock.now + timeout
     while true {
       let leader = try await electedLeader().node

@@ -25,7 +25,7 @@ package struct GroupRoster: Sendable {
   /// The status of the leader with the highest term.
   package let leader: NodeStatus?
 
-  init(places: [KnownNode], inFile: [NodeID], responses: [AdministeredGroup.Standing]) {
+  init(places: [KnownNode], inFile: [NodeID], responses: [AdministeredGroup.NodeWithStatus]) {
     let statuses = responses.map(\.status)
     let newest = statuses.filter { $0.configuration?.voters.isEmpty == false && !$0.isRemoved }
       .max { $0.appliedIndex < $1.appliedIndex }?.configuration

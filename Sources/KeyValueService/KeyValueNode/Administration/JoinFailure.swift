@@ -34,7 +34,7 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// Whether the node can never become a member as it is.
-  var isForGood: Bool {
+  var isPermanent: Bool {
     switch self {
     case .otherNode, .otherCluster, .otherStorage, .stopped: true
     case .silent, .unheard, .behind, .notInForce, .interrupted: false

@@ -71,7 +71,7 @@ extension Administrator {
       }
     }
 
-    private func receive(_ answer: AdminAnswer) {
+    private func receive(_ answer: AdminResponse) {
       switch answer {
       case .state(let part) where part.offset == received:
         guard !part.bytes.isEmpty else { return promise.succeed(part.last) }

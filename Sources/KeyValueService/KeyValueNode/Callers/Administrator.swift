@@ -37,7 +37,8 @@ package struct Administrator: Sendable {
   package func end() { try? group.syncShutdownGracefully() }
 
   /// Asks one node; throws ``AdministrationError`` when there is no answer.
-  package func ask(_ order: AdminOperation, of address: NetworkAddress) async throws(AdministrationError) -> AdminAnswer
+  package func ask(_ order: AdminOperation, of address: NetworkAddress) async throws(AdministrationError)
+    -> AdminResponse
   {
     try await ask(order, of: address, expecting: nil)
   }
@@ -45,7 +46,7 @@ package struct Administrator: Sendable {
   /// Sends a request after verifying the peer's node ID; nil accepts any node. A cancelled task returns immediately.
   func ask(
     _ order: AdminOperation, of address: NetworkAddress, expecting node: NodeID?
-  ) async throws(AdministrationError) -> AdminAnswer {
+  ) async throws(AdministrationError) -> AdminResponse {
     let hello = Hello(cluster: cluster, receiver: node, sender: .administrator, groupCount: 1)
     return try await exchange(.adminRequest(AdminRequest(id: 1, order: order)), hello, address) { frame in
       if case .adminReply(let reply) = frame { reply.answer } else { nil }

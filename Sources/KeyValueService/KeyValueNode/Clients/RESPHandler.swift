@@ -45,8 +45,8 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
   /// Input that the connection has not consumed yet.
   private var unread: ByteBuffer?
   private var isPaused = false
-  /// Whether requests are being handed over.
-  private var isHandingOver = false
+  /// Whether requests are being dispatched.
+  private var isDispatching = false
   /// Whether there is something to flush at the end of the turn.
   package var isTouched = false
   /// Whether the client has half-closed the connection.
@@ -97,7 +97,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
       unread = bytes
       pause(true)
     }
-    handOver(at: now)
+    dispatchReady(at: now)
     // A request that waits for its answer leaves nothing to do until that comes.
     if connection.output.count > 0 || unread != nil || connection.isFinished { host.clients.touch(self) }
   }
@@ -121,13 +121,13 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
   // MARK: Requests and completions
 
   /// Dispatches the requests that are ready. `arrival` is the time of a chunk that has just been read.
-  private func handOver(at arrival: Instant? = nil) {
+  private func dispatchReady(at arrival: Instant? = nil) {
     // A request that completes immediately re-enters through `complete` while it is still in the list. The requests
     // that it unblocks are appended, and the loop below handles them. Restarting would execute requests twice, without
     // end.
-    guard !isHandingOver, !connection.requests.isEmpty else { return }
-    isHandingOver = true
-    defer { isHandingOver = false }
+    guard !isDispatching, !connection.requests.isEmpty else { return }
+    isDispatching = true
+    defer { isDispatching = false }
     let now = arrival ?? host.turns.timeOfBufferedInput()
     var place = 0
     while place < connection.requests.count {
@@ -152,7 +152,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
   /// Handles the outcome of a request.
   func complete(_ ticket: RequestID, with outcome: ClientReply.Outcome) {
     connection.complete(ticket, RequestOutcome(outcome, member: { self.clientEndpoint(of: $0) }, group: { _ in nil }))
-    handOver()
+    dispatchReady()
     host.clients.touch(self)
   }
 
@@ -213,7 +213,7 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
     let taken = bytes.withUnsafeReadableBytes { connection.receive($0) }
     bytes.moveReaderIndex(forwardBy: taken)
     unread = bytes.readableBytes > 0 ? bytes : nil
-    handOver()
+    dispatchReady()
     return taken > 0
   }
 

@@ -43,10 +43,10 @@ package final class SpecReading {
   }
 
   /// Records the location of the value of `key`.
-  package func note(_ key: String, at place: SpecLocation) { places[key] = place }
+  package func recordLocation(_ key: String, at place: SpecLocation) { places[key] = place }
 
   /// Records a description of the file that `key` refers to, to be appended to an error message.
-  package func note(_ key: String, has holdings: String) { self.holdings[key] = holdings }
+  package func recordContents(_ key: String, has holdings: String) { self.holdings[key] = holdings }
 
   /// Whether the spec gives the key.
   package func gives(_ key: String) -> Bool { places[key] != nil }

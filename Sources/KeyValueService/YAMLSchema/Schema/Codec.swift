@@ -109,7 +109,7 @@ package struct Codec<Value>: Sendable {
         var values: [Value] = []
         for (position, item) in nodes.enumerated() {
           let key = "\(key)[\(position)]"
-          reading.note(key, at: item.place)
+          reading.recordLocation(key, at: item.place)
           if let value = read(item, key, reading) { values.append(value) }
         }
         return values.count == nodes.count ? values : nil

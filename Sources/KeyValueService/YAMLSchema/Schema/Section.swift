@@ -22,7 +22,7 @@ package struct Section<Root>: Sendable {
     for field in fields {
       let path = Self.join(key, field.name)
       if let entry = entries.first(where: { $0.key == field.name }) {
-        reading.note(path, at: entry.value.place)
+        reading.recordLocation(path, at: entry.value.place)
         if !field.read(entry.value, path, &root, reading) { isComplete = false }
       } else if field.isRequired {
         isComplete = false

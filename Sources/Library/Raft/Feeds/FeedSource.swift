@@ -112,7 +112,7 @@ struct FeedSource: Sendable {
   }
 
   /// Sends all observers away, but pushes entries until their feeds lapse, which covers their search for another source.
-  mutating func handOver() {
+  mutating func redirectObservers() {
     for feed in subscriptions { reject(feed.stream, of: feed.observer) }
     subscriptions.removeAll { $0.pacer != nil }
     (isCatchingUp, deadline) = (false, .distantFuture)

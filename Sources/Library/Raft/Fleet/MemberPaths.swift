@@ -13,7 +13,7 @@ struct MemberPaths: Sendable {
     /// When the member was heard from last.
     var heard: Instant?
     /// Whether something was sent to it since.
-    var owesAnswer = false
+    var owesResponse = false
     /// When the unanswered probe was sent, and whether it was the retry.
     var asked: Instant?
     var wasAskedAgain = false
@@ -66,7 +66,7 @@ struct MemberPaths: Sendable {
   @inline(__always)
   mutating func recordSent(to member: NodeID) {
     guard member.slot < paths.count else { return }
-    paths[member.slot]?.owesAnswer = true
+    paths[member.slot]?.owesResponse = true
   }
 
   /// Records that the member is alive.
@@ -74,7 +74,7 @@ struct MemberPaths: Sendable {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     let wasAsked = path.asked != nil
     path.heard = now
-    path.owesAnswer = false
+    path.owesResponse = false
     path.asked = nil
     path.wasAskedAgain = false
     if path.answersMissing > 0 { path.answersMissing -= 1 }
@@ -106,7 +106,7 @@ struct MemberPaths: Sendable {
   // MARK: Questions
 
   /// Why a member is to be asked.
-  enum Occasion {
+  enum ProbeReason {
     /// It was sent something and not heard from since, or is lost.
     case doubt
     /// Nothing was heard of it for a while.
@@ -114,9 +114,9 @@ struct MemberPaths: Sendable {
   }
 
   /// Whether a member is to be asked now, and why; `interval` is the time between two looks at paths that are not used.
-  func occasion(toAsk member: NodeID, at now: Instant, interval: TimeSpan) -> Occasion? {
+  func occasion(toAsk member: NodeID, at now: Instant, interval: TimeSpan) -> ProbeReason? {
     guard member.slot < paths.count, let path = paths[member.slot], path.asked == nil else { return nil }
-    if path.owesAnswer || path.answersMissing > 0 { return .doubt }
+    if path.owesResponse || path.answersMissing > 0 { return .doubt }
     return path.heard.map { $0 + interval <= now } ?? true ? .survey : nil
   }
 

@@ -20,7 +20,7 @@ extension ObserverNode {
   /// Sends its observers elsewhere, because it is about to be shut down.
   package mutating func stopServingFeeds() {
     isLeaving = true
-    feeds?.handOver()
+    feeds?.redirectObservers()
     drainFeeds()
   }
 

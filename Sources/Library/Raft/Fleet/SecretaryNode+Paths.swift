@@ -32,7 +32,7 @@ extension SecretaryNode {
   }
 
   /// Asks again who has not answered in time; who leaves that unanswered, too, cannot be reached, and the leader is told.
-  mutating func superviseQuestions() {
+  mutating func retryUnansweredProbes() {
     for member in contacts {
       let (isOverdue, wasAskedOnce) = paths.isOverdue(member, at: now)
       guard isOverdue else { continue }

@@ -44,7 +44,7 @@ extension SecretaryNode {
   }
 
   /// Cuts every batch that waits into one append for each of its targets.
-  mutating func passOn() {
+  mutating func relayPendingBatches() {
     while !queue.isEmpty {
       let waiting = queue.removeFirst()
       queuedBytes -= waiting.bytes

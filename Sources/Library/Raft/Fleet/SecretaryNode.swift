@@ -109,7 +109,7 @@ public struct SecretaryNode: Sendable {
   /// Tells the secretary that time has passed ``nextDeadline``; early calls do nothing.
   public mutating func advance(to now: Instant) {
     observe(now)
-    if self.now >= paths.deadline { superviseQuestions() }
+    if self.now >= paths.deadline { retryUnansweredProbes() }
     guard self.now >= enlistmentDeadline else { return }
     feeds.expire(at: self.now)
     enlist()
@@ -121,7 +121,7 @@ public struct SecretaryNode: Sendable {
   /// Relays what was received in this turn; call after the last input of a turn.
   public mutating func endTurn(at now: Instant) {
     observe(now)
-    passOn()
+    relayPendingBatches()
     deliverCarried()
     if feeds.isCatchingUp || (!feeds.isEmpty && feeds.pushed != tail.lastCommitted) { pushFeeds() }
   }

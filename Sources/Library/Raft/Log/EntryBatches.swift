@@ -97,13 +97,13 @@ struct EntryBatches: Sendable {
   /// Exchanges the entries for the empty array of a free place: to assign them would count references to both.
   @inline(__always)
   private mutating func push(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
-    if count &+ spares == ring.count { makeRoom() }
+    if count &+ spares == ring.count { reserveSlot() }
     ring[place(count)].adopt(&entries, from: first, bytes: bytes)
     count &+= 1
   }
 
   @inline(never)
-  private mutating func makeRoom() {
+  private mutating func reserveSlot() {
     if spares > 0 { return forgetSpare() }
     var larger = ContiguousArray(repeating: Batch(), count: max(8, ring.count * 2))
     for offset in 0..<count { swap(&larger[offset], &ring[place(offset)]) }

@@ -24,7 +24,7 @@ struct Leadership: Sendable {
   @usableFromInline var transfer: Transfer?
   /// Whom the leader wanted to hand over to last because of its storage, and when it may try again.
   var lastSuccessor: NodeID?
-  var nextHandover: Instant = .zero
+  var nextLeadershipTransfer: Instant = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
   /// The end of the log in the last TimeoutNow, while that may still elect another node. It invalidates leases.

@@ -7,7 +7,7 @@ extension RaftNode {
     guard fault == nil, !isLeaving else { return }
     observe(now)
     isLeaving = true
-    handOverIfUnfit()
+    transferLeadershipIfUnfit()
   }
 
   /// The fittest other voter among those that are `present`, and among equals the one with most of the log; nil when there
@@ -25,8 +25,9 @@ extension RaftNode {
   }
 
   /// Transfers leadership if another voter is fitter; tried again with every heartbeat.
-  mutating func handOverIfUnfit() {
-    guard role == .leader, leadership.transfer == nil, leadership.departure == nil, now >= leadership.nextHandover
+  mutating func transferLeadershipIfUnfit() {
+    guard role == .leader, leadership.transfer == nil, leadership.departure == nil,
+      now >= leadership.nextLeadershipTransfer
     else { return }
     let own = LeaderPenalty(storage: storageCondition, isStorageSlow: isStorageSlow, isLeaving: isLeaving)
     guard own != LeaderPenalty(), let successor = successor(fitterThan: own) else { return }
@@ -36,7 +37,7 @@ extension RaftNode {
       guard othersAreQuorum(where: { !$0.isStorageSlow }) else { return }
     }
     // Between two attempts the configuration can be changed, which a transfer forbids.
-    leadership.nextHandover = now + settings.electionTimeout.upperBound * 2
+    leadership.nextLeadershipTransfer = now + settings.electionTimeout.upperBound * 2
     leadership.lastSuccessor = successor
     if own.storage != .sound || own.isStorageSlow { counters.storageHandovers += 1 }
     beginTransfer(to: successor)

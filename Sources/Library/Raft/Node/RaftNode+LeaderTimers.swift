@@ -10,7 +10,7 @@ extension RaftNode {
     if now >= leadership.fleet.deadline { superviseFleet() }
     guard now >= leadership.heartbeatDeadline else { return }
     sendHeartbeats()
-    handOverIfUnfit()
+    transferLeadershipIfUnfit()
   }
 
   /// Steps down when no quorum was heard from for an election timeout (thesis, 6.2).

@@ -70,12 +70,12 @@ extension RaftNode {
     {
       sendLastBatch(after: LogPosition(index: first.previous, term: previousTerm), bytes: bytes)
     } else {
-      sendWhatEachLacks()
+      broadcastAppends()
     }
   }
 
   /// Sends every member the next entries that it lacks, or else the commit index, directly or by its secretary.
-  mutating func sendWhatEachLacks() {
+  mutating func broadcastAppends() {
     for slot in peers where relay(of: slot) == nil { sendWave(to: slot) }
     if !leadership.fleet.isEmpty { relayAll() }
   }

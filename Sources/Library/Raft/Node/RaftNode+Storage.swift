@@ -32,7 +32,7 @@ extension RaftNode {
     observe(now)
     isStorageNearlyFull = isNearlyFull
     timeoutsPassed = 0
-    handOverIfUnfit()
+    transferLeadershipIfUnfit()
   }
 
   // MARK: Elections

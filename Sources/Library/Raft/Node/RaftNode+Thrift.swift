@@ -92,7 +92,7 @@ extension RaftNode {
       leadership.thrift.firstOwed = nil
       for slot in peers { sendBacklog(to: slot) }
       // A wave that waits brings the commit index, and is not to leave in pieces.
-      if !leadership.commitToAnnounce, !leadership.unsent { sendWhatEachLacks() }
+      if !leadership.commitToAnnounce, !leadership.unsent { broadcastAppends() }
     }
     guard now >= leadership.thrift.roundDeadline else { return }
     leadership.thrift.roundDeadline = .distantFuture

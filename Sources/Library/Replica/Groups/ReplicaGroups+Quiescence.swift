@@ -6,7 +6,7 @@ import Raft
 /// heartbeats, so every change of a connection wakes the groups that depend on it.
 extension ReplicaGroups {
   /// How long an idle leader keeps sending heartbeats.
-  package static var restDelay: TimeSpan { .seconds(1) }
+  package static var quiescenceDelay: TimeSpan { .seconds(1) }
 
   /// Handles a leader's announcement that a hosted group has quiesced.
   package mutating func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID) {
@@ -62,7 +62,7 @@ extension ReplicaGroups {
     }
     let idle = groups[index].idle ?? (since: now, round: server.pointee.currentRound)
     groups[index].idle = idle
-    guard now - idle.since >= Self.restDelay else { return false }
+    guard now - idle.since >= Self.quiescenceDelay else { return false }
     // A member that replied to a later round knows the leader and the commit index. Others are woken when they reconnect.
     let connected = connected
     guard

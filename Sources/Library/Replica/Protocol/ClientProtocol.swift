@@ -74,7 +74,7 @@ package struct ReplicaReply<State: ReplicatedState>: Hashable, Sendable {
 
 extension ReplicaReply.Outcome {
   /// The reply to a request whose data a sharded group does not have, or not yet; nil when it does.
-  init?(_ place: ShardPlace<State.Router>) {
+  init?(_ place: ShardLocation<State.Router>) {
     switch place {
     case .here: return nil
     case .moved(let router): self = .moved(router)

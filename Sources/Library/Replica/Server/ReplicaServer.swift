@@ -109,7 +109,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   }
 
   /// Whether entries wait for the disk or, on a leader, for their commit, or reads for their index.
-  var awaitsAnswer: Bool {
+  var isBlockedOnIO: Bool {
     // Mutating, since the server would be copied otherwise.
     mutating get {
       let last = node.lastPosition.index

@@ -60,8 +60,8 @@ package protocol ReplicatedState: Sendable {
 
   /// Whether this group has only a part of the state. If not, `place(of:)` is never called.
   var isSharded: Bool { get }
-  func place(of operation: Input) -> ShardPlace<Router>
-  func place(of query: Input.Read) -> ShardPlace<Router>
+  func place(of operation: Input) -> ShardLocation<Router>
+  func place(of query: Input.Read) -> ShardLocation<Router>
   /// Applies an entry that is no client command; nil if it does not move shards either.
   mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (reply: ShardReply, operations: Int)?
 
@@ -85,8 +85,8 @@ extension ReplicatedState {
   package var estimatedSnapshotBytes: Int { snapshot().reduce(0) { $0 + $1.count } }
   package var knownSnapshotBytes: Int { 0 }
   package var isSharded: Bool { false }
-  package func place(of operation: Input) -> ShardPlace<Router> { .here }
-  package func place(of query: Input.Read) -> ShardPlace<Router> { .here }
+  package func place(of operation: Input) -> ShardLocation<Router> { .here }
+  package func place(of query: Input.Read) -> ShardLocation<Router> { .here }
   package mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (reply: ShardReply, operations: Int)? {
     nil
   }
@@ -138,7 +138,7 @@ package protocol StateSetup: Hashable, Sendable {
 }
 
 /// Where a sharded state has the data of an operation.
-package enum ShardPlace<Router: Hashable & Sendable>: Hashable, Sendable {
+package enum ShardLocation<Router: Hashable & Sendable>: Hashable, Sendable {
   /// In this group.
   case here
   /// In another group, by this routing.

@@ -12,13 +12,13 @@ final class AdminHandler: @unchecked Sendable {
   /// Called when an administrator asks the node to stop.
   var onStopAsked: () -> Void = {}
   /// The program's commands that other nodes are executing, by number.
-  private var orders: [UInt64: (AdminAnswer?) -> Void] = [:]
-  private var orderNumber: UInt64 = 0
+  private var pendingCommands: [UInt64: (AdminResponse?) -> Void] = [:]
+  private var commandNumber: UInt64 = 0
 
   init(host: NodeHost) { self.host = host }
 
   /// Executes a command, or starts to.
-  func execute(_ order: AdminOperation, in group: GroupID = .first, at now: Instant) -> AdminAnswer {
+  func execute(_ order: AdminOperation, in group: GroupID = .first, at now: Instant) -> AdminResponse {
     guard group == .first else { return host.replica.execute(order, in: group, at: now) }
     defer { host.turns.schedule() }
     switch order {
@@ -49,18 +49,19 @@ final class AdminHandler: @unchecked Sendable {
   }
 
   /// Executes a command here, or has another node do it.
-  func execute(_ order: AdminOperation, in group: GroupID, on node: NodeID, _ done: @escaping (AdminAnswer?) -> Void) {
+  func execute(_ order: AdminOperation, in group: GroupID, on node: NodeID, _ done: @escaping (AdminResponse?) -> Void)
+  {
     guard !host.hasEnded else { return done(nil) }
     guard node != host.introduction.node else { return done(execute(order, in: group, at: host.turns.time())) }
     guard let link = host.peers[node] else { return done(nil) }
-    orderNumber += 1
-    let number = orderNumber
+    commandNumber += 1
+    let number = commandNumber
     let isSent = host.peers.writeDirectly(to: link) {
       $0.writeFrame(.adminRequest(AdminRequest(id: number, order: order)), in: group)
     }
     guard isSent else { return done(nil) }
-    orders[number] = done
-    host.loop.scheduleTask(in: .seconds(2)) { self.orders.removeValue(forKey: number)?(nil) }
+    pendingCommands[number] = done
+    host.loop.scheduleTask(in: .seconds(2)) { self.pendingCommands.removeValue(forKey: number)?(nil) }
   }
 
   /// Tells the connected nodes that have a log, and are not in the leader's configuration, that they are not.
@@ -74,11 +75,11 @@ final class AdminHandler: @unchecked Sendable {
     }
   }
 
-  func receive(_ reply: AdminReply) { orders.removeValue(forKey: reply.id)?(reply.answer) }
+  func receive(_ reply: AdminReply) { pendingCommands.removeValue(forKey: reply.id)?(reply.answer) }
 
-  func abandonOrders() {
-    let unanswered = orders.values
-    orders = [:]
+  func abandonCommands() {
+    let unanswered = pendingCommands.values
+    pendingCommands = [:]
     for done in unanswered { done(nil) }
   }
 
@@ -93,7 +94,7 @@ final class AdminHandler: @unchecked Sendable {
 
 extension RunningNode {
   /// Has this node or another one execute a command; nil when that one does not reply.
-  package func carryOut(_ order: AdminOperation, in group: GroupID = .first, at node: NodeID) async -> AdminAnswer? {
+  package func carryOut(_ order: AdminOperation, in group: GroupID = .first, at node: NodeID) async -> AdminResponse? {
     await withCheckedContinuation { continuation in
       let isAccepted = onLoop {
         self.host.admin.execute(order, in: group, on: node) { continuation.resume(returning: $0) }

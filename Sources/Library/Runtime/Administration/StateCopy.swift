@@ -120,7 +120,7 @@ extension AdminHandler {
     host.storage.sideThread.discard(&values)
   }
 
-  private func answer(_ answer: AdminAnswer, _ id: UInt64, _ connection: FrameConnection) {
+  private func answer(_ answer: AdminResponse, _ id: UInt64, _ connection: FrameConnection) {
     connection.outgoing.writeFrame(.adminReply(AdminReply(id: id, answer: answer)))
     host.clients.touch(connection)
   }

@@ -49,7 +49,7 @@ struct Forwarding<State: ReplicatedState> {
   var oldestDeadline: Instant? { requests.first.flatMap { $0 }?.deadline }
 
   /// Whether another request may be forwarded. An unanswered one holds the slots behind it until it times out.
-  var hasRoom: Bool { waiting < Forwarding.capacity && requests.count < 16 * Forwarding.capacity }
+  var hasSpareCapacity: Bool { waiting < Forwarding.capacity && requests.count < 16 * Forwarding.capacity }
 
   /// Records a request, and returns the number to send it under.
   mutating func begin(

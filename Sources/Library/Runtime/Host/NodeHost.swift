@@ -79,7 +79,7 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   /// Whether one more connection may be accepted: descriptors are reserved for the log and for connections that this node opens.
-  var hasRoom: Bool { peers.connections.count + clients.addresses.count < peers.connectionLimit }
+  var hasSpareCapacity: Bool { peers.connections.count + clients.addresses.count < peers.connectionLimit }
 
   private var isDraining: Bool { isStopping || (isLeaving && !introduction.role.isMember) }
 
@@ -87,7 +87,7 @@ package final class NodeHost: @unchecked Sendable {
   package var redirectsClients: Bool { isDraining || isRemoved }
 
   /// Whether new clients are accepted. A removed node accepts them, to tell them why it does not serve.
-  package var acceptsClients: Bool { !isDraining && hasRoom }
+  package var acceptsClients: Bool { !isDraining && hasSpareCapacity }
 
   package var isLeading: Bool { replica.member?.role == .leader }
 
@@ -185,7 +185,7 @@ package final class NodeHost: @unchecked Sendable {
     guard !isLeaving, !hasEnded else { return }
     isLeaving = true
     if introduction.role == .observer { logNotice("draining: clients are redirected") }
-    replica.handOver(isStopping: false, at: now)
+    replica.beginHandoff(isStopping: false, at: now)
     turns.schedule()
   }
 
@@ -195,7 +195,7 @@ package final class NodeHost: @unchecked Sendable {
   func windDown() -> EventLoopFuture<Void> {
     isStopping = true
     let now = MonotonicClock.now
-    replica.handOver(isStopping: true, at: now)
+    replica.beginHandoff(isStopping: true, at: now)
     turns.schedule()
     let done = loop.makePromise(of: Void.self)
     waitForSuccessor(until: now + configuration.group.raft.electionTimeout.upperBound, done)
@@ -203,7 +203,7 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   private func waitForSuccessor(until limit: Instant, _ done: EventLoopPromise<Void>) {
-    guard isHandingOver, MonotonicClock.now < limit else {
+    guard isHandoffPending, MonotonicClock.now < limit else {
       // Lets the messages of this turn leave, and a relay forward what is on its way.
       let linger = configuration.group.relay.followers ? configuration.group.relay.timeout : .milliseconds(20)
       loop.scheduleTask(in: .nanoseconds(linger.nanoseconds)) { done.succeed() }
@@ -213,7 +213,7 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   /// Whether the node leads and a connected voter could take over, or is an observer that still serves after its notice.
-  var isHandingOver: Bool {
+  var isHandoffPending: Bool {
     if hasNotice, !isLeaving, !isStopping { return true }
     return isLeading && replica.member!.configuration.voters.contains { peers[$0]?.isUp == true }
   }
@@ -224,6 +224,6 @@ package final class NodeHost: @unchecked Sendable {
     turns.stop()
     for connection in Array(peers.connections.values) { connection.close() }
     for case .service(let client) in clients.addresses.endpoints { client.close() }
-    admin.abandonOrders()
+    admin.abandonCommands()
   }
 }

@@ -12,7 +12,7 @@ final class MetadataPoller: @unchecked Sendable {
     /// Reports the notice; called once.
     var leave: (InterruptionNoticeSource) -> Void
     /// Whether the node is still handing over its work.
-    var isHandingOver: () -> Bool
+    var isHandoffPending: () -> Bool
     /// Logs a message.
     var note: (String) -> Void
   }
@@ -42,7 +42,7 @@ final class MetadataPoller: @unchecked Sendable {
 
   private func ask() {
     guard !isStopped else { return }
-    guard let request = inquiry.request(at: MonotonicClock.now, isHandingOver: listener.isHandingOver()) else {
+    guard let request = inquiry.request(at: MonotonicClock.now, isHandoffPending: listener.isHandoffPending()) else {
       return ask(after: source.interval)
     }
     let exchange = MetadataConnection(request, to: source.metadata)

@@ -46,8 +46,8 @@ struct MetadataSession: Sendable {
   }
 
   /// The next request; nil while only an acknowledgement is left and the node is still handing over its work.
-  func request(at now: Instant, isHandingOver: Bool) -> MetadataRequest? {
-    if let acknowledgement { return isHandingOver ? nil : acknowledgement }
+  func request(at now: Instant, isHandoffPending: Bool) -> MetadataRequest? {
+    if let acknowledgement { return isHandoffPending ? nil : acknowledgement }
     return switch service {
     case .aws(let inquiry): inquiry.request(at: now)
     case .gcp(let inquiry): inquiry.request

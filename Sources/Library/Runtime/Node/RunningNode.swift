@@ -169,7 +169,8 @@ package final class RunningNode: Sendable {
       MetadataPoller(
         loop, source,
         .init(
-          leave: { host.leave($0, at: MonotonicClock.now) }, isHandingOver: { host.isHandingOver }, note: host.logNotice
+          leave: { host.leave($0, at: MonotonicClock.now) }, isHandoffPending: { host.isHandoffPending },
+          note: host.logNotice
         ))
     }
     return BusyPoller.start(for: host).flatMap { Listeners.open(for: host, group: loop) }.map { listeners in

@@ -2,7 +2,7 @@ import NIOCore
 import Raft
 import RaftWire
 
-/// Delays and drops a node's outgoing frames, so that a testbed can emulate a network card and links. Confined to the node's loop.
+/// Delays and drops a node's outgoing frames, so that a testbed can emulate a NIC and links. Confined to the node's loop.
 package protocol FrameShaper: AnyObject {
   /// Accepts a frame for a peer, to be passed to ``PeerNetwork/enqueue(_:for:)`` when it is due.
   func shape(_ frame: ShapedFrame, to link: PeerLink)
@@ -10,7 +10,7 @@ package protocol FrameShaper: AnyObject {
   func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant)
   /// How long a new reply would wait behind others; nil when none waits.
   var replyDelay: TimeSpan? { get }
-  /// The state of the emulated network card; nil without one.
+  /// The state of the emulated NIC; nil without one.
   func egressStatus(at now: Instant) -> EgressStatus?
   var nextDue: Instant { get }
   func sendDueFrames()
@@ -19,7 +19,7 @@ package protocol FrameShaper: AnyObject {
   /// The delay from a site to this node; nil without a model of the links.
   func delay(from locality: Locality) -> TimeSpan?
   func placesChanged(_ places: [NodeIntroduction])
-  func apply(_ update: LinkUpdate, at now: Instant) -> AdminAnswer
+  func apply(_ update: LinkUpdate, at now: Instant) -> AdminResponse
 }
 
 /// A frame on its way over an emulated link.

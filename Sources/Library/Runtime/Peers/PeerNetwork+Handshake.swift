@@ -22,7 +22,7 @@ extension PeerNetwork {
     guard case .accepted(var welcome) = answer else { return answer }
     welcome.run = run
     if host.isStopping { return .refused(.stopping) }
-    if !host.hasRoom { return .refused(.tooManyConnections) }
+    if !host.hasSpareCapacity { return .refused(.tooManyConnections) }
     switch hello.sender {
     case .node(let caller):
       guard accepts(certificate, of: caller.node) else { return .refused(.unknownSender) }

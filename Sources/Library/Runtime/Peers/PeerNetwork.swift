@@ -148,7 +148,7 @@ package final class PeerNetwork: @unchecked Sendable {
 
   /// Whether a frame can be sent now; begins to open a connection where there is none.
   package func isReady(_ link: PeerLink, isUrgent: Bool = false) -> Bool {
-    if link.connection?.channel != nil, link.sendQueue.hasRoom(isUrgent: isUrgent) { return true }
+    if link.connection?.channel != nil, link.sendQueue.hasSpareCapacity(isUrgent: isUrgent) { return true }
     link.counters.dropped += 1
     if link.connection == nil { dial(link) }
     return false

@@ -50,7 +50,7 @@ struct SendQueue {
   var isEmpty: Bool { urgent.frames == 0 && waiting == 0 }
 
   /// Whether there is room for one more frame.
-  mutating func hasRoom(isUrgent: Bool) -> Bool {
+  mutating func hasSpareCapacity(isUrgent: Bool) -> Bool {
     if isUrgent { return urgent.bytes.readableBytes < SendQueue.mostUrgent }
     if waiting >= SendQueue.choke.high { isChoked = true }
     if waiting <= SendQueue.choke.low { isChoked = false }

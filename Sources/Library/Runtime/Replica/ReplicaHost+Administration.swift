@@ -4,7 +4,7 @@ import RaftWire
 
 extension ReplicaHost {
   /// Executes a control command that concerns one group, or starts to.
-  package func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminAnswer {
+  package func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminResponse {
     if group == .first {
       guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }
       return Self.execute(order, on: &server.pointee, at: now)
@@ -17,7 +17,7 @@ extension ReplicaHost {
     return groups.servers.administer(group, at: now) { Self.execute(order, on: &$0, at: now) }
   }
 
-  package func handOver(isStopping: Bool, at now: Instant) {
+  package func beginHandoff(isStopping: Bool, at now: Instant) {
     process.leaveCommitPath()
     switch process {
     case .secretary(let server): server.pointee.retire(at: now)
@@ -36,7 +36,7 @@ extension ReplicaHost {
   }
 
   private static func execute(_ order: AdminOperation, on server: inout ReplicaServer<State>, at now: Instant)
-    -> AdminAnswer
+    -> AdminResponse
   {
     switch order {
     case .change(let change, let expected):

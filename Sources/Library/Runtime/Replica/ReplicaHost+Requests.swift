@@ -90,7 +90,7 @@ extension ReplicaHost {
     _ request: Request, in group: GroupID, to leader: NodeID, for address: ClientAddress, passes: Int = 1,
     at now: Instant
   ) {
-    guard !host.isStopping, let link = host.peers[leader], forwarding.hasRoom, host.peers.isReady(link) else {
+    guard !host.isStopping, let link = host.peers[leader], forwarding.hasSpareCapacity, host.peers.isReady(link) else {
       return reply(.busy, request.client, request.sequence, to: address)
     }
     var sent = request

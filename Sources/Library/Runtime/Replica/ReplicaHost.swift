@@ -95,7 +95,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
 
   package var member: RaftNode? { process.isFleet ? nil : process.server.node }
   package var frozen: FrozenState? { process.server.frozen }
-  package var awaitsAnswer: Bool { process.awaitsAnswer }
+  package var isBlockedOnIO: Bool { process.isBlockedOnIO }
   package var groupCounts: (groups: Int, quiescent: Int) { groups?.servers.counts ?? (0, 0) }
   package var isAdministeredByPeers: Bool { Service.isAdministeredByPeers }
   package func clientHandler() -> (any ChannelHandler)? { Service.handler(for: self) }

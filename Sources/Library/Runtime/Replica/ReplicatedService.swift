@@ -45,7 +45,7 @@ package protocol HostedReplica: AnyObject {
   /// Whether it holds a read lease, and how many reads it has served under one.
   var readLease: (isHeld: Bool, reads: LeasedReadCounts) { get }
   /// Whether requests cannot proceed until a disk or another node replies.
-  var awaitsAnswer: Bool { get }
+  var isBlockedOnIO: Bool { get }
   /// How many groups the node has after its first one, and how many of them are quiescent.
   var groupCounts: (groups: Int, quiescent: Int) { get }
   var isAdministeredByPeers: Bool { get }
@@ -54,7 +54,7 @@ package protocol HostedReplica: AnyObject {
   func hasTimedOperations(_ message: Message) -> Bool
   func clientHandler() -> (any ChannelHandler)?
 
-  func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminAnswer
+  func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminResponse
   /// Starts a linearizable read that reads nothing.
   func readBarrier(_ sequence: SequenceNumber, for address: ClientAddress)
   func receive(_ notice: QuiescenceNotice, of group: GroupID, from leader: NodeID)
@@ -66,7 +66,7 @@ package protocol HostedReplica: AnyObject {
   /// Tells the server where all known nodes are; `sources` lists those that can feed an observer.
   func placesChanged(_ places: [NodeIntroduction], sources: () -> [FeedCandidate])
   /// Hands the node's work to others, because it is stopping or has had an interruption notice.
-  func handOver(isStopping: Bool, at now: Instant)
+  func beginHandoff(isStopping: Bool, at now: Instant)
   func maintain(at now: Instant)
 }
 

@@ -20,10 +20,10 @@ enum IsolatedNetwork {
       guard flags & Int32(IFF_UP) != 0, flags & Int32(IFF_LOOPBACK) == 0 else { continue }
       if name != interface { return "the interface \(name) is up" }
     }
-    return hasWayOut ? "a default route leads out of it" : nil
+    return hasExternalRoute ? "a default route leads out of it" : nil
   }
 
-  private static var hasWayOut: Bool {
+  private static var hasExternalRoute: Bool {
     guard let file = fopen("/proc/thread-self/net/route", "r") else { return true }
     defer { fclose(file) }
     var line = [CChar](repeating: 0, count: 512)

@@ -70,7 +70,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
 
   package func channelActive(context: ChannelHandlerContext) {
     // Descriptors that the log needs are not given to callers.
-    guard wasOpenedHere || host.hasRoom else { return context.close(promise: nil) }
+    guard wasOpenedHere || host.hasSpareCapacity else { return context.close(promise: nil) }
     channel = context.channel
     host.peers.connections[ObjectIdentifier(self)] = self
     timeout = context.eventLoop.scheduleTask(in: FrameConnection.timeout) { self.giveUpWaiting() }

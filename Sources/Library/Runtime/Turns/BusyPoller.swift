@@ -41,7 +41,7 @@ final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
   }
 
   func recordTurn(from began: Instant, to now: Instant, operations: Int) {
-    window.recordTurn(from: began, to: now, operations: operations, awaitsAnswer: host.replica.awaitsAnswer)
+    window.recordTurn(from: began, to: now, operations: operations, isBlockedOnIO: host.replica.isBlockedOnIO)
     if !isByteInFlight { poll(at: now) }
   }
 

@@ -27,11 +27,11 @@ struct PollingWindow {
   func isOpen(at now: Instant) -> Bool { now < end }
 
   /// Records a turn: the window opens if the wait for it was shorter than a window.
-  mutating func recordTurn(from began: Instant, to now: Instant, operations: Int, awaitsAnswer: Bool) {
+  mutating func recordTurn(from began: Instant, to now: Instant, operations: Int, isBlockedOnIO: Bool) {
     if isOpen(at: began) { pause = pause - pause / 8 }
     if operations > PollingWindow.mostOperations { restraintEnd = now + PollingWindow.restraintAfterBatch }
     let cameSoon = lastTurnEnd.map { began - $0 < length } ?? false
-    end = cameSoon && now >= pauseEnd && (awaitsAnswer || now >= restraintEnd) ? now + length : now
+    end = cameSoon && now >= pauseEnd && (isBlockedOnIO || now >= restraintEnd) ? now + length : now
     lastTurnEnd = now
   }
 

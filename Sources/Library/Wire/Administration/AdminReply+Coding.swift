@@ -37,7 +37,7 @@ extension AdminReply {
     try reader.need(9, .fields)
     let id = reader.number(UInt64.self)
     let tag = reader.byte()
-    let answer: AdminAnswer
+    let answer: AdminResponse
     switch tag {
     case 1: answer = .done
     case 2: answer = .status(try NodeStatus(from: &reader))

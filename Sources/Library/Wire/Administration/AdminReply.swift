@@ -5,16 +5,16 @@ package struct AdminReply: Hashable, Sendable {
   /// The ID of the request.
   package var id: UInt64
   /// The answer.
-  package var answer: AdminAnswer
+  package var answer: AdminResponse
 
-  package init(id: UInt64, answer: AdminAnswer) {
+  package init(id: UInt64, answer: AdminResponse) {
     self.id = id
     self.answer = answer
   }
 }
 
 /// The content of an ``AdminReply``.
-package enum AdminAnswer: Hashable, Sendable {
+package enum AdminResponse: Hashable, Sendable {
   /// The command was executed, or has started.
   case done
   /// The node's status.

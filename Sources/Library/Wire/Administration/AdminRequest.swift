@@ -15,9 +15,9 @@ package struct AdminRequest: Hashable, Sendable {
 
 /// The control commands.
 package enum AdminOperation: Hashable, Sendable {
-  /// Requests the node's status; the reply is ``AdminAnswer/status(_:)``.
+  /// Requests the node's status; the reply is ``AdminResponse/status(_:)``.
   case status
-  /// Proposes a change of the configuration to the leader: answered with ``AdminAnswer/proposed(_:)``.
+  /// Proposes a change of the configuration to the leader: answered with ``AdminResponse/proposed(_:)``.
   ///
   /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRefusal/busy``. Versions before
   /// 0.4.0 ignore the condition.
@@ -39,7 +39,7 @@ package enum AdminOperation: Hashable, Sendable {
   case setLink(LinkUpdate)
   /// Stops the node gracefully.
   case stop
-  /// Copies a member's state, one part at a time; the reply is ``AdminAnswer/state(_:)``. Offset zero freezes a state
+  /// Copies a member's state, one part at a time; the reply is ``AdminResponse/state(_:)``. Offset zero freezes a state
   /// that reflects everything completed before. Further parts must be requested in order, over the same connection.
   case copyState(offset: UInt64)
   /// From a leader to a peer, without a reply: the configuration that is in force at this index does not include the receiver.

@@ -14,7 +14,7 @@ package enum FreePorts {
   ) throws(SystemError) -> [UInt16] {
     var found: [UInt16] = []
     try bind(count, at: host, in: range) { socket, port in
-      TCPSocket.giveBack(socket)
+      TCPSocket.closeForReuse(socket)
       found.append(port)
     }
     return found
@@ -51,7 +51,7 @@ package enum FreePorts {
   /// Whether a port is free.
   package static func isFree(_ port: UInt16, at host: String = "127.0.0.1") -> Bool {
     guard let descriptor = try? TCPSocket.bound(to: host, port: port) else { return false }
-    TCPSocket.giveBack(descriptor)
+    TCPSocket.closeForReuse(descriptor)
     return true
   }
 }

@@ -7,7 +7,7 @@ struct BenchCommand: ParsableCommand {
     commandName: "eraft-bench",
     abstract: "Measures eraft.",
     discussion: """
-      Prints the median of repeated measurements in processor time of one thread, and writes them to a file.
+      Prints the median of repeated measurements in CPU time of one thread, and writes them to a file.
 
       With --nodes and --steps it runs the core alone, once and without clocks, so that instructions can be counted:
         strip -g -o runs/eraft-bench .build/release/eraft-bench

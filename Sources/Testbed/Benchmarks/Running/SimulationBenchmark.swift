@@ -4,7 +4,7 @@ import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 
-/// Simulated events per second, everything on: links with jitter, CPU, network cards, disks, clients and traces.
+/// Simulated events per second, everything on: links with jitter, CPU, NICs, disks, clients and traces.
 struct SimulationBenchmark: Benchmark {
   let name = "sim.events"
 

@@ -48,7 +48,7 @@ enum GroupKeys {
       var counts: [SiteCount] = []
       for entry in entries {
         let path = Section<GroupPlan>.join(key, SpecNode.quote(entry.key))
-        reading.note(path, at: entry.value.place)
+        reading.recordLocation(path, at: entry.value.place)
         if let count = Codec<Int>.integer(0...1_000).read(entry.value, path, reading) {
           counts.append(SiteCount(site: entry.key, count: count))
         }

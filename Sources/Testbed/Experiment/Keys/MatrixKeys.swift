@@ -56,7 +56,7 @@ enum MatrixKeys {
       }
       for column in columns {
         let path = Section<LinkPlan>.join(path, SpecNode.quote(column.key))
-        reading.note(path, at: column.value.place)
+        reading.recordLocation(path, at: column.value.place)
         guard let roundTrip = Codec<TimeSpan>.duration.read(column.value, path, reading) else {
           isComplete = false
           continue

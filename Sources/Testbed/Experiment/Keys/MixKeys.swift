@@ -27,7 +27,7 @@ enum MixKeys {
     var weights: [(kind: OperationKind, weight: Double)] = []
     for entry in entries {
       let path = Section<PhaseDraft>.join(key, SpecNode.quote(entry.key))
-      reading.note(path, at: entry.value.place)
+      reading.recordLocation(path, at: entry.value.place)
       guard let kind = OperationKind(rawValue: entry.key) else {
         let near = ProblemPhrases.suggestion(for: entry.key, among: names)
         reading.refuse(

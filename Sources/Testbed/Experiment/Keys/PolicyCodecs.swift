@@ -16,7 +16,7 @@ enum PolicyCodecs {
     }, write: { $0.isEmpty ? nil : node(.object($0)) })
 
   private static func json(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> JSONValue? {
-    reading.note(key, at: node.place)
+    reading.recordLocation(key, at: node.place)
     switch node.content {
     case .scalar where node.isEmpty:
       reading.refuse(key, at: node.place, "found nothing, expected a value")

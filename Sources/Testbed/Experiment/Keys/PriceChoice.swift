@@ -67,7 +67,7 @@ struct PriceChoice {
         let pools = choose(
           paths, fileKey, reading, { selection throws(PriceSelectionError) in try history.pools(for: selection) })
       else { return nil }
-      reading.note(key, has: "\(name(of: paths)) has \(history.holdings)")
+      reading.recordContents(key, has: "\(name(of: paths)) has \(history.holdings)")
       return PerSite.bySite(Set(pools.map(\.region)).sorted().map { .init(site: $0, value: $0) })
         .map { _, site in series(at: site, in: history, paths, fileKey, reading) }
     }

@@ -26,7 +26,7 @@ enum RateTraceKeys {
     var points: [RatePoint] = []
     for (position, item) in items.enumerated() {
       let key = "\(key)[\(position)]"
-      reading.note(key, at: item.place)
+      reading.recordLocation(key, at: item.place)
       guard let pair = item.items, pair.count == 2 else {
         reading.refuse(key, "found \(item.found), expected a duration and a rate such as [10s, 500/s]")
         return nil

@@ -4,7 +4,7 @@ import RaftWorkload
 /// The keys of `clients`, `resolution`, `slo` and `record`.
 enum RunKeys {
   static let clients = Codec<ClientSettings>.section({ clientSection }, initial: { ClientSettings() })
-  static let objectives = Codec<Objectives>.section({ objectiveSection }, initial: { Objectives() })
+  static let objectives = Codec<SLOSpec>.section({ sloSection }, initial: { SLOSpec() })
   static let record = Codec<Recording>.section({ recordSection }, initial: { Recording() })
 
   static let resolution = Codec<Resolution>.scalar(
@@ -72,7 +72,7 @@ enum RunKeys {
     ])
   }
 
-  private static var objectiveSection: Section<Objectives> {
+  private static var sloSection: Section<SLOSpec> {
     Section(fields: [
       Field(
         "read", Codec<TimeSpan>.positiveDuration.optional("none"), \.read,

@@ -18,7 +18,7 @@ extension Codec where Value: Hashable & Sendable {
         var found: [PerSite<Value>.Entry] = []
         for entry in entries {
           let path = Section<SpotPlan>.join(key, SpecNode.quote(entry.key))
-          reading.note(path, at: entry.value.place)
+          reading.recordLocation(path, at: entry.value.place)
           if let value = read(entry.value, path, reading) { found.append(.init(site: entry.key, value: value)) }
         }
         return found.count == entries.count ? .bySite(found) : nil
@@ -45,7 +45,7 @@ extension Codec where Value: Hashable & Sendable {
         var steps: [StepSeries<Value>.Step] = []
         for (position, item) in items.enumerated() {
           let key = "\(key)[\(position)]"
-          reading.note(key, at: item.place)
+          reading.recordLocation(key, at: item.place)
           guard let pair = item.items, pair.count == 2 else {
             reading.refuse(key, "found \(item.found), expected a pair of a duration and a value")
             return nil
@@ -95,7 +95,7 @@ extension Codec<[String]> {
         return Codec<String>.path.read(node, key, reading).map { [$0] }
       }
       let paths = items.enumerated().compactMap { position, item in
-        reading.note("\(key)[\(position)]", at: item.place)
+        reading.recordLocation("\(key)[\(position)]", at: item.place)
         return Codec<String>.path.read(item, "\(key)[\(position)]", reading)
       }
       return paths.count == items.count ? paths : nil

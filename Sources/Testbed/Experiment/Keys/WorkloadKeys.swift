@@ -21,7 +21,7 @@ enum WorkloadKeys {
       var phases: [WorkloadPhase] = []
       for (position, item) in items.enumerated() {
         let key = "\(key)[\(position)]"
-        reading.note(key, at: item.place)
+        reading.recordLocation(key, at: item.place)
         draft.prepare(for: item, isFirst: position == 0)
         guard section.read(item, key, into: &draft, reading) else { continue }
         guard var phase = draft.phase(item, key, reading) else { continue }

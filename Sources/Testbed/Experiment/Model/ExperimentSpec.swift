@@ -59,7 +59,7 @@ package struct ExperimentSpec: Hashable, Sendable {
   /// What breaks and what changes, in the order of the spec.
   package var faults: [TimedFault] = []
   /// What an operation must take at most to count as good.
-  package var objectives = Objectives()
+  package var objectives = SLOSpec()
   /// What is written down and checked.
   package var record = Recording()
   /// What `eraft sweep` varies; empty for a spec that is one run.
@@ -85,7 +85,7 @@ package enum WorldKind: String, Hashable, Sendable, CaseIterable {
 }
 
 /// The longest that an operation may take to count towards goodput; nil means that any success counts.
-package struct Objectives: Hashable, Sendable {
+package struct SLOSpec: Hashable, Sendable {
   /// For reads.
   package var read: TimeSpan?
   /// For everything else.

@@ -43,7 +43,7 @@ package enum MachinePresets {
   package static let r5Large = instance(InstanceCatalog.r5Large, memoryGiB: 16, disk: 650)
 
   /// What `eraft calibrate` found of the real server on another, faster virtual machine of two shared cores (medians of three runs of
-  /// 3 s a load, 2026-11-25; the costs explain each node's time within 36 to 59 %). Its network card was not measured.
+  /// 3 s a load, 2026-11-25; the costs explain each node's time within 36 to 59 %). Its NIC was not measured.
   ///
   /// A turn of the loop, with its system calls, costs far more than a message in it: an idle server pays 18 us for each
   /// message, a busy one a fraction of 1 us.

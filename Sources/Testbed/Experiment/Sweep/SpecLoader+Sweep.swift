@@ -25,7 +25,7 @@ extension SpecLoader {
     let reading = file.reading()
     guard var root = tree(file.bytes, overrides: overrides, seed: seed, reading) else { throw refusal(reading) }
     guard let entry = root.entries?.first(where: { $0.key == "sweep" }) else { return nil }
-    reading.note("sweep", at: entry.value.place)
+    reading.recordLocation("sweep", at: entry.value.place)
     let axes = SweepKeys.codec.read(entry.value, "sweep", reading)
     guard let axes, !reading.hasErrors else { throw refusal(reading) }
     try refuseLostOverrides(overrides, seed: seed, axes: axes)

@@ -25,7 +25,7 @@ enum SweepKeys {
 
   private static func axis(_ entry: SpecNode.Entry, in key: String, _ reading: SpecReading) -> SweepAxis? {
     let path = "\(key).\(SpecNode.quote(entry.key))"
-    reading.note(path, at: entry.value.place)
+    reading.recordLocation(path, at: entry.value.place)
     let choices: [SweepChoice]? =
       if entry.value.entries != nil {
         cases(entry.value, path, reading)
@@ -53,7 +53,7 @@ enum SweepKeys {
       return nil
     }
     return items.enumerated().map { position, item in
-      reading.note("\(path)[\(position)]", at: item.place)
+      reading.recordLocation("\(path)[\(position)]", at: item.place)
       let text = YAMLText.inline(item)
       return SweepChoice(label: item.text ?? text, settings: [SweepSetting(key: key, value: text)])
     }
@@ -76,7 +76,7 @@ enum SweepKeys {
     }
     var choices: [SweepChoice] = []
     for (position, entry) in entries.enumerated() {
-      reading.note("\(path)[\(position)]", at: entry.value.place)
+      reading.recordLocation("\(path)[\(position)]", at: entry.value.place)
       let path = "\(path).\(SpecNode.quote(entry.key))"
       guard let parts = entry.value.entries else {
         reading.refuse(

@@ -14,7 +14,7 @@ extension Validation {
     }
     for (machine, key) in zip(spec.hosts.machines, list) { requireSite(machine.site, "\(key).site") }
     guard !reading.blames("hosts") else { return }
-    for site in spec.sites { checkRoom(at: site) }
+    for site in spec.sites { checkHostCapacity(at: site) }
     guard spec.hasUnlistedSites else { return }
     for site in spec.busySites.map({ spec.sites[$0] })
     where !spec.group.voters.contains(where: { $0.site == site && $0.count > 0 }) {
@@ -25,7 +25,7 @@ extension Validation {
     }
   }
 
-  private func checkRoom(at site: String) {
+  private func checkHostCapacity(at site: String) {
     let here = spec.hosts.machines.filter { $0.site == site }
     let busy = spec.busySites.contains { spec.sites[$0] == site }
     if busy, !here.contains(where: { $0.takes(.clients) }) {

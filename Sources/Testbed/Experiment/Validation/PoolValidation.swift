@@ -61,21 +61,23 @@ extension Validation {
   private func checkRecords(_ price: PricePlan?, _ revocation: RevocationPlan?, at sites: [String], _ key: String) {
     if case .recorded(let series, let offset) = price {
       require(sites, in: series, "\(key).price", "price")
-      requireRoom(for: offset, in: series, "\(key).price")
+      requireTraceCoversRun(for: offset, in: series, "\(key).price")
     }
     switch revocation?.base {
     case .model, nil: break
     case .availability(let series, let offset):
       require(sites, in: series, "\(key).revocation", "trace")
-      requireRoom(for: offset, in: series, "\(key).revocation")
+      requireTraceCoversRun(for: offset, in: series, "\(key).revocation")
     case .counts(let series, _, let offset):
       require(sites, in: series, "\(key).revocation", "trace")
-      requireRoom(for: offset, in: series, "\(key).revocation")
+      requireTraceCoversRun(for: offset, in: series, "\(key).revocation")
     }
   }
 
   /// A start that is drawn needs a trace that repeats, or is as long as the run; one that is fixed has to lie within it.
-  private func requireRoom<Value>(for offset: TraceOffset, in series: PerSite<StepSeries<Value>>, _ key: String) {
+  private func requireTraceCoversRun<Value>(
+    for offset: TraceOffset, in series: PerSite<StepSeries<Value>>, _ key: String
+  ) {
     guard knowsDuration, !reading.blames("\(key).offset") else { return }
     for series in series.values {
       switch offset {

@@ -26,7 +26,7 @@ final class Bill {
   private var unsettled: [FleetInstance] { open.map { fleet[$0] } + fleet.instances[reviewed...] }
 
   /// Adds up the charges that are final, so that they are not computed again.
-  func settle() {
+  func sumFinalCharges() {
     guard run.spec.costs != nil else { return }
     let instances = unsettled
     (open, reviewed) = ([], fleet.instances.count)

@@ -152,7 +152,7 @@ package final class ExperimentRun {
     try deployment.advanceMarkets()
     try epochs.close(at: moment) {
       guard !isLast else { return }
-      deployment.bill.settle()
+      deployment.bill.sumFinalCharges()
       try policy?.epochEnded(at: moment)
       deployment.budget.enforce()
     }

@@ -29,7 +29,7 @@ package final class RunRecording {
       recorder: Recorder(
         names: plan.names, settings: settings, clock: RunClock(isSampled: spec.sampling != nil)),
       history: spec.record.history,
-      initial: plan.keys, switchOrders: spec.world == .netns)
+      initial: plan.keys, switchCommands: spec.world == .netns)
     if spec.policy.choice != .none {
       statistics = ClientStatistics(sites: spec.sites.count, objectives: spec.objectives)
     }

@@ -24,7 +24,7 @@ struct EpochLedger {
   }
 
   private let clock: RunClock
-  private let objectives: Objectives
+  private let objectives: SLOSpec
   private let length: TimeSpan
   private let loadEnd: Instant
   /// How long after its intended start an operation may end.
@@ -60,7 +60,7 @@ struct EpochLedger {
       pending[current.number] = current.tally
       current.tally = ReadWriteTally()
       while ended > end(of: current.number) { current.number += 1 }
-      settle(before: current.number, completeUntil: operation.ended - horizon)
+      finalizeEpochs(before: current.number, completeUntil: operation.ended - horizon)
     }
     current.tally.record(operation, objectives: objectives)
   }
@@ -68,14 +68,14 @@ struct EpochLedger {
   /// The operations of the first `count` epochs, at the end of the run.
   mutating func finish(count: Int) -> [EpochRow.Operations] {
     pending[current.number] = current.tally
-    settle(before: count, completeUntil: .distantFuture)
+    finalizeEpochs(before: count, completeUntil: .distantFuture)
     return settled
   }
 
   private func end(of epoch: Int) -> Instant { (Instant.zero + length * Int64(epoch + 1)).inMicroseconds }
 
   /// All operations that were meant to start before `complete`, in simulated time, have ended.
-  private mutating func settle(before epoch: Int, completeUntil complete: Instant) {
+  private mutating func finalizeEpochs(before epoch: Int, completeUntil complete: Instant) {
     while settled.count < epoch {
       let (start, end) = (end(of: settled.count - 1), end(of: settled.count))
       let overlapping = windows.prefix { $0.span.lowerBound < end }

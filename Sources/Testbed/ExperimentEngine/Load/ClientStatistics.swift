@@ -6,13 +6,13 @@ import RaftWorkload
 
 /// What clients asked and got since the ``LoadMeter`` last read it, without the weights of steady windows.
 struct ClientStatistics {
-  private let objectives: Objectives
+  private let objectives: SLOSpec
   /// By site.
   private(set) var sites: [ReadWriteTally]
   /// By the clients' site, the reads that each node served: commands, since each step of an operation costs a node as much.
   private var readsServed: [[NodeID: Double]]
 
-  init(sites: Int, objectives: Objectives) {
+  init(sites: Int, objectives: SLOSpec) {
     self.objectives = objectives
     self.sites = Array(repeating: ReadWriteTally(), count: sites)
     readsServed = Array(repeating: [:], count: sites)

@@ -21,7 +21,7 @@ struct OperationTally {
   /// Operations that succeeded within the SLO, with unknown latencies.
   init(successes: Double) { (offered, ok, good) = (successes, successes, successes) }
 
-  mutating func record(_ operation: OperationRecord, objectives: Objectives) {
+  mutating func record(_ operation: OperationRecord, objectives: SLOSpec) {
     records += 1
     offered += Double(operation.weight)
     guard operation.outcome == .ok else { return }
@@ -61,7 +61,7 @@ struct ReadWriteTally {
 
   var offered: Double { reads.offered + writes.offered }
 
-  mutating func record(_ operation: OperationRecord, objectives: Objectives) {
+  mutating func record(_ operation: OperationRecord, objectives: SLOSpec) {
     if operation.kind.isRead {
       reads.record(operation, objectives: objectives)
     } else {

@@ -163,7 +163,7 @@ package struct RunPlan {
       return try RecorderSettings(
         window: spec.record.windows, horizon: spec.clients.operationDeadline + spec.clients.attemptTimeout,
         warmup: spec.warmup,
-        objective: LatencyObjective(read: spec.objectives.read, write: spec.objectives.write),
+        objective: LatencySLO(read: spec.objectives.read, write: spec.objectives.write),
         latencies: ratio >= 1 ? .all : ratio <= 0 ? .none : .share(Ratio(millionths: Int64(ratio * 1e6))),
         load: spec.duration)
     }

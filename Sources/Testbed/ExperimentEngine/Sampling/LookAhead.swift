@@ -39,7 +39,7 @@ struct LookAhead {
     // Keeping the budget dismisses nodes, which has to wait for the simulation.
     guard deployment.bill.excess() == nil else { return false }
     try epochs.close(at: run.now) {
-      deployment.bill.settle()
+      deployment.bill.sumFinalCharges()
       try policy?.epochEnded(at: run.now)
     }
     if policy?.hasDeferredDecisions == true { return false }

@@ -64,7 +64,7 @@ extension SimulatedWorld {
     let (awaitsValues, isChecked) = (traces.awaitsValues, plan.spec.record.checks != .none)
     commands.withUnsafeBufferPointer { commands in
       for place in commands.indices {
-        if awaitsValues { traces.noteAnswer(of: commands[place]) }
+        if awaitsValues { traces.recordReadResult(of: commands[place]) }
         recording.count(commands[place])
         if isChecked { audit.acknowledged(commands[place]) }
       }
@@ -72,11 +72,11 @@ extension SimulatedWorld {
     if plan.spec.record.history { packed.append(contentsOf: commands) }
     commands.removeAll(keepingCapacity: true)
     swap(&commands, &simulation.observations.commands)
-    if packed.size >= RunTraces.bytesAtOnce { try handOverCommands() }
+    if packed.size >= RunTraces.bytesAtOnce { try flushCommands() }
   }
 
   /// Gives the commands that were packed to the thread that writes and gathers the history.
-  func handOverCommands() throws {
+  func flushCommands() throws {
     try traces.addToHistory(packed)
     if plan.spec.record.checks != .none { history.add(packed) }
     packed = PackedCommands(roomFor: packed)

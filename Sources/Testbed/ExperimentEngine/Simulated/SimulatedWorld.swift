@@ -128,7 +128,7 @@ final class SimulatedWorld: WorldBackend {
 
   func check() throws -> (report: CheckReport, remarks: [String]) {
     if let failure { throw failure }
-    try handOverCommands()
+    try flushCommands()
     var report = CheckReport()
     let remarks = fastForward?.remarks(on: simulation) ?? []
     guard plan.spec.record.checks != .none else { return (report, remarks) }

@@ -4,6 +4,6 @@ package enum CongestionControl: String, Hashable, Sendable, CaseIterable {
   case cubic
   /// Reno (RFC 5681).
   case reno
-  /// No congestion window: a connection sends as fast as the network card and the link allow.
+  /// No congestion window: a connection sends as fast as the NIC and the link allow.
   case none
 }

@@ -1,7 +1,7 @@
 import Raft
 
 /// What a machine can do: three resources, each a queue with stated service times. Work is done in the order in which it comes;
-/// the network card has a queue of its own, ``InterfaceQueue``.
+/// the NIC has a queue of its own, ``InterfaceQueue``.
 package struct MachineModel: Hashable, Sendable {
   /// The name that people use, such as `m5.large`.
   package var name: String

@@ -16,7 +16,7 @@ import Synchronization
 /// costs: many small writes, large writes, and linearizable reads. The costs are fitted from each event loop's CPU time
 /// and the turns, messages, bytes and operations that it handled. The disk is measured with the log alone.
 package struct Calibration: Sendable {
-  /// The machine model, named `measured`; the network card is not measured and stays unlimited.
+  /// The machine model, named `measured`; the NIC is not measured and stays unlimited.
   package private(set) var machine: MachineModel
   /// The median round trip of a frame over a loopback connection.
   package private(set) var roundTrip: TimeSpan

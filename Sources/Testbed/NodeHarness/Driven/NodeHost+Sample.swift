@@ -27,7 +27,7 @@ extension NodeHost {
           node: link.node, framesOut: Int(link.counters.framesOut), bytesOut: Int(link.counters.bytesOut),
           framesIn: Int(link.counters.framesIn), bytesIn: Int(link.counters.bytesIn))
       },
-      processor: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
+      cpuTime: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
       applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations),
       leaseHolders: replica.member?.leaseHolders ?? [])
   }

@@ -41,7 +41,7 @@ package struct NodeSample: Sendable, Hashable {
   /// The traffic to and from each other node.
   package var links: [Link]
   /// The CPU time of its process.
-  package var processor: TimeSpan
+  package var cpuTime: TimeSpan
   /// Its role in the term; nil for nodes of the fleet.
   package var role: Role?
   /// The last entry of its log.
@@ -185,7 +185,7 @@ extension NodeSample {
   fileprivate func write(to line: inout ReportLine) {
     line.word("sample")
     line.number(at.nanoseconds)
-    line.number(processor.nanoseconds)
+    line.number(cpuTime.nanoseconds)
     line.text(role?.reportWord ?? "-")
     line.number(last.rawValue)
     line.number(commit.rawValue)
@@ -198,13 +198,13 @@ extension NodeSample {
   }
 
   fileprivate init?(_ words: inout ReportWords) {
-    guard let at = words.instant(), let processor = words.number(), let role = words.next(), let last = words.number(),
+    guard let at = words.instant(), let cpuTime = words.number(), let role = words.next(), let last = words.number(),
       let commit = words.number(), let applied = words.number(), let digest = words.next(),
       let turns = words.number(), let operations = words.number(), let holders = words.nodes(),
       let links = Link.all(&words)
     else { return nil }
     self.init(
-      at: at, links: links, processor: TimeSpan(nanoseconds: Int64(clamping: processor)),
+      at: at, links: links, cpuTime: TimeSpan(nanoseconds: Int64(clamping: cpuTime)),
       role: Role(reportWord: role), last: LogIndex(last), commit: LogIndex(commit), applied: LogIndex(applied),
       digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations), leaseHolders: holders
     )

@@ -1,7 +1,7 @@
 import Raft
 import RaftNetworkModel
 
-/// A node's network card in a testbed: all that the node sends, to peers and to clients, leaves at the rate of `resources.egress`,
+/// A node's NIC in a testbed: all that the node sends, to peers and to clients, leaves at the rate of `resources.egress`,
 /// in the order of the simulator's ``RaftNetworkModel/InterfaceQueue``.
 ///
 /// A part starts when the previous one ended, however late the caller polls, so a late timer costs no capacity.
@@ -27,7 +27,7 @@ struct EgressLimiter<Payload> {
     EgressStatus(isBusy: free > now || !queue.isEmpty, bytesSent: bytesSent)
   }
 
-  /// How long the card takes to transmit this many bytes.
+  /// How long the NIC takes to transmit this many bytes.
   func time(forBytes bytes: Int) -> TimeSpan { rate.time(forPayload: bytes) }
 
   /// Accounts for a frame that can leave immediately; false if it has to be queued.
@@ -44,7 +44,7 @@ struct EgressLimiter<Payload> {
     if hasCapacity { queue.append(payload, bytes: bytes, connection: connection, isUrgent: isUrgent, ready: now) }
   }
 
-  /// Removes the next frame that has left the card, or does within a millisecond.
+  /// Removes the next frame that has left the NIC, or does within a millisecond.
   mutating func popDeparting(at now: Instant) -> (payload: Payload, departure: Instant)? {
     while true {
       if transmitting == nil {

@@ -10,21 +10,21 @@ import RaftNodeConfig
 import RaftRuntime
 import RaftWire
 
-/// A frame that waits for the emulated network card.
+/// A frame that waits for the emulated NIC.
 enum EgressFrame {
   case peer(PeerLink, ShapedFrame)
   case client(FrameConnection, ByteBuffer)
 }
 
-/// The path of a frame in a testbed that emulates the network in the sender: the network card, then the link, then the socket.
+/// The path of a frame in a testbed that emulates the network in the sender: the NIC, then the link, then the socket.
 package final class NodeShaper: FrameShaper {
   private unowned let host: NodeHost
   private let linkTable: LinkTable?
   private var shaper: LinkShaper<ShapedFrame>
-  /// Nil: the card is unlimited.
+  /// Nil: the NIC is unlimited.
   private var egress: EgressLimiter<EgressFrame>?
 
-  /// The emulated card and links of a node, if its configuration has any.
+  /// The emulated NIC and links of a node, if its configuration has any.
   ///
   /// Throws ``NodeRefusal`` when the links do not fit the sites, or their shared table cannot be opened.
   @Sendable package static func make(for host: NodeHost) throws(NodeRefusal) -> (any FrameShaper)? {
@@ -58,7 +58,7 @@ package final class NodeShaper: FrameShaper {
     linkTable?[siteID(locality), siteID(host.introduction.locality)].delay
   }
 
-  package func apply(_ update: LinkUpdate, at now: Instant) -> AdminAnswer {
+  package func apply(_ update: LinkUpdate, at now: Instant) -> AdminResponse {
     do throws(NetworkError) {
       try shaper.set(update, at: now)
       return .done
@@ -85,7 +85,7 @@ package final class NodeShaper: FrameShaper {
     }
   }
 
-  /// Sends a frame to a peer through card and link. Its delay counts from now, not from the beginning of the turn: a loop that
+  /// Sends a frame to a peer through NIC and link. Its delay counts from now, not from the beginning of the turn: a loop that
   /// was busy must not make a link shorter.
   package func shape(_ frame: ShapedFrame, to link: PeerLink) {
     let now = MonotonicClock.now
@@ -96,7 +96,7 @@ package final class NodeShaper: FrameShaper {
     drainEgress(at: now)
   }
 
-  /// Moves the reply that was just written for a client, `bytes` long, to the card's queue if the card is busy. The client's
+  /// Moves the reply that was just written for a client, `bytes` long, to the NIC's queue if the NIC is busy. The client's
   /// process emulates the link.
   package func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant) {
     guard egress != nil, !egress!.bypass(bytes: bytes, at: now) else { return }
@@ -110,7 +110,7 @@ package final class NodeShaper: FrameShaper {
     egress!.replyBytes += bytes
   }
 
-  /// Moves what card and links let through by now to the connections.
+  /// Moves what NIC and links let through by now to the connections.
   package func sendDueFrames() {
     let now = MonotonicClock.now
     drainEgress(at: now)

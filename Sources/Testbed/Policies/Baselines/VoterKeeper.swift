@@ -200,7 +200,7 @@ package struct VoterKeeper {
         majority == 1 || members.count { $0.id != voter && $0.placement == offer.placement } + 1 < majority
       }
     }
-    func crowd(_ offer: Offer) -> Int { staying.count { $0.site == site && $0.zone == offer.placement.zone } }
-    return offers.filter(\.takesVoters).min { (crowd($0), $0.price) < (crowd($1), $1.price) }
+    func votersInZone(_ offer: Offer) -> Int { staying.count { $0.site == site && $0.zone == offer.placement.zone } }
+    return offers.filter(\.takesVoters).min { (votersInZone($0), $0.price) < (votersInZone($1), $1.price) }
   }
 }

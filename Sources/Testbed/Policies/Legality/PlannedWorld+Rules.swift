@@ -55,10 +55,10 @@ extension PlannedWorld {
     case .hire(_, _, let placement), .addLearner(_, let placement): book(placement)
     case .removeLearner(let id):
       learners.remove(id)
-      giveBack(id)
+      releaseInstance(id)
     case .dismiss(let id):
       fleet.removeAll { $0.id == id }
-      giveBack(id)
+      releaseInstance(id)
     case .addVoter(let id, let placement):
       book(placement)
       guard let index = groupIndex(id) else { return }
@@ -68,7 +68,7 @@ extension PlannedWorld {
       guard let index = groupIndex(ofVoter: id) else { return }
       groups[index].voters.removeAll { $0.id == id }
       groups[index].isChangePending = true
-      if action.kind == .removeVoter { giveBack(id) }
+      if action.kind == .removeVoter { releaseInstance(id) }
     case .promote(let id):
       learners.remove(id)
       guard let index = observation.node(id).flatMap({ groupIndex($0.group) }) else { return }

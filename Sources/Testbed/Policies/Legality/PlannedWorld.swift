@@ -93,7 +93,7 @@ struct PlannedWorld {
     instances += 1
   }
 
-  mutating func giveBack(_ id: NodeID) {
+  mutating func releaseInstance(_ id: NodeID) {
     guard let node = observation.node(id), !node.isLeaving else { return }
     cost = cost - node.price.cost(of: observation.epochLength)
     instancesBySite[node.site, default: 0] -= 1

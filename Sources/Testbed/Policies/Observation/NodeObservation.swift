@@ -49,7 +49,7 @@ package struct NodeObservation: Hashable, Sendable {
   package var cpuBusyRatio: Double
   /// The part of ``cpuBusyRatio`` that full batches would have saved.
   package var cpuSlackRatio = 0.0
-  /// The share of the epoch in which its network card was sending, in 0 ... 1.
+  /// The share of the epoch in which its NIC was sending, in 0 ... 1.
   package var egressBusyRatio: Double
   /// The share of its bytes that were state transfers to new nodes.
   package var transferShare = 0.0
@@ -108,7 +108,7 @@ package struct NodeObservation: Hashable, Sendable {
   package var isServing: Bool { state == .running && !isCatchingUp }
   /// Whether it can be counted on: neither its provider nor the policy is about to end it.
   package var isStaying: Bool { !isLeaving && !isDismissed }
-  /// The busier of its CPU and its network card, in 0 ... 1.
+  /// The busier of its CPU and its NIC, in 0 ... 1.
   package var busyRatio: Double { max(cpuBusyRatio, egressBusyRatio) }
   /// The share of its CPU's capacity in use. A server batches more as load grows, so it is busy long before it saturates.
   package var cpuUtilisation: Double { max(0, cpuBusyRatio - cpuSlackRatio) }

@@ -40,8 +40,8 @@ extension PoolHistory {
     }
     var zones = preferred.map(\.placement.zone)
     func score(_ offer: Offer) -> Double {
-      let crowd = zones.count { $0 == offer.placement.zone }
-      return Double(offer.price.microUSDPerHour) * (1 + preference.crowding * Double(crowd))
+      let nodesInZone = zones.count { $0 == offer.placement.zone }
+      return Double(offer.price.microUSDPerHour) * (1 + preference.crowding * Double(nodesInZone))
     }
     // A node and its successor both need the log, so a move waits until the leader can feed both.
     let feeds = role == .observer && !others.isEmpty ? FeedCapacity(observation) : nil

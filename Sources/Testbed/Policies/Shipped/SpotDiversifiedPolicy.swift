@@ -70,8 +70,8 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
     let layout = GroupLayout(group, in: observation)
     var dismissals: [ProposedAction] = []
     var hires: [ProposedAction] = []
-    var crowd: [Placement: Int] = [:]
-    for node in layout.fleet { crowd[node.placement, default: 0] += 1 }
+    var nodesByPool: [Placement: Int] = [:]
+    for node in layout.fleet { nodesByPool[node.placement, default: 0] += 1 }
     for site in observation.sites {
       let demand = ReadDemand(site, in: observation, assumedCapacity: settings.readsPerServer)
       for role in FleetRole.allCases where observation.limits.fleetRoles.contains(role) {
@@ -80,17 +80,17 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
         let present = layout.fleet(role, at: site.id)
         let post = Post(site: site.id, role: role)
         let isTime = tooMany[post, default: Streak()].extend(if: present.count > ample, until: settings.patience)
-        if isTime, let worst = present.max(by: { dearer($1, than: $0, crowd, observation) }) {
+        if isTime, let worst = present.max(by: { dearer($1, than: $0, nodesByPool, observation) }) {
           tooMany[post, default: Streak()].reset()
-          crowd[worst.placement, default: 0] -= 1
+          nodesByPool[worst.placement, default: 0] -= 1
           dismissals.append(
             ProposedAction(
               .dismiss(worst.id),
               because: "\(present.count) where \(ample) \(role.rawValue) nodes do for \(settings.patience) epochs"))
         }
         for _ in 0..<min(max(wished - present.count, 0), max(settings.step, demand.smallestStep)) {
-          guard let offer = bestOffer(at: site.id, crowd, observation) else { break }
-          crowd[offer.placement, default: 0] += 1
+          guard let offer = bestOffer(at: site.id, nodesByPool, observation) else { break }
+          nodesByPool[offer.placement, default: 0] += 1
           hires.append(
             ProposedAction(
               .hire(role, group: group.id, at: offer.placement),
@@ -112,30 +112,30 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
     }
   }
 
-  private func bestOffer(at site: SiteID, _ crowd: [Placement: Int], _ observation: Observation) -> Offer? {
+  private func bestOffer(at site: SiteID, _ nodesByPool: [Placement: Int], _ observation: Observation) -> Offer? {
     observation.offers
       .filter { $0.placement.site == site && (settings.usesOnDemand || $0.placement.market == .spot) }
       .min {
-        let (left, right) = (score($0, crowd), score($1, crowd))
+        let (left, right) = (score($0, nodesByPool), score($1, nodesByPool))
         return left != right ? left < right : $0.placement < $1.placement
       }
   }
 
-  private func score(_ offer: Offer, _ crowd: [Placement: Int]) -> Double {
+  private func score(_ offer: Offer, _ nodesByPool: [Placement: Int]) -> Double {
     let risk = offer.interruptionsPerHour * Double(settings.interruption.microUSD)
-    let company = Double(crowd[offer.placement, default: 0])
+    let company = Double(nodesByPool[offer.placement, default: 0])
     return (Double(offer.price.microUSDPerHour) + risk) * (1 + settings.crowding * company)
   }
 
   /// Whether `left` is the one to let go rather than `right`: the worse pool, then the newer node.
   private func dearer(
-    _ left: NodeObservation, than right: NodeObservation, _ crowd: [Placement: Int], _ observation: Observation
+    _ left: NodeObservation, than right: NodeObservation, _ nodesByPool: [Placement: Int], _ observation: Observation
   ) -> Bool {
     func price(_ node: NodeObservation) -> Double {
       score(
         Offer(
           placement: node.placement, price: node.price,
-          interruptionsPerHour: observation.offer(for: node.placement)?.interruptionsPerHour ?? 0), crowd)
+          interruptionsPerHour: observation.offer(for: node.placement)?.interruptionsPerHour ?? 0), nodesByPool)
     }
     let (mine, theirs) = (price(left), price(right))
     return mine != theirs ? mine > theirs : left.isNewer(than: right)

@@ -30,14 +30,14 @@ package final class HostAgent {
   /// Does what the driver says until it is gone, and then leaves nothing behind.
   package static func run(in directory: String) throws(SystemError) {
     for number in [SIGHUP, SIGPIPE, SIGINT] { signal(number, SIG_IGN) }
-    let attendant = try HostAgent(directory)
-    defer { attendant.leave() }
-    attendant.write([], to: heartbeat)
-    attendant.removeAbandonedRuns()
+    let agent = try HostAgent(directory)
+    defer { agent.leave() }
+    agent.write([], to: heartbeat)
+    agent.removeAbandonedRuns()
     guard say("ready") else { return }
-    while let order = attendant.nextOrder() {
-      guard say(attendant.answer(to: order)) else { return }
-      attendant.touchHeartbeat()
+    while let command = agent.nextCommand() {
+      guard say(agent.answer(to: command)) else { return }
+      agent.touchHeartbeat()
     }
   }
 
@@ -45,7 +45,7 @@ package final class HostAgent {
     Descriptor.send(Array((line + "\n").utf8), over: STDOUT_FILENO)
   }
 
-  private func nextOrder() -> String? {
+  private func nextCommand() -> String? {
     // A line may hold a file of megabytes, so no byte is searched twice.
     var searched = 0
     while true {
@@ -67,8 +67,8 @@ package final class HostAgent {
 
   // MARK: Control commands
 
-  private func answer(to order: String) -> String {
-    let words = order.split(separator: " ").map(String.init)
+  private func answer(to command: String) -> String {
+    let words = command.split(separator: " ").map(String.init)
     switch (words.first, words.count) {
     case ("clock", 2): return "clock \(words[1]) \(MonotonicClock.now.nanoseconds)"
     case ("file", 3):

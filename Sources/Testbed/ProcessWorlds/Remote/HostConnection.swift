@@ -117,13 +117,13 @@ final class HostConnection {
     if try nextLine(within: Self.timeout) == "lacks", let base {
       guard base.freeBytes > program.size + 64 << 20 else {
         throw refusal(
-          "found \(base.freeBytes >> 20) MiB of room in \(base.path), expected \((program.size >> 20) + 64) for the program"
+          "found \(base.freeBytes >> 20) MiB free in \(base.path), expected \((program.size >> 20) + 64) for the program"
         )
       }
       try send(program)
     }
     libc = try words("libc", 2, within: .seconds(60))[1]
-    guard try nextLine(within: .seconds(60)) == "ready" else { throw refusal("its attendant does not begin: \(said)") }
+    guard try nextLine(within: .seconds(60)) == "ready" else { throw refusal("its agent did not start: \(said)") }
     channel.beginComparingClocks()
     // Replies come in order, so the clocks have been compared when this returns.
     try listen()
@@ -165,21 +165,21 @@ final class HostConnection {
   // MARK: Control commands
 
   /// Sends the agent a request, and returns the words of its reply, which must start with the expected word.
-  func ask(_ order: String, _ word: String = "done", _ count: Int = 1) throws -> [String] {
-    try send(order)
+  func ask(_ command: String, _ word: String = "done", _ count: Int = 1) throws -> [String] {
+    try send(command)
     return try words(word, count)
   }
 
   /// Sends the agent a command without waiting for a reply.
-  func tell(_ order: String) {
-    guard (try? send(order)) != nil else { return }
+  func tell(_ command: String) {
+    guard (try? send(command)) != nil else { return }
     owed += 1
   }
 
   /// Sends a control command; read its reply with ``words(_:_:within:)``.
-  func send(_ order: String) throws {
+  func send(_ command: String) throws {
     if let loss { throw refusal(loss) }
-    if !channel.write(Array("\(order)\n".utf8)) { throw refusal("the connection ended: \(said)") }
+    if !channel.write(Array("\(command)\n".utf8)) { throw refusal("the connection ended: \(said)") }
   }
 
   /// Waits for a reply that starts with `word` and has at least `count` words.
@@ -255,7 +255,7 @@ final class HostConnection {
     let logged = FileManager.default.contents(atPath: errors)?.count ?? 0
     while true {
       let known = sessions.count
-      let connection = try connectionWithRoom()
+      let connection = try connectionWithFreeSession()
       let process = try PipedProcess(client(of: connection) + [command], errors: .file(errors))
       if try awaitMarker(of: process) {
         sessions[connection].started.append(Sessions.Started(process: process))
@@ -300,7 +300,7 @@ final class HostConnection {
   }
 
   /// A connection that is expected to accept one more session.
-  private func connectionWithRoom() throws -> Int {
+  private func connectionWithFreeSession() throws -> Int {
     for connection in sessions.indices {
       sessions[connection].started.removeAll { $0.process?.output == nil }
       if sessions[connection].started.count < sessions[connection].limit { return connection }

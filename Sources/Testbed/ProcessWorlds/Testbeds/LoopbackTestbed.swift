@@ -16,7 +16,7 @@ final class LoopbackTestbed: Testbed {
 
   var sendersDelay: Bool { true }
 
-  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress {
+  func allocateAddress(_ endpoint: NewEndpoint) throws -> NetworkAddress {
     guard case .node = endpoint.end else { return NetworkAddress(host: "127.0.0.1", port: 0) }
     egress[endpoint.end] = endpoint.egress
     return NetworkAddress(host: "127.0.0.1", port: try ports.take())
@@ -41,7 +41,7 @@ final class LoopbackTestbed: Testbed {
 
   func begin() {}
 
-  var switchOrders: [(at: Instant, order: String)] { [] }
+  var switchCommands: [(at: Instant, order: String)] { [] }
 
   func drainFailures() -> [String] { [] }
 

@@ -21,7 +21,7 @@ final class NamespaceTestbed: Testbed {
   private let algorithm: CongestionControl
   /// What this machine cannot do as the spec asks.
   private let limitations: [String]
-  /// The cards that nodes emulate themselves because the kernel would not, and why it would not.
+  /// The NICs that nodes emulate themselves because the kernel would not, and why it would not.
   private var egressInNodes: [NetworkEndpoint: Bandwidth] = [:]
   private var egressFailure: NamespaceRefusal?
   private let namespaces: NamespaceNetwork
@@ -59,7 +59,7 @@ final class NamespaceTestbed: Testbed {
 
   var congestion: CongestionControl? { algorithm }
 
-  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress {
+  func allocateAddress(_ endpoint: NewEndpoint) throws -> NetworkAddress {
     if spare.isEmpty { spare = try namespaces.addHosts(Self.reserve) }
     let host = SwitchHost(
       number: spare.removeFirst(), endpoint: endpoint.endpoint, site: endpoint.site, name: endpoint.name)
@@ -151,7 +151,7 @@ final class NamespaceTestbed: Testbed {
 
   func drainFailures() -> [String] { (wan?.drainFailures() ?? []) + (capture?.drainFailures() ?? []) }
 
-  var switchOrders: [(at: Instant, order: String)] { wan?.orders ?? [] }
+  var switchCommands: [(at: Instant, order: String)] { wan?.orders ?? [] }
 
   var remarks: [String] {
     var remarks = limitations

@@ -126,7 +126,7 @@ final class RemoteTestbed: Testbed {
 
   var sharesFiles: Bool { false }
 
-  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress {
+  func allocateAddress(_ endpoint: NewEndpoint) throws -> NetworkAddress {
     let number = try host(for: endpoint)
     let host = hosts[number]
     var place = Place(
@@ -269,7 +269,7 @@ final class RemoteTestbed: Testbed {
 
   // MARK: The end
 
-  var switchOrders: [(at: Instant, order: String)] { [] }
+  var switchCommands: [(at: Instant, order: String)] { [] }
 
   /// A machine that is lost ends no run, but that it cannot begin without it.
   func drainFailures() -> [String] {

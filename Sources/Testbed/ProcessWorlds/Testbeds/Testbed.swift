@@ -18,7 +18,7 @@ protocol Testbed: AnyObject {
   var congestion: CongestionControl? { get }
 
   /// Allocates an address for a new endpoint; nodes listen on it.
-  func settle(_ endpoint: NewEndpoint) throws -> NetworkAddress
+  func allocateAddress(_ endpoint: NewEndpoint) throws -> NetworkAddress
 
   /// Makes the way between those who are there, with the links as they are now; `directory` is that of the run, and
   /// `executable` this program.
@@ -55,7 +55,7 @@ protocol Testbed: AnyObject {
   func begin()
 
   /// What the switch between the processes was told, by the run's time; nothing where there is none.
-  var switchOrders: [(at: Instant, order: String)] { get }
+  var switchCommands: [(at: Instant, order: String)] { get }
 
   /// What went wrong since the last call.
   func drainFailures() -> [String]

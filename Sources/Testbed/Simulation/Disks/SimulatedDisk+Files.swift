@@ -18,10 +18,10 @@ extension SimulatedDisk {
     _ counts: inout StorageCounts
   ) -> FileWriteEnd {
     do throws(StorageError) {
-      let flushed = try files.write(underWay, &contents, &counts)
+      let flushed = try files.write(inFlight, &contents, &counts)
       sequence = flushed.through
       if let save = flushed.snapshot { saves.append(save) }
-      endUnderWay(isStaging: files.isStaging)
+      completeInFlight(isStaging: files.isStaging)
       isNearlyFull = files.isNearlyFull
       return .durable
     } catch {
@@ -38,7 +38,7 @@ extension SimulatedDisk {
   mutating func crash(
     _ files: FileDisk, _ random: inout RandomSource, _ counts: inout StorageCounts
   ) -> DiskTail? {
-    defer { forgetOrders() }
+    defer { resetAfterCrash() }
     let hasNothing = isIdle && !hasWork
     var tail = hasNothing || hasFailed || files.base.isOff ? nil : nextTail
     if tail == .torn {

@@ -55,7 +55,7 @@ package struct SimulatedDisk {
   /// What waits, and what is being made durable.
   private var waiting: ContiguousArray<Request> = []
   private(set) var waitingBytes = 0
-  private(set) var underWay: ContiguousArray<Request> = []
+  private(set) var inFlight: ContiguousArray<Request> = []
   /// Whether a snapshot on files waits for the next durable write: kept here, where the path of a message may ask.
   private var isStaging = false
   /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
@@ -73,7 +73,7 @@ package struct SimulatedDisk {
   var snapshot: [UInt8]? { contents.snapshot }
   var snapshotContent: SnapshotBytes? { contents.modelledSnapshot ?? contents.snapshot.map { SnapshotBytes($0) } }
   /// The writes and snapshots that are not durable yet.
-  var pending: [Request] { Array(underWay + waiting) + (background.map { [.snapshot($0)] } ?? []) }
+  var pending: [Request] { Array(inFlight + waiting) + (background.map { [.snapshot($0)] } ?? []) }
   var hasWork: Bool { !waiting.isEmpty || isStaging }
   /// Whether the durable write that begins or ends next is not like any other.
   var isArmed: Bool { failsNextWrite || crashPoint != nil || files != nil }
@@ -101,7 +101,7 @@ package struct SimulatedDisk {
   mutating func start(_ times: ServiceTimes, at time: Instant, savedSyncShare: Double = 0, sharedBytes: Int? = nil)
     -> TimeSpan
   {
-    swap(&waiting, &underWay)
+    swap(&waiting, &inFlight)
     isIdle = false
     let span = times.disk(bytes: sharedBytes ?? waitingBytes) + extraDelay
     waitingBytes = 0
@@ -131,26 +131,26 @@ package struct SimulatedDisk {
 
   /// Completes the durable write, and returns the highest sequence number and the snapshots that are now durable.
   mutating func complete(_ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>) {
-    for request in underWay {
+    for request in inFlight {
       contents.store(request)
       switch request {
       case .write(let write): sequence = write.sequence
       case .snapshot(let save): saves.append(save)
       }
     }
-    endUnderWay()
+    completeInFlight()
   }
 
   /// The durable write that was in flight has ended; `isStaging` says whether a snapshot needs more of them.
-  mutating func endUnderWay(isStaging: Bool = false) {
-    underWay.removeAll(keepingCapacity: true)
+  mutating func completeInFlight(isStaging: Bool = false) {
+    inFlight.removeAll(keepingCapacity: true)
     isIdle = true
     self.isStaging = isStaging
   }
 
   /// The durable write fails: a random number of the oldest records in it, none or all, reached the medium.
   mutating func fail(_ random: inout RandomSource) {
-    for request in underWay.prefix(drawReached(&random)) { contents.store(request) }
+    for request in inFlight.prefix(drawReached(&random)) { contents.store(request) }
     forgetPending()
     failsNextWrite = false
     hasFailed = true
@@ -161,7 +161,7 @@ package struct SimulatedDisk {
     _ random: inout RandomSource, _ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>
   ) {
     let before = contents
-    let reached = underWay.prefix(drawReached(&random))
+    let reached = inFlight.prefix(drawReached(&random))
     complete(&sequence, &saves)
     contents = before
     contents.mayHaveHoles = true
@@ -170,7 +170,7 @@ package struct SimulatedDisk {
   }
 
   private func drawReached(_ random: inout RandomSource) -> Int {
-    Int(random.next(below: UInt64(underWay.count + 1)))
+    Int(random.next(below: UInt64(inFlight.count + 1)))
   }
 
   /// The machine loses power; what that did to writes that were in flight, if any were.
@@ -180,8 +180,8 @@ package struct SimulatedDisk {
 
   /// The same for a disk of records.
   mutating func crash(_ random: inout RandomSource) -> DiskTail? {
-    defer { forgetOrders() }
-    let pending = hasFailed ? [] : underWay + waiting
+    defer { resetAfterCrash() }
+    let pending = hasFailed ? [] : inFlight + waiting
     let tail = pending.isEmpty ? nil : nextTail
     if tail == .torn {
       // At least one is torn: it is shorter than it says, and recovery ends the log before it.
@@ -209,7 +209,7 @@ package struct SimulatedDisk {
   }
 
   /// Forgets what only the machine that is going down was to do.
-  mutating func forgetOrders() {
+  mutating func resetAfterCrash() {
     nextTail = .lost
     crashPoint = nil
     forgetPending()
@@ -219,7 +219,7 @@ package struct SimulatedDisk {
     (background, backgroundEnd) = (nil, .distantFuture)
     waiting.removeAll()
     waitingBytes = 0
-    underWay.removeAll()
+    inFlight.removeAll()
     isIdle = true
     isStaging = false
   }

@@ -17,14 +17,14 @@ package enum MachineStatus: Hashable, Sendable {
   case failed
 }
 
-/// A machine in a slot: a server, and the queues in front of its CPU, network card and disk.
+/// A machine in a slot: a server, and the queues in front of its CPU, NIC and disk.
 struct Machine {
   let id: NodeID
   /// The group of a member, or the group that a machine of the fleet serves.
   let group: GroupID
   let site: SiteID
   var endpoint: EndpointID
-  /// The slot whose inbox, CPU and network card this server uses: its own, or that of the first replica of a shared machine.
+  /// The slot whose inbox, CPU and NIC this server uses: its own, or that of the first replica of a shared machine.
   var host: Int
   /// Whether other replicas run on the same machine.
   var isShared = false
@@ -80,10 +80,10 @@ struct Machine {
   var cpuLeft = TimeSpan.zero
   /// When its last pause ended. Waiting during a pause is not overload.
   var resumedAt = Instant.zero
-  var card: SimulatedNIC
+  var nic: SimulatedNIC
   /// Only in weighted runs.
   var turns = TurnModel()
-  /// When a weighted run lets a state transfer find the card idle.
+  /// When a weighted run lets a state transfer find the NIC idle.
   var transferPoll = Instant.distantFuture
   /// For when the timer event is that counts; an earlier one that replaced another leaves that one behind.
   var timerArmed = Instant.distantFuture
@@ -110,7 +110,7 @@ struct Machine {
     identity: StorageIdentity, group: GroupID, site: SiteID, endpoint: EndpointID, model: MachineModel,
     process: ServerProcess, bootstrap: Configuration, files: FileDisk? = nil, burst: TimeSpan = .zero
   ) {
-    card = SimulatedNIC(burst: burst, egress: model.egress)
+    nic = SimulatedNIC(burst: burst, egress: model.egress)
     id = identity.node
     host = identity.node.slot
     self.group = group
@@ -165,11 +165,11 @@ struct Machine {
     done.cpuBusy = done.cpuBusy - max(.zero, cpuFree - now)
     done.diskBusy = disk.busy(by: now)
     (done.syncs, done.syncTime) = disk.syncs
-    card.leaveOut(whatLeavesAfter: now, of: &done, sender: id.slot, at: site)
-    if card.isFluid {
+    nic.leaveOut(whatLeavesAfter: now, of: &done, sender: id.slot, at: site)
+    if nic.isFluid {
       done.cpuSlack = turns.slack(by: now)
       done.cpuBusy = turns.work.busy(by: now) + done.cpuSlack
-      done.egressBusy = card.work.busy(by: now)
+      done.egressBusy = nic.work.busy(by: now)
     }
     return done
   }

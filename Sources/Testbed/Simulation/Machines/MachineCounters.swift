@@ -4,7 +4,7 @@ import Raft
 package struct MachineCounters: Hashable, Sendable {
   /// The moment up to which they tell; none in a difference.
   package var until = Instant.zero
-  /// Messages to members and clients that have left the network card.
+  /// Messages to members and clients that have left the NIC.
   package var messagesOut = 0
   /// Their bytes.
   package var bytesOut = 0
@@ -28,7 +28,7 @@ package struct MachineCounters: Hashable, Sendable {
   package var cpuBusy = TimeSpan.zero
   /// The part of ``cpuBusy`` that full batches would have saved: the fixed cost of each turn times its unused share.
   package var cpuSlack = TimeSpan.zero
-  /// Time the network card was sending.
+  /// Time the NIC was sending.
   package var egressBusy = TimeSpan.zero
   /// Time the disk was making writes durable.
   package var diskBusy = TimeSpan.zero

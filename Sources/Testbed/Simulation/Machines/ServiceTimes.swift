@@ -43,7 +43,7 @@ struct ServiceTimes: Sendable {
   @inline(__always)
   func slack(inputs: Int) -> TimeSpan { TimeSpan(nanoseconds: perBatchSlot * Int64(fullBatch - inputs)) }
 
-  /// How long a message of `bytes` occupies the network card.
+  /// How long a message of `bytes` occupies the NIC.
   @inline(__always)
   func nic(bytes: Int) -> Int64 {
     guard let egress else { return 0 }

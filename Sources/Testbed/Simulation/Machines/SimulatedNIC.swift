@@ -4,7 +4,7 @@ import RaftNetworkModel
 
 /// A machine's NIC: messages leave it in the order of an ``RaftNetworkModel/InterfaceQueue``.
 ///
-/// What leaves within the ``horizon`` is given to the network at once, with the time at which it leaves: an idle card costs
+/// What leaves within the ``horizon`` is given to the network at once, with the time at which it leaves: an idle NIC costs
 /// no event. Everything else waits here for its turn, so that urgent messages overtake it and a crash loses it.
 struct SimulatedNIC {
   /// How far ahead messages are given to the network.
@@ -30,7 +30,7 @@ struct SimulatedNIC {
   /// A part that was counted before it has left.
   struct Departure: Sendable {
     var at: Instant
-    /// For how many nanoseconds it occupies the card.
+    /// For how many nanoseconds it occupies the NIC.
     var span: UInt32
     /// The size of the message that it completes, if any.
     var bytes: UInt32
@@ -64,7 +64,7 @@ struct SimulatedNIC {
   @inline(__always)
   var isFluid: Bool { burst > .zero }
 
-  /// When the next message would have left, if it occupies the card for `span` nanoseconds and stands for `weight`.
+  /// When the next message would have left, if it occupies the NIC for `span` nanoseconds and stands for `weight`.
   @inline(__always)
   func departure(ready: Instant, span: Int64, weight: Int) -> Instant {
     guard isFluid else { return max(ready, free) + .nanoseconds(span) }
@@ -104,10 +104,10 @@ struct SimulatedNIC {
     return events
   }
 
-  /// Whether anything waits for the card, or is leaving it.
+  /// Whether anything waits for the NIC, or is leaving it.
   func isBusy(at now: Instant) -> Bool { isSending || drainedAt > now }
 
-  /// When the card is done with what it has begun.
+  /// When the NIC is done with what it has begun.
   var drainedAt: Instant { max(free, work.end) }
 
   /// A part begins to leave.
@@ -124,7 +124,7 @@ struct SimulatedNIC {
     return sending
   }
 
-  /// The machine crashes: what has not left is lost. For how long the card had worked on the message that was leaving.
+  /// The machine crashes: what has not left is lost. For how long the NIC had worked on the message that was leaving.
   mutating func crash(at now: Instant) -> TimeSpan {
     let worked = isSending ? max(.zero, now - sendingSince) : .zero
     _ = end()
@@ -149,7 +149,7 @@ struct SimulatedNIC {
     if departures.count * 2 >= departures.capacity { departures.reserveCapacity(max(32, departures.capacity * 2)) }
   }
 
-  /// Takes what leaves after a moment out of what was counted for a machine at a site, and adds the time for which the card
+  /// Takes what leaves after a moment out of what was counted for a machine at a site, and adds the time for which the NIC
   /// has worked on the message that is leaving.
   func leaveOut(whatLeavesAfter now: Instant, of counters: inout MachineCounters, sender: Int, at site: SiteID) {
     for departure in departures.reversed() {
@@ -175,7 +175,7 @@ struct SimulatedNIC {
 }
 
 extension SimulatedEvent {
-  /// Whether it goes before others that wait for a network card or a congestion window.
+  /// Whether it goes before others that wait for a NIC or a congestion window.
   var isUrgent: Bool {
     if case .deliver(let envelope, _, _) = self { envelope.message.isUrgent } else { false }
   }

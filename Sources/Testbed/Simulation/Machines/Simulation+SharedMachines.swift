@@ -3,7 +3,7 @@ import Raft
 import RaftKeyValue
 import RaftNetworkModel
 
-/// Replicas of several groups on one machine: one event loop, one network card, one endpoint and one log with group commit.
+/// Replicas of several groups on one machine: one event loop, one NIC, one endpoint and one log with group commit.
 ///
 /// The slot of the first replica, the host, holds what is shared; the others are its guests. The fault injector has to
 /// hit all of them at one instant. Disks of files and crash points are not supported.
@@ -48,7 +48,7 @@ extension Simulation {
     }
     for slot in machine.pointee.replicas where machines[slot].status == .running {
       let hasTimerFired = machines[slot].timerArmed == .distantFuture
-      // A state transfer uses every turn that finds the card idle.
+      // A state transfer uses every turn that finds the NIC idle.
       if exchange(&machines[slot].hasTurnInput, with: false) || hasTimerFired
         || machines[slot].process.isTransferringState
       {
@@ -95,8 +95,8 @@ extension Simulation {
 
   // MARK: Counters
 
-  /// What all servers have sent over the network card that a server uses.
-  func cardBytes(_ slot: Int) -> Int {
+  /// What all servers have sent over the NIC that a server uses.
+  func nicBytes(_ slot: Int) -> Int {
     guard machines[slot].isShared else { return machines[slot].counters.bytesOut }
     return host(of: slot).pointee.replicas.reduce(0) { $0 + machines[$1].counters.bytesOut }
   }
@@ -104,7 +104,7 @@ extension Simulation {
   /// A guest's own messages and bytes, with the busy times of its machine.
   func guestCounters(_ slot: Int) -> MachineCounters {
     var own = machines[slot].counters
-    host(of: slot).pointee.card.leaveOut(whatLeavesAfter: now, of: &own, sender: slot, at: machines[slot].site)
+    host(of: slot).pointee.nic.leaveOut(whatLeavesAfter: now, of: &own, sender: slot, at: machines[slot].site)
     let shared = host(of: slot).pointee.counters(at: now)
     (own.until, own.cpuBusy, own.cpuSlack) = (now, shared.cpuBusy, shared.cpuSlack)
     (own.egressBusy, own.diskBusy) = (shared.egressBusy, shared.diskBusy)

@@ -21,7 +21,7 @@ extension Simulation {
     machines[slot].status = .down
     machines[slot].incarnation += 1
     machines[slot].stopCPU(at: now)
-    let sent = machines[slot].card.crash(at: now)
+    let sent = machines[slot].nic.crash(at: now)
     machines[slot].counters.egressBusy = machines[slot].counters.egressBusy + sent
     clearMachine(slot)
     traceCrash(of: node)
@@ -71,7 +71,7 @@ extension Simulation {
     placeMembers()
     checkers[slot] = Invariants()
     checkedConfigurations[slot] = machines[slot].process.server.node.configuration
-    tellRoom(slot)
+    reportFreeSpace(slot)
     endTurn(slot)
     reviewLeader(of: machines[slot].group, after: .crash)
     return true
@@ -103,7 +103,7 @@ extension Simulation {
       machines[slot].turnEnd = machines[slot].turnEnd + standstill
       queue.schedule(at: machines[slot].turnEnd, .cpu(slot, incarnation: machines[slot].incarnation))
     }
-    if isFleet(node) { deliverRevocationNotice(slot) } else { tellRoom(slot) }
+    if isFleet(node) { deliverRevocationNotice(slot) } else { reportFreeSpace(slot) }
     reviewLeader(of: machines[slot].group, after: .pause)
     // The inbox of a shared machine has messages for all its replicas, so it waits for the last.
     if !host(of: slot).pointee.replicas.contains(where: { machines[$0].status == .paused }) { serve(slot) }

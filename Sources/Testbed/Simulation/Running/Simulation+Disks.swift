@@ -21,12 +21,12 @@ extension Simulation {
     guard machines[node.slot].disk.isNearlyFull != isNearlyFull else { return }
     machines[node.slot].disk.isNearlyFull = isNearlyFull
     guard machines[node.slot].status == .running else { return }
-    tellRoom(node.slot)
+    reportFreeSpace(node.slot)
     endTurn(node.slot)
   }
 
   /// Tells a server whether its disk has free space; a paused machine learns it on resuming.
-  mutating func tellRoom(_ slot: Int) {
+  mutating func reportFreeSpace(_ slot: Int) {
     let machine = machines + slot
     machine.pointee.process.server.setStorageNearlyFull(
       machine.pointee.disk.isNearlyFull, at: machine.pointee.clock.local(now))

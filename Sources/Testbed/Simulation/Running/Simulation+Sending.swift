@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// What leaves a machine: over its network card, then over its TCP connection and the link.
+/// What leaves a machine: over its NIC, then over its TCP connection and the link.
 extension Simulation {
   /// Sends what a machine's CPU is done with at `ready`.
   @inline(__always)
@@ -11,49 +11,49 @@ extension Simulation {
   ) {
     let machine = host(of: slot)
     if isTracing { traceSend(event, slot, bytes, ready: ready) }
-    let span = cardTime(slot, bytes: bytes)
-    let departure = machine.pointee.card.departure(ready: ready, span: span, weight: weight)
-    if machine.pointee.card.isSending || departure.nanoseconds - now.nanoseconds > machine.pointee.card.horizon {
+    let span = nicTime(slot, bytes: bytes)
+    let departure = machine.pointee.nic.departure(ready: ready, span: span, weight: weight)
+    if machine.pointee.nic.isSending || departure.nanoseconds - now.nanoseconds > machine.pointee.nic.horizon {
       wait(
         SimulatedNIC.QueuedMessage(event: event, target: target, sender: UInt16(slot), bytes: bytes),
         machine.pointee.host, ready: ready)
     } else {
-      machine.pointee.card.addWork(ready: ready, span: span)
+      machine.pointee.nic.addWork(ready: ready, span: span)
       leave(event, slot, to: target, bytes, span, at: departure)
     }
   }
 
-  /// For how many nanoseconds a message occupies a machine's card. Headers matter on a saturated card, whose segments are full.
+  /// For how many nanoseconds a message occupies a machine's NIC. Headers matter on a saturated NIC, whose segments are full.
   @inline(__always)
-  func cardTime(_ slot: Int, bytes: Int) -> Int64 {
+  func nicTime(_ slot: Int, bytes: Int) -> Int64 {
     machines[slot].times.nic(bytes: usesTCP ? TCPSegment.wireBytes(inFullSegments: bytes) : bytes)
   }
 
-  /// Lets a message wait for the card.
+  /// Lets a message wait for the NIC.
   @inline(never)
   private mutating func wait(_ message: consuming SimulatedNIC.QueuedMessage, _ slot: Int, ready: Instant) {
     if isTracing { message.traceTag = sendingTag }
-    machines[slot].card.add(message, ready: ready)
-    if !machines[slot].card.isSending { sendWaiting(slot) }
+    machines[slot].nic.add(message, ready: ready)
+    if !machines[slot].nic.isSending { sendWaiting(slot) }
   }
 
   /// The part that was leaving has left: the next ones follow.
   mutating func depart(_ slot: Int) {
-    guard let part = machines[slot].card.end() else { return }
+    guard let part = machines[slot].nic.end() else { return }
     leave(part, slot, at: now)
     sendWaiting(slot)
   }
 
   private mutating func sendWaiting(_ slot: Int) {
     let machine = machines + slot
-    while let part = machine.pointee.card.next() {
-      let start = max(part.ready, machine.pointee.card.free)
-      let span = cardTime(slot, bytes: part.bytes)
+    while let part = machine.pointee.nic.next() {
+      let start = max(part.ready, machine.pointee.nic.free)
+      let span = nicTime(slot, bytes: part.bytes)
       // In a weighted run the backlog alone times what had to queue.
-      let departure = machine.pointee.card.departure(ready: part.ready, span: span, weight: .max)
-      machine.pointee.card.addWork(ready: part.ready, span: span)
-      if departure.nanoseconds - now.nanoseconds > machine.pointee.card.horizon {
-        machine.pointee.card.begin(part, at: start)
+      let departure = machine.pointee.nic.departure(ready: part.ready, span: span, weight: .max)
+      machine.pointee.nic.addWork(ready: part.ready, span: span)
+      if departure.nanoseconds - now.nanoseconds > machine.pointee.nic.horizon {
+        machine.pointee.nic.begin(part, at: start)
         return queue.schedule(at: departure, .depart(slot, incarnation: machine.pointee.incarnation))
       }
       leave(part, slot, at: departure)
@@ -61,31 +61,31 @@ extension Simulation {
   }
 
   private mutating func leave(_ part: consuming SimulatedNIC.Part, _ slot: Int, at departure: Instant) {
-    let span = cardTime(slot, bytes: part.bytes)
+    let span = nicTime(slot, bytes: part.bytes)
     guard let message = part.payload else {
-      return occupyCard(slot, for: span, until: departure, completing: 0, to: machines[slot].site)
+      return occupyNIC(slot, for: span, until: departure, completing: 0, to: machines[slot].site)
     }
     if isTracing { sendingTag = message.traceTag }
     leave(message.event, Int(message.sender), to: message.target, message.bytes, span, at: departure)
   }
 
-  /// Books the card for a part, which may complete a message of `bytes`.
+  /// Books the NIC for a part, which may complete a message of `bytes`.
   @inline(__always)
-  private mutating func occupyCard(
+  private mutating func occupyNIC(
     _ slot: Int, for span: Int64, until departure: Instant, completing bytes: Int, to site: SiteID
   ) {
     let machine = host(of: slot)
     machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
-    machine.pointee.card.free = departure
+    machine.pointee.nic.free = departure
     guard departure > now else { return }
-    machine.pointee.card.recordDeparture(
+    machine.pointee.nic.recordDeparture(
       SimulatedNIC.Departure(
         at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: site,
         sender: UInt16(truncatingIfNeeded: slot)),
       at: now)
   }
 
-  /// Counts a message that leaves the card, and gives it to the network.
+  /// Counts a message that leaves the NIC, and gives it to the network.
   @inline(__always)
   private mutating func leave(
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, _ span: Int64,
@@ -102,9 +102,9 @@ extension Simulation {
       machine.pointee.counters.wanBytesOut += bytes
     }
     transferred[from.slot * network.siteCount + to.slot] += bytes
-    occupyCard(slot, for: span, until: departure, completing: bytes, to: to)
+    occupyNIC(slot, for: span, until: departure, completing: bytes, to: to)
     if isTracing {
-      traceSending { [time = cardTime(slot, bytes: bytes)] in $0.leaving = max($0.ready, departure - .nanoseconds(time))
+      traceSending { [time = nicTime(slot, bytes: bytes)] in $0.leaving = max($0.ready, departure - .nanoseconds(time))
       }
     }
     transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
@@ -180,7 +180,7 @@ extension Simulation {
   package func bytesSent(from: SiteID, to: SiteID) -> Int {
     var bytes = transferred[from.slot * network.siteCount + to.slot]
     for node in memberIDs + fleet where machines[node.slot].site == from {
-      bytes -= machines[node.slot].card.bytes(to: to, leavingAfter: now)
+      bytes -= machines[node.slot].nic.bytes(to: to, leavingAfter: now)
     }
     return bytes
   }

@@ -60,8 +60,8 @@ extension Simulation {
       let address = ClientAddress(clients: from, weight: isWeighted ? Int(bytes) / MessageSizes.bytes(request) : 1)
       if let limit = setup.server.maximumQueueing {
         var delay = waited
-        let backlog = host(of: slot).pointee.card.replyBytes
-        if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(cardTime(slot, bytes: backlog)) }
+        let backlog = host(of: slot).pointee.nic.replyBytes
+        if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(nicTime(slot, bytes: backlog)) }
         if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
       }
       process.receive(request, from: address, at: local)

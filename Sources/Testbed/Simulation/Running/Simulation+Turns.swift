@@ -82,7 +82,7 @@ extension Simulation {
       machine.pointee.reported = machine.pointee.durable
       machine.pointee.process.server.writesCompleted(through: machine.pointee.durable, at: local)
     }
-    if machine.pointee.disk.files != nil { tellRoom(slot) }
+    if machine.pointee.disk.files != nil { reportFreeSpace(slot) }
     if !machine.pointee.saved.isEmpty {
       let saved = machine.pointee.saved
       machine.pointee.saved.removeAll()
@@ -110,7 +110,7 @@ extension Simulation {
     }
     if machine.pointee.process.isTransferringState {
       machine.pointee.process.setEgressStatus(
-        EgressStatus(isBusy: host.pointee.card.isBusy(at: now), bytesSent: cardBytes(slot)))
+        EgressStatus(isBusy: host.pointee.nic.isBusy(at: now), bytesSent: nicBytes(slot)))
     }
     machine.pointee.process.endTurn(at: local)
     emit(slot)

@@ -61,7 +61,7 @@ enum SimulatedEvent: Sendable {
 /// The virtual host of servers: one thread, virtual time in nanoseconds, a run that is a function of setup and seed.
 ///
 /// Every message waits for its receiver's CPU, is processed when the CPU is done with it, and what the server then
-/// sends takes CPU time, then the sender's network card, its TCP connection and the link. While a CPU is busy what arrives
+/// sends takes CPU time, then the sender's NIC, its TCP connection and the link. While a CPU is busy what arrives
 /// queues, and up to ``batchLimit`` items of the queue are one turn of the server, as in a real event loop: that is
 /// how batches grow under load. A resource whose service time is zero takes no time at all.
 package struct Simulation: ~Copyable {

@@ -35,7 +35,7 @@ extension Simulation {
         references.mark(server.pointee.node.leader)
         references.mark(server.pointee.node.source)
       }
-      for event in machines[node.slot].card.waitingEvents { references.mark(event) }
+      for event in machines[node.slot].nic.waitingEvents { references.mark(event) }
     }
     // The slab also has the messages in inboxes and TCP connections.
     for slot in queue.occupiedSlots { references.mark(queue.payload(slot).pointee) }

@@ -95,7 +95,7 @@ extension Simulation {
     var references = findMemberReferences()
     for node in kept { references.markActive(node) }
     for node in slots.departed.sorted() where !references.isActive(node) {
-      guard !endpoints.isPinned(endpoint(of: node)), !machines[node.slot].card.isBusy(at: now) else { continue }
+      guard !endpoints.isPinned(endpoint(of: node)), !machines[node.slot].nic.isBusy(at: now) else { continue }
       willRelease(node, self)
       try release(node)
     }
@@ -123,9 +123,9 @@ extension Simulation {
     retiredCounters = retiredCounters + machine.pointee.process.server.node.counters
     exchange(&machine.pointee.process, with: blank).deallocate()
     machine.pointee.disk.contents = .wiped
-    // Weighted busy times would go with the card.
+    // Weighted busy times would go with the NIC.
     if isWeighted { machine.pointee.counters = machine.pointee.counters(at: now) }
-    (machine.pointee.card, machine.pointee.inbox) = (SimulatedNIC(burst: .zero, egress: nil), [])
+    (machine.pointee.nic, machine.pointee.inbox) = (SimulatedNIC(burst: .zero, egress: nil), [])
     zoneTraffic.remove(machine.pointee.endpoint)
     machine.pointee.endpoint = endpoints.release(machine.pointee.endpoint, at: machine.pointee.site)
     (checkers[node.slot], checkedConfigurations[node.slot]) = (Invariants(), nobody)

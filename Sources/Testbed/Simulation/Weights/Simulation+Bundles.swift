@@ -74,12 +74,12 @@ extension Simulation {
   mutating func planTransferPoll(_ slot: Int) {
     let (machine, host) = (machines + slot, host(of: slot))
     machine.pointee.transferPoll = .distantFuture
-    guard machine.pointee.process.isTransferringState, host.pointee.card.isBusy(at: now),
-      !host.pointee.card.isSending
+    guard machine.pointee.process.isTransferringState, host.pointee.nic.isBusy(at: now),
+      !host.pointee.nic.isSending
     else { return }
-    // A weighted turn looks at the card before its fixed cost, and not after it.
+    // A weighted turn looks at the NIC before its fixed cost, and not after it.
     let wait = max(0, Int64(host.pointee.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
-    machine.pointee.transferPoll = host.pointee.card.drainedAt + .nanoseconds(wait)
+    machine.pointee.transferPoll = host.pointee.nic.drainedAt + .nanoseconds(wait)
   }
 
   /// Returns when the CPU is free again.

@@ -294,8 +294,8 @@ extension Recorder {
   }
 
   /// Records a control command sent to the switch between network namespaces.
-  package mutating func switchOrder(_ order: String, at: Instant) {
-    rows.switchOrders.append(SwitchRow(at: at, order: order))
+  package mutating func recordSwitchCommand(_ order: String, at: Instant) {
+    rows.switchCommands.append(SwitchRow(at: at, order: order))
   }
 
   /// Records a fault whose end is known, that is instantaneous, or that was not done.

@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftWorkload
 
 /// How long an operation may take to count as good.
-package struct LatencyObjective: Hashable, Sendable {
+package struct LatencySLO: Hashable, Sendable {
   /// The bound for reads; nil: any time is good.
   package var read: TimeSpan?
   /// The bound for writes; nil: any time is good.
@@ -47,7 +47,7 @@ package struct RecorderSettings: Hashable, Sendable {
   /// How long an interval without success must be to be an outage; positive.
   package var outageThreshold: TimeSpan
   /// When operations count as good.
-  package var objective: LatencyObjective
+  package var objective: LatencySLO
   /// Which operations get a row of their own.
   package var latencies: LatencySelection
   /// The kinds of operation that have rows in every window; others have rows from their first occurrence on.
@@ -60,7 +60,7 @@ package struct RecorderSettings: Hashable, Sendable {
   /// Makes settings; throws when a length that must be positive is not, or another one is negative.
   package init(
     window: TimeSpan = .seconds(1), horizon: TimeSpan = .seconds(30), warmup: TimeSpan = .zero,
-    outageThreshold: TimeSpan = .seconds(1), objective: LatencyObjective = LatencyObjective(),
+    outageThreshold: TimeSpan = .seconds(1), objective: LatencySLO = LatencySLO(),
     latencies: LatencySelection = .all, kinds: [OperationKind] = [], load: TimeSpan? = nil
   ) throws(RecorderError) {
     guard window > .zero else { throw .notPositive("window") }

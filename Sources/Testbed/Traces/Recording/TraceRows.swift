@@ -31,7 +31,7 @@ package struct TraceRows: Sendable {
   /// Rows of `segments.csv`.
   package var segments: [SegmentRow] = []
   /// Rows of `switch.csv`.
-  package var switchOrders: [SwitchRow] = []
+  package var switchCommands: [SwitchRow] = []
 
   /// Makes an empty set.
   package init() {}
@@ -53,6 +53,6 @@ package struct TraceRows: Sendable {
     prices.removeAll(keepingCapacity: true)
     instances.removeAll(keepingCapacity: true)
     segments.removeAll(keepingCapacity: true)
-    switchOrders.removeAll(keepingCapacity: true)
+    switchCommands.removeAll(keepingCapacity: true)
   }
 }

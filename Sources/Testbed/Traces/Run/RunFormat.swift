@@ -2,7 +2,7 @@
 ///
 /// `docs/formats.md` says which version of the program wrote which one. Readers read all of them.
 package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
-  /// The first one; some of its figures follow older definitions, see ``olderFigures``.
+  /// The first one; some of its figures follow older definitions, see ``metricsWithOlderDefinitions``.
   case first = 1
   /// Adds the end of the load, the table that ended the run, and remarks to the manifest.
   case second = 2
@@ -18,7 +18,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   package static func < (left: RunFormat, right: RunFormat) -> Bool { left.rawValue < right.rawValue }
 
   /// Which figures follow older definitions than the current ones, a file or two and what is different each.
-  package var olderFigures: [String] {
+  package var metricsWithOlderDefinitions: [String] {
     switch self {
     case .first:
       [

@@ -41,16 +41,16 @@ package final class RunTraces {
   private let prices: CSVWriter<PriceRow>
   private let instances: CSVWriter<InstanceRow>
   private let segments: CSVWriter<SegmentRow>?
-  private let switchOrders: CSVWriter<SwitchRow>?
+  private let switchCommands: CSVWriter<SwitchRow>?
   private let history: BackgroundReducer<HistoryWriter, (PackedCommands, NameTable), TraceError>?
 
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
-  /// `initial` are the keys that exist when the run begins, which its history tells of; `switchOrders` says whether the
+  /// `initial` are the keys that exist when the run begins, which its history tells of; `switchCommands` says whether the
   /// run has a switch between network namespaces, whose control commands are recorded.
   package init(
     path: String, manifest: Manifest, recorder: Recorder, history: Bool, initial: PreparedKeys? = nil,
-    switchOrders: Bool = false
+    switchCommands: Bool = false
   ) throws(TraceError) {
     var first = manifest
     first.isComplete = false
@@ -86,7 +86,7 @@ package final class RunTraces {
       prices = try CSVWriter(path: directory.claim(.prices), clock: clock)
       instances = try CSVWriter(path: directory.claim(.instances), clock: clock)
       segments = clock.isSampled ? try CSVWriter(path: directory.claim(.segments)) : nil
-      self.switchOrders = switchOrders ? try CSVWriter(path: directory.claim(.switch)) : nil
+      self.switchCommands = switchCommands ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial) : nil
       self.history = writer.map { [queue] writer in
         BackgroundReducer(writer, on: queue) { (writer, item) throws(TraceError) in
@@ -121,7 +121,7 @@ package final class RunTraces {
   /// Records a command that ended, in the order in which commands end.
   package func record(_ command: CommandRecord) throws(TraceError) {
     if let failure { throw failure }
-    noteAnswer(of: command)
+    recordReadResult(of: command)
     do throws(TraceError) {
       try history?.settled().write(command, names: recorder.names)
     } catch {
@@ -141,11 +141,11 @@ package final class RunTraces {
     }
   }
 
-  /// Whether ``noteAnswer(of:)`` may still learn something.
+  /// Whether ``recordReadResult(of:)`` may still learn something.
   package var awaitsValues: Bool { recorder.awaitsValues }
 
   /// Records whether a command that ended has read a value.
-  package func noteAnswer(of command: CommandRecord) {
+  package func recordReadResult(of command: CommandRecord) {
     if awaitsValues, command.operation.isRead, case .ok(let result) = command.outcome {
       recorder.recordReadResult(result)
     }
@@ -173,7 +173,7 @@ package final class RunTraces {
     try prices.flush()
     try instances.flush()
     try segments?.flush()
-    try switchOrders?.flush()
+    try switchCommands?.flush()
     try history?.settled().flush()
   }
 
@@ -204,7 +204,7 @@ package final class RunTraces {
     files.append(try prices.close())
     files.append(try instances.close())
     if let segments { files.append(try segments.close()) }
-    if let switchOrders { files.append(try switchOrders.close()) }
+    if let switchCommands { files.append(try switchCommands.close()) }
     if let history { files.append(try history.settled().close()) }
     manifest.files = files
     manifest.duration = clock.run(end) - .zero
@@ -235,6 +235,6 @@ package final class RunTraces {
     try prices.write(contentsOf: recorder.rows.prices)
     try instances.write(contentsOf: recorder.rows.instances)
     try segments?.write(contentsOf: recorder.rows.segments)
-    try switchOrders?.write(contentsOf: recorder.rows.switchOrders)
+    try switchCommands?.write(contentsOf: recorder.rows.switchCommands)
   }
 }

@@ -132,7 +132,7 @@ package struct KeyMover: Sendable {
 
   // MARK: Steps
 
-  private mutating func handleAnswer(_ answer: ShardAnswer, at now: Instant) {
+  private mutating func handleAnswer(_ answer: ShardResponse, at now: Instant) {
     if case .install(let part)? = steps.current, answer == .done {
       progress.keys += part.keyCount
       progress.parts += 1

@@ -63,7 +63,7 @@ struct MoveSteps: Sendable {
   }
 
   /// Handles the response to the current step; false if the step must be retried.
-  mutating func handleAnswer(_ answer: ShardAnswer) -> Bool {
+  mutating func handleAnswer(_ answer: ShardResponse) -> Bool {
     guard let step = left.last else { return true }
     switch (step, answer) {
     case (.reroute, .done), (.release, .done), (.collect, .nothingLeft):

@@ -91,11 +91,11 @@ import Testing
     #expect(fed.replies[0].role == .observer && fed.questions.isEmpty)
   }
 
-  @Test("An answer is awaited while reads wait for their index") func awaitsAnswer() {
+  @Test("An answer is awaited while reads wait for their index") func isBlockedOnIO() {
     func awaits(_ fed: Fed) -> Bool {
       let process = ServerProcess.observer(fed.server)
       defer { process.deallocate() }
-      return process.awaitsAnswer
+      return process.isBlockedOnIO
     }
     var fed = Fed()
     fed.ask(1, .linearizable)

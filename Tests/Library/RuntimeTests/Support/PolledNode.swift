@@ -15,28 +15,28 @@ final class PolledNode: Sendable {
   private final class Heard: Sendable {
     let notices = Mutex<[InterruptionNoticeSource]>([])
     let remarks = Mutex<[String]>([])
-    let isHandingOver = Mutex(false)
+    let isHandoffPending = Mutex(false)
   }
 
   var notices: [InterruptionNoticeSource] { heard.notices.withLock { $0 } }
   var remarks: [String] { heard.remarks.withLock { $0 } }
 
-  init(_ source: InterruptionSource, isHandingOver: Bool = false) {
+  init(_ source: InterruptionSource, isHandoffPending: Bool = false) {
     let heard = Heard()
-    heard.isHandingOver.withLock { $0 = isHandingOver }
+    heard.isHandoffPending.withLock { $0 = isHandoffPending }
     self.heard = heard
     loop = MultiThreadedEventLoopGroup.singleton.next()
     poller = MetadataPoller(
       loop, source,
       .init(
         leave: { notice in heard.notices.withLock { $0.append(notice) } },
-        isHandingOver: { heard.isHandingOver.withLock { $0 } },
+        isHandoffPending: { heard.isHandoffPending.withLock { $0 } },
         note: { remark in heard.remarks.withLock { $0.append(remark) } }))
     loop.execute { [poller] in poller.start() }
   }
 
   /// Lets the node have handed its work over.
-  func finishHandingOver() { heard.isHandingOver.withLock { $0 = false } }
+  func finishHandoff() { heard.isHandoffPending.withLock { $0 = false } }
 
   func stop() async throws { try await loop.submit { [poller] in poller.stop() }.get() }
 

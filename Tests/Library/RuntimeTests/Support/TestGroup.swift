@@ -146,7 +146,7 @@ final class TestGroup {
   }
 
   /// Asks a node to carry out an order.
-  func ask(_ order: AdminOperation, of node: NodeID) async throws -> AdminAnswer {
+  func ask(_ order: AdminOperation, of node: NodeID) async throws -> AdminResponse {
     let administrator = try Administrator(of: configurations[node]!.cluster, tls: configurations[node]!.tls)
     return try await administrator.ask(order, of: nodes[node]!.address)
   }

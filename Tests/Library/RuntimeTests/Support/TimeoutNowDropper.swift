@@ -36,5 +36,5 @@ final class TimeoutNowDropper: FrameShaper {
   func dropFrames(to link: PeerLink) {}
   func delay(from locality: Locality) -> TimeSpan? { nil }
   func placesChanged(_ places: [NodeIntroduction]) {}
-  func apply(_ update: LinkUpdate, at now: Instant) -> AdminAnswer { preconditionFailure("it has no links") }
+  func apply(_ update: LinkUpdate, at now: Instant) -> AdminResponse { preconditionFailure("it has no links") }
 }

@@ -190,7 +190,7 @@ struct Footprint {
     }
   }
 
-  private mutating func add(_ answer: AdminAnswer) {
+  private mutating func add(_ answer: AdminResponse) {
     switch answer {
     case .status(let status):
       bytes += Footprint.boxHeader + MemoryLayout<NodeStatus>.stride

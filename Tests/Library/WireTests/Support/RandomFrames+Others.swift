@@ -138,7 +138,7 @@ extension RandomFrames {
     ][below(6)]
   }
 
-  mutating func shardAnswer() -> ShardAnswer {
+  mutating func shardAnswer() -> ShardResponse {
     switch below(5) {
     case 0: .done
     case 1: .expects(part: count())
@@ -239,7 +239,7 @@ extension RandomFrames {
     [nil, .probing, .replicating, .snapshot(received: number(), of: number())][below(4)]
   }
 
-  mutating func adminAnswer() -> AdminAnswer {
+  mutating func adminAnswer() -> AdminResponse {
     [
       .done, .status(status()), .proposed(position()), .refused(adminRefusal()), .refused(adminRefusal()),
       .state(StatePart(last: position(), offset: number(), bytes: bytes())),

@@ -102,7 +102,7 @@ struct FreePortsTests {
     let copy = fcntl(socket, F_DUPFD_CLOEXEC, 0)
     defer { close(copy) }
     #expect(throws: SystemError("the address", EADDRINUSE)) { try listener(at: port) }
-    TCPSocket.giveBack(socket)
+    TCPSocket.closeForReuse(socket)
     let node = try listener(at: port)
     defer { close(node) }
     #expect(listen(node, 1) == 0)

@@ -263,7 +263,7 @@ struct LinkVerificationTests {
     #expect(throws: CaptureError.noCapture(directory: run.path)) { try LinkVerification.verify(run: run.path) }
     run.orders.append((0, "dance 1 2"))
     try run.write()
-    #expect(throws: CaptureError.unknownOrder(line: 7, order: "dance 1 2")) {
+    #expect(throws: CaptureError.unknownSwitchCommand(line: 7, order: "dance 1 2")) {
       try LinkVerification.verify(run: run.path)
     }
     run.orders = [(0, "go")]

@@ -14,7 +14,7 @@ package enum CaptureError: FileFailure, Hashable, Sendable {
   /// The traces of the run cannot be read or written.
   case traces(TraceError)
   /// A recorded order to the switch is none that this version knows.
-  case unknownOrder(line: Int, order: String)
+  case unknownSwitchCommand(line: Int, order: String)
   /// The recorded control commands lack the run's start time, so packets cannot be compared with them.
   case noOrigin
 }
@@ -30,7 +30,7 @@ extension CaptureError: CustomStringConvertible {
     case .noCapture(let directory):
       "\(directory) has no capture: only runs among network namespaces that record packets have one"
     case .traces(let error): error.description
-    case .unknownOrder(let line, let order):
+    case .unknownSwitchCommand(let line, let order):
       "\(TraceFile.switch.name):\(line): \"\(order)\" is no order to the switch that this version knows"
     case .noOrigin: "\(TraceFile.switch.name) does not say when the run began"
     }

@@ -47,7 +47,9 @@ struct SwitchTimeline {
     var origin: Int64?
     for (number, row) in rows.enumerated() {
       // The header is the first line.
-      guard let order = SwitchCommand(line: row.order) else { throw .unknownOrder(line: number + 2, order: row.order) }
+      guard let order = SwitchCommand(line: row.order) else {
+        throw .unknownSwitchCommand(line: number + 2, order: row.order)
+      }
       if case .origin(let moment) = order { origin = moment }
       orders.append((row.at.nanoseconds, order))
     }

@@ -52,7 +52,7 @@ struct MessageReader {
     case .entry: send(packet, headers, tcp, key)
     case .exit:
       let time = timeline.instant(of: packet.time)
-      conversations[key]?.arrive(tcp.sequence, length: tcp.payloadLength) { queue.settle($0, arrived: time) }
+      conversations[key]?.arrive(tcp.sequence, length: tcp.payloadLength) { queue.recordArrival($0, arrived: time) }
     }
   }
 
@@ -64,7 +64,7 @@ struct MessageReader {
       conversations[key] = TCPStream(beginning: tcp.sequence)
     }
     if tcp.hasAcknowledgement, let other = conversations[key.reversed] {
-      other.acknowledge(tcp.acknowledgement) { queue.settle($0, arrived: nil) }
+      other.acknowledge(tcp.acknowledgement) { queue.recordArrival($0, arrived: nil) }
       read(other, from: headers.target, to: headers.source) { assembly, take in
         assembly.acknowledge(tcp.acknowledgement, take)
       }
@@ -103,7 +103,7 @@ struct MessageReader {
       let (from, to) = (timeline.name(of: source, at: one.time), timeline.name(of: target, at: one.time))
       let row = queue.append(
         describeFrame(one.header, one.frame, from: from, to: to, at: timeline.instant(of: one.time)))
-      if !conversation.expect(end: one.end, row: row) { queue.settle(row, arrived: nil) }
+      if !conversation.expect(end: one.end, row: row) { queue.recordArrival(row, arrived: nil) }
     }
   }
 
@@ -126,7 +126,7 @@ struct MessageReader {
   /// Ends a direction of a connection: what has not arrived never will.
   private mutating func end(_ key: Key) {
     guard let conversation = conversations.removeValue(forKey: key) else { return }
-    conversation.abandon { queue.settle($0, arrived: nil) }
+    conversation.abandon { queue.recordArrival($0, arrived: nil) }
     streams.count(conversation.frames)
   }
 

@@ -32,14 +32,14 @@ final class TCPStream {
     let start = StreamOffset.near(arrivals?.end ?? assembly.end ?? Int64(sequence), sequence)
     if arrivals == nil { arrivals = StreamProgress(end: start) }
     arrivals?.add(start..<start + Int64(length))
-    settle(arrived)
+    reportArrivals(arrived)
   }
 
   /// Records that the receiver acknowledged all before a place: what was not seen to arrive did, at a time unknown.
   func acknowledge(_ sequence: UInt32, _ arrived: (Int) -> Void) {
     guard let end = arrivals?.end else { return }
     arrivals?.advance(to: StreamOffset.near(end, sequence))
-    settle(arrived)
+    reportArrivals(arrived)
   }
 
   /// Gives up all frames that have not arrived.
@@ -48,7 +48,7 @@ final class TCPStream {
     waiting.removeAll()
   }
 
-  private func settle(_ arrived: (Int) -> Void) {
+  private func reportArrivals(_ arrived: (Int) -> Void) {
     guard let end = arrivals?.end else { return }
     let count = waiting.prefix { $0.end <= end }.count
     for frame in waiting[..<count] { arrived(frame.row) }

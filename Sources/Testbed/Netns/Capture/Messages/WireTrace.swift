@@ -21,7 +21,7 @@ struct WireRowQueue {
   }
 
   /// Records when a frame arrived, or that this is unknown.
-  mutating func settle(_ number: Int, arrived: Instant?) {
+  mutating func recordArrival(_ number: Int, arrived: Instant?) {
     guard number >= first + taken else { return }
     rows[number - first].row.arrived = arrived
     rows[number - first].isSettled = true

@@ -18,7 +18,7 @@ struct TransitPairing {
   /// The last packet with each fingerprint.
   private var latest: [UInt64: Int] = [:]
   /// Where several with one fingerprint are on their way: all of them, the oldest first.
-  private var crowds: [UInt64: [Int]] = [:]
+  private var duplicates: [UInt64: [Int]] = [:]
   /// Exits that may precede their entry in the capture, because the kernel records the two on different CPUs.
   private var early: [UInt64: Int64] = [:]
   private var pruningSize = 1 << 18
@@ -53,19 +53,19 @@ struct TransitPairing {
       transits[index].exit = max(exit, transit.entry)
       // The kernel occasionally timestamps a packet late; it was delivered, but its delay is unknown.
       transits[index].isAmbiguous = exit < transit.entry
-    } else if let other = latest[fingerprint], isUnderWay(other, at: transit.entry) {
+    } else if let other = latest[fingerprint], isInTransit(other, at: transit.entry) {
       transits[other].isAmbiguous = true
       transits[index].isAmbiguous = true
-      crowds[fingerprint, default: [other]].append(index)
+      duplicates[fingerprint, default: [other]].append(index)
     }
     latest[fingerprint] = index
   }
 
   private mutating func leave(_ fingerprint: UInt64, at time: Int64) {
-    if var crowd = crowds[fingerprint] {
-      crowd.removeAll { !isUnderWay($0, at: time) }
-      let index = crowd.isEmpty ? nil : crowd.removeFirst()
-      crowds[fingerprint] = crowd.isEmpty ? nil : crowd
+    if var indices = duplicates[fingerprint] {
+      indices.removeAll { !isInTransit($0, at: time) }
+      let index = indices.isEmpty ? nil : indices.removeFirst()
+      duplicates[fingerprint] = indices.isEmpty ? nil : indices
       if let index {
         transits[index].exit = time
         return
@@ -74,14 +74,14 @@ struct TransitPairing {
     guard let index = latest[fingerprint] else { return stray(fingerprint, at: time) }
     if let exit = transits[index].exit, time - exit <= longestFlight {
       transits[index].copies = min(transits[index].copies, 254) + 1
-    } else if isUnderWay(index, at: time) {
+    } else if isInTransit(index, at: time) {
       transits[index].exit = time
     } else {
       stray(fingerprint, at: time)
     }
   }
 
-  private func isUnderWay(_ index: Int, at time: Int64) -> Bool {
+  private func isInTransit(_ index: Int, at time: Int64) -> Bool {
     transits[index].exit == nil && time - transits[index].entry <= longestFlight
   }
 
@@ -94,7 +94,7 @@ struct TransitPairing {
   private mutating func prune(at time: Int64) {
     let oldest = time - longestFlight
     latest = latest.filter { (transits[$0.value].exit ?? transits[$0.value].entry) >= oldest }
-    crowds = crowds.filter { latest[$0.key] != nil }
+    duplicates = duplicates.filter { latest[$0.key] != nil }
     early = early.filter { $0.value >= time - Self.disorder }
     pruningSize = max(1 << 18, 2 * latest.count)
   }

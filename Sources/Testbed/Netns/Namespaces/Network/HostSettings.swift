@@ -27,7 +27,7 @@ enum HostSettings {
     try set(quiet + host)
     let control = socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
     defer { if control >= 0 { close(control) } }
-    // The checksum of a packet that only travels through memory is usually left out; the switch sends it to a card again,
+    // The checksum of a packet that only travels through memory is usually left out; the switch sends it to a NIC again,
     // where it would be found wrong.
     let address = UInt32(10 << 24 | 77 << 16 | number)
     let steps: [(String, () -> Int32)] = [

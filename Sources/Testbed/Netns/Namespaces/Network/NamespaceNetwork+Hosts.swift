@@ -1,7 +1,7 @@
 import RaftBase
 import RaftNetworkModel
 
-/// The TCP algorithm and the network card of a host. Both are settings of its namespace and end with it.
+/// The TCP algorithm and the NIC of a host. Both are settings of its namespace and end with it.
 extension NamespaceNetwork {
   /// The algorithm that hosts can use when `wanted` is asked for: that one if this kernel allows it in namespaces, otherwise Reno,
   /// which every kernel allows. Nothing is loaded, and no setting of the machine changes.
@@ -21,7 +21,7 @@ extension NamespaceNetwork {
   }
 
   /// Limits what a host sends, with a token bucket (`tc-tbf`) on its interface. Headers, acks and retransmissions count, and packets
-  /// reach the switch after the card, so that captures still verify the links.
+  /// reach the switch after the NIC, so that captures still verify the links.
   package func limitEgress(to rate: Bandwidth, ofHost number: Int) throws(NamespaceRefusal) {
     // A millisecond's bytes absorb late timers; the bucket must hold a whole packet.
     let burst = min(max(2 * 1_514, rate.bitsPerSecond / 8_000), 1 << 30)

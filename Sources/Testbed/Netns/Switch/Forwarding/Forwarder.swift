@@ -71,7 +71,7 @@ struct Forwarder: ~Copyable {
       lock.begin()
       let taken = forward(work)
       var sleep: Sleep?
-      if mailbox.isOccupied { work.pointee.followNextOrder() } else { sleep = work.pointee.rest(hasWork: taken > 0) }
+      if mailbox.isOccupied { work.pointee.executeNextCommand() } else { sleep = work.pointee.rest(hasWork: taken > 0) }
       lock.end()
       guard let sleep else { continue }
       let began = MonotonicClock.now
@@ -121,7 +121,7 @@ struct Forwarder: ~Copyable {
     switch area.admit(packet: slot, from: from, to: to, bytes: length, at: clock.instant(ofTimeOfDay: stamp)) {
     case .due, .dueTwice:
       let frame = pool.frame(slot)
-      // To the other host's card, from the sender's own, which tells captures who sent it.
+      // To the other host's NIC, from the sender's own, which tells captures who sent it.
       Self.writeAddress(of: to, at: frame)
       Self.writeAddress(of: from, at: frame + 6)
       frame.storeBytes(of: UInt16(ETH_P_IP).bigEndian, toByteOffset: 12, as: UInt16.self)
@@ -194,7 +194,7 @@ struct Forwarder: ~Copyable {
 
   // MARK: Control commands
 
-  private mutating func followNextOrder() {
+  private mutating func executeNextCommand() {
     // The mailbox is not part of what the closure changes.
     let mailbox = mailbox
     mailbox.followNext { order, reports in follow(order, &reports) }

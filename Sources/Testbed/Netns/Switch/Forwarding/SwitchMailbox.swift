@@ -14,12 +14,12 @@ final class SwitchMailbox: @unchecked Sendable {
   private var reports: [SwitchReport] = []
   /// Becomes readable when commands are pending.
   let bell: Int32
-  private let answerBell: Int32
+  private let replyBell: Int32
 
   init() throws(SwitchRefusal) {
     bell = bell_make(0)
-    answerBell = bell_make(1)
-    guard bell >= 0, answerBell >= 0 else {
+    replyBell = bell_make(1)
+    guard bell >= 0, replyBell >= 0 else {
       if bell >= 0 { Glibc.close(bell) }
       throw .noResource("no event descriptor can be made: \(SystemError.reason())")
     }
@@ -27,7 +27,7 @@ final class SwitchMailbox: @unchecked Sendable {
 
   deinit {
     Glibc.close(bell)
-    Glibc.close(answerBell)
+    Glibc.close(replyBell)
   }
 
   /// Sends commands and waits for the switch's reports; call from one thread at a time.
@@ -37,7 +37,7 @@ final class SwitchMailbox: @unchecked Sendable {
     reports = []
     occupied.store(true, ordering: .releasing)
     Self.ring(bell)
-    Self.hear(answerBell)
+    Self.hear(replyBell)
     return reports
   }
 
@@ -61,7 +61,7 @@ final class SwitchMailbox: @unchecked Sendable {
     guard orders.isEmpty else { return }
     Self.hear(bell)
     occupied.store(false, ordering: .releasing)
-    Self.ring(answerBell)
+    Self.ring(replyBell)
   }
 
   private static func ring(_ bell: Int32) {

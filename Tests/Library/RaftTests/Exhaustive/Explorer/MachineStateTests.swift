@@ -57,7 +57,8 @@ import Testing
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
         "assignedReads", "groupCommit", "thrift", "messageSize", "catchUps",
-        "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor", "nextHandover",
+        "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor",
+        "nextLeadershipTransfer",
       ])
     #expect(
       fields(leader.node.progress[1]) == [
