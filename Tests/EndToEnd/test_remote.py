@@ -18,6 +18,8 @@ from harness.servers import prepare_ssh, start_sshd
 #: Most tests share it, so that the program is copied once.
 DIRECTORY = '~/my  dir/it\'s $(touch X) "q" 100% a\\b:c!'
 OLD_GLIBC = TOOLS.parent / "glibc-2.34"
+#: Below the range from which eraft draws ports (FreePorts.usual): an earlier run leaves those in TIME_WAIT.
+FIRST_SSH_PORT = 2300
 OWN_PROCESSES = ["unshare", "--pid", "--fork", "--mount-proc"]
 SPEC = {
     "name": "two",
@@ -37,7 +39,7 @@ class Hosts:
         self.lab = lab
         self.home = lab.directory / "home"
         self.config = lab.directory / "ssh config"
-        self._numbers = itertools.count(23000)
+        self._numbers = itertools.count(FIRST_SSH_PORT)
         self.home.mkdir()
         (self.home / ".bashrc").write_text('echo "Welcome"; echo "up 3 days"; printf "no newline"\n')
         users = {"plain": "/bin/sh", "noisy": "/bin/bash", "tcsh": TOOLS / "bin/tcsh"}
