@@ -21,6 +21,22 @@ import Testing
     return ""
   }
 
+  @Test func anAgentAssignsEachPortOnce() throws {
+    let scratch = try Scratch()
+    let agent = try PipedProcess([RealProgram.path, "host", "\(scratch.path)/run-1"], errors: .shared)
+    try #require(line(of: agent) == "ready")
+    // 600 independent draws from 20,000 ports collide with a probability of 99.99 %.
+    var replies: Set<String> = []
+    for _ in 0..<600 {
+      agent.send("port 127.0.0.1")
+      let reply = line(of: agent)
+      try #require(reply.hasPrefix("port "))
+      replies.insert(reply)
+    }
+    #expect(replies.count == 600)
+    #expect(agent.finish(within: .seconds(20)) == .exit(code: 0))
+  }
+
   @Test func anAgentKillsItsProcessesWhenTheDriverExits() throws {
     let scratch = try Scratch()
     let directory = URL(fileURLWithPath: scratch.path).resolvingSymlinksInPath().path + "/run-1"

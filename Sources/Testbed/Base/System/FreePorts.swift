@@ -5,15 +5,15 @@ import Glibc
 /// They are below the ephemeral range. Otherwise an outgoing connection could take a node's port while the node is
 /// down, or even connect to itself.
 package enum FreePorts {
-  /// Those among which is chosen unless told otherwise.
+  /// The default range. Servers that tests start on fixed ports must stay outside it.
   package static let usual: Range<UInt16> = 12_000..<32_000
 
-  /// As many different ports of a range as asked for, at an address in digits; they were free a moment ago.
+  /// Distinct ports that were free a moment ago. `host` is a numeric address.
   package static func choose(
-    _ count: Int, at host: String = "127.0.0.1", in range: Range<UInt16> = usual
+    _ count: Int, at host: String = "127.0.0.1", in range: Range<UInt16> = usual, excluding assigned: Set<UInt16> = []
   ) throws(SystemError) -> [UInt16] {
     var found: [UInt16] = []
-    try bind(count, at: host, in: range) { socket, port in
+    try bind(count, at: host, in: range, excluding: assigned) { socket, port in
       TCPSocket.closeForReuse(socket)
       found.append(port)
     }
@@ -29,26 +29,28 @@ package enum FreePorts {
     return found
   }
 
-  /// Hands over sockets at as many different ports as asked for, one after the other.
+  /// Binds `count` distinct ports, and passes each socket to `take`.
   private static func bind(
-    _ count: Int, at host: String, in range: Range<UInt16>, _ take: (_ socket: Int32, _ port: UInt16) -> Void
+    _ count: Int, at host: String, in range: Range<UInt16>, excluding assigned: Set<UInt16> = [],
+    _ take: (_ socket: Int32, _ port: UInt16) -> Void
   ) throws(SystemError) {
     var found = 0
     var port = UInt16.random(in: range)
     var reason = EADDRINUSE
     for _ in range where found < count {
+      port = port + 1 < range.upperBound ? port + 1 : range.lowerBound
+      if assigned.contains(port) { continue }
       do throws(SystemError) {
         take(try TCPSocket.bound(to: host, port: port), port)
         found += 1
       } catch {
         reason = error.code
       }
-      port = port + 1 < range.upperBound ? port + 1 : range.lowerBound
     }
     guard found == count else { throw SystemError("found \(found) free ports at \(host), expected \(count)", reason) }
   }
 
-  /// Whether a port is free.
+  /// Whether the port can be bound without `SO_REUSEADDR`.
   package static func isFree(_ port: UInt16, at host: String = "127.0.0.1") -> Bool {
     guard let descriptor = try? TCPSocket.bound(to: host, port: port) else { return false }
     TCPSocket.closeForReuse(descriptor)

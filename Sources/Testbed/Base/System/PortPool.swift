@@ -10,7 +10,7 @@ package struct PortPool: Sendable {
   /// A free port.
   package mutating func take() throws(SystemError) -> UInt16 {
     if free.isEmpty {
-      free = try FreePorts.choose(taken.count + 32, in: range).filter { !taken.contains($0) }
+      free = try FreePorts.choose(32, in: range, excluding: taken)
     }
     let port = free.removeLast()
     taken.insert(port)

@@ -20,6 +20,8 @@ package final class HostAgent {
   private let directory: String
   private var unread: [UInt8] = []
   private var lastHeartbeat = MonotonicClock.now
+  /// The port of a node that has not started yet, or has crashed, looks free.
+  private var assignedPorts: Set<UInt16> = []
 
   /// Makes the run's directory, which must not be there yet.
   private init(_ directory: String) throws(SystemError) {
@@ -78,10 +80,7 @@ package final class HostAgent {
       if let process = process(in: words[1]), let number = Int32(words[2]) { kill(process, number) }
       return "done"
     case ("end", 2): return end(words[1]) ? "done" : "failed \(words[1]): it does not end"
-    case ("port", 2):
-      do throws(SystemError) { return "port \(try FreePorts.choose(1, at: words[1])[0])" } catch {
-        return "failed \(error)"
-      }
+    case ("port", 2): return assignPort(at: words[1])
     case ("listen", 2): return listen(at: words[1])
     case ("reach", 4):
       guard let port = UInt16(words[2]), let count = Int(words[3]) else { break }
@@ -89,6 +88,16 @@ package final class HostAgent {
     default: break
     }
     return "failed unknown command \(words.first ?? "")"
+  }
+
+  private func assignPort(at host: String) -> String {
+    do throws(SystemError) {
+      let port = try FreePorts.choose(1, at: host, excluding: assignedPorts)[0]
+      assignedPorts.insert(port)
+      return "port \(port)"
+    } catch {
+      return "failed \(error)"
+    }
   }
 
   /// Accepts and closes connections from now on, so that others can test the route to this machine.
