@@ -92,6 +92,26 @@ def test_the_latency_bound_is_below_the_measured_latency_and_near_it(tmp_path, l
     assert 0 <= trial.p99_ms("read") - 995 * trial.estimate.latency[0] < 5
 
 
+@pytest.mark.parametrize("observers", [(0, 0, 0), (0, 0, 1)])
+def test_a_probe_has_the_lease_conflicts_of_the_whole_key_space(tmp_path, observers):
+    keys = {"count": 3000, "distribution": "uniform"}
+    load = {"mix": {"read": 1, "update": 1}, "rate": {SITES[2]: "100/s"}, "value": "256KiB"}
+    question = asked(
+        tmp_path,
+        workload=[load | {"keys": keys}],
+        resources="c5.large",
+        links={"congestion": "none"},
+        slo={"read": "30ms", "write": "1s"},
+    )
+    trial = Trial(
+        question, design(machine="c5.large", fleet_machine="c5.large", lease="read leases", observers=observers)
+    )
+    Runner(str(ERAFT), tmp_path).complete(trial.probe())
+    # 50 writes/s each block a key for about 60 ms beyond the SLO. With only 32 MB of keys, 2 to 3 % of the reads miss.
+    assert trial.problem == ""
+    assert trial.within_slo > 0.99
+
+
 def test_a_cheap_state_transfer_does_not_lower_the_price_of_dear_requests(tmp_path):
     sites = [*SITES[:2], "ap-northeast-1"]
     load = {"mix": {"update": 1}, "rate": {sites[2]: "60/s"}, "value": "8KiB", "keys": {"count": 3900}}

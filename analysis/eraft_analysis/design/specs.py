@@ -16,6 +16,8 @@ REVOCATION = {"model": "exponential", "mean": "24h"}
 _DRIFT = "200ppm"
 #: A probe's state, which its observers fetch before the load starts.
 _PROBE_KEYS, _PROBE_BYTES = 10_000, 32e6
+#: Fewer keys make more lease reads wait for writes. Beyond this many, a holder's 16,384 hash slots decide instead.
+_LEASE_PROBE_KEYS = 20 * 16_384
 #: For TCP's slow start and its backlog.
 _SETTLING_SECONDS = 4
 
@@ -64,10 +66,7 @@ def probe(
     resolved = question.resolved
     phase = resolved["workload"][level.phase]
     value, timeout = base_units(phase["value"]), duration(resolved["group"]["election_timeout"][1])
-    keys = min(phase["keys"]["count"], _PROBE_KEYS, math.ceil(_PROBE_BYTES / max(1, value)))
-    if any(design.observers) and max(map(len, question.zones)) > 1 and design.lease != READ_LEASES:
-        # Traces do not show whether a state transfer crossed zones, so it must be too small to matter in the bill.
-        keys = min(keys, 64)
+    keys = min(phase["keys"]["count"], _probe_key_limit(question, design, value))
     start = math.ceil(5 + 3 * timeout + 2 * sum(design.observers) * keys * value / _slowest_path(question, design))
     warmup = start + (_SETTLING_SECONDS if crash is None else 1 + recovery_seconds(question))
     length = stretch * min(60, max(3, math.ceil(3000 / sum(level.rates))))
@@ -89,6 +88,15 @@ def probe(
         "record": {"latency": "none", "history": False},
     }
     return with_values(_filled(question, {"resolution": "auto", **_settings(question, design)}), values)
+
+
+def _probe_key_limit(question: Question, design: Design, value_bytes: float) -> int:
+    small = min(_PROBE_KEYS, math.ceil(_PROBE_BYTES / max(1, value_bytes)))
+    # Traces do not show whether a state transfer crossed zones, so it must be too small to matter in the bill.
+    may_cross_zones = any(design.observers) and max(map(len, question.zones)) > 1
+    if design.lease == READ_LEASES:
+        return small if may_cross_zones else _LEASE_PROBE_KEYS
+    return min(small, 64) if may_cross_zones else small
 
 
 def recovery_seconds(question: Question) -> int:
