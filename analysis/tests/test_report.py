@@ -55,6 +55,13 @@ def test_a_page_tells_events_and_numbers_of_the_run(ordinary: Path, tmp_path: Pa
     assert run["replay"]["cuts"] == [[35.0, 45.0, [[1], [0, 2]]]]
 
 
+def test_the_subtitle_counts_only_the_sites_that_have_nodes(tmp_path: Path) -> None:
+    run = Synthetic(duration=10).write(tmp_path / "run")
+    membership = run / "membership.csv"
+    membership.write_text(membership.read_text().replace(",us-west-2,", ",us-east-1,"))
+    assert "5 voters and 1 secretary at 2 sites" in written(run, out=tmp_path / "page.html")
+
+
 def test_nothing_in_the_page_has_an_address_elsewhere(ordinary: Path, tmp_path: Path) -> None:
     page = written(ordinary, out=tmp_path / "page.html")
     markup = re.sub(r"<script.*?</script>", "", page, flags=re.DOTALL)

@@ -98,11 +98,11 @@ class RunSection:
     @property
     def subject(self) -> str:
         """What was run, in a sentence."""
-        spec, trace = self.manifest.spec, self.run.trace("membership", ["change", "node", "role"])
-        first = trace.filter(pl.col("change") == "initial")["role"].to_list()
-        roles = Counter("voter" if role in VOTERS else role for role in first)
+        spec, trace = self.manifest.spec, self.run.trace("membership", ["change", "node", "role", "site"])
+        first = trace.filter(pl.col("change") == "initial")
+        roles = Counter("voter" if role in VOTERS else role for role in first["role"])
         members = [f"{count:,} {plural(role) if count > 1 else role}" for role, count in roles.items()]
-        sites = len(self.run.sites)
+        sites = first["site"].drop_nulls().n_unique()
         parts = [f"{' and '.join(members)} at {sites} site{'s' * (sites > 1)}" if members and sites else ""]
         parts.append(f"{span(self.run.load_end)} of load" if self.run.load_end > 0 else "")
         faults = len(self.run.faults)
