@@ -15,7 +15,8 @@ snapshot: by default etcd does not compact so few entries. The systems run one a
          beyond the foreground load
 
 The aims are a p99 within 1.5 times the undisturbed one, and readiness within twice the ideal time. They are reported,
-and do not affect the exit code. A smoke test: --megabytes 5 --mbit 100 --seconds 2
+and do not affect the exit code. A p99 ratio below 1 / 1.5 is inconclusive, because the baseline was disturbed.
+A smoke test: --megabytes 5 --mbit 100 --seconds 2
 
 Needs root and iproute2. TMPDIR (default: /tmp) must be on a disk, not in memory. etcd is installed with apt if missing.
 """
@@ -41,6 +42,7 @@ UTILISATION = 0.5
 P99_AIM, READY_AIM = 1.5, 2
 WARM_UP_SECONDS = 2
 POLL_SECONDS = 0.1
+VERDICTS = {True: "met", False: "missed", None: "inconclusive"}
 
 
 def parse(arguments):
@@ -251,7 +253,7 @@ class Benchmark:
         row |= {"ready_s": ready, "ideal_s": ideal, "ready_ratio": ratio(ready, ideal)}
         row |= {"leader": leader, "source": source, "received_bytes": received}
         row["elections"] = max(0, system.elections() - elections)
-        row["meets_p99_aim"] = row["p99_ratio"] is not None and row["p99_ratio"] <= P99_AIM
+        row["meets_p99_aim"] = meets_p99_aim(row["p99_ratio"])
         row["meets_ready_aim"] = row["ready_ratio"] is not None and row["ready_ratio"] <= READY_AIM
         return row
 
@@ -277,6 +279,13 @@ def measure(name, start_system, directory, options):
     return result | {"undisturbed": undisturbed, "joins": joins, "shaper_drops": drops}
 
 
+def meets_p99_aim(p99_ratio):
+    """None if the join seems to lower the p99: then something else disturbed the baseline."""
+    if p99_ratio is None:
+        return False
+    return None if p99_ratio < 1 / P99_AIM else p99_ratio <= P99_AIM
+
+
 def print_tables(systems):
     print("\nUndisturbed")
     table = [["system", "version", "p50 ms", "p99 ms", "failures", "leader's NIC", "followers' NICs"]]
@@ -294,7 +303,7 @@ def print_tables(systems):
     table[0] += ["ready s", "ideal s", "ratio", "aim", "source", "received MB"]
     for system in systems:
         for row in system["joins"]:
-            aims = ["met" if row[aim] else "missed" for aim in ("meets_p99_aim", "meets_ready_aim")]
+            aims = [VERDICTS[row[aim]] for aim in ("meets_p99_aim", "meets_ready_aim")]
             ready = (
                 f"{row['seconds']:.1f}" if row["outcome"] == "ready" else f"{row['outcome']} at {row['seconds']:.0f}"
             )

@@ -11,6 +11,7 @@ import pytest
 from harness.history import find_losses
 from harness.lab import write_script
 from harness.processes import CHECKOUT
+from test_compare_scale_out import meets_p99_aim
 
 
 def launch(name, *arguments, eraft):
@@ -70,6 +71,11 @@ def test_the_audit_finds_lost_writes(second_write, value_read, loss):
         for index, each in enumerate(operations)
     ]
     assert [found.endswith(loss) for found in find_losses(history)] == ([True] if loss else [])
+
+
+@pytest.mark.parametrize(("ratio", "verdict"), [(0.2, None), (0.9, True), (1.5, True), (2.5, False), (None, False)])
+def test_a_disturbed_baseline_does_not_meet_the_scale_out_aim(ratio, verdict):
+    assert meets_p99_aim(ratio) is verdict
 
 
 def test_every_end_to_end_file_runs_in_ci():
