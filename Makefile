@@ -201,12 +201,13 @@ mutants: build ## Verify that the checkers catch every mutant (ARGS="--starts 5"
 sanitize: system ## Run the Swift tests under AddressSanitizer and ThreadSanitizer.
 	@scripts/sanitize.sh $(SWIFT_TEST_ARGS)
 
-model: ## Check the Promela models with spin.
+model: ## Check the Promela models with spin, and record their checksums for CI.
 	@scripts/setup-system.sh model
 	$(call say,Checking the models)
 	@scripts/check-model.sh
 	$(call say,Checking that mutants of the models are caught)
 	@scripts/check-model.sh --mutants
+	@scripts/check-model.sh --checksums >Tests/Library/Models/verified.sha256
 
 lint: python ## Check the format and the style of all sources.
 	$(call say,Checking Swift)
@@ -245,6 +246,7 @@ manual: ## Write the manual as a searchable static site to dist/manual/ (needs n
 
 snippets: ready ## Run the manual's commands and check the output that it shows (ARGS=--rewrite updates output and figures).
 	@scripts/setup-system.sh clients
+	@scripts/setup-system.sh browser
 	@$(VENV_PYTHON) scripts/check_snippets.py $(ARGS)
 
 docs: system manual ## Write the manual to dist/manual/, and the libraries' API reference to dist/api/

@@ -5,6 +5,7 @@
 #   check-model.sh --deep         the same in larger bounds                        (about a quarter of an hour)
 #   check-model.sh --mutants      every mutant must be caught                      (about a minute)
 #   check-model.sh --trail NAME   shows the shortest counterexample of a mutant
+#   check-model.sh --checksums    prints the checksums of the models and of this script, which has their bounds
 #
 # After --models (the default), --deep or --mutants a string selects the searches whose line contains it.
 #
@@ -226,6 +227,10 @@ main() {
   local mode=${1:-}
   if [[ $mode == --help || $mode == -h ]]; then
     usage
+    return
+  fi
+  if [[ $mode == --checksums ]]; then
+    (cd "$root" && sha256sum Tests/Library/Models/*.pml scripts/check-model.sh | LC_ALL=C sort -k 2)
     return
   fi
   require spin

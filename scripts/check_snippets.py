@@ -35,7 +35,8 @@ SNIPPET = re.compile(r"^```sh\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 MARKER = re.compile(r"^<!-- (?:output|varies|figure)\b", re.MULTILINE)
 OUTPUT = re.compile(r"^(<!-- (output|varies)(?:: ([^\n]+))? -->\n```text\n).*?^```$", re.MULTILINE | re.DOTALL)
 FIGURE = re.compile(r"^<!-- figure: (\S+) -->\n!\[.*\]\((\S+)\)$", re.MULTILINE)
-TIMEOUT_SECONDS = 300
+#: Ends a hang. The slowest page takes five minutes on a slow, busy machine.
+TIMEOUT_SECONDS = 900
 
 
 class PageError(Exception):
