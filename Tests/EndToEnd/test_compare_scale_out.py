@@ -4,7 +4,8 @@ Three voters and the joiner each run in a network namespace, with egress shaped 
 settings. Unshaped clients send an open loop of Poisson arrivals that fills half of the leader's NIC: 98 % linearizable
 reads, spread evenly over the voters, and 2 % writes to the leader. After an undisturbed period an observer joins; it is
 stopped again, and a learner joins. etcd has no observers, and only adds a learner, which gets the log rather than a
-snapshot: by default etcd does not compact so few entries. The systems run one after another.
+snapshot: by default etcd does not compact so few entries. The systems run one after another, and each period starts
+once the nodes have stopped writing to disk.
 
   p99    of the operations that were due between the request to join and readiness, from their intended start; an error
          or 5 s without a reply is a failure, and counts as 5 s
@@ -198,6 +199,8 @@ class Benchmark:
 
             return open_loop([*readers, writer], arrivals(), should_finish)
 
+        # A snapshot of the loaded state would inflate the undisturbed p99, and so flatter every ratio.
+        self.cluster.wait_for_idle_disk()
         task = self.cluster.background(load)
         time.sleep(WARM_UP_SECONDS)
         return task

@@ -10,7 +10,7 @@ import pytest
 
 from harness.history import find_losses
 from harness.lab import write_script
-from harness.processes import CHECKOUT
+from harness.processes import CHECKOUT, wait_until_constant
 from test_compare_scale_out import meets_p99_aim
 
 
@@ -76,6 +76,12 @@ def test_the_audit_finds_lost_writes(second_write, value_read, loss):
 @pytest.mark.parametrize(("ratio", "verdict"), [(0.2, None), (0.9, True), (1.5, True), (2.5, False), (None, False)])
 def test_a_disturbed_baseline_does_not_meet_the_scale_out_aim(ratio, verdict):
     assert meets_p99_aim(ratio) is verdict
+
+
+def test_a_measurement_waits_until_the_written_bytes_stop_growing():
+    written = iter([0, 100, 100, 300, 300, 300, 999])
+    wait_until_constant(lambda: next(written), "still writing", seconds=0)
+    assert list(written) == [999]
 
 
 def test_every_end_to_end_file_runs_in_ci():

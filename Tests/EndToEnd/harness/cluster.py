@@ -16,7 +16,18 @@ from typing import Any, Self
 import pytest
 
 from harness.connection import LOOPBACK, Connection, http_get
-from harness.processes import ERAFT, Background, CommandError, ShouldFinish, Word, capture, run, wait_until
+from harness.processes import (
+    ERAFT,
+    Background,
+    CommandError,
+    ShouldFinish,
+    Word,
+    capture,
+    run,
+    wait_until,
+    wait_until_constant,
+    written_bytes,
+)
 
 MAX_NODES = 9
 Process = subprocess.Popen[bytes]
@@ -103,6 +114,16 @@ class Cluster:
             path.write_text(text)
 
     # Processes
+
+    def wait_for_idle_disk(self) -> None:
+        """Waits until the servers have stopped writing, such as the snapshots that follow a bulk load."""
+
+        def written() -> int:
+            # A server that waits for an fsync writes nothing meanwhile.
+            os.sync()
+            return sum(written_bytes(process.pid) for process in self._processes if process.poll() is None)
+
+        wait_until_constant(written, "the idle servers still write to disk", seconds=1)
 
     def spawn(self, name: str, *command: Word, ready: str | None = None) -> Process:
         """Starts a server that logs to NAME.log, and waits until it has written `ready` there."""

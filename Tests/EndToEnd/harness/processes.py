@@ -106,6 +106,23 @@ def memory_mb(pid: int, field: str) -> int:
     return int(match[1]) // 1000
 
 
+def written_bytes(pid: int) -> int:
+    """The bytes that a process has written to files on disk."""
+    counters = dict(line.split(": ") for line in Path(f"/proc/{pid}/io").read_text().splitlines())
+    return int(counters["write_bytes"])
+
+
+def wait_until_constant(counter: Callable[[], int], problem: str, seconds: float) -> None:
+    """Waits until the counter has kept its value for `seconds`."""
+
+    def is_constant() -> bool:
+        before = counter()
+        time.sleep(seconds)
+        return counter() == before
+
+    wait_until(is_constant, problem, interval=0)
+
+
 class Background:
     """A function in a forked process, where the test's own work cannot delay it through the interpreter lock."""
 
