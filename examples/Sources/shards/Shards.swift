@@ -24,7 +24,7 @@ struct Payments: Service {
     // Each node reads a third of the groups, which waits for their elections.
     let began = ContinuousClock.now
     let node = Int(replica.configuration.node.rawValue)
-    try await each(clients) { client in
+    _ = try await each(clients) { client in
       for group in stride(from: client * 3 + node - 1, to: replica.configuration.groups, by: clients * 3) {
         _ = try await replica.read("balance", in: GroupID(UInt16(group)), within: .seconds(120))
       }
