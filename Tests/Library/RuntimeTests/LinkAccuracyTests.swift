@@ -14,30 +14,30 @@ import Testing
   static let delays: [Int64] = [1, 10, 50, 110]
   static let rounds = 40
 
-  @Test func nothingArrivesBeforeItsTimeAndTheErrorIsTold() async throws {
+  @Test func noMessageArrivesEarly() async throws {
     let group = try await TestGroup.voters(5) { configuration in
       configuration.links = Self.noDelays
       configuration.group.raft.electionTimeout = .seconds(2)...(.seconds(3))
     }
     _ = try await group.leader()
     let host = group.nodes[NodeID(1)]!.host
-    for (place, delay) in Self.delays.enumerated() {
-      let update = LinkUpdate(peer: NodeID(UInt32(place + 2)), delay: .milliseconds(delay))
+    for (index, delay) in Self.delays.enumerated() {
+      let update = LinkUpdate(peer: NodeID(UInt32(index + 2)), delay: .milliseconds(delay))
       #expect(try await group.ask(.setLink(update), of: NodeID(1)) == .done)
     }
     var errors = Self.delays.map { _ in [TimeSpan]() }
     for _ in 0..<Self.rounds {
-      // Answers are not delayed: what a round trip takes beyond the delay is the link's error and the way back.
-      try await host.loop.submit { Self.askAll(host) }.get()
+      // Replies are not delayed, so the round trip minus the delay is the link's error plus the return over loopback.
+      try await host.loop.submit { Self.pingAll(host) }.get()
       try await eventually("a ping is not answered") {
-        try await host.loop.submit { Self.hasAllAnswers(host) }.get()
+        try await host.loop.submit { Self.hasAllReplies(host) }.get()
       }
-      for (place, found) in try await host.loop.submit({ Self.roundTrips(host) }).get().enumerated() {
-        errors[place].append(found - .milliseconds(Self.delays[place]))
+      for (index, found) in try await host.loop.submit({ Self.roundTrips(host) }).get().enumerated() {
+        errors[index].append(found - .milliseconds(Self.delays[index]))
       }
     }
-    for (place, delay) in Self.delays.enumerated() {
-      let sorted = errors[place].sorted()
+    for (index, delay) in Self.delays.enumerated() {
+      let sorted = errors[index].sorted()
       #expect(sorted.count == Self.rounds)
       #expect(sorted[0] >= .zero)
       print("link of \(delay) ms: late by p50 \(sorted[sorted.count / 2]), p99 \(sorted[sorted.count * 99 / 100])")
@@ -45,7 +45,7 @@ import Testing
     await group.stopAll()
   }
 
-  /// Links that delay nothing, until they are told to.
+  /// Emulated links whose delay is initially zero.
   private static let noDelays = try! SpecLoader.parse(
     """
     name: links
@@ -58,7 +58,7 @@ import Testing
 
   private static var peers: [NodeID] { delays.indices.map { NodeID(UInt32($0 + 2)) } }
 
-  private static func askAll(_ host: NodeHost) {
+  private static func pingAll(_ host: NodeHost) {
     for peer in peers {
       guard let link = host.peers[peer] else { continue }
       link.counters.roundTrip = nil
@@ -66,7 +66,7 @@ import Testing
     }
   }
 
-  private static func hasAllAnswers(_ host: NodeHost) -> Bool {
+  private static func hasAllReplies(_ host: NodeHost) -> Bool {
     peers.allSatisfy { host.peers[$0]?.counters.roundTrip != nil }
   }
 
