@@ -1,5 +1,6 @@
 """The question, the flow model and the space of designs."""
 
+import re
 from itertools import islice
 
 import pytest
@@ -13,7 +14,9 @@ from eraft_analysis.design.estimate import Estimate
 from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.scaling import scaled_designs
+from eraft_analysis.design.search import Answer
 from eraft_analysis.design.space import Space, survives
+from eraft_analysis.design.tables import conclusion
 from eraft_analysis.design.trial import Trial
 
 pytestmark = needs_program
@@ -142,6 +145,30 @@ def test_a_probe_with_observers_has_the_cross_zone_bill_of_a_whole_run(tmp_path)
         Runner(str(ERAFT), tmp_path).complete(test())
         costs.append(trial.bill["transfer between zones"])
     assert costs[0] == pytest.approx(costs[1], rel=0.05)
+
+
+def test_a_probe_judges_cpu_credits_like_a_whole_run_and_the_summary_names_the_limit(tmp_path):
+    """The learner takes the leader from 44 % of a core to just below the baseline. The probe draws too many writes."""
+    load = {"rate": "8000/s", "mix": {"read": 97, "update": 3}, "value": "1kB"}
+    question = asked(
+        tmp_path,
+        Goal(seeds=(1,), leases=True),
+        sites=["us-east-1", "eu-central-1", "ap-northeast-1"],
+        workload=[load | {"keys": {"count": 2_000_000, "distribution": "uniform"}}],
+        slo={"read": "20ms", "write": "400ms"},
+        resources=None,
+        duration="10min",
+        warmup="20s",
+    )
+    plain, relieved = (
+        Trial(question, design(machine="t3.medium", lease="read leases", learners=(count, 0, 0), market="on-demand"))
+        for count in (0, 1)
+    )
+    for test in (plain.probe, relieved.probe, relieved.confirm):
+        Runner(str(ERAFT), tmp_path).complete(test())
+        assert relieved.problem == ""
+    caveat = conclusion(question, [Answer("raft", [plain]), Answer("learners", [relieved])])[-1]
+    assert re.match(r"A raft design .* CPU credits: it uses 4[34]\.\d % of a core, and its baseline is 40 %", caveat)
 
 
 def test_an_hour_of_writes_does_not_use_up_the_cpu_credits_of_a_day(tmp_path):

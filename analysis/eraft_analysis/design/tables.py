@@ -102,7 +102,24 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
             f"{_percent(outcome.share('ok'))} of the operations then succeed, "
             f"and {_percent(outcome.share('good'))} are within the SLO."
         )
-    return lines
+    return lines + _credit_caveat(answers)
+
+
+def _credit_caveat(answers: Sequence[Answer]) -> list[str]:
+    """A baseline is a sharp limit, so a little CPU time can decide between families."""
+    rejected = [
+        trial
+        for answer in answers
+        for trial in answer.trials
+        if trial.lacks_credits and (answer.best is None or trial.cost < (1 - TIE) * answer.best.cost)
+    ]
+    if not rejected:
+        return []
+    trial = min(rejected, key=lambda trial: trial.cost)
+    return [
+        f"A {trial.design.family} design at about {trial.cost:.2f} USD per day was rejected because {trial.problem}. "
+        "Pin `resources` to compare the families without this limit."
+    ]
 
 
 def assumptions(question: Question) -> list[str]:

@@ -23,6 +23,11 @@ PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation
 SATURATED = 0.95
 #: The share of operations that must succeed after a failure. The loss of one of 16 groups leaves less.
 _AVAILABLE = 0.98
+#: Three standard deviations of a probe's CPU time near a baseline. It varies mostly with the number of writes.
+_CPU_NOISE = 0.06
+#: A probe that exceeds a baseline by less than that is repeated, this many times as long.
+_LONG_PROBE = 16
+_NO_CREDITS = "would run out of CPU credits"
 
 
 class Trial:
@@ -45,6 +50,11 @@ class Trial:
     def is_confirmed(self) -> bool:
         """Whether it passed every test."""
         return self.stage == CONFIRMATION and not self.problem
+
+    @property
+    def lacks_credits(self) -> bool:
+        """Whether it failed for its CPU credits, which are judged after the SLO."""
+        return _NO_CREDITS in self.problem
 
     @property
     def bill(self) -> dict[str, float]:
@@ -72,7 +82,10 @@ class Trial:
 
     def probe(self) -> Task[None]:
         """Test the moment of the load that is hardest for this design."""
-        yield from self._run_steady(PROBE, [self.question.goal.search_seed], stretch=1)
+        seeds = [self.question.goal.search_seed]
+        yield from self._run_steady(PROBE, seeds, stretch=1)
+        if self.lacks_credits and not self._credits(self.outcomes[0], self.estimate.mean_cpu_share, _CPU_NOISE):
+            yield from self._run_steady(PROBE, seeds, stretch=_LONG_PROBE)
         ratio, limit = self.estimate.limit
         self.problem = limit if ratio > 1 else self.problem
 
@@ -113,11 +126,11 @@ class Trial:
         self.bills = [self._projected(outcome) for outcome in self.outcomes if not outcome.error]
         # A site may write only a dozen times in one of these runs.
         miss = self._miss(self.outcomes, doubt=2 if stage == PROBE else 0)
-        self.stage, self.problem = (
-            stage,
-            _first(
-                _saturation(each) or miss or self._credits(each, self.estimate.mean_cpu_share) for each in self.outcomes
-            ),
+        margin = _CPU_NOISE / math.sqrt(_LONG_PROBE) if stage == PROBE else 0
+        self.stage = stage
+        self.problem = _first(
+            _saturation(each) or miss or self._credits(each, self.estimate.mean_cpu_share, margin)
+            for each in self.outcomes
         )
 
     def _daily(self, outcome: Outcome) -> dict[str, float]:
@@ -161,12 +174,11 @@ class Trial:
                 return f"only {100 * good[what] / offered[what]:.5g} % of the {what} are within the SLO"
         return _first(outcome.error for outcome in outcomes) or ("" if offered else "no operation follows the warm-up")
 
-    def _credits(self, outcome: Outcome, factor: float) -> str:
-        baselines = self.question.cpu_baselines.items()
+    def _credits(self, outcome: Outcome, factor: float, margin: float = 0) -> str:
         return _first(
-            f"{name} would run out of CPU credits"
-            for name, most in baselines
-            if factor * outcome.cpu.get(name, 0) > most
+            f"{name} {_NO_CREDITS}: it uses {100 * used:.1f} % of a core, and its baseline is {100 * baseline:g} %"
+            for name, baseline in self.question.cpu_baselines.items()
+            if (used := factor * outcome.cpu.get(name, 0)) > (1 + margin) * baseline
         )
 
 
