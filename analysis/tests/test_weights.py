@@ -159,6 +159,14 @@ def test_figures_have_continuous_lines(run: Run, drawn: Drawn, name: str) -> Non
         assert line.get_ydata() == pytest.approx(10)
 
 
+def test_summary_and_page_give_the_uncertainty_of_the_read_p99(tmp_path: Path) -> None:
+    errors, intervals = {"read_p99_ms": 18.7}, {"read_p99_ms": {"low": 2.5, "high": 90.9}}
+    run = Run(weighted(tmp_path / "run", simulated_s=33, standard_errors=errors, intervals=intervals))
+    assert "std. error read p99 18.7 ms\n" in summarise(run)
+    notes = {figure.label: figure.note for figure in RunSection(run, 1).figures}
+    assert notes["Median read"].endswith("95 % interval of the read p99: 2.5 ms to 90.9 ms")
+
+
 def test_summary_and_page_say_that_they_estimate(tmp_path: Path) -> None:
     errors = {"goodput_per_s": 0.25, "within_slo_ratio": 0.004, "p99_ms": None}
     run = Run(weighted(tmp_path / "run", simulated_s=33, standard_errors=errors))

@@ -73,14 +73,17 @@ extension Render {
 
   private static func estimates(_ sampling: Summary.Sampling, of summary: Summary) -> [String] {
     let share = 100 * sampling.simulated.seconds / max(summary.end.seconds, 1e-9)
-    let metrics: [(EstimatedMetric, name: String, scale: Double, unit: String)] = [
+    typealias Metric = (EstimatedMetric, name: String, scale: Double, unit: String)
+    let metrics: [Metric] = [
       (.goodput, "goodput", 1, "/s"), (.withinSLO, "SLO", 100, " points"), (.unavailable, "unavailable", 1e-3, " s"),
       (.p99, "p99", 1, " ms"), (.cost, "cost", 1, " USD"),
     ]
     let errors = metrics.compactMap { metric, name, scale, unit in
       sampling.standardError(of: metric).map { "\(name) \(number($0 * scale, decimals: 3))\(unit)" }
     }
-    let intervals = metrics.compactMap { metric, name, scale, unit in
+    // The slower kind decides the overall p99, whose interval then says nothing about the other kind's.
+    let kinds: [Metric] = [(.readP99, "read p99", 1, " ms"), (.writeP99, "write p99", 1, " ms")]
+    let intervals = (metrics + kinds).compactMap { metric, name, scale, unit in
       sampling.interval(of: metric).map {
         "\(name) \(number($0.lowerBound * scale, decimals: 3)) to \(number($0.upperBound * scale, decimals: 3))"
           + (metric == .withinSLO ? " %" : unit)

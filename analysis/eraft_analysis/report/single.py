@@ -131,7 +131,10 @@ class RunSection:
             found.append(Figure("Succeeded", share, f"{whole.ok:,} of {whole.offered:,} operations"))
         for line in _headline_lines(lines):
             median, high = line.latencies["p50_ms"], line.latencies["p99_ms"]
-            found.append(Figure(f"Median {line.operation}", milliseconds(median), f"99 % within {milliseconds(high)}"))
+            note, kind = f"99 % within {milliseconds(high)}", "read" if line.operation in READS else "write"
+            if bounds := self.totals.interval(f"{kind}_p99_ms"):
+                note += f"; 95 % interval of the {kind} p99: {' to '.join(map(milliseconds, bounds))}"
+            found.append(Figure(f"Median {line.operation}", milliseconds(median), note))
         elections = self.run.elections
         if elections:
             longest = max(elections, key=lambda election: election.leaderless_ms)

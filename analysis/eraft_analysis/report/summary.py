@@ -19,6 +19,8 @@ _ERRORS = (
     ("p50_ms", "p50 {:,.1f} ms", 1),
     ("p95_ms", "p95 {:,.1f} ms", 1),
     ("p99_ms", "p99 {:,.1f} ms", 1),
+    ("read_p99_ms", "read p99 {:,.1f} ms", 1),
+    ("write_p99_ms", "write p99 {:,.1f} ms", 1),
     ("cost_usd", "cost {:,.4f} USD", 1),
 )
 

@@ -10,10 +10,13 @@ package enum RunRemarks {
   static let largePart = 10
   /// The most nodes that one remark names.
   static let mostNames = 3
+  /// With this many samples beyond a percentile, their share has a standard error of a tenth.
+  static let enoughTailSamples = 100
 
   /// The caveats that accompany a run's verdict, one sentence each.
   package static func on(_ summary: Summary) -> [String] {
-    operations(summary) + reads(summary) + voters(summary) + weights(summary) + sampledOverload(summary)
+    operations(summary) + reads(summary) + voters(summary) + weights(summary) + sparseTails(summary)
+      + sampledOverload(summary)
   }
 
   /// The caveats about new nodes that never served.
@@ -80,6 +83,22 @@ package enum RunRemarks {
       "resolution: operations failed or missed the SLO, and in overload or failover weights can misstate misses and tail "
         + "latency twofold: check a slice with resolution: none"
     ]
+  }
+
+  /// Weighted counts hide how few samples a p99 has, which matters where latency rises steeply around it. Sampled runs have
+  /// intervals instead.
+  private static func sparseTails(_ summary: Summary) -> [String] {
+    guard let weights = summary.weights, summary.sampling == nil, let total = summary.total else { return [] }
+    return summary.lines.filter { $0.site == total.site }.compactMap { line in
+      guard let kind = OperationKind(rawValue: line.operation), let latencies = line.latencies else { return nil }
+      let weight = kind.isRead ? weights.read : weights.write
+      let samples = line.ok / max(1, weight) / 100
+      let isSteep = latencies.p999 - latencies.p95 > latencies.p95 + weights.resolution
+      guard weight > 1, samples < enoughTailSamples, isSteep else { return nil }
+      return
+        "resolution: the \(line.operation) p99 rests on \(samples) simulated operations in a steep tail, and can be "
+        + "far off: run longer, or with resolution: none"
+    }
   }
 
   private static func reads(_ summary: Summary) -> [String] {

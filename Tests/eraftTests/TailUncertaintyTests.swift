@@ -1,0 +1,46 @@
+import Raft
+import RaftExperiment
+import RaftExperimentEngine
+import RaftTraces
+import TestSupport
+import Testing
+
+@testable import eraft
+
+/// About 1 % of these lease reads wait for a write, so a few samples decide whether their p99 is 0.5 or 50 ms.
+@Suite struct TailUncertaintyTests {
+  private func summary(_ overrides: String...) throws -> Summary {
+    let text = """
+      name: tail
+      duration: 1min
+      warmup: 10s
+      sites: [us-east-1, eu-central-1, ap-northeast-1]
+      group: {voters: {us-east-1: 1, eu-central-1: 1, ap-northeast-1: 1}, leader: us-east-1, read_leases: {drift: 200ppm}}
+      clients: {read_from: nearest}
+      workload: [{rate: 2000/s, mix: {read: 97, update: 3}, keys: {count: 10000}}]
+      slo: {read: 400ms, write: 400ms}
+      resolution: auto
+      record: {latency: none, history: false}
+      """
+    let scratch = try Scratch()
+    _ = try ExperimentRun(SpecLoader.parse(text, overrides: overrides).spec, directory: scratch.path + "/run").run()
+    return try #require(Manifest(directory: scratch.path + "/run").summary)
+  }
+
+  @Test(arguments: [
+    ("seed=1", true), ("resolution=none", false), ("duration=10min", false), ("workload[0].mix={read: 1}", false),
+  ])
+  func aWeightedRunRemarksOnASteepTailWithFewSamples(override: String, hasRemark: Bool) throws {
+    let remarks = try RunRemarks.on(summary(override))
+    #expect(remarks.contains { $0.hasPrefix("resolution: the read p99 rests on") } == hasRemark)
+  }
+
+  @Test func aSampledRunPrintsAReadIntervalThatContainsTheUnweightedValue() throws {
+    let reads = try summary("resolution=none").lines.last { $0.operation == "read" }
+    let expected = try #require(reads?.latencies).p99.seconds * 1e3
+    let printed = try Render.summary(summary("duration=20min", "sampling=auto"))
+    let match = try #require(printed.firstMatch(of: /95 % within  read p99 (\S+) to (\S+) ms/))
+    let (low, high) = (try #require(Double(match.1)), try #require(Double(match.2)))
+    #expect(low < expected && expected < high && high < 160)
+  }
+}
