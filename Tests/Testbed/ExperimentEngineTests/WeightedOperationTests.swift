@@ -142,6 +142,13 @@ import Testing
     #expect(try Self.plan([rate, "group.max_inflight=\(window)"]).weights.write > 1)
   }
 
+  @Test func aResolutionThatIsTooFineForTheRateIsNamed() throws {
+    let rate = "workload[0].rate=2000/s"
+    let warnings = try SpecLoader.parse(Self.text, overrides: [rate, "slo.read=20ms"]).warnings
+    #expect(warnings.contains { $0.message.hasPrefix("reads") && $0.message.hasSuffix("a resolution of 400.0us") })
+    #expect(try Self.plan([rate]).weights.read > 1)
+  }
+
   @Test func asManyBoundedReadsWaitForARefresh() throws {
     let shares = try ["none", "auto"].map {
       let run = try Measurement(["workload[0].read=bounded", "duration=24s", "resolution=\($0)"])

@@ -127,7 +127,12 @@ package struct WeightChoice {
     let gap = roundTrips.filter { $0 > resolution / 2 }.reduce(Self.longestGap) { min($0, $1 + $1 / 2) }
     let slots = Double(min(spec.clients.openLoopSessions, spec.clients.queueLimit))
     var limits = [
-      Limit(weight: rate * gap.seconds, reason: "a site's lowest rate would leave long gaps between bundles"),
+      Limit(
+        weight: rate * Self.longestGap.seconds, reason: "a site's lowest rate would leave long gaps between bundles"),
+      Limit(
+        weight: rate * gap.seconds,
+        reason: "at a site's lowest rate, a bundle would wait a round trip for TCP's window, "
+          + "which is too long for a resolution of \(resolution)"),
       Limit(weight: slots / Self.bundlesPerLimit, reason: "clients.sessions or clients.queue_limit is small"),
     ]
     if isRead, phases.contains(where: { $0.load.consistency == .bounded }) {
