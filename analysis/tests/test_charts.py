@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import csv
+from itertools import pairwise
 from pathlib import Path
 
+import numpy as np
 import pytest
 import studies
 from matplotlib.backends.backend_agg import FigureCanvasAgg
@@ -16,6 +18,7 @@ from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import CHARTS, make, render
+from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.charts.view import view
 
 #: The charts that these runs have the data for; test_chart_values.py has the others.
@@ -187,3 +190,19 @@ def test_errors_say_why(
     assert main(["plot", str(directory), "--out", str(tmp_path), *arguments]) == 2
     assert message in capsys.readouterr().err
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.parametrize("style", [None, "ieee", "slides"])
+@pytest.mark.parametrize("is_log", [True, False])
+@pytest.mark.parametrize("largest", [100_000, 2_000_000, 50_000_000])
+def test_long_numbers_on_narrow_panels_do_not_overlap(style, is_log, largest):
+    series = [Series("raft", "line", np.array([100, 10_000, largest]), np.array([3.0, 2.0, 1.0]))]
+    chart = Chart("Latency", "", [Panel(title, "keys", "ms", series, x_log=is_log) for title in "abcd"])
+    with theme.applied(chosen := theme.named(style)):
+        figure = render.figure(chart, chosen, chosen.double)
+        FigureCanvasAgg(figure).draw()
+        for axes in figure.axes:
+            low, high = axes.get_xlim()
+            boxes = [one.get_window_extent() for one in axes.get_xticklabels() if low <= one.get_position()[0] <= high]
+            assert all(left.x1 < right.x0 for left, right in pairwise(boxes))
+        assert len(boxes) >= 2

@@ -43,7 +43,7 @@ def apply(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
         axes.set_ylabel(panel.x_label if panel.labels_rows else "")
         axes.set(xlabel=panel.y_label, xscale="log" if panel.y_log else "linear", xlim=_y_range(panel, chart))
         axes.set_xlim(*panel.y_limits)
-        _numbers(axes.xaxis, panel.y_log, width / 1.1)
+        _numbers(axes.xaxis, panel.y_log, max(width / 1.1 / zoom(), 3))
         return
     axes.set_xlabel(panel.x_label)
     if panel.categories:
@@ -77,7 +77,10 @@ def _x_axis(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
     if panel.x_limits != (None, None):
         axes.set_xlim(*panel.x_limits)
     is_count = start < end and all((np.nan_to_num(one.x) % 1 == 0).all() for one in series)
-    _numbers(axes.xaxis, panel.x_log, width / (0.4 if panel.x_log else 0.55), is_count)
+    # Long numbers, such as key counts, need more than the usual room.
+    fitting = width / (1.5 * text_width(f"{axes.get_xlim()[1]:,.0f}"))
+    usual = max(width / (0.4 if panel.x_log else 0.55) / zoom(), 3)
+    _numbers(axes.xaxis, panel.x_log, min(usual, max(fitting, 3 if panel.x_log else 2)), is_count)
     if panel.x_ticks:
         axes.set_xticks(panel.x_ticks)
         axes.set_xticks([], minor=True)
@@ -119,9 +122,7 @@ def _y_range(panel: Panel, chart: Chart) -> tuple[float, float]:
 
 
 def _numbers(axis: XAxis | YAxis, is_log: bool, ticks: float, is_whole: bool = False) -> None:
-    """Label an axis with plain numbers, of which about this many fit at the size of a paper."""
-    if isinstance(axis, XAxis):
-        ticks = max(ticks / zoom(), 3)
+    """Label an axis with plain numbers, of which about this many fit."""
     if is_log:
         log_numbers(axis, min(ticks, 7.9))
         return
