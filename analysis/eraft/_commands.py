@@ -7,6 +7,7 @@ import shlex
 import tempfile
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import pairwise
 from pathlib import Path
 from typing import Any, Literal
 
@@ -76,7 +77,7 @@ def evaluate(
     *,
     params: Mapping[str, Any] | None = None,
     quick: bool = False,
-    seeds: int | range | str | None = None,
+    seeds: int | Iterable[int] | str | None = None,
     scenarios: Sequence[str] = (),
     baselines: Sequence[str] = (),
     suite: int | AnyPath | None = None,
@@ -93,10 +94,11 @@ def evaluate(
     progress: bool = True,
 ) -> Evaluation:
     """Score policies on the benchmark: `Policy` objects, command lines or built-in names. A dict labels them."""
-    if isinstance(seeds, range) and seeds.step == 1:
-        seeds = f"{seeds.start}..{seeds.stop - 1}"
-    elif isinstance(seeds, Iterable) and not isinstance(seeds, str):
-        raise AnalysisError(f"seeds: found {seeds!r}, expected a count, a range without gaps, or 'private'")
+    if isinstance(seeds, Iterable) and not isinstance(seeds, str):
+        listed = list(seeds)
+        if not listed or any(later - earlier != 1 for earlier, later in pairwise(listed)):
+            raise AnalysisError(f"seeds: found {seeds!r}, expected a count, a range without gaps, or 'private'")
+        seeds = f"{listed[0]}..{listed[-1]}"
     with Output(out, "evaluate", "report.html") as output:
         named = labelled(policies)
         commands = [

@@ -80,7 +80,7 @@ class _Report:
         header = pl.read_csv(self.path / name, n_rows=0, glob=False).columns
         # A label such as `1.10` is no number, and a column of unknown intervals is no text.
         types = {column: pl.String for column in header if column in ("policy", "other", "scenario", "suite")}
-        numbers = {column: pl.Float64 for column in header if column.endswith(("_low", "_high"))}
+        numbers = {column: pl.Float64 for column in header if {"low", "high"} & set(column.split("_"))}
         rows = pl.read_csv(self.path / name, schema_overrides=types | numbers, infer_schema_length=None, glob=False)
         return rows.with_columns(pl.col(pl.String).str.replace(ESCAPED, "${1}"))
 

@@ -250,12 +250,10 @@ def test_an_interrupt_shows_progress_and_leaves_complete_traces():
 
 def test_evaluate(tmp_path):
     suite = small_suite(tmp_path / "suite", ["on-demand"])
-    result = eraft.evaluate(
-        {"=1": hiring()}, params={"count": 6}, suite=suite, quick=True, seeds=range(3, 4), cache="cache"
-    )
+    result = eraft.evaluate({"=1": hiring()}, params={"count": 6}, suite=suite, quick=True, seeds=[3], cache="cache")
     assert sorted(result.scores.select("policy", "seed").rows()) == [("=1", 3), ("on-demand", 3)]
     assert len(actions(eraft.load(result.path / "policy"))) == 6
-    assert result.ranking["score_low"].dtype == pl.Float64
+    assert result.ranking["score_low"].dtype == result.scoreboard["cost_difference_low_usd"].dtype == pl.Float64
     assert f"{result.ranking['score'][0]:.2f}" in repr(eraft.Evaluation(result.path))
     assert "<img" in result._repr_html_()
 
