@@ -201,8 +201,8 @@ def test_long_numbers_on_narrow_panels_do_not_overlap(style, is_log, largest):
     with theme.applied(chosen := theme.named(style)):
         figure = render.figure(chart, chosen, chosen.double)
         FigureCanvasAgg(figure).draw()
+        visible = texts(figure)
         for axes in figure.axes:
-            low, high = axes.get_xlim()
-            boxes = [one.get_window_extent() for one in axes.get_xticklabels() if low <= one.get_position()[0] <= high]
+            boxes = [one.get_window_extent() for one in axes.get_xticklabels() if one in visible]
             assert all(left.x1 < right.x0 for left, right in pairwise(boxes))
         assert len(boxes) >= 2

@@ -43,7 +43,7 @@ def apply(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
         axes.set_ylabel(panel.x_label if panel.labels_rows else "")
         axes.set(xlabel=panel.y_label, xscale="log" if panel.y_log else "linear", xlim=_y_range(panel, chart))
         axes.set_xlim(*panel.y_limits)
-        _numbers(axes.xaxis, panel.y_log, max(width / 1.1 / zoom(), 3))
+        _numbers(axes.xaxis, panel.y_log, _x_tick_count(width, 1.1))
         return
     axes.set_xlabel(panel.x_label)
     if panel.categories:
@@ -79,11 +79,16 @@ def _x_axis(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
     is_count = start < end and all((np.nan_to_num(one.x) % 1 == 0).all() for one in series)
     # Long numbers, such as key counts, need more than the usual room.
     fitting = width / (1.5 * text_width(f"{axes.get_xlim()[1]:,.0f}"))
-    usual = max(width / (0.4 if panel.x_log else 0.55) / zoom(), 3)
+    usual = _x_tick_count(width, 0.4 if panel.x_log else 0.55)
     _numbers(axes.xaxis, panel.x_log, min(usual, max(fitting, 3 if panel.x_log else 2)), is_count)
     if panel.x_ticks:
         axes.set_xticks(panel.x_ticks)
         axes.set_xticks([], minor=True)
+
+
+def _x_tick_count(width: float, spacing: float) -> float:
+    """For ticks that are `spacing` inches apart at the size of a paper."""
+    return max(width / spacing / zoom(), 3)
 
 
 def _y_range(panel: Panel, chart: Chart) -> tuple[float, float]:
