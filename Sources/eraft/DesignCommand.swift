@@ -74,7 +74,7 @@ struct DesignCommand: ParsableCommand {
     do {
       let json = try encoder.encode(DesignQuestion(path: spec, overrides: overrides))
       return CommandOutcome(output: [String(decoding: json, as: UTF8.self)])
-    } catch let error as SpecRefusal {
+    } catch let error as SpecError {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     } catch {
       return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .unusable)

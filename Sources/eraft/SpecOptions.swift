@@ -12,7 +12,7 @@ struct SpecOptions: ParsableArguments {
   @OptionGroup var values: SpecValues
 
   /// Reads the spec; `hosts` is a file whose machines take the place of the spec's.
-  func load(hosts: String? = nil) throws(SpecRefusal) -> LoadedSpec {
+  func load(hosts: String? = nil) throws(SpecError) -> LoadedSpec {
     try SpecLoader.load(path: spec, overrides: values.all, seed: values.seed, hosts: hosts)
   }
 }

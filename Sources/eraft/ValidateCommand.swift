@@ -46,7 +46,7 @@ struct ValidateCommand: ParsableCommand {
       return CommandOutcome(
         output: [Render.trimmed(try describe(loaded.spec)), "", Self.estimate(of: [loaded.spec])],
         errors: warnings)
-    } catch let error as SpecRefusal {
+    } catch let error as SpecError {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     } catch {
       return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .unusable)

@@ -56,7 +56,7 @@ struct CertsCommandTests {
     var node = NodeConfiguration()
     node.node = NodeID(2)
     #expect(throws: CommandProblem.self) { try NodeCredentials(for: node, nextTo: files, authorityKey: nil) }
-    #expect(throws: CertificateRefusal.self) { try NodeCredentials(for: node, nextTo: files, authorityKey: files.key) }
+    #expect(throws: CertificateError.self) { try NodeCredentials(for: node, nextTo: files, authorityKey: files.key) }
 
     let credentials = try NodeCredentials(for: node, nextTo: files, authorityKey: second + "/authority.key")
     for file in credentials.issued { try NewFile.write(file.text, to: file.path, mode: file.mode) }

@@ -89,7 +89,7 @@ struct FirstStepsTests {
       ("{rate: 9/s, diurnal: {period: 1ms}}", "lower diurnal.steps"),
     ])
   func badDiurnal(phase: String, message: String) {
-    let refusal = #expect(throws: SpecRefusal.self) {
+    let refusal = #expect(throws: SpecError.self) {
       try SpecLoader.parse(Self.spec, overrides: ["workload=[\(phase)]"])
     }
     #expect(refusal?.problems.first?.description.contains(message) == true)

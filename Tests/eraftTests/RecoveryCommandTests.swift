@@ -82,7 +82,7 @@ private final class NodeProcesses {
   /// A base port for `eraft admin new` whose ports for three nodes are free.
   static func basePort() throws -> UInt16 {
     for base in try FreePorts.choose(200) where (10...32).allSatisfy({ FreePorts.isFree(base + $0) }) { return base }
-    throw NodeRefusal.network("no row of free ports")
+    throw NodeStartError.network("no row of free ports")
   }
 
   /// The keys in a backup.

@@ -55,7 +55,7 @@ struct SweepOutputTests {
 
   @Test("A fleet that no system of the sweep has is still an error")
   func fleetWithoutSystem() {
-    #expect(throws: SpecRefusal.self) {
+    #expect(throws: SpecError.self) {
       try SpecLoader.parseSweep(Self.spec + "fleet: {observers: {us-east-1: 1}}\nsweep: {system: [raft, multi-raft]}")
     }
   }

@@ -6,7 +6,7 @@ import RaftSystem
 
 /// A listen address that the machine does not have, or whose name does not resolve.
 ///
-/// Unlike a ``NodeRefusal`` it can be transient: at boot, DHCP, a VPN or DNS may come up after the node.
+/// Unlike a ``NodeStartError`` it can be transient: at boot, DHCP, a VPN or DNS may come up after the node.
 package struct AddressUnavailable: Error, Sendable, CustomStringConvertible {
   package var address: NetworkAddress
   /// What the system reported.

@@ -12,7 +12,7 @@ package struct KeyValueService: ReplicatedService {
 
   package init() {}
 
-  package func setup(for configuration: NodeConfiguration, mayUseDisk: Bool) throws(NodeRefusal) -> StoreSetup {
+  package func setup(for configuration: NodeConfiguration, mayUseDisk: Bool) throws(NodeStartError) -> StoreSetup {
     var setup = StoreSetup.standard
     guard mayUseDisk else { return setup }
     do throws(StateFailure) {

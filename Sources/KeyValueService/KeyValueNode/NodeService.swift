@@ -28,7 +28,7 @@ package struct NodeService: Sendable {
     self.started = started
   }
 
-  /// Runs the node; throws ``NodeRefusal`` when it cannot start or its directory is rejected,
+  /// Runs the node; throws ``NodeStartError`` when it cannot start or its directory is rejected,
   /// ``AddressUnavailable`` when it cannot start yet, and ``NodeFailure`` when it stopped by itself.
   package func run() async throws {
     // Trapped before the node listens: a notice may come while the log is still being read.
@@ -55,7 +55,8 @@ package struct NodeService: Sendable {
     switch end {
     case .asked: break
     case .failed(let reason): throw NodeFailure(reason: reason)
-    case .rejected(let reason): throw NodeRefusal.configuration("the data directory is permanently rejected: \(reason)")
+    case .rejected(let reason):
+      throw NodeStartError.configuration("the data directory is permanently rejected: \(reason)")
     }
   }
 }

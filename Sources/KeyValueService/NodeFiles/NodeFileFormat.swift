@@ -14,7 +14,7 @@ extension NodeFileFormat {
   /// Reads the configuration in a file; relative paths are resolved against the file's directory.
   ///
   /// Throws all errors, one line each.
-  package static func load(path: String) throws(SpecRefusal) -> NodeConfiguration {
+  package static func load(path: String) throws(SpecError) -> NodeConfiguration {
     let file = try SpecFile(path: path)
     var configuration = try parse(file)
     let folder = URL(fileURLWithPath: path).deletingLastPathComponent()
@@ -31,7 +31,7 @@ extension NodeFileFormat {
   }
 
   /// Reads the configuration in `text`, which errors refer to as `source`.
-  package static func parse(_ text: String, source: String = "node.yaml") throws(SpecRefusal) -> NodeConfiguration {
+  package static func parse(_ text: String, source: String = "node.yaml") throws(SpecError) -> NodeConfiguration {
     try parse(SpecFile(text: text, source: source))
   }
 
@@ -43,7 +43,7 @@ extension NodeFileFormat {
   /// The documentation of every key.
   package static var keys: [SpecKey] { NodeKeys.section(adding: extraFields).keys(defaults: NodeConfiguration()) }
 
-  private static func parse(_ file: SpecFile) throws(SpecRefusal) -> NodeConfiguration {
+  private static func parse(_ file: SpecFile) throws(SpecError) -> NodeConfiguration {
     let reading = file.reading()
     var configuration = NodeConfiguration()
     if let root = SpecDocument.root(of: file.bytes, reading) {
@@ -51,7 +51,7 @@ extension NodeFileFormat {
         check(configuration, reading)
       }
     }
-    guard !reading.hasErrors else { throw SpecRefusal(problems: reading.sortedProblems) }
+    guard !reading.hasErrors else { throw SpecError(problems: reading.sortedProblems) }
     return configuration
   }
 

@@ -10,7 +10,7 @@ package struct StoppedStorage<Files: FileSystem>: Sendable {
   package let recovered: RecoveredStorage
   private let lock: Files.File
 
-  /// Reads a storage; throws ``StorageError/locked(path:)`` when its member runs, and a ``StorageRefusal`` when a start
+  /// Reads a storage; throws ``StorageError/locked(path:)`` when its member runs, and a ``StorageOpenError`` when a start
   /// would be refused.
   package init(in files: inout Files) throws(StorageError) {
     // Before the lock, which would make a file in a directory that is no storage.

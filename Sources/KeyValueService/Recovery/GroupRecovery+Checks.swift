@@ -6,7 +6,7 @@ import RaftWire
 /// The preconditions of a recovery.
 extension GroupRecovery {
   /// What the files say, which must be of one group and of different nodes.
-  static func oneGroup(_ files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal)
+  static func oneGroup(_ files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryError)
     -> [NodeConfiguration]
   {
     var configurations: [NodeConfiguration] = []
@@ -26,7 +26,7 @@ extension GroupRecovery {
   }
 
   /// A group with a majority needs no recovery, and would be split by one.
-  static func expectNoMajority(_ configuration: Configuration?, _ answers: [NodeStatus]) throws(GroupRecoveryRefusal) {
+  static func expectNoMajority(_ configuration: Configuration?, _ answers: [NodeStatus]) throws(GroupRecoveryError) {
     let answering = Set(answers.map { UInt64($0.node.node.rawValue) })
     guard let configuration, !configuration.voters.isEmpty,
       let table = QuorumTable(
@@ -42,7 +42,7 @@ extension GroupRecovery {
   }
 
   /// Throws if a member is still running: it may have entries that no survivor has, and would stay in the old group.
-  static func expectNoMember(of former: Configuration, in answers: [NodeStatus]) throws(GroupRecoveryRefusal) {
+  static func expectNoMember(of former: Configuration, in answers: [NodeStatus]) throws(GroupRecoveryError) {
     let running = answers.filter { status in
       let node = status.node.node
       return [former, status.configuration].contains { configuration in
@@ -61,7 +61,7 @@ extension GroupRecovery {
   /// The other members with storage whose files are in the survivors' folders. None may be running or have a newer log.
   static func leftOut(
     beside files: [String], of cluster: ClusterID, _ best: Survivor, format: any NodeFileFormat.Type
-  ) throws(GroupRecoveryRefusal) -> ExcludedMembers {
+  ) throws(GroupRecoveryError) -> ExcludedMembers {
     var found = ExcludedMembers()
     for (file, configuration) in Survivor.filesBeside(files, format: format)
     where configuration.cluster == cluster && configuration.role.isMember {
@@ -69,7 +69,7 @@ extension GroupRecovery {
         continue
       }
       let survivor: Survivor
-      do throws(GroupRecoveryRefusal) {
+      do throws(GroupRecoveryError) {
         survivor = try Survivor(file: file, format: format)
       } catch {
         if case .running = error { throw error }

@@ -31,8 +31,8 @@ package struct GroupRecovery: Sendable {
   /// Plans a recovery and changes nothing. `files` are those of the survivors' nodes, `answers` the statuses of running nodes.
   /// `format` must know every key in the files, because they are rewritten.
   ///
-  /// Throws ``GroupRecoveryRefusal`` when it would do harm.
-  package init(files: [String], answers: [NodeStatus], format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal) {
+  /// Throws ``GroupRecoveryError`` when it would do harm.
+  package init(files: [String], answers: [NodeStatus], format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
     self.format = format
     let configurations = try GroupRecovery.oneGroup(files, format: format)
     for status in answers { try GroupRecovery.expectNoMajority(status.configuration, answers) }
@@ -41,7 +41,7 @@ package struct GroupRecovery: Sendable {
     survivors.sort { $0.node < $1.node }
     let best = survivors.max { $0.last < $1.last }!
     let state: FrozenState?
-    do throws(ServerRefusal) {
+    do throws(ServerStartError) {
       state = try FrozenState.replaying(best.storage.recovered, of: best.node)
     } catch {
       throw .refused("node \(best.node.rawValue) could not start from its disk: \(error)")
@@ -63,8 +63,8 @@ package struct GroupRecovery: Sendable {
   /// Makes the new group. Whatever happens on the way, each survivor's node has its old file or its new one, and the
   /// storage that the file names is whole.
   ///
-  /// Throws ``GroupRecoveryRefusal`` when a disk fails.
-  package func carryOut() throws(GroupRecoveryRefusal) {
+  /// Throws ``GroupRecoveryError`` when a disk fails.
+  package func carryOut() throws(GroupRecoveryError) {
     // In memory, where it fails by the state alone.
     guard let save = try? state.encoded() else {
       throw .refused("the state of node \(best.node.rawValue) cannot be read")

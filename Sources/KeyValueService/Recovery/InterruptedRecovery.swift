@@ -15,8 +15,8 @@ package struct InterruptedRecovery: Sendable {
 
   /// Looks for one at the files of nodes; nil when there is none.
   ///
-  /// Throws ``GroupRecoveryRefusal`` when a directory cannot be read.
-  package init?(at files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal) {
+  /// Throws ``GroupRecoveryError`` when a directory cannot be read.
+  package init?(at files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
     let settled =
       (files.compactMap { try? format.load(path: $0) }
       + Survivor.filesBeside(files, format: format).map(\.configuration))
@@ -40,8 +40,8 @@ package struct InterruptedRecovery: Sendable {
 
   /// Gives the nodes that still have their old files the new ones.
   ///
-  /// Throws ``GroupRecoveryRefusal`` when a disk fails.
-  package func finish() throws(GroupRecoveryRefusal) {
+  /// Throws ``GroupRecoveryError`` when a disk fails.
+  package func finish() throws(GroupRecoveryError) {
     for (file, replacement) in zip(files, replacements) {
       do throws(StorageError) {
         var folder = try DiskFiles(existing: InterruptedRecovery.folder(of: file))
@@ -52,7 +52,7 @@ package struct InterruptedRecovery: Sendable {
     }
   }
 
-  private static func waiting(for file: String) throws(GroupRecoveryRefusal) -> [FileReplacement] {
+  private static func waiting(for file: String) throws(GroupRecoveryError) -> [FileReplacement] {
     do throws(StorageError) {
       var files = try DiskFiles(existing: folder(of: file))
       return try FileReplacement.waiting(for: URL(fileURLWithPath: file).lastPathComponent, in: &files)

@@ -16,7 +16,7 @@ package struct Survivor: Sendable {
   let storage: StoppedStorage<DiskFiles>
 
   /// Reads a member's file and its disk; throws why that cannot be.
-  package init(file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal) {
+  package init(file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
     self.file = file
     let configuration = try Survivor.configuration(in: file, format: format)
     do {
@@ -55,10 +55,10 @@ package struct Survivor: Sendable {
   package var term: Term { storage.recovered.state.hardState.term }
 
   /// The configuration in a node's file.
-  package static func configuration(in file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryRefusal)
+  package static func configuration(in file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryError)
     -> NodeConfiguration
   {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       return try format.load(path: file)
     } catch {
       throw .unusable(error.problems.map(\.description).joined(separator: "\n"))
@@ -80,7 +80,7 @@ package struct Survivor: Sendable {
 }
 
 /// Why a group is not recovered.
-package enum GroupRecoveryRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum GroupRecoveryError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The input is invalid.
   case unusable(String)
   /// It would do harm, or need not be.

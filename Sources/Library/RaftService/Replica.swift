@@ -83,7 +83,7 @@ public final class Replica<Machine: StateMachine>: Service {
   private func start() async throws(ReplicaError) -> RunningNode {
     let settings = try configuration.nodeConfiguration()
     let node: RunningNode
-    do throws(NodeRefusal) {
+    do throws(NodeStartError) {
       let startup = try NodeStartup(
         MachineService(machine: machine), settings, creates: configuration.isFirstStart, files: configuration.files)
       (startup.transport, startup.observer) = (configuration.transport, listeners)

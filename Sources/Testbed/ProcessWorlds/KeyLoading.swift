@@ -56,12 +56,12 @@ final class KeyLoading {
         case .filled(let count):
           progress(count)
           deadline = MonotonicClock.now + Self.timeout
-        case .failed(let reason): throw RunRefusal("the keys could not be written: \(reason)")
+        case .failed(let reason): throw RunError("the keys could not be written: \(reason)")
         case .done: return
         case .command, .operation, .traffic, .told, .stalled, nil: break
         }
       }
-      if load.output == nil { throw RunRefusal("the key loader exited early") }
+      if load.output == nil { throw RunError("the key loader exited early") }
       try listen(until: deadline, "no more keys were written", unless: isInterrupted)
     }
   }
@@ -93,19 +93,19 @@ final class KeyLoading {
 
   /// Takes what the members say, and rests a little.
   private func listen(until deadline: Instant, _ failure: String, unless isInterrupted: () -> Bool) throws {
-    if isInterrupted() { throw RunRefusal("interrupted before the run began") }
-    if MonotonicClock.now > deadline { throw RunRefusal("\(failure) within \(Self.timeout)") }
+    if isInterrupted() { throw RunError("interrupted before the run began") }
+    if MonotonicClock.now > deadline { throw RunError("\(failure) within \(Self.timeout)") }
     for (place, member) in members.enumerated() {
       for line in member.takeLines() {
         switch NodeReport(line: line) {
         case .up: upCount += 1
         case .ready: readyCount += 1
         case .sample(let sample): samples[place] = sample
-        case .failed(let reason): throw RunRefusal("a member failed while keys were written: \(reason)")
+        case .failed(let reason): throw RunError("a member failed while keys were written: \(reason)")
         default: break
         }
       }
-      if member.output == nil { throw RunRefusal("a member ended while keys were written") }
+      if member.output == nil { throw RunError("a member ended while keys were written") }
     }
     usleep(2_000)
   }

@@ -18,7 +18,7 @@ package enum LoadProcess {
   package static func run(_ spec: ExperimentSpec, site: String, configuration: NodeConfiguration) async throws {
     let plan = try RunPlan(spec)
     guard let here = spec.siteID(of: site), var clients = try plan.clients().first(where: { $0.site == here }) else {
-      throw RunRefusal("the spec has no clients at \(site)")
+      throw RunError("the spec has no clients at \(site)")
     }
     route(&clients, plan, configuration)
     // The key loader used these client IDs, each for at most one command per key.

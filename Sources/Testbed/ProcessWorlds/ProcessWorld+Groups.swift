@@ -41,10 +41,10 @@ extension ProcessWorld {
   }
 
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
-    throws(RunRefusal) -> GroupID
+    throws(RunError) -> GroupID
   {
-    guard move == nil else { throw RunRefusal(SkipReason.changePending.rawValue) }
-    guard let group = makeGroup(on: type) else { throw RunRefusal("no machine could be added") }
+    guard move == nil else { throw RunError(SkipReason.changePending.rawValue) }
+    guard let group = makeGroup(on: type) else { throw RunError("no machine could be added") }
     let new = memberGroups[group.place]
     merger.follow(new.configuration, network: network, decidedBy: decidedBy)
     merger.set(group, isThere: true, reason: reason, at: now)
@@ -57,9 +57,9 @@ extension ProcessWorld {
     return group
   }
 
-  func removeGroup(_ group: GroupID) throws(RunRefusal) {
+  func removeGroup(_ group: GroupID) throws(RunError) {
     guard move == nil, group != .first, let next = merger.router.removing(group) else {
-      throw RunRefusal(SkipReason.changePending.rawValue)
+      throw RunError(SkipReason.changePending.rawValue)
     }
     move(.removed(group), to: next)
   }

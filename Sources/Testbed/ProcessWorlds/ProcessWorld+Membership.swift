@@ -43,13 +43,13 @@ extension ProcessWorld {
     }
   }
 
-  func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID {
+  func launch(_ request: NodeRequest) throws(RunError) -> NodeID {
     let role: StartRole = request.role == .secretary ? .secretary : request.role == .observer ? .observer : .learner
     // Members that the spec names have their addresses from the start.
     let planned = nodes.first { $0.name == request.name && !$0.wasStarted }?.id
     let name = request.name ?? nextName(at: request.site)
     guard let id = planned ?? addNode(name, at: request.site, role, on: request.type, in: request.group) else {
-      throw RunRefusal("no machine could be added")
+      throw RunError("no machine could be added")
     }
     try startNewNode(id)
     return id
@@ -83,10 +83,10 @@ extension ProcessWorld {
   }
 
   /// Starts a node for the first time.
-  func startNewNode(_ node: NodeID) throws(RunRefusal) {
+  func startNewNode(_ node: NodeID) throws(RunError) {
     do { try start(node, waits: origin == nil) } catch {
       failures.append("\(nodes[node.slot].name): \(error)")
-      throw RunRefusal("\(error)")
+      throw RunError("\(error)")
     }
   }
 

@@ -37,10 +37,10 @@ extension ProcessWorld {
       && loads.allSatisfy { merger.isUp($0.site) })
     {
       pump(for: .milliseconds(20))
-      if let failure = failures.first { throw RunRefusal(failure) }
-      if isInterrupted() { throw RunRefusal("interrupted before the run began") }
+      if let failure = failures.first { throw RunError(failure) }
+      if isInterrupted() { throw RunError("interrupted before the run began") }
       if MonotonicClock.now > deadline {
-        throw RunRefusal("the processes did not start within \(Self.timeout)")
+        throw RunError("the processes did not start within \(Self.timeout)")
       }
     }
     let start = MonotonicClock.now

@@ -143,7 +143,7 @@ final class ProcessWorld: WorldBackend {
   }
 
   func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws {
-    if let failure = failures.first { throw RunRefusal(failure) }
+    if let failure = failures.first { throw RunError(failure) }
     try directory.write(StoredSpec(plan.spec))
     try loadKeys(isInterrupted, progress)
     try startProcesses(isInterrupted, launchFleet: launchFleet)

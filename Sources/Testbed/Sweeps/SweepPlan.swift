@@ -61,9 +61,9 @@ package struct SweepPlan: Hashable, Sendable {
     }
   }
 
-  /// Loads a spec and checks that it can be swept. Throws ``SweepRefusal`` or a `SpecRefusal`.
+  /// Loads a spec and checks that it can be swept. Throws ``SweepError`` or a `SpecError`.
   package static func load(spec path: String, overrides: [String], seed: UInt64?) throws -> LoadedSweep {
-    func invalid(_ problem: String) -> SweepRefusal { SweepRefusal("\(path): \(problem)", isAboutSpec: true) }
+    func invalid(_ problem: String) -> SweepError { SweepError("\(path): \(problem)", isAboutSpec: true) }
     guard let loaded = try SpecLoader.loadSweep(path: path, overrides: overrides, seed: seed) else {
       throw invalid("sweep: found nothing, expected a mapping such as {seed: 1..5}; for one run use eraft run")
     }
@@ -147,7 +147,7 @@ package struct SweepPlan: Hashable, Sendable {
   /// Throws if another build wrote the plan.
   package func refuseOtherProgram(in directory: String) throws {
     guard program != (try Self.ownProgram.get()) else { return }
-    throw SweepRefusal(
+    throw SweepError(
       "\(directory)/\(Self.fileName): found the plan of another build of eraft, expected one of this; eraft sweep SPEC --plan \(ShellWord.quoted(directory)) rewrites it"
     )
   }
@@ -195,13 +195,13 @@ package struct SweepPlan: Hashable, Sendable {
     do {
       bytes = Array(try Data(contentsOf: URL(fileURLWithPath: path)))
     } catch {
-      throw SweepRefusal(
+      throw SweepError(
         "\(path): found no plan, expected one that eraft sweep SPEC --plan \(ShellWord.quoted(directory)) wrote")
     }
     do {
       try self.init(json: bytes[...])
     } catch {
-      throw SweepRefusal("\(path): \(error)")
+      throw SweepError("\(path): \(error)")
     }
   }
 
@@ -233,7 +233,7 @@ package struct SweepPlan: Hashable, Sendable {
 }
 
 /// Why a sweep cannot be planned or executed, in one line.
-package struct SweepRefusal: Error, CustomStringConvertible {
+package struct SweepError: Error, CustomStringConvertible {
   package let description: String
   /// Whether the message starts with the path of the spec, like other spec errors.
   package let isAboutSpec: Bool

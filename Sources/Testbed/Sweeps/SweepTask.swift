@@ -66,7 +66,7 @@ package struct SweepTask: Hashable, Sendable {
     } catch {
       // Another process may have completed the task and removed the temporary directory.
       if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
-      let reason = (error as? SpecRefusal).map { $0.problems.map(\.description).joined(separator: "; ") }
+      let reason = (error as? SpecError).map { $0.problems.map(\.description).joined(separator: "; ") }
       let text = reason ?? ErrorText.message(error)
       try? Data("\(identity(in: plan))\n\(text)\n".utf8)
         .write(to: URL(fileURLWithPath: reasonPath(in: directory)), options: .atomic)

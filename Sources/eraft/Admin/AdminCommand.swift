@@ -41,7 +41,7 @@ struct AdminOptions: ParsableArguments {
       let configuration = try NodeFile.load(path: config)
       try configuration.checkIsolation()
       return try AdministeredGroup(configuration, file: config)
-    } catch let refusal as SpecRefusal {
+    } catch let refusal as SpecError {
       try CommandOutcome(errors: refusal.problems.map(\.description), code: .unusable).deliver()
     } catch {
       try CommandOutcome(errors: ["\(config): \(ErrorText.message(error))"], code: .unusable).deliver()

@@ -44,7 +44,8 @@ struct BackupCommand: GroupCommand {
         sink.abandon()
         switch error {
         case let error as StorageError: throw CommandProblem(text: "\(file): \(error)")
-        case let refusal as AdminRefusal: reasons.append("node \(source.node.rawValue): \(ErrorText.message(refusal))")
+        case let refusal as AdminRejection:
+          reasons.append("node \(source.node.rawValue): \(ErrorText.message(refusal))")
         default: reasons.append("node \(source.node.rawValue): \(error)")
         }
       }

@@ -62,7 +62,7 @@ struct NewNodeCommand: GroupCommand {
       return try write(settings(from: group.configuration, roster))
     } catch let problem as CommandProblem {
       throw problem
-    } catch let refusal as SpecRefusal {
+    } catch let refusal as SpecError {
       return CommandOutcome(errors: refusal.problems.map(\.description), code: .unusable)
     } catch {
       throw invalid(ErrorText.message(error))

@@ -38,7 +38,7 @@ struct RecoverCommand: AsyncParsableCommand {
       try agree(to: Render.plan(recovery))
       try recovery.carryOut()
       try CommandOutcome(output: [Render.nextSteps(cluster: recovery.cluster)]).deliver()
-    } catch let refusal as GroupRecoveryRefusal {
+    } catch let refusal as GroupRecoveryError {
       let code: ExitCode = if case .unusable = refusal { .unusable } else { .violation }
       try CommandOutcome(errors: ["eraft: \(refusal)"], code: code).deliver()
     } catch let problem as CommandProblem {
@@ -64,7 +64,7 @@ struct RecoverCommand: AsyncParsableCommand {
       let group: AdministeredGroup
       do {
         group = try AdministeredGroup(Survivor.configuration(in: file, format: NodeFile.self), file: file)
-      } catch let refusal as GroupRecoveryRefusal {
+      } catch let refusal as GroupRecoveryError {
         throw refusal
       } catch {
         throw CommandProblem(text: "\(file): cannot query the other nodes: \(error)", code: .unusable)

@@ -72,9 +72,9 @@ struct CertsCommand: ParsableCommand {
       return CommandOutcome(output: ["\(nodes.count + 2) certificates, valid for \(days) days: \(out)"])
     } catch let problem as CommandProblem {
       return CommandOutcome(errors: [problem.text], code: .unusable)
-    } catch let refusal as SpecRefusal {
+    } catch let refusal as SpecError {
       return CommandOutcome(errors: refusal.problems.map { "\($0)" }, code: .unusable)
-    } catch let refusal as CertificateRefusal {
+    } catch let refusal as CertificateError {
       return CommandOutcome(errors: ["\(refusal)"], code: .unusable)
     } catch {
       return CommandOutcome(errors: ["\(out): \(ErrorText.reason(error))"], code: .unusable)

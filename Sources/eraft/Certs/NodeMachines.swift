@@ -9,7 +9,7 @@ struct NodeMachines {
 
   /// Reads the files.
   ///
-  /// Throws ``SpecRefusal`` for the first invalid file.
+  /// Throws ``SpecError`` for the first invalid file.
   init(files paths: [String]) throws {
     files = try paths.map { ($0, try NodeFile.load(path: $0)) }
   }

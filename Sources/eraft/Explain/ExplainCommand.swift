@@ -92,7 +92,7 @@ struct ExplainCommand: ParsableCommand {
         }
       }
       return outcome
-    } catch let refusal as SpecRefusal {
+    } catch let refusal as SpecError {
       return CommandOutcome(errors: refusal.problems.map(\.description), code: .unusable)
     } catch {
       return CommandOutcome(
@@ -104,7 +104,7 @@ struct ExplainCommand: ParsableCommand {
     -> [Explanation]
   {
     if FileManager.default.fileExists(atPath: "\(directory)/\(SweepPlan.fileName)") {
-      throw RunRefusal("it is a sweep; name one of the run directories in it")
+      throw RunError("it is a sweep; name one of the run directories in it")
     }
     let manifest = try Manifest(directory: directory)
     var spec = try replayableSpec(of: manifest)
@@ -122,11 +122,11 @@ struct ExplainCommand: ParsableCommand {
 
   private func replayableSpec(of manifest: Manifest) throws -> ExperimentSpec {
     guard manifest.world == WorldKind.simulated.rawValue else {
-      throw RunRefusal("it ran in world: \(manifest.world), and only simulated runs can be replayed")
+      throw RunError("it ran in world: \(manifest.world), and only simulated runs can be replayed")
     }
     guard anyBuild || (manifest.version == Version.current && manifest.host.build == HostFacts.current.build) else {
       func name(_ version: String, _ host: HostFacts) -> String { "\(version), build \(host.build ?? "unknown")" }
-      throw RunRefusal(
+      throw RunError(
         "another binary made it (\(name(manifest.version, manifest.host)); this is \(name(Version.current, .current))). "
           + "Use that binary, repeat the run, or try --any-build")
     }
@@ -136,7 +136,7 @@ struct ExplainCommand: ParsableCommand {
     // A run directory may be untrusted, so its spec starts no program unasked.
     if case .external(let command, _, _) = spec.policy.choice, !runPolicy {
       let words = command.map { ShellWord.quoted($0) }.joined(separator: " ")
-      throw RunRefusal("a replay would start its policy (\(words)); allow that with --run-policy")
+      throw RunError("a replay would start its policy (\(words)); allow that with --run-policy")
     }
     return spec
   }
@@ -159,7 +159,7 @@ struct ExplainCommand: ParsableCommand {
     guard let analysis else { return outcome.errors.append("\(Analysis.refusal); no sequence diagram was drawn") }
     let arguments = ["explanation"] + figures.arguments + ["--", directory, path]
     let drawn = try ChildProcess.run(analysis.command + arguments, leadsGroup: false)
-    guard drawn.end == .exit(code: 0) else { throw RunRefusal("no sequence diagram: \(Render.trimmed(drawn.errors))") }
+    guard drawn.end == .exit(code: 0) else { throw RunError("no sequence diagram: \(Render.trimmed(drawn.errors))") }
     outcome.output.append("diagram: \(path)/sequence.png")
   }
 }

@@ -23,7 +23,7 @@ final class KeyFill: Sendable {
   /// Runs the clients that write the keys; whether all keys exist.
   func run(
     _ clients: SiteClients, by generator: LoadGenerator, _ interruption: Interruption
-  ) async throws(NodeRefusal) -> Bool {
+  ) async throws(NodeStartError) -> Bool {
     let began = MonotonicClock.now
     var watch: Task<Void, Never>?
     defer { watch?.cancel() }

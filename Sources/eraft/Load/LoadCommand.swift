@@ -107,7 +107,7 @@ struct LoadCommand: AsyncParsableCommand {
       clients.continueSessions(above: Self.sequenceNow)
       clients.setReaders(node.nodes.filter { $0.role == .observer && $0.site == site }.map(\.node))
       try await drive(clients, by: generator, spec, interruption).deliver()
-    } catch let refusal as NodeRefusal {
+    } catch let refusal as NodeStartError {
       try CommandOutcome(errors: ["eraft: \(refusal)"], code: .unusable).deliver()
     }
   }

@@ -70,7 +70,7 @@ struct NodeCommand: AsyncParsableCommand {
     #endif
     do {
       try await service.run()
-    } catch let refusal as NodeRefusal {
+    } catch let refusal as NodeStartError {
       try CommandOutcome(errors: ["\(config): \(refusal)"], code: .unusable).deliver()
     } catch {
       try CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .violation).deliver()

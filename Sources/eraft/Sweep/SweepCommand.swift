@@ -138,7 +138,7 @@ struct SweepCommand: ParsableCommand {
         sweep = try SweepPlan(directory: directory)
       }
       if let task, task.numbers.upperBound > sweep.tasks.count {
-        throw SweepRefusal("--task: found \(task.numbers.upperBound), expected at most \(sweep.tasks.count)")
+        throw SweepError("--task: found \(task.numbers.upperBound), expected at most \(sweep.tasks.count)")
       }
       let selected = task?.indices ?? sweep.tasks.indices
       let file = progressFile.map { ProgressFile(path: $0, total: Double(selected.count), unit: .runs, out: directory) }
@@ -165,9 +165,9 @@ struct SweepCommand: ParsableCommand {
         }
       outcome.errors = warnings + outcome.errors
       return outcome
-    } catch let error as SpecRefusal {
+    } catch let error as SpecError {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
-    } catch let error as SweepRefusal {
+    } catch let error as SweepError {
       return CommandOutcome(errors: warnings + [error.isAboutSpec ? "\(error)" : "eraft: \(error)"], code: .unusable)
     } catch {
       return CommandOutcome(errors: warnings + ["eraft: \(ErrorText.message(error))"], code: .violation)

@@ -29,7 +29,7 @@ struct NodeFileTests {
 
   private func refusal(_ replacing: String, _ with: String) -> String {
     #expect(file.contains(replacing))
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       _ = try NodeFile.parse(file.replacing(replacing, with: with))
       return "nothing was refused"
     } catch {
@@ -102,7 +102,7 @@ struct NodeFileTests {
     #expect(try metadata("http://169.254.169.254") == NetworkAddress(host: "169.254.169.254", port: 80))
     #expect(try metadata("http://127.0.0.1:1338/") == NetworkAddress(host: "127.0.0.1", port: 1_338))
     for text in ["https://x", "ftp", "http://169.254.169.254/latest", "http://"] {
-      #expect(throws: SpecRefusal.self) { try metadata(text) }
+      #expect(throws: SpecError.self) { try metadata(text) }
     }
   }
 
@@ -114,7 +114,7 @@ struct NodeFileTests {
     #expect(try source("cloud: gcp")?.cloud == .gcp)
     #expect(try source("cloud: azure, acknowledge: true")?.acknowledges == true)
     for text in ["cloud: moon", "acknowledge: true", "cloud: gcp, acknowledge: true"] {
-      #expect(throws: SpecRefusal.self) { try source(text) }
+      #expect(throws: SpecError.self) { try source(text) }
     }
   }
 

@@ -44,11 +44,11 @@ struct NodeFilesTests {
   @Test("Files of two groups, of one node twice, and none at all are refused")
   func refused() throws {
     try withFiles([(1, 7), (2, 8)]) { files in
-      #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }
+      #expect(throws: GroupRecoveryError.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }
     }
     try withFiles([(1, 7), (1, 7)]) { files in
-      #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }
+      #expect(throws: GroupRecoveryError.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }
     }
-    #expect(throws: GroupRecoveryRefusal.self) { try GroupRecovery.oneGroup([], format: NodeFile.self) }
+    #expect(throws: GroupRecoveryError.self) { try GroupRecovery.oneGroup([], format: NodeFile.self) }
   }
 }

@@ -47,7 +47,7 @@
       #expect {
         try ServerGroup(1, settings: settings, in: nil)
       } throws: { error in
-        guard case ServerRefusal.storeFailed = error else { return false }
+        guard case ServerStartError.storeFailed = error else { return false }
         return "\(error)".hasPrefix("the keys cannot be kept: RocksDB in \(directory)/keys-")
       }
     }

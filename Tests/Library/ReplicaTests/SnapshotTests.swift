@@ -192,8 +192,8 @@ import Testing
         random: RandomSource(seed: 1), incarnation: 2, now: .zero)
     }
     #expect(try start(bytes).store.digest == store.digest)
-    #expect(throws: ServerRefusal.snapshotMissing(last: LogIndex(30))) { try start(nil) }
+    #expect(throws: ServerStartError.snapshotMissing(last: LogIndex(30))) { try start(nil) }
     bytes[bytes.count / 2] ^= 4
-    #expect(throws: ServerRefusal.self) { try start(bytes) }
+    #expect(throws: ServerStartError.self) { try start(bytes) }
   }
 }

@@ -106,7 +106,7 @@ import Testing
     let end = try await #require(group.nodes[third]).waitForEnd()
     #expect(end.failure?.contains("under a new node ID") == true)
     await group.stop(third)
-    let refusal = await #expect(throws: NodeRefusal.self) { try await group.start(third, .voter, creates: true) }
+    let refusal = await #expect(throws: NodeStartError.self) { try await group.start(third, .voter, creates: true) }
     #expect(refusal?.description.contains("permanently rejected") == true)
     let administered = try group.administered(by: first)
     #expect(try await administered.remove(third).configuration.members == [first, second])

@@ -18,8 +18,8 @@ struct CertificateTests {
     }
     for name in ["node-1.eraft", "localhost", "machine-1.example"] { try verify("-verify_hostname", name) }
     for address in ["127.0.0.1", "::1", "10.0.0.7", "fd00::7"] { try verify("-verify_ip", address) }
-    #expect(throws: CertificateRefusal.self) { try verify("-verify_hostname", "node-2.eraft") }
-    #expect(throws: CertificateRefusal.self) { try verify("-verify_ip", "10.0.0.8") }
+    #expect(throws: CertificateError.self) { try verify("-verify_hostname", "node-2.eraft") }
+    #expect(throws: CertificateError.self) { try verify("-verify_ip", "10.0.0.8") }
   }
 
   @Test(.enabled(if: Python.isThere, "there is no python3")) func pythonTakesThem() throws {
@@ -41,7 +41,7 @@ struct CertificateTests {
   @Test(arguments: ["node-2.eraft", "admin.eraft", "ADMIN.eraft.", "a b", "a\nDNS.9 = admin.eraft", ""])
   func noHostGivesACertificateAnothersName(host: String) throws {
     let issuer = try CertificateAuthority(days: 1)
-    #expect(throws: CertificateRefusal.host(host, of: "node-1")) { try issuer.make("node-1", reachedAt: [host]) }
+    #expect(throws: CertificateError.host(host, of: "node-1")) { try issuer.make("node-1", reachedAt: [host]) }
   }
 
   @Test func aHostMayHaveTheNameOfItsOwnNode() throws {

@@ -79,7 +79,7 @@ import Testing
     await copy.stop()
     // One more start would have outgrown the count that the peers remember.
     for _ in 0..<2 {
-      let refusal = await #expect(throws: NodeRefusal.self) { try await start(old) }
+      let refusal = await #expect(throws: NodeStartError.self) { try await start(old) }
       #expect(refusal?.description.contains("permanently rejected") == true)
       #expect(refusal?.description.contains("data directory is an old copy") == true)
     }

@@ -80,7 +80,7 @@ import Testing
     await #expect {
       try await RunningNode.start(forged, log: Logger(label: "forged"))
     } throws: { error in
-      guard case NodeRefusal.storage(.refused(.identityMismatch)) = error else { return false }
+      guard case NodeStartError.storage(.refused(.identityMismatch)) = error else { return false }
       return true
     }
     await group.stopAll()
@@ -97,12 +97,12 @@ import Testing
     try group.removeData(of: lost)
     let files = try [behind, leader].map { try group.writeFile(of: $0) }
     #expect(
-      throws: GroupRecoveryRefusal.self, "a member with a longer log is left out",
+      throws: GroupRecoveryError.self, "a member with a longer log is left out",
       performing: { try GroupRecovery(files: [files[0]], answers: [], format: NodeFile.self) })
     let recovery = try GroupRecovery(files: files, answers: [], format: NodeFile.self)
     #expect(recovery.best.node == leader && recovery.lost == [lost])
     // While the plan exists, the nodes cannot start.
-    await #expect(throws: NodeRefusal.self) { try await group.start(behind, .voter) }
+    await #expect(throws: NodeStartError.self) { try await group.start(behind, .voter) }
     try recovery.carryOut()
     #expect(try InterruptedRecovery(at: files, format: NodeFile.self) == nil)
     for file in files { try await group.start(from: file) }
@@ -123,7 +123,7 @@ import Testing
     #expect(try client.ask("SET", "a", "1") == .status("OK"))
     let file = try group.writeFile(of: leader)
     func refusal(_ answers: [NodeStatus]) -> String {
-      do throws(GroupRecoveryRefusal) {
+      do throws(GroupRecoveryError) {
         _ = try GroupRecovery(files: [file], answers: answers, format: NodeFile.self)
         return ""
       } catch {

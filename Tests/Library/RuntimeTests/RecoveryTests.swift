@@ -107,7 +107,7 @@ import Testing
     _ = try await group.leader()
     await group.stop(NodeID(1))
     try FileManager.default.removeItem(atPath: "\(group.directory)/n1")
-    let refusal = await #expect(throws: NodeRefusal.self) { try await group.start(NodeID(1), .voter) }
+    let refusal = await #expect(throws: NodeStartError.self) { try await group.start(NodeID(1), .voter) }
     #expect(refusal?.description.contains("with a new node ID") == true)
     await group.stopAll()
   }
@@ -118,7 +118,7 @@ import Testing
     await #expect {
       try await group.start(NodeID(1), .voter)
     } throws: { error in
-      guard case NodeRefusal.storage(.locked) = error else { return false }
+      guard case NodeStartError.storage(.locked) = error else { return false }
       return true
     }
     await group.stopAll()

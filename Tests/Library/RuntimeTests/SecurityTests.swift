@@ -61,7 +61,7 @@ import Testing
   @Test func filesThatAreNoCertificatesAreRefused() throws {
     var files = TLSFiles()
     (files.certificate, files.key, files.authority) = ("/nonexistent/a.pem", "/nonexistent/a.key", "/nonexistent/b.pem")
-    #expect(throws: SecurityRefusal.self) { try TransportSecurity(files) }
+    #expect(throws: TLSFilesError.self) { try TransportSecurity(files) }
   }
 
   @Test func aCallerOfAnotherClusterIsRefused() async throws {

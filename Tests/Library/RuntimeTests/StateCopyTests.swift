@@ -80,7 +80,7 @@ import Testing
     let leader = try await group.leader()
     #expect(try RESPClient(group.clients(of: leader)).ask("SET", "a", "1") == .status("OK"))
     for node in [1, 2, 3].map({ NodeID($0) }) where node != leader { await group.stopAtOnce(node) }
-    await #expect(throws: AdminRefusal.self) { try await copy(of: leader, in: group) }
+    await #expect(throws: AdminRejection.self) { try await copy(of: leader, in: group) }
     await group.stopAll()
   }
 
@@ -88,7 +88,7 @@ import Testing
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     try await group.start(NodeID(9), .observer)
-    await #expect(throws: AdminRefusal.notInRole(.observer)) { try await copy(of: NodeID(9), in: group) }
+    await #expect(throws: AdminRejection.notInRole(.observer)) { try await copy(of: NodeID(9), in: group) }
     await group.stopAll()
   }
 }

@@ -62,7 +62,7 @@ struct TLSHandlerTests {
   }
 
   private static func refusal(of files: TLSFiles) -> String? {
-    do throws(SecurityRefusal) {
+    do throws(TLSFilesError) {
       _ = try TransportSecurity(files)
       return nil
     } catch {

@@ -13,7 +13,7 @@ import Testing
   @Test func identitiesNameTheCluster() {
     let expected = StorageIdentity(cluster: ClusterID(high: 1, low: 2), node: NodeID(3), incarnation: 4)
     let found = StorageIdentity(cluster: ClusterID(high: 1, low: 3), node: NodeID(3), incarnation: 4)
-    #expect(throws: StorageRefusal.identityMismatch(expected: expected, found: found)) {
+    #expect(throws: StorageOpenError.identityMismatch(expected: expected, found: found)) {
       try StorageIdentity.recover(expected: expected, found: found)
     }
     #expect(expected.description == "n3 of cluster 00000000000000010000000000000002 on storage 4")

@@ -324,6 +324,6 @@ import Testing
   func unregistered() throws {
     let spec = try Self.elastic("policy: {name: mine}", policies: ["mine"])
     #expect(throws: PolicyRegistry.Problem.self) { _ = try ExperimentRun(spec, directory: Self.scratchPath()).run() }
-    #expect(throws: SpecRefusal.self) { _ = try Self.elastic("policy: {name: mine}") }
+    #expect(throws: SpecError.self) { _ = try Self.elastic("policy: {name: mine}") }
   }
 }

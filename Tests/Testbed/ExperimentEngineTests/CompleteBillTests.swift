@@ -95,7 +95,7 @@ import Testing
     #expect(try size() == 10 && size("costs.disk=1025MiB") == 2 && size("costs.disk=none") == nil)
     // Three times 4.6 GiB.
     #expect(try size("workload[0].keys.count=300000") == 14)
-    #expect(throws: SpecRefusal.self) { try size("costs.disk=65537GiB") }
+    #expect(throws: SpecError.self) { try size("costs.disk=65537GiB") }
   }
 
   @Test func transferCostIsIndexedBySourceThenDestination() throws {

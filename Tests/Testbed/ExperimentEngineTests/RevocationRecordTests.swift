@@ -136,6 +136,6 @@ import Testing
       world.simulation = try Simulation.make(RunPlan(SpecLoader.parse(text).spec).setup)
       return world
     }
-    #expect(throws: RunRefusal.self) { try run.run() }
+    #expect(throws: RunError.self) { try run.run() }
   }
 }

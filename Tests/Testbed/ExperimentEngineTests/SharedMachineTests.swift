@@ -124,7 +124,7 @@ import Testing
     "group.machines={us-east-1: 2}", "group.machines={us-east-1: 19}", "group.machines={mars: 3}",
   ])
   func whatCannotWorkIsRejected(setting: String) {
-    let refusal = #expect(throws: SpecRefusal.self) { try load([setting]) }
+    let refusal = #expect(throws: SpecError.self) { try load([setting]) }
     #expect(refusal?.problems.contains { $0.description.contains("group.machines") } == true)
   }
 }

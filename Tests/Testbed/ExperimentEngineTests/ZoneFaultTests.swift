@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test(arguments: ["us-east-1c", "us-west-2b"]) func anUnknownZoneIsRejected(zone: String) {
-    #expect(throws: SpecRefusal.self) {
+    #expect(throws: SpecError.self) {
       try SpecLoader.parse(Self.text, overrides: ["faults=[{at: 3s, crash: \(zone)}]"])
     }
   }

@@ -21,7 +21,7 @@ struct FileTests {
   }
 
   private func problems(_ path: String) -> [String] {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       _ = try SpecLoader.load(path: path)
       return []
     } catch {

@@ -38,7 +38,7 @@ struct FuzzTests {
   }
 
   private func check(_ bytes: [UInt8]) {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       let loaded = try SpecLoader.parse(bytes, source: "f", overrides: [], seed: nil) { _ in
         .failure(CompanionFileError(reason: "none"))
       }

@@ -116,7 +116,7 @@ import Testing
     #expect(try SpecLoader.parse(loaded.spec.canonicalYAML).spec == loaded.spec)
     // Whatever would use the distances still needs them.
     for override in ["hosts.emulate_links=true", "world=simulated"] {
-      #expect(throws: SpecRefusal.self) { try SpecLoader.parse(text, overrides: [override]) }
+      #expect(throws: SpecError.self) { try SpecLoader.parse(text, overrides: [override]) }
     }
   }
 

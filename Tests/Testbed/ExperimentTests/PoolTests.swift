@@ -10,7 +10,7 @@ import Testing
 struct PoolTests {
   private func load(
     _ keys: String, sites: [String] = ["us-east-1", "us-west-2"]
-  ) throws(SpecRefusal) -> LoadedSpec {
+  ) throws(SpecError) -> LoadedSpec {
     try SpecLoader.parse(
       """
       name: pools
@@ -24,7 +24,7 @@ struct PoolTests {
   }
 
   private func problems(_ keys: String) -> [String] {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       return try load(keys).warnings.map { "\($0.key): \($0.message)" }
     } catch { return error.problems.map { "\($0.key): \($0.message)" } }
   }

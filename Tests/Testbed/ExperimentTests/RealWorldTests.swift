@@ -55,7 +55,7 @@ import Testing
     if text.contains("pcap") || text.contains("duplication") {
       #expect(throws: Never.self) { try SpecLoader.parse(behindASwitch) }
     } else {
-      #expect(throws: SpecRefusal.self) { try SpecLoader.parse(behindASwitch) }
+      #expect(throws: SpecError.self) { try SpecLoader.parse(behindASwitch) }
     }
   }
 }

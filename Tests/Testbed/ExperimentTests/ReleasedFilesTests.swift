@@ -21,7 +21,7 @@ import Testing
 
   @Test(arguments: specs) func specsLoad(name: String) throws {
     let path = "\(Self.folder.path)/specs/\(name)"
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       if let sweep = try SpecLoader.loadSweep(path: path) {
         #expect(sweep.warnings.map(\.key) == Self.warnedKeys[name] ?? [] && !sweep.runs.isEmpty)
       } else {

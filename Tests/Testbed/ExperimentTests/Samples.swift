@@ -29,7 +29,7 @@ enum Samples {
 
   /// What is wrong with a spec, one line each; empty when nothing is.
   static func problems(_ text: String, set overrides: [String] = []) -> [String] {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       _ = try SpecLoader.parse(text, overrides: overrides)
       return []
     } catch {

@@ -6,7 +6,7 @@ import Testing
 @Suite("Files as people save them")
 struct SavedFormsTests {
   /// A spec that reads `table` from the file that `use` names.
-  private func load(_ spec: [UInt8], _ table: [UInt8] = []) throws(SpecRefusal) -> LoadedSpec {
+  private func load(_ spec: [UInt8], _ table: [UInt8] = []) throws(SpecError) -> LoadedSpec {
     try SpecLoader.parse(spec, source: "spec.yaml", overrides: [], seed: nil) { _ in .success(table) }
   }
 
@@ -33,7 +33,7 @@ struct SavedFormsTests {
     let forms = SavedForms.table(rows)
     let expected = try load(Array(spec.utf8), forms[0].bytes)
     for form in forms {
-      do throws(SpecRefusal) {
+      do throws(SpecError) {
         let loaded = try load(Array(spec.utf8), form.bytes)
         #expect(loaded.spec == expected.spec, "\(form.name)")
         // Only a column that means nothing is worth a word.
@@ -55,7 +55,7 @@ struct SavedFormsTests {
     #expect(
       try spec(Self.trace, "timestamp,requests\n2025-01-01 10:00,60\n2025-01-01 10:01,120")
         == spec(Self.trace, "time_s,rate_per_s\n0,1\n60,2"))
-    let refusal = #expect(throws: SpecRefusal.self) {
+    let refusal = #expect(throws: SpecError.self) {
       try spec(Self.matrix.replacing(".csv", with: ".xlsx"), "PK\u{3}\u{4}")
     }
     #expect(refusal?.problems.first?.message.contains("File > Save As > CSV UTF-8") == true)
@@ -84,7 +84,7 @@ struct SavedFormsTests {
   @Test("A spec in a code page, or indented by tabs and spaces, is refused with its line")
   func refusedSpecs() {
     func problems(_ bytes: [UInt8]) -> [String] {
-      do throws(SpecRefusal) {
+      do throws(SpecError) {
         _ = try load(bytes)
         return []
       } catch { return error.problems.map(\.description) }

@@ -49,7 +49,7 @@ struct SpotTests {
     """, "none.json": #"{"SpotPriceHistory": []}"#,
   ]
 
-  private func load(_ spot: String) throws(SpecRefusal) -> ExperimentSpec {
+  private func load(_ spot: String) throws(SpecError) -> ExperimentSpec {
     try SpecLoader.parse(
       Array(Self.spec(spot).utf8), source: "spec.yaml", overrides: [], seed: nil,
       readFile: { name in
@@ -59,7 +59,7 @@ struct SpotTests {
   }
 
   private func problems(_ spot: String) -> [String] {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       _ = try load(spot)
       return []
     } catch {
@@ -219,7 +219,7 @@ struct SpotTests {
   func budgets() {
     // Three voters at a tenth of a cent a second.
     func check(_ budget: String) -> [String] {
-      do throws(SpecRefusal) {
+      do throws(SpecError) {
         _ = try SpecLoader.parse(
           """
           name: budget

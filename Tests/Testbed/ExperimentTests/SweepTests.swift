@@ -12,7 +12,7 @@ struct SweepTests {
   }
 
   private static func problems(_ lines: String, set overrides: [String] = [], seed: UInt64? = nil) -> [String] {
-    do throws(SpecRefusal) {
+    do throws(SpecError) {
       _ = try SpecLoader.parseSweep(Samples.minimal(with: lines), overrides: overrides, seed: seed)
       return []
     } catch {

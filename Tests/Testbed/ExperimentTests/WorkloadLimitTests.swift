@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Defaults and limits of workloads")
 struct WorkloadLimitTests {
-  private func load(_ phase: String) throws(SpecRefusal) -> ExperimentSpec {
+  private func load(_ phase: String) throws(SpecError) -> ExperimentSpec {
     let text = Samples.minimal.replacing("rate: 100/s", with: "{\(phase)}")
     return try SpecLoader.parse(Array(text.utf8), source: "spec.yaml", overrides: [], seed: nil) { _ in .success([]) }
       .spec
@@ -15,7 +15,7 @@ struct WorkloadLimitTests {
   func theta() throws {
     #expect(try load("rate: 1/s, keys: {theta: 0.8}").workload[0].load.keys == .zipfian(theta: 0.8))
     #expect(try load("rate: 1/s, mix: ycsb-d, keys: {theta: 0.8}").workload[0].load.keys == .latest(theta: 0.8))
-    #expect(throws: SpecRefusal.self) { try load("rate: 1/s, keys: {distribution: uniform, theta: 0.8}") }
+    #expect(throws: SpecError.self) { try load("rate: 1/s, keys: {distribution: uniform, theta: 0.8}") }
   }
 
   @Test(
@@ -25,7 +25,7 @@ struct WorkloadLimitTests {
       "trace: [[0s, 1/s], [1s, 1000/s]], scale: 20000",
     ])
   func rateLimit(phase: String) throws {
-    let refusal = #expect(throws: SpecRefusal.self) { try load(phase) }
+    let refusal = #expect(throws: SpecError.self) { try load(phase) }
     #expect(refusal?.problems.map { $0.message.hasSuffix("at most 10000000/s at all sites together") } == [true])
     _ = try load("rate: 10000000/s")
   }

@@ -67,7 +67,7 @@ import Testing
       let picked = damaged.damageAnything(&random)
       let record = try #require(picked)
       found.insert(record)
-      do throws(StorageRefusal) {
+      do throws(StorageOpenError) {
         _ = try damaged.recover()
         #expect(Bool(false), "damage to \(record) went unnoticed")
       } catch {

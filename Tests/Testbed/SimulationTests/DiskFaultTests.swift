@@ -88,7 +88,7 @@ import Testing
 
   @Test func onlyBrokenPromisesAreViolations() {
     let promised = NodeFault.acknowledgedEntriesLost(commit: LogIndex(4), last: LogIndex(2))
-    let refusal = ServerRefusal.recovery(.commitBeyondLog(commit: LogIndex(4), last: LogIndex(2)))
+    let refusal = ServerStartError.recovery(.commitBeyondLog(commit: LogIndex(4), last: LogIndex(2)))
     #expect(MachineFailure(promised).breaksPromise && MachineFailure.server(refusal).breaksPromise)
     #expect(!MachineFailure(.durableWriteFailed(after: WriteSequence(3))).breaksPromise)
     #expect(

@@ -51,7 +51,7 @@ import Testing
     let cluster = ClusterID(high: 0, low: 7)
     let expected = StorageIdentity(cluster: cluster, node: NodeID(1), incarnation: 4)
     try StorageIdentity.recover(expected: expected, found: expected)
-    #expect(throws: StorageRefusal.identityMissing(expected: expected)) {
+    #expect(throws: StorageOpenError.identityMissing(expected: expected)) {
       try StorageIdentity.recover(expected: expected, found: nil)
     }
     let others = [
@@ -60,12 +60,12 @@ import Testing
       StorageIdentity(cluster: ClusterID(high: 7, low: 0), node: NodeID(1), incarnation: 4),
     ]
     for other in others {
-      #expect(throws: StorageRefusal.identityMismatch(expected: expected, found: other)) {
+      #expect(throws: StorageOpenError.identityMismatch(expected: expected, found: other)) {
         try StorageIdentity.recover(expected: expected, found: other)
       }
     }
     #expect(
-      StorageRefusal.identityMismatch(expected: expected, found: others[0]).description
+      StorageOpenError.identityMismatch(expected: expected, found: others[0]).description
         == "the storage is that of n2 of cluster \(cluster) on storage 4, not that of n1 of cluster \(cluster) on storage 4"
     )
   }

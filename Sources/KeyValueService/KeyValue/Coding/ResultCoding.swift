@@ -82,7 +82,7 @@ extension OperationResult: StateOutput {
     case .appended: self = .appended(length: Int(try reader.signedVarint()))
     case .refused:
       let code = try reader.byte()
-      guard let refusal = Refusal(rawValue: code) else { throw .unknownKind(code) }
+      guard let refusal = Rejection(rawValue: code) else { throw .unknownKind(code) }
       self = .refused(refusal)
     case .exchanged:
       let done = try OperationResult.flag(from: &reader)

@@ -13,7 +13,7 @@ package enum OperationResult: Hashable, Sendable {
   /// The length in bytes after an `append`.
   case appended(length: Int)
   /// The operation does not apply to the value, which stays as it is.
-  case refused(Refusal)
+  case refused(Rejection)
   /// Whether an `exchange` was done, and what the key held before; nil when it was absent.
   case exchanged(Bool, old: Value?)
   /// The length in bytes that a `length` found.
@@ -30,7 +30,7 @@ package enum OperationResult: Hashable, Sendable {
   case machine([UInt8])
 
   /// Why an operation does not apply.
-  package enum Refusal: UInt8, Hashable, Sendable {
+  package enum Rejection: UInt8, Hashable, Sendable {
     /// `increment` found something that is no decimal integer of 64 bits.
     case notAnInteger = 1
     /// `increment` would leave 64 bits.

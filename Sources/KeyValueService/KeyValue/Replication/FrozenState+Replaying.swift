@@ -5,10 +5,10 @@ extension FrozenState {
   /// The state that the log of a stopped member amounts to, with all of it applied, committed or not; nil when the log is
   /// empty.
   ///
-  /// Throws ``ServerRefusal`` when the member could not start either.
+  /// Throws ``ServerStartError`` when the member could not start either.
   package static func replaying(
     _ recovered: RecoveredStorage, of member: NodeID
-  ) throws(ServerRefusal) -> FrozenState? {
+  ) throws(ServerStartError) -> FrozenState? {
     var state = recovered.state
     state.hardState.commit = state.snapshot.last.index + state.entries.count
     var settings = ServerSettings()

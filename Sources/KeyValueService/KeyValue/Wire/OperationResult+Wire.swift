@@ -94,7 +94,7 @@ extension OperationResult: WireCodable {
     case .refused:
       try reader.need(1, .result)
       let code = reader.byte()
-      guard let refusal = Refusal(rawValue: code) else {
+      guard let refusal = Rejection(rawValue: code) else {
         throw reader.error(.unknownValue(.refusal, found: UInt64(code)), back: 1)
       }
       self = .refused(refusal)

@@ -26,10 +26,10 @@ package final class AdministeredGroup: Sendable {
 
   /// Makes a group that the configuration in a file describes; `tls` names the administrator's own files.
   ///
-  /// Throws ``SecurityRefusal`` when those cannot be used.
+  /// Throws ``TLSFilesError`` when those cannot be used.
   package init(
     _ configuration: NodeConfiguration, file: String, tls: TLSFiles?, timeout: Duration = .seconds(30)
-  ) throws(SecurityRefusal) {
+  ) throws(TLSFilesError) {
     self.configuration = configuration
     self.file = file
     self.timeout = timeout
@@ -236,7 +236,7 @@ package final class AdministeredGroup: Sendable {
   }
 }
 
-extension AdminRefusal {
+extension AdminRejection {
   /// Whether a rejection is transient: this leader may accept the command later, or another one now.
   fileprivate var isForNow: Bool {
     if case .transfer(.notLeader) = self { true } else { false }

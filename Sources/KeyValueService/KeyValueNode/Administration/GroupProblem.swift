@@ -18,7 +18,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   /// The node does not respond.
   case silent(NodeID, AdministrationError)
   /// A node rejected a command, which the text names.
-  case refused(String, AdminRefusal)
+  case refused(String, AdminRejection)
   /// A node sent an unexpected reply to a command, which the text names.
   case misunderstood(String)
   /// The node is a voter already.

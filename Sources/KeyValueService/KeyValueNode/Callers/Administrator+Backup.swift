@@ -11,7 +11,7 @@ extension Administrator {
   /// Copies the state of a member, which reflects everything that ended before, and hands over its parts in order; the last
   /// entry that it reflects.
   ///
-  /// Throws ``AdministrationError`` when there is no answer, ``AdminRefusal`` when the node refuses, and whatever `take`
+  /// Throws ``AdministrationError`` when there is no answer, ``AdminRejection`` when the node refuses, and whatever `take`
   /// throws.
   package func copyState(
     of address: NetworkAddress, _ take: @escaping @Sendable (StatePart) throws -> Void

@@ -18,10 +18,10 @@ package struct Administrator: Sendable {
 
   /// Makes an administrator of a cluster; `tls` names its certificate, when the nodes want one.
   ///
-  /// Throws ``SecurityRefusal`` when the files cannot be used.
+  /// Throws ``TLSFilesError`` when the files cannot be used.
   package init(
     of cluster: ClusterID, tls: TLSFiles?, group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
-  ) throws(SecurityRefusal) {
+  ) throws(TLSFilesError) {
     self.cluster = cluster
     self.group = group
     security = try TransportSecurity.reading(tls)
@@ -29,7 +29,7 @@ package struct Administrator: Sendable {
 
   /// Creates an administrator for a plaintext cluster with its own thread, which runs in the calling thread's network
   /// namespace; ``end()`` stops it.
-  package static func inThisNamespace(of cluster: ClusterID) throws(SecurityRefusal) -> Administrator {
+  package static func inThisNamespace(of cluster: ClusterID) throws(TLSFilesError) -> Administrator {
     try Administrator(of: cluster, tls: nil, group: MultiThreadedEventLoopGroup(numberOfThreads: 1))
   }
 
@@ -121,7 +121,7 @@ package struct AdministrationError: Error, Hashable, Sendable, CustomStringConve
   /// What went wrong.
   package var reason: String
   /// What the node said, if it refused the connection.
-  package var refusal: HelloRefusal?
+  package var refusal: HandshakeRejection?
 
   package var description: String { "\(address) does not respond: \(reason)" }
 }

@@ -20,13 +20,13 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
     /// A chunk of input has been processed.
     var chunkEnd: () -> Void = {}
     /// The node rejected the handshake; the connection closes next.
-    var refused: (HelloRefusal) -> Void = { _ in }
+    var refused: (HandshakeRejection) -> Void = { _ in }
     /// The connection closed or failed to open, with the reason if it is known.
     var closed: (String?) -> Void
 
     package init(
       ready: @escaping () -> Void, frame: @escaping (Frame, _ bytes: Int) -> Void, chunkEnd: @escaping () -> Void = {},
-      refused: @escaping (HelloRefusal) -> Void = { _ in }, closed: @escaping (String?) -> Void
+      refused: @escaping (HandshakeRejection) -> Void = { _ in }, closed: @escaping (String?) -> Void
     ) {
       (self.ready, self.frame, self.chunkEnd, self.refused, self.closed) = (ready, frame, chunkEnd, refused, closed)
     }

@@ -16,8 +16,8 @@ package struct CertificateAuthority {
 
   /// Makes an authority whose certificates are valid for some days.
   ///
-  /// Throws ``CertificateRefusal``.
-  package init(days: Int) throws(CertificateRefusal) {
+  /// Throws ``CertificateError``.
+  package init(days: Int) throws(CertificateError) {
     validity = (Date().addingTimeInterval(-Self.clockSkew), Date().addingTimeInterval(Double(days) * 86_400))
     let directory = try SigningDirectory(subject: "eraft authority", extensions: SigningDirectory.authority, hosts: [])
     key = try directory.makeKey()
@@ -25,7 +25,7 @@ package struct CertificateAuthority {
   }
 
   /// An existing authority, the first one in `certificate`. What it signs expires when it does.
-  package init(certificate: String, key: String) throws(CertificateRefusal) {
+  package init(certificate: String, key: String) throws(CertificateError) {
     let line = try OpenSSLCommand.run(["x509", "-noout", "-enddate"], input: certificate)
       .split(whereSeparator: \.isWhitespace).joined(separator: " ")
     let formatter = DateFormatter()
@@ -42,10 +42,10 @@ package struct CertificateAuthority {
   /// A certificate with the name `<name>.eraft` and those of hosts, and its key.
   ///
   /// Nodes know each other by the names that end in `.eraft`, so that no host may be called so but the owner itself. Throws
-  /// ``CertificateRefusal``.
+  /// ``CertificateError``.
   package func make(
     _ name: String, reachedAt hosts: [String] = []
-  ) throws(CertificateRefusal) -> (certificate: String, key: String) {
+  ) throws(CertificateError) -> (certificate: String, key: String) {
     let identity = CertificateHost.name("\(name).eraft")
     var names = [identity]
     for text in hosts {

@@ -6,7 +6,7 @@ import RaftSystem
 /// The system's command `openssl`, version 1.1.1 or later.
 enum OpenSSLCommand {
   /// Runs it without a shell, with `input` at its standard input; returns what it wrote to its standard output.
-  static func run(_ arguments: [String], input: String = "") throws(CertificateRefusal) -> String {
+  static func run(_ arguments: [String], input: String = "") throws(CertificateError) -> String {
     let result: ChildProcess.Result
     do throws(SystemError) {
       result = try ChildProcess.run(["openssl"] + arguments, input: input, usualSignals: [SIGPIPE, SIGINT, SIGTERM])

@@ -22,7 +22,7 @@ final class SigningDirectory {
 
   private let directory: String
 
-  init(subject: String, extensions: String, hosts: [CertificateHost]) throws(CertificateRefusal) {
+  init(subject: String, extensions: String, hosts: [CertificateHost]) throws(CertificateError) {
     var template = Array((NSTemporaryDirectory() + "/eraft-certificate-XXXXXX").utf8CString)
     // Its owner alone may enter it.
     guard mkdtemp(&template) != nil else {
@@ -59,7 +59,7 @@ final class SigningDirectory {
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
   /// Generates a key and its certificate signing request.
-  func makeKey() throws(CertificateRefusal) -> String {
+  func makeKey() throws(CertificateError) -> String {
     try OpenSSLCommand.run([
       "req", "-new", "-config", "\(directory)/configuration", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
       "-nodes", "-keyout", "/dev/stdout", "-out", "\(directory)/request",
@@ -67,7 +67,7 @@ final class SigningDirectory {
   }
 
   /// Signs the request with an authority's key, or self-signs it if there is no authority yet.
-  func sign(from: Date, to: Date, key: String, authority: String?) throws(CertificateRefusal) -> String {
+  func sign(from: Date, to: Date, key: String, authority: String?) throws(CertificateError) -> String {
     var signer = ["-selfsign"]
     if let authority {
       try write(authority, "authority")
@@ -86,7 +86,7 @@ final class SigningDirectory {
     }
   }
 
-  private func write(_ text: String, _ name: String) throws(CertificateRefusal) {
+  private func write(_ text: String, _ name: String) throws(CertificateError) {
     do {
       try text.write(toFile: "\(directory)/\(name)", atomically: false, encoding: .utf8)
     } catch {

@@ -15,11 +15,11 @@ package struct SpecFile {
   }
 
   /// Reads a file, or throws the reason why it cannot. Paths in it are relative to its directory.
-  package init(path: String) throws(SpecRefusal) {
+  package init(path: String) throws(SpecError) {
     switch BoundedFile.read(path, limit: SpecDocument.byteLimit) {
     case .success(let content): bytes = content
     case .failure(let error):
-      throw SpecRefusal(problems: [
+      throw SpecError(problems: [
         SpecProblem(
           severity: .error, place: .file(path), key: "", message: "cannot read the file: \(error.reason)")
       ])

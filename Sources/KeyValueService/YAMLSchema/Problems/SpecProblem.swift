@@ -33,7 +33,7 @@ package struct SpecProblem: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// A spec that was refused, with everything that was found wrong.
-package struct SpecRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package struct SpecError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The errors in the order of the file, at least one.
   package var problems: [SpecProblem]
 

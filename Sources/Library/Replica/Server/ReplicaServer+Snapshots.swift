@@ -23,7 +23,7 @@ extension ReplicaServer {
   /// The chunk size in bytes for restoring a snapshot at startup.
   private static var restoredAtOnce: Int { 1 << 20 }
 
-  static func restore(_ content: SnapshotBytes, _ settings: ReplicaSettings<State>) throws(ServerRefusal) -> State {
+  static func restore(_ content: SnapshotBytes, _ settings: ReplicaSettings<State>) throws(ServerStartError) -> State {
     if let state = content.modelledState { return state.store as! State }
     var restorer = StateRestorer<State>(settings.state)
     var taken = 0

@@ -54,11 +54,11 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   /// Starts a server from what its disk holds; `incarnation` must differ between starts.
   ///
-  /// Throws ``ServerRefusal`` when the disk's contents cannot be relied on.
+  /// Throws ``ServerStartError`` when the disk's contents cannot be relied on.
   package init(
     id: NodeID, state: DurableState, snapshot: SnapshotBytes?, raft: Settings, settings: ReplicaSettings<State>,
     random: RandomSource, incarnation: UInt64, now: Instant
-  ) throws(ServerRefusal) {
+  ) throws(ServerStartError) {
     self.settings = settings
     mayFail = settings.state.mayFail
     clock = now
@@ -329,7 +329,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 }
 
 /// Why a server cannot start from what its disk holds.
-package enum ServerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum ServerStartError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The log and the hard state are inconsistent.
   case recovery(RecoveryRefusal)
   /// The log continues a snapshot that is missing.

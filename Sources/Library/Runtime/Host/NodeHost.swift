@@ -60,7 +60,7 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   /// Starts the replica and the threads that write its logs.
-  func start(_ startup: NodeStartup) throws(NodeRefusal) {
+  func start(_ startup: NodeStartup) throws(NodeStartError) {
     peers.shaper = try startup.makeShaper?(self)
     replica = try startup.service.makeReplica(on: self, startup)
     storage.start(startup.openDisk { report in self.loop.execute { self.storage.handle(report) } })

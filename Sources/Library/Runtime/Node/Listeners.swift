@@ -48,7 +48,7 @@ struct Listeners: Sendable {
         case .failure(let error):
           let reason = TransportErrorText.words(error)
           failure =
-            failure ?? NodeRefusal.network("cannot listen on \(want.address) for \(want.kind.rawValue): \(reason)")
+            failure ?? NodeStartError.network("cannot listen on \(want.address) for \(want.kind.rawValue): \(reason)")
         }
       }
       if let failure {

@@ -42,7 +42,7 @@ package final class NodeStartup: @unchecked Sendable {
   package init(
     _ service: any ReplicatedService, _ configuration: NodeConfiguration, creates: Bool, mutant: StorageMutant? = nil,
     files: (any LogFiles)? = nil
-  ) throws(NodeRefusal) {
+  ) throws(NodeStartError) {
     try configuration.checkIsolation()
     self.configuration = configuration
     self.service = service
@@ -96,7 +96,7 @@ package final class NodeStartup: @unchecked Sendable {
   }
 
   /// Starts the groups after the first, and the thread that writes their log; nil if there are none.
-  func openGroups<Service>(_ service: Service, for replica: ReplicaHost<Service>) throws(NodeRefusal) -> GroupTable<
+  func openGroups<Service>(_ service: Service, for replica: ReplicaHost<Service>) throws(NodeStartError) -> GroupTable<
     Service
   >? {
     guard let recovered = recoveredGroups.take(), let opened = groupLog.take() else { return nil }
@@ -119,7 +119,7 @@ package final class NodeStartup: @unchecked Sendable {
     return GroupTable(replica, opened, log: log, servers: servers)
   }
 
-  private func sharedLog(_ recovered: RecoveredStorage) throws(NodeRefusal) -> SharedLog {
+  private func sharedLog(_ recovered: RecoveredStorage) throws(NodeStartError) -> SharedLog {
     do throws(StorageError) {
       return try SharedLog(recovered, groups: configuration.groupCount)
     } catch {
@@ -128,7 +128,7 @@ package final class NodeStartup: @unchecked Sendable {
   }
 
   /// Starts the replica.
-  func process<Service: ReplicatedService>(_ service: Service) throws(NodeRefusal) -> ReplicaProcess<Service.State> {
+  func process<Service: ReplicatedService>(_ service: Service) throws(NodeStartError) -> ReplicaProcess<Service.State> {
     let now = MonotonicClock.now
     switch configuration.role {
     case .voter, .learner:
@@ -170,8 +170,8 @@ package final class NodeStartup: @unchecked Sendable {
   /// The server of a member.
   private func server<State>(
     _ recovered: RecoveredStorage, _ settings: ReplicaSettings<State>, _ random: RandomSource, raft: Settings? = nil
-  ) throws(NodeRefusal) -> ReplicaServer<State> {
-    do throws(ServerRefusal) {
+  ) throws(NodeStartError) -> ReplicaServer<State> {
+    do throws(ServerStartError) {
       return try ReplicaServer(
         id: configuration.node, state: recovered.state, snapshot: recovered.snapshot,
         raft: raft ?? configuration.group.settings(at: configuration.site), settings: settings, random: random,
@@ -182,7 +182,7 @@ package final class NodeStartup: @unchecked Sendable {
     }
   }
 
-  private func settings<Service: ReplicatedService>(_ service: Service, mayUseDisk: Bool) throws(NodeRefusal)
+  private func settings<Service: ReplicatedService>(_ service: Service, mayUseDisk: Bool) throws(NodeStartError)
     -> ReplicaSettings<Service.State>
   {
     var settings = ReplicaSettings<Service.State>(try service.setup(for: configuration, mayUseDisk: mayUseDisk))

@@ -66,9 +66,9 @@ package final class RunningNode: Sendable {
   }
 
   /// Starts a node whose directory is open.
-  package static func start(_ startup: NodeStartup, log: Logger) async throws(NodeRefusal) -> RunningNode {
+  package static func start(_ startup: NodeStartup, log: Logger) async throws(NodeStartError) -> RunningNode {
     let security: TransportSecurity?
-    do throws(SecurityRefusal) {
+    do throws(TLSFilesError) {
       security = try TransportSecurity.reading(startup.configuration.tls)
     } catch {
       throw .security(error)
@@ -82,7 +82,7 @@ package final class RunningNode: Sendable {
     } catch {
       startup.abandon()
       try? await group.shutdownGracefully()
-      throw (error as? NodeRefusal) ?? .network(TransportErrorText.words(error))
+      throw (error as? NodeStartError) ?? .network(TransportErrorText.words(error))
     }
   }
 
@@ -200,17 +200,17 @@ package final class RunningNode: Sendable {
 }
 
 /// Why a node cannot start.
-package enum NodeRefusal: Error, Sendable, CustomStringConvertible {
+package enum NodeStartError: Error, Sendable, CustomStringConvertible {
   /// The configuration is invalid or incomplete.
   case configuration(String)
   /// The directory has no log, and this is not the member's first start.
   case noLog(String)
   /// The files of mutual TLS cannot be used.
-  case security(SecurityRefusal)
+  case security(TLSFilesError)
   /// The disk cannot be used.
   case storage(StorageError)
   /// The stored state is invalid.
-  case server(ServerRefusal)
+  case server(ServerStartError)
   /// An address cannot be listened on.
   case network(String)
 

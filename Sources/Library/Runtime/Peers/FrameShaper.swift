@@ -30,4 +30,4 @@ package struct ShapedFrame {
 }
 
 /// Makes the shaper that the configuration of a node asks for, if any.
-package typealias ShaperFactory = @Sendable (NodeHost) throws(NodeRefusal) -> (any FrameShaper)?
+package typealias ShaperFactory = @Sendable (NodeHost) throws(NodeStartError) -> (any FrameShaper)?

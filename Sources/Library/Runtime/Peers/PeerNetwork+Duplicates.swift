@@ -80,7 +80,7 @@ extension PeerNetwork {
   }
 
   /// Whether a peer's refusal shows that this member runs on a copy of its directory, or on a new one under its old node ID.
-  func isRejected(by refusal: HelloRefusal) -> Bool {
+  func isRejected(by refusal: HandshakeRejection) -> Bool {
     switch refusal {
     case .copyRuns, .oldCopy: true
     case .staleIncarnation(let known): introduction.role.isMember && known != introduction.incarnation
@@ -89,7 +89,7 @@ extension PeerNetwork {
   }
 
   /// Stops permanently after such a refusal, and sends nothing more.
-  func standDown(_ refusal: HelloRefusal, says peer: NodeID) {
+  func standDown(_ refusal: HandshakeRejection, says peer: NodeID) {
     guard !host.hasEnded else { return }
     host.isStopping = true
     host.log.critical("this node must not participate: \(refusal)", metadata: ["says": "\(peer)"])

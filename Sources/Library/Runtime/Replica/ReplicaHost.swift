@@ -20,7 +20,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   private var effects = ReplicaEffects<State>()
   private var penalisedHolders: [NodeID] = []
 
-  init(_ service: Service, on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) {
+  init(_ service: Service, on host: NodeHost, _ startup: NodeStartup) throws(NodeStartError) {
     self.host = host
     forwarding = Forwarding(start: startup.start)
     process = try startup.process(service)

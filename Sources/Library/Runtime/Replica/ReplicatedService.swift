@@ -14,7 +14,7 @@ package protocol ReplicatedService: Sendable {
   /// Whether members accept membership changes from their peers, and not only from administrators.
   static var isAdministeredByPeers: Bool { get }
   /// What the state is created from. With `mayUseDisk`, the node holds the lock of its directory.
-  func setup(for configuration: NodeConfiguration, mayUseDisk: Bool) throws(NodeRefusal) -> State.Setup
+  func setup(for configuration: NodeConfiguration, mayUseDisk: Bool) throws(NodeStartError) -> State.Setup
   /// The handler for a new connection to the node's `clients` port; nil if the service has no protocol of its own.
   static func handler(for replica: ReplicaHost<Self>) -> (any ChannelHandler)?
   /// Passes the outcome of a request to the connection that it came from.
@@ -23,11 +23,11 @@ package protocol ReplicatedService: Sendable {
   static func receive(
     _ request: State.ShardInput, from address: ClientAddress, by replica: ReplicaHost<Self>, at now: Instant)
   /// A requirement, so that the replica is specialised in the module of the service. Do not implement it.
-  func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) -> any HostedReplica
+  func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeStartError) -> any HostedReplica
 }
 
 extension ReplicatedService {
-  package func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeRefusal) -> any HostedReplica {
+  package func makeReplica(on host: NodeHost, _ startup: NodeStartup) throws(NodeStartError) -> any HostedReplica {
     try ReplicaHost(self, on: host, startup)
   }
 }

@@ -40,8 +40,8 @@ enum IsolatedNetwork {
 extension NodeConfiguration {
   /// Rejects a configuration that relies on an isolated network where there is none.
   ///
-  /// Throws ``NodeRefusal/configuration(_:)`` with what was found.
-  package func checkIsolation() throws(NodeRefusal) {
+  /// Throws ``NodeStartError/configuration(_:)`` with what was found.
+  package func checkIsolation() throws(NodeStartError) {
     guard isolated, let reason = IsolatedNetwork.refusal else { return }
     throw .configuration(
       "isolated: found a network that is not closed (\(reason)), expected none but \(IsolatedNetwork.interface) and "

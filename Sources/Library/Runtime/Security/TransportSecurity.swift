@@ -9,17 +9,17 @@ package struct TransportSecurity: Sendable {
 
   /// Reads the files.
   ///
-  /// Throws ``SecurityRefusal`` when one of them cannot be used.
-  init(_ files: TLSFiles) throws(SecurityRefusal) {
+  /// Throws ``TLSFilesError`` when one of them cannot be used.
+  init(_ files: TLSFiles) throws(TLSFilesError) {
     do throws(TLSFailure) {
       context = try TLSContext(files)
     } catch {
-      throw SecurityRefusal(files: files, reason: error.words)
+      throw TLSFilesError(files: files, reason: error.words)
     }
   }
 
   /// Reads the files that a configuration names; nil when it names none.
-  package static func reading(_ files: TLSFiles?) throws(SecurityRefusal) -> TransportSecurity? {
+  package static func reading(_ files: TLSFiles?) throws(TLSFilesError) -> TransportSecurity? {
     guard let files else { return nil }
     return try TransportSecurity(files)
   }
@@ -44,7 +44,7 @@ package struct TransportSecurity: Sendable {
 }
 
 /// Why the files of mutual TLS cannot be used.
-package struct SecurityRefusal: Error, Sendable, CustomStringConvertible {
+package struct TLSFilesError: Error, Sendable, CustomStringConvertible {
   /// The files that were named.
   package var files: TLSFiles
   /// What is wrong with one of them.

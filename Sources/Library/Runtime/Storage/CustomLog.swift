@@ -17,7 +17,7 @@ struct CustomLog {
   /// Opens the log of a member, and reads what it holds; a first start `creates` it.
   static func open(
     _ files: any LogFiles, _ configuration: NodeConfiguration, creates: Bool
-  ) throws(NodeRefusal) -> (log: CustomLog, recovered: RecoveredStorage) {
+  ) throws(NodeStartError) -> (log: CustomLog, recovered: RecoveredStorage) {
     do throws(StorageError) {
       return try open(on: files, configuration, creates: creates)
     } catch {

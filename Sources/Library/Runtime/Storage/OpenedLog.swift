@@ -16,7 +16,7 @@ enum OpenedLog {
   /// Opens the log of a member in its directory, and reads what it holds; a first start `creates` it.
   static func open(
     _ configuration: NodeConfiguration, in data: String, creates: Bool
-  ) throws(NodeRefusal) -> (log: OpenedLog, recovered: RecoveredStorage) {
+  ) throws(NodeStartError) -> (log: OpenedLog, recovered: RecoveredStorage) {
     if creates, mkdir(data, 0o755) != 0, errno != EEXIST {
       throw .configuration("data: cannot make \(data): \(SystemError.reason())")
     }

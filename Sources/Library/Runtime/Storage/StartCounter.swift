@@ -21,8 +21,8 @@ struct StartCounter {
   private var files: DiskFiles
   private var isAnnouncementDurable = false
 
-  /// Counts a start durably. Throws ``NodeRefusal`` if a file is malformed or cannot be written.
-  init(directory: String) throws(NodeRefusal) {
+  /// Counts a start durably. Throws ``NodeStartError`` if a file is malformed or cannot be written.
+  init(directory: String) throws(NodeStartError) {
     do throws(StorageError) {
       var files = try DiskFiles(existing: directory)
       let before = try Self.read(Self.startsFile, count: 1, in: &files)?[0] ?? 0

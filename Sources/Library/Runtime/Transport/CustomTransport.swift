@@ -63,7 +63,7 @@ final class CustomTransport: Sendable {
     }
   }
 
-  /// Listens for other nodes from now on; throws ``NodeRefusal`` when the transport cannot.
+  /// Listens for other nodes from now on; throws ``NodeStartError`` when the transport cannot.
   func listen(at address: NetworkAddress) -> EventLoopFuture<Void> {
     host.loop.makeFutureWithTask { try await self.listen(self.base, at: address.host) }
   }
@@ -73,7 +73,7 @@ final class CustomTransport: Sendable {
     do {
       listener = try await base.listen(at: address)
     } catch {
-      throw NodeRefusal.network("the transport cannot listen at \(address): \(error)")
+      throw NodeStartError.network("the transport cannot listen at \(address): \(error)")
     }
     closeListener.withLock { $0 = { await listener.close() } }
     openers.add { await self.accept(from: listener) }

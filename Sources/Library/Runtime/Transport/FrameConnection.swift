@@ -342,7 +342,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   }
 
   /// Rejects a waiting process because another one is alive, and closes the connection.
-  func refuse(_ refusal: HelloRefusal) {
+  func refuse(_ refusal: HandshakeRejection) {
     outgoing.writeFrame(.helloReply(.refused(refusal)))
     flush()
     if case .closed = stage { return }

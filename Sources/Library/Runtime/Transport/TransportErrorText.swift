@@ -13,8 +13,8 @@ package enum TransportErrorText {
     case let error as ChannelError: words(error)
     case let error as TLSFailure: error.words
     case is SocketAddressError, is SocketAddressError.UnknownHost: "cannot resolve the host name"
-    case let error as SecurityRefusal: error.description
-    case let error as NodeRefusal: error.description
+    case let error as TLSFilesError: error.description
+    case let error as NodeStartError: error.description
     case let error as WireError: error.description
     default: "the connection failed"
     }

@@ -8,7 +8,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Another process has the storage open.
   case locked(path: String)
   /// What is stored may not be started from.
-  case refused(StorageRefusal)
+  case refused(StorageOpenError)
   /// The disk has no space for the next segment. Durable data is intact.
   case full(needed: Int, available: Int)
   /// A write did not follow on the stored log: the node has broken the order of its writes.

@@ -25,7 +25,7 @@ package struct StorageIdentity: Hashable, Sendable, CustomStringConvertible {
   package var description: String { "\(node) of cluster \(cluster) on storage \(incarnation)" }
 
   /// Checks that a member may recover from a storage that carries the identity `found`, or none.
-  package static func recover(expected: StorageIdentity, found: StorageIdentity?) throws(StorageRefusal) {
+  package static func recover(expected: StorageIdentity, found: StorageIdentity?) throws(StorageOpenError) {
     guard let found else { throw .identityMissing(expected: expected) }
     guard found == expected else { throw .identityMismatch(expected: expected, found: found) }
   }

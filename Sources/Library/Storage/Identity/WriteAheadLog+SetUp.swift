@@ -10,7 +10,7 @@ extension WriteAheadLog {
 
   /// Sets up an empty directory for a new member, or ends a set-up that a crash interrupted.
   ///
-  /// Throws ``StorageRefusal/alreadySetUp(_:)`` or ``StorageRefusal/foreignDirectory(path:found:)`` when something else is
+  /// Throws ``StorageOpenError/alreadySetUp(_:)`` or ``StorageOpenError/foreignDirectory(path:found:)`` when something else is
   /// there: a storage is never set up anew.
   package static func setUp(
     _ files: Files, identity: StorageIdentity, bootstrap: Configuration, settings: StorageSettings

@@ -4,7 +4,7 @@ import Raft
 extension WriteAheadLog {
   /// Opens the storage of a member and reads what it holds; `identity` is whose it must be.
   ///
-  /// Throws a ``StorageRefusal`` when the storage is another one, damaged or rejected, ``StorageError/locked(path:)`` when another
+  /// Throws a ``StorageOpenError`` when the storage is another one, damaged or rejected, ``StorageError/locked(path:)`` when another
   /// process has it open.
   package static func open(
     _ files: Files, identity: StorageIdentity, settings: StorageSettings
@@ -19,7 +19,7 @@ extension WriteAheadLog {
   ) throws(StorageError) -> (log: WriteAheadLog, recovered: RecoveredStorage) {
     let lock = try files.lock(FileName.lock)
     let found = try IdentityFile.read(&files)
-    do throws(StorageRefusal) {
+    do throws(StorageOpenError) {
       try StorageIdentity.recover(expected: identity, found: found)
     } catch {
       throw .refused(error)

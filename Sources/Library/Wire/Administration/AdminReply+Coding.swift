@@ -44,7 +44,7 @@ extension AdminReply {
     case 3:
       try reader.need(16, .answer)
       answer = .proposed(reader.position())
-    case 4: answer = .refused(try AdminRefusal(from: &reader))
+    case 4: answer = .refused(try AdminRejection(from: &reader))
     case 5:
       try reader.need(24, .answer)
       let last = reader.position()

@@ -22,7 +22,7 @@ package enum AdminResponse: Hashable, Sendable {
   /// The change is at this position in the leader's log; it takes effect once that is committed and applied.
   case proposed(LogPosition)
   /// The command was rejected and had no effect.
-  case refused(AdminRefusal)
+  case refused(AdminRejection)
   /// The next part of a copy of the state.
   case state(StatePart)
 }
@@ -44,7 +44,7 @@ package struct StatePart: Hashable, Sendable {
 }
 
 /// Why a control command was rejected.
-package enum AdminRefusal: Error, Hashable, Sendable {
+package enum AdminRejection: Error, Hashable, Sendable {
   /// The configuration change was rejected.
   case configuration(ConfigurationRefusal)
   /// Leadership was not transferred.
@@ -59,7 +59,7 @@ package enum AdminRefusal: Error, Hashable, Sendable {
   case notAllowed(String)
 }
 
-extension AdminRefusal: CustomStringConvertible {
+extension AdminRejection: CustomStringConvertible {
   /// The value as a sentence: what is wrong, and what to do.
   package var description: String {
     switch self {

@@ -19,7 +19,7 @@ package enum AdminOperation: Hashable, Sendable {
   case status
   /// Proposes a change of the configuration to the leader: answered with ``AdminResponse/proposed(_:)``.
   ///
-  /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRefusal/busy``. Versions before
+  /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRejection/busy``. Versions before
   /// 0.4.0 ignore the condition.
   case change(ConfigurationChange, expecting: Configuration? = nil)
   /// Transfers leadership to a voter; the reply comes immediately, while the transfer is in progress.

@@ -27,7 +27,7 @@ extension GroupView {
   }
 }
 
-extension AdminRefusal {
+extension AdminRejection {
   /// Whether the state of the group is the reason, which the next ``GroupView`` shows, rather than the node that was asked.
   package var isFromRaft: Bool {
     switch self {

@@ -62,7 +62,7 @@ package enum HelloReply: Hashable, Sendable {
   /// The connection is accepted.
   case accepted(Welcome)
   /// The connection is rejected, and is closed after this frame.
-  case refused(HelloRefusal)
+  case refused(HandshakeRejection)
 }
 
 /// What a node says about itself when it accepts a handshake.
@@ -85,7 +85,7 @@ package struct Welcome: Hashable, Sendable {
 }
 
 /// Why a handshake is rejected.
-package enum HelloRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConvertible {
   /// The two ends have no version in common; these are the responder's.
   case noCommonVersion(ClosedRange<ProtocolVersion>)
   /// The responder belongs to this other cluster.

@@ -38,7 +38,7 @@ package enum InstancePhase: Hashable, Sendable {
   /// Billed and of use. Next: `ended`.
   case running(launched: Instant)
   /// The pool had no capacity for it; it was never billed.
-  case refused(at: Instant, RefusalReason)
+  case refused(at: Instant, RejectionReason)
   /// Its user withdrew the request before it was launched; it was never billed.
   case cancelled(at: Instant)
   /// It is gone, and its life is on the bill.
@@ -72,7 +72,7 @@ package enum EndCause: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Why a pool gave out no instance.
-package enum RefusalReason: String, Hashable, Sendable, CaseIterable {
+package enum RejectionReason: String, Hashable, Sendable, CaseIterable {
   /// The pool is at its capacity, or the replayed trace says that it has none.
   case noCapacity = "no-capacity"
   /// The market's price is above the bid.

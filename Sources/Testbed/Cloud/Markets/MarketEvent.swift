@@ -16,7 +16,7 @@ package struct MarketEvent: Hashable, Sendable {
     /// It has booted: a node can work on it.
     case ready
     /// The pool had none to give; the request is over.
-    case refused(RefusalReason)
+    case refused(RejectionReason)
     /// The provider says that it may take the instance back soon.
     case rebalance
     /// The provider says that it will take the instance back at `kill`.

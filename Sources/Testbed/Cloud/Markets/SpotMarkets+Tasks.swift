@@ -36,7 +36,7 @@ extension SpotMarkets {
   }
 
   /// Why a market gives out no spot instance now, after `pending` others; nil when it does.
-  func refusal(of index: Int, pending: Int = 0) -> RefusalReason? {
+  func refusal(of index: Int, pending: Int = 0) -> RejectionReason? {
     let count = pools[index].running.count + pending
     let market = settings[index]
     if now < pools[index].droughtEnd { return .afterShock }

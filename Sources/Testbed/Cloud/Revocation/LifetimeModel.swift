@@ -22,7 +22,7 @@ extension LifetimeModel {
   // The pool draws lifetimes, and estimates their rate, from `cumulative`.
   package var cause: RevocationCause { .lifetime }
   package func revocation(startedAt start: Instant, prices: PriceSeries) -> Instant? { nil }
-  package func refusal(at now: Instant, prices: PriceSeries) -> RefusalReason? { nil }
+  package func refusal(at now: Instant, prices: PriceSeries) -> RejectionReason? { nil }
   package func pastRate(before end: Instant, prices: PriceSeries) -> Double { 0 }
 
   /// The longest lifetime: 100 years of 365 days.

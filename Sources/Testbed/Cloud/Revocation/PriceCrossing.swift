@@ -27,7 +27,7 @@ package struct PriceCrossing: RevocationRule {
     prices.first(from: start) { $0 > bid }
   }
 
-  package func refusal(at now: Instant, prices: PriceSeries) -> RefusalReason? {
+  package func refusal(at now: Instant, prices: PriceSeries) -> RejectionReason? {
     prices.value(at: now) > bid ? .priceAboveBid : nil
   }
 

@@ -16,7 +16,7 @@ package protocol RevocationRule: Hashable, Sendable {
   /// When an instance launched at `start` is revoked; nil for never.
   func revocation(startedAt start: Instant, prices: PriceSeries) -> Instant?
   /// Why no instance can be launched at `now`; nil if one can.
-  func refusal(at now: Instant, prices: PriceSeries) -> RefusalReason?
+  func refusal(at now: Instant, prices: PriceSeries) -> RejectionReason?
   /// The estimate of revocations per instance-hour that policies see. It must not use anything after `end`.
   func pastRate(before end: Instant, prices: PriceSeries) -> Double
 }

@@ -49,7 +49,7 @@ package struct DesignQuestion: Encodable {
     }
     if let spec { Self.check(spec, reading) }
     guard let root, let spec, !reading.hasErrors else {
-      throw SpecRefusal(problems: reading.sortedProblems.filter { $0.severity == .error })
+      throw SpecError(problems: reading.sortedProblems.filter { $0.severity == .error })
     }
     let stored = StoredSpec(spec)
     (written, resolved) = (YAMLText.document(root), stored.yaml)

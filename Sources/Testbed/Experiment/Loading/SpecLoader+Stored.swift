@@ -7,7 +7,7 @@ extension SpecLoader {
   /// Reads the spec of a manifest or sweep task, whose input files are below `directory`. It may name no other files.
   package static func parse(
     stored text: String, in directory: String, source: String, policies: [String] = []
-  ) throws(SpecRefusal) -> LoadedSpec {
+  ) throws(SpecError) -> LoadedSpec {
     let file = SpecFile(source: source, bytes: Array(text.utf8)) { path in
       guard InputFile.isNamed(by: path), path.split(separator: "/").count == 2 else {
         return .failure(CompanionFileError(reason: "a stored spec can name only the files in its inputs/"))
@@ -18,7 +18,7 @@ extension SpecLoader {
   }
 
   /// Reads a spec's file. Sweeps and what eraft stored, the spec or its input files, may be larger than other files.
-  static func file(at path: String) throws(SpecRefusal) -> SpecFile {
+  static func file(at path: String) throws(SpecError) -> SpecFile {
     let bytes: [UInt8]
     do {
       bytes = try SpecFile(path: path).bytes

@@ -21,8 +21,8 @@ package enum SpecLoader {
   /// Throws all problems, one line each.
   package static func load(
     path: String, overrides: [String] = [], seed: UInt64? = nil, policies: [String] = [], hosts: String? = nil
-  ) throws(SpecRefusal) -> LoadedSpec {
-    let hosts = try hosts.map { path throws(SpecRefusal) in try SpecFile(path: path) }
+  ) throws(SpecError) -> LoadedSpec {
+    let hosts = try hosts.map { path throws(SpecError) in try SpecFile(path: path) }
     return try parse(file(at: path), overrides: overrides, seed: seed, policies: policies, hosts: hosts)
   }
 
@@ -30,27 +30,27 @@ package enum SpecLoader {
   package static func parse(
     _ text: String, source: String = "spec.yaml", overrides: [String] = [], seed: UInt64? = nil,
     policies: [String] = []
-  ) throws(SpecRefusal) -> LoadedSpec {
+  ) throws(SpecError) -> LoadedSpec {
     try parse(SpecFile(text: text, source: source), overrides: overrides, seed: seed, policies: policies)
   }
 
   static func parse(
     _ bytes: [UInt8], source: String, overrides: [String], seed: UInt64?,
     readFile: @escaping (String) -> Result<[UInt8], CompanionFileError>
-  ) throws(SpecRefusal) -> LoadedSpec {
+  ) throws(SpecError) -> LoadedSpec {
     try parse(SpecFile(source: source, bytes: bytes, readFile: readFile), overrides: overrides, seed: seed)
   }
 
   static func parse(
     _ file: SpecFile, overrides: [String], seed: UInt64?, policies: [String] = [], hosts: SpecFile? = nil
-  ) throws(SpecRefusal) -> LoadedSpec {
+  ) throws(SpecError) -> LoadedSpec {
     let reading = file.reading(policies: policies)
     var root = tree(file.bytes, overrides: overrides, seed: seed, reading)
     if let hosts, let whole = root { root = HostsFile.merge(hosts, into: whole, reading) }
     let spec = TableCache.$current.withValue(TableCache()) { root.flatMap { Self.spec(of: $0, reading) } }
     let problems = reading.sortedProblems
     let errors = problems.filter { $0.severity == .error }
-    guard let spec, errors.isEmpty else { throw SpecRefusal(problems: errors) }
+    guard let spec, errors.isEmpty else { throw SpecError(problems: errors) }
     return LoadedSpec(spec: spec, warnings: problems.filter { $0.severity == .warning })
   }
 

@@ -7,7 +7,7 @@ extension SpecLoader {
   /// keeps any run from being made: what concerns all runs as it is, the rest with the first run that it concerns.
   package static func loadSweep(
     path: String, overrides: [String] = [], seed: UInt64? = nil
-  ) throws(SpecRefusal) -> LoadedSweep? {
+  ) throws(SpecError) -> LoadedSweep? {
     let file = try file(at: path)
     return try loadSweep(file, overrides: overrides, seed: seed)
   }
@@ -15,13 +15,13 @@ extension SpecLoader {
   /// Reads the sweep in `text`, which problems call `source`; a spec read so cannot name other files.
   package static func parseSweep(
     _ text: String, source: String = "spec.yaml", overrides: [String] = [], seed: UInt64? = nil
-  ) throws(SpecRefusal) -> LoadedSweep? {
+  ) throws(SpecError) -> LoadedSweep? {
     try loadSweep(SpecFile(text: text, source: source), overrides: overrides, seed: seed)
   }
 
   private static func loadSweep(
     _ file: SpecFile, overrides: [String], seed: UInt64?
-  ) throws(SpecRefusal) -> LoadedSweep? {
+  ) throws(SpecError) -> LoadedSweep? {
     let reading = file.reading()
     guard var root = tree(file.bytes, overrides: overrides, seed: seed, reading) else { throw refusal(reading) }
     guard let entry = root.entries?.first(where: { $0.key == "sweep" }) else { return nil }
@@ -56,20 +56,20 @@ extension SpecLoader {
       problems.add(inner.sortedProblems, run: "run \(number + 1): \(sweep.describe(choices))")
       if let spec { sweep.runs.append(SweepRun(number: number + 1, choices: choices, spec: spec)) }
     }
-    guard !problems.hasErrors else { throw SpecRefusal(problems: problems.merged) }
+    guard !problems.hasErrors else { throw SpecError(problems: problems.merged) }
     problems.remove(sweep.runs.warningsOfSharedKeys)
     sweep.warnings = problems.merged
     return sweep
   }
 
-  private static func refusal(_ reading: SpecReading) -> SpecRefusal {
-    SpecRefusal(problems: reading.sortedProblems.filter { $0.severity == .error })
+  private static func refusal(_ reading: SpecReading) -> SpecError {
+    SpecError(problems: reading.sortedProblems.filter { $0.severity == .error })
   }
 
   /// An option that every run would overwrite was meant to do something.
   private static func refuseLostOverrides(
     _ overrides: [String], seed: UInt64?, axes: [SweepAxis]
-  ) throws(SpecRefusal) {
+  ) throws(SpecError) {
     let swept = Set(axes.flatMap { $0.choices.flatMap(\.settings).map(\.key) })
     var options = overrides.map { (key: String($0.prefix { $0 != "=" }), option: "--set \(SpecNode.quote($0))") }
     if let seed { options.append(("seed", "--seed \(seed)")) }
@@ -78,7 +78,7 @@ extension SpecLoader {
         severity: .error, place: .option(option), key: key,
         message: "found a value for what the sweep sets, expected another sweep, such as --set sweep.\(key)=[...]")
     }
-    guard problems.isEmpty else { throw SpecRefusal(problems: problems) }
+    guard problems.isEmpty else { throw SpecError(problems: problems) }
   }
 }
 

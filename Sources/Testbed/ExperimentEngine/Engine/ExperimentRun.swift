@@ -126,7 +126,7 @@ package final class ExperimentRun {
       traces.clock.simulated(now) - Instant.zero > limit
     else { return }
     _ = try finish(isComplete: false)
-    throw RunRefusal(
+    throw RunError(
       "max_simulated: stopped at \(Int((now - Instant.zero).seconds)) s, because too little of the run was steady")
   }
 

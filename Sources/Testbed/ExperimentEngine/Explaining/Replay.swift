@@ -51,15 +51,15 @@ package final class Replay {
   package func explain(
     toEnd: Bool = false, isInterrupted: () -> Bool = { false }, progress: (RunProgress) -> Void = { _ in }
   ) throws -> [Explanation] {
-    var failure: RunRefusal?
+    var failure: RunError?
     _ = try run.run(
       isInterrupted: {
-        do throws(RunRefusal) {
+        do throws(RunError) {
           if failure == nil { try poll(isOver: false) }
         } catch {
           failure = error
         }
-        if isInterrupted() { failure = RunRefusal("interrupted") }
+        if isInterrupted() { failure = RunError("interrupted") }
         return failure != nil || (!toEnd && pending.isEmpty)
       }, progress: progress)
     if let failure { throw failure }
@@ -80,7 +80,7 @@ package final class Replay {
   private var pending: [Int] { subjects.indices.filter { explanations[$0] == nil } }
 
   /// Called between two steps of the engine, which are at most a slice apart.
-  private func poll(isOver: Bool) throws(RunRefusal) {
+  private func poll(isOver: Bool) throws(RunError) {
     let (now, clock) = (world.simulation.now, run.traces.clock)
     if trace.messages.count > Self.recordLimit / 8 { trace.optionalSites = [] }
     // A transfer takes about a quarter of the memory of the other records.
@@ -93,11 +93,11 @@ package final class Replay {
     let isNeeded = pending.contains { index in
       clock.simulated(subjects[index].start) <= now + subjects[index].margin + SimulatedWorld.slice
     }
-    if isFull, isNeeded { throw RunRefusal("the span has over \(Self.recordLimit) events, which is too many to trace") }
+    if isFull, isNeeded { throw RunError("the span has over \(Self.recordLimit) events, which is too many to trace") }
     world.simulation.setTracing(isNeeded)
   }
 
-  private func explain(_ subject: ReplaySubject) throws(RunRefusal) -> Explanation {
+  private func explain(_ subject: ReplaySubject) throws(RunError) -> Explanation {
     let path =
       switch subject {
       case .operation(let row): try criticalPath(of: row)
@@ -106,7 +106,7 @@ package final class Replay {
     return Explanation(subject, path)
   }
 
-  private func criticalPath(of row: LatencyRow) throws(RunRefusal) -> CriticalPath {
+  private func criticalPath(of row: LatencyRow) throws(RunError) -> CriticalPath {
     let candidates = trace.operations.filter {
       $0.client == row.client && names.clock.run($0.intended.inMicroseconds) == row.intended
     }
@@ -125,7 +125,7 @@ package final class Replay {
     return path
   }
 
-  private func criticalPath(of row: ElectionRow) throws(RunRefusal) -> CriticalPath {
+  private func criticalPath(of row: ElectionRow) throws(RunError) -> CriticalPath {
     let won = trace.turns.firstIndex { turn in
       turn.role == .leader && turn.after.term == row.term && names.clock.run(turn.at.inMicroseconds) == row.won
         && names.name(of: .node(turn.node), at: turn.at) == row.newLeader
@@ -145,8 +145,8 @@ package final class Replay {
     return path
   }
 
-  private static func mismatch(_ detail: String) -> RunRefusal {
-    RunRefusal(
+  private static func mismatch(_ detail: String) -> RunError {
+    RunError(
       "the replay does not match the run: \(detail). The spec, the traces or a policy changed, or the policy is not "
         + "deterministic")
   }

@@ -9,7 +9,7 @@ import RaftTraces
 final class Fleet {
   /// What other components react to.
   enum Event {
-    case rejected(RefusalReason)
+    case rejected(RejectionReason)
     case started(NodeID)
     case ready
     case rebalanceRecommended
@@ -154,7 +154,7 @@ final class Fleet {
 
   /// Starts the node of an instance that has booted. A member starts as a learner.
   @discardableResult
-  func startNode(on instance: FleetInstance) throws(RunRefusal) -> NodeID {
+  func startNode(on instance: FleetInstance) throws(RunError) -> NodeID {
     let name = instance.isMember ? instance.name : nextName(for: instance)
     let node = try run.world.launch(
       NodeRequest(role: instance.role, site: instance.site, type: instance.pool.type, group: instance.group, name: name)

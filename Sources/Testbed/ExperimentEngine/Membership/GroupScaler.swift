@@ -33,7 +33,7 @@ final class GroupScaler {
     return .hasKeys(nextGroup)
   }
 
-  func remove(_ group: GroupID, _ origin: Origin) throws(RunRefusal) -> ActionLog.Effect {
+  func remove(_ group: GroupID, _ origin: Origin) throws(RunError) -> ActionLog.Effect {
     try run.world.removeGroup(group)
     for node in run.configuration(of: group).members {
       run.traces.recorder.attributeChanges(of: node, to: origin.decidedBy)
@@ -42,7 +42,7 @@ final class GroupScaler {
     return .isRemoved(group)
   }
 
-  func instanceBooted(_ instance: FleetInstance) throws(RunRefusal) {
+  func instanceBooted(_ instance: FleetInstance) throws(RunError) {
     booted.append(instance)
     guard booted.count == run.plan.initialNodes.count else { return }
     let start = run.now
@@ -51,7 +51,7 @@ final class GroupScaler {
       reason: instance.origin.reason)
     for node in run.configuration(of: group).voters {
       guard let index = booted.firstIndex(where: { $0.site == run.site(of: node) }) else {
-        throw RunRefusal("\(run.name(of: node)) was started at a site without an instance for it")
+        throw RunError("\(run.name(of: node)) was started at a site without an instance for it")
       }
       fleet.adoptVoter(node, on: booted.remove(at: index).id, startedAt: start)
     }

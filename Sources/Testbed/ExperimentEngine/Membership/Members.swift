@@ -56,7 +56,7 @@ final class Members {
   // MARK: Events
 
   /// A new member joins as a learner, and a voter is promoted when it has caught up.
-  func instanceBooted(_ instance: FleetInstance) throws(RunRefusal) {
+  func instanceBooted(_ instance: FleetInstance) throws(RunError) {
     let node = try fleet.startNode(on: instance)
     let addition: MembershipGoal = instance.requestedRole == .voter ? .addVoter(node) : .addLearner(node)
     let goal = predecessors[instance.id].map { .replace($0, with: node) } ?? addition

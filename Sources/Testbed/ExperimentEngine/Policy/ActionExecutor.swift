@@ -50,7 +50,7 @@ struct ActionExecutor {
     switch action {
     case .hire(let role, _, let at): return .isLaunched(try fleet.request(NodeRole(role), at: at, origin))
     case .dismiss(let node):
-      guard let instance = instance(observedAs: node) else { throw RunRefusal("it is gone") }
+      guard let instance = instance(observedAs: node) else { throw RunError("it is gone") }
       fleet.dismiss(instance.id, origin)
       return instance.node == nil ? nil : .isOver(instance.id)
     case .addVoter(let group, let at): return try members.add(.voter, at: at, to: group, origin)
@@ -65,11 +65,11 @@ struct ActionExecutor {
     case .demote(let node): return members.demote(node, in: try group(of: node), origin)
     case .replaceVoter(let node, let at):
       guard let group = run.group(of: node), run.configuration(of: group).isVoter(node) else {
-        throw RunRefusal("it does not vote")
+        throw RunError("it does not vote")
       }
       return try members.add(.voter, at: at, to: group, replacing: node, origin)
     case .transferLeadership(let group, let node):
-      guard let leader = run.leader(of: group) else { throw RunRefusal("nobody leads") }
+      guard let leader = run.leader(of: group) else { throw RunError("nobody leads") }
       return deployment.leadership.transfer(group, from: leader, to: node)
     case .addGroup(let type): return try deployment.groups.add(on: type, origin)
     case .removeGroup(let group): return try deployment.groups.remove(group, origin)
@@ -84,7 +84,7 @@ struct ActionExecutor {
   }
 
   private func group(of node: NodeID) throws -> GroupID {
-    guard let group = run.group(of: node) else { throw RunRefusal("it has not joined its group") }
+    guard let group = run.group(of: node) else { throw RunError("it has not joined its group") }
     return group
   }
 

@@ -8,7 +8,7 @@ import RaftTraces
 
 /// Starts nodes and groups, in the slots of departed ones where that is safe.
 extension SimulatedWorld {
-  func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID {
+  func launch(_ request: NodeRequest) throws(RunError) -> NodeID {
     disturb(.planned)
     return try endingRunOnFailure(to: "launch a node at \(plan.spec.sites[request.site.slot])") {
       let node = try addNode(request)
@@ -18,7 +18,7 @@ extension SimulatedWorld {
   }
 
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
-    throws(RunRefusal) -> GroupID
+    throws(RunError) -> GroupID
   {
     let group = try endingRunOnFailure(to: "add a group") { () -> GroupID? in
       try reclaimSlots()
@@ -26,18 +26,18 @@ extension SimulatedWorld {
       for node in simulation.members(of: group) { register(node) }
       return group
     }
-    guard let group else { throw RunRefusal(SkipReason.changePending.rawValue) }
+    guard let group else { throw RunError(SkipReason.changePending.rawValue) }
     traces.recorder.groupBegan(group.place, at: simulation.now)
     memberships.append(MembershipTracker(simulation.configuration(of: group), group: group.place, decidedBy: decidedBy))
     memberships[group.place].reportAdded(at: simulation.now, reason: reason, into: traces)
     return group
   }
 
-  func removeGroup(_ group: GroupID) throws(RunRefusal) {
-    guard let leader = simulation.leader(of: group) else { throw RunRefusal("nobody leads") }
+  func removeGroup(_ group: GroupID) throws(RunError) {
+    guard let leader = simulation.leader(of: group) else { throw RunError("nobody leads") }
     let site = simulation.site(of: leader)
     let hasBegun = try endingRunOnFailure(to: "remove a group") { try simulation.scaleIn(group, from: site) }
-    guard hasBegun else { throw RunRefusal(SkipReason.changePending.rawValue) }
+    guard hasBegun else { throw RunError(SkipReason.changePending.rawValue) }
   }
 
   /// Names a new node, and separates its records from those of the last one with its ID.
@@ -79,9 +79,9 @@ extension SimulatedWorld {
     }
   }
 
-  private func endingRunOnFailure<Value>(to action: String, _ body: () throws -> Value) throws(RunRefusal) -> Value {
+  private func endingRunOnFailure<Value>(to action: String, _ body: () throws -> Value) throws(RunError) -> Value {
     do { return try body() } catch {
-      let refusal = RunRefusal("the simulator cannot \(action): \(error)")
+      let refusal = RunError("the simulator cannot \(action): \(error)")
       failure = failure ?? refusal
       throw refusal
     }

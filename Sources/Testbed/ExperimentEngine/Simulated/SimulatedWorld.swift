@@ -37,13 +37,13 @@ final class SimulatedWorld: WorldBackend {
   /// What the final check of each released member found.
   var violationsOfReleased: [String] = []
   /// Why the world cannot go on. It ends the run even if the engine took it for the refusal of one request.
-  var failure: RunRefusal?
+  var failure: RunError?
 
   /// With a `trace`, the simulation is traced from its first message on.
   init(_ plan: RunPlan, trace: SimulationTrace? = nil, openRecording: () throws -> RunRecording) throws {
     let spec = plan.spec
     guard spec.world == .simulated else {
-      throw RunRefusal("found world: \(spec.world.rawValue), expected simulated")
+      throw RunError("found world: \(spec.world.rawValue), expected simulated")
     }
     var simulation = try Simulation.make(plan.setup)
     simulation.trace = trace

@@ -52,7 +52,7 @@ package protocol WorldBackend: AnyObject {
   /// The sites whose replicas, present and future, request read leases; nil for all.
   var leaseSites: Set<SiteID>? { get set }
   /// Starts a node with an empty disk.
-  func launch(_ request: NodeRequest) throws(RunRefusal) -> NodeID
+  func launch(_ request: NodeRequest) throws(RunError) -> NodeID
   func perform(_ operation: NodeOperation, on node: NodeID)
   /// The answer, if any, is an event.
   func send(_ command: LeaderCommand, to leader: NodeID)
@@ -63,9 +63,9 @@ package protocol WorldBackend: AnyObject {
   func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void)
   /// Adds a group whose voters are placed like those of the first, and starts to move keys to it.
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
-    throws(RunRefusal) -> GroupID
+    throws(RunError) -> GroupID
   /// Starts to move a group's keys to the other groups.
-  func removeGroup(_ group: GroupID) throws(RunRefusal)
+  func removeGroup(_ group: GroupID) throws(RunError)
   func begin(_ partition: Partition) throws(NetworkError) -> PartitionID
   func beginLinkFault(_ changes: [LinkChange]) throws(NetworkError) -> LinkFaultID
   func perform(_ operation: NetworkOperation)

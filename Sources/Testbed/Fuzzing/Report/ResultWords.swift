@@ -33,7 +33,7 @@ extension OperationResult {
   }
 }
 
-extension OperationResult.Refusal {
+extension OperationResult.Rejection {
   fileprivate var words: String {
     switch self {
     case .notAnInteger: "the value is no integer"

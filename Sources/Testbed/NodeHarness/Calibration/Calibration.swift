@@ -43,7 +43,7 @@ package struct Calibration: Sendable {
 
   /// Measures, with files in a directory that exists and that the caller removes; each load lasts for `span`.
   ///
-  /// Throws ``NodeRefusal`` when the nodes cannot be started, and ``StorageError`` when the disk fails.
+  /// Throws ``NodeStartError`` when the nodes cannot be started, and ``StorageError`` when the disk fails.
   package static func run(
     in directory: String, each span: TimeSpan, progress: @Sendable (String) -> Void
   ) async throws -> Calibration {

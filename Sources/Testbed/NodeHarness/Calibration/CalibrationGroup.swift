@@ -41,7 +41,7 @@ struct CalibrationGroup {
       try await Task.sleep(for: .milliseconds(50))
     }
     await group.stop()
-    throw NodeRefusal.network("no node leads within 30 s")
+    throw NodeStartError.network("no node leads within 30 s")
   }
 
   private func hasLeader() async throws -> Bool {
@@ -116,7 +116,7 @@ private final class Pinger: @unchecked Sendable {
         },
         closed: { reason in
           guard !self.times.isEmpty else {
-            return self.done.fail(NodeRefusal.network(reason ?? "the connection was closed"))
+            return self.done.fail(NodeStartError.network(reason ?? "the connection was closed"))
           }
           self.times.sort()
           self.done.succeed(self.times[self.times.count / 2])

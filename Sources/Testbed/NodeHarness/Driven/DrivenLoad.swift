@@ -40,7 +40,7 @@ package struct DrivenLoad: Sendable {
     guard let origin = await DrivenLoad.word(from: &orders) else { return }
     var beating: Task<Void, Never>?
     defer { beating?.cancel() }
-    do throws(NodeRefusal) {
+    do throws(NodeStartError) {
       try await generator.run(clients, for: duration, from: origin, seed: seed) { handle in
         Task.detached {
           for await order in pipe.orders { DrivenLoad.carryOut(order, on: handle) }
@@ -74,7 +74,7 @@ package struct DrivenLoad: Sendable {
     var orders = pipe.orders.makeAsyncIterator()
     guard let origin = await DrivenLoad.word(from: &orders) else { return }
     let present = Mutex(0)
-    do throws(NodeRefusal) {
+    do throws(NodeStartError) {
       try await generator.run(
         clients, for: .zero, from: origin, seed: seed,
         hear: { command in

@@ -30,7 +30,7 @@ package struct DrivenNode: Sendable {
     defer { DriverPipe.drain() }
     let startup: NodeStartup
     let reports = ReportWriter(reportsApplied: reportsApplied)
-    do throws(NodeRefusal) {
+    do throws(NodeStartError) {
       // Slow setup comes before the start command, so that all nodes start together.
       startup = try NodeStartup(configuration, creates: creates)
       startup.observer = reports
@@ -42,7 +42,7 @@ package struct DrivenNode: Sendable {
     for await order in pipe.orders {
       switch order {
       case "go" where node == nil:
-        do throws(NodeRefusal) {
+        do throws(NodeStartError) {
           let started = try await RunningNode.start(startup, log: log)
           node = started
           reports.reportStart(of: started, at: MonotonicClock.now)

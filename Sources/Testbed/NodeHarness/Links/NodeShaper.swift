@@ -26,8 +26,8 @@ package final class NodeShaper: FrameShaper {
 
   /// The emulated NIC and links of a node, if its configuration has any.
   ///
-  /// Throws ``NodeRefusal`` when the links do not fit the sites, or their shared table cannot be opened.
-  @Sendable package static func make(for host: NodeHost) throws(NodeRefusal) -> (any FrameShaper)? {
+  /// Throws ``NodeStartError`` when the links do not fit the sites, or their shared table cannot be opened.
+  @Sendable package static func make(for host: NodeHost) throws(NodeStartError) -> (any FrameShaper)? {
     guard host.configuration.links != nil || host.configuration.egress != nil else { return nil }
     do {
       return try NodeShaper(host)
@@ -153,7 +153,7 @@ package final class NodeShaper: FrameShaper {
 
 extension NodeStartup {
   /// Prepares a node of the key-value service, with the emulation that its configuration asks for.
-  convenience init(_ configuration: NodeConfiguration, creates: Bool) throws(NodeRefusal) {
+  convenience init(_ configuration: NodeConfiguration, creates: Bool) throws(NodeStartError) {
     try self.init(KeyValueService(), configuration, creates: creates)
     makeShaper = NodeShaper.make
   }
@@ -162,7 +162,7 @@ extension NodeStartup {
 extension RunningNode {
   /// Starts such a node.
   package static func start(_ configuration: NodeConfiguration, creates: Bool = false, log: Logger)
-    async throws(NodeRefusal) -> RunningNode
+    async throws(NodeStartError) -> RunningNode
   {
     try await start(NodeStartup(configuration, creates: creates), log: log)
   }

@@ -45,15 +45,15 @@ package struct LoadGenerator: Sendable {
   ///
   /// The run counts from `origin`, by the machine's monotonic clock, or from now. `observe` is called with each operation
   /// that ended, `hear` with each command, and `ended` at last with what went to each node and came from it, on the
-  /// generator's own thread. Throws ``NodeRefusal`` when it cannot begin.
+  /// generator's own thread. Throws ``NodeStartError`` when it cannot begin.
   package func run(
     _ clients: SiteClients, for duration: TimeSpan, from origin: Instant? = nil, seed: UInt64,
     started: (LoadHandle) -> Void = { _ in }, hear: @escaping @Sendable (CommandRecord) -> Void = { _ in },
     observe: @escaping @Sendable (OperationRecord) -> Void,
     ended: @escaping @Sendable ([NodeSample.Link]) -> Void = { _ in }
-  ) async throws(NodeRefusal) {
+  ) async throws(NodeStartError) {
     let security: TransportSecurity?
-    do throws(SecurityRefusal) {
+    do throws(TLSFilesError) {
       security = try TransportSecurity.reading(tls)
     } catch {
       throw .security(error)
@@ -62,7 +62,7 @@ package struct LoadGenerator: Sendable {
     let host = LoadHost(
       loop: group.next(), clients: clients, generator: self, security: security, random: RandomSource(seed: seed),
       hear: hear, observe: observe, ended: ended)
-    do throws(NodeRefusal) {
+    do throws(NodeStartError) {
       try host.layLines(seed: seed)
     } catch {
       try? await group.shutdownGracefully()
@@ -160,7 +160,7 @@ final class LoadHost: @unchecked Sendable {
     }
   }
 
-  func layLines(seed: UInt64) throws(NodeRefusal) {
+  func layLines(seed: UInt64) throws(NodeStartError) {
     guard let plan = generator.links else { return }
     do {
       let reservations = try LinkReservations(siteCount: generator.sites.count, path: generator.sharedLinks)

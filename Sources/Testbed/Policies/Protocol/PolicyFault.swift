@@ -12,7 +12,7 @@ package enum PolicyFault: Error, Hashable, Sendable {
   case answerTooLong(limit: Int)
   /// The answer is no list of actions.
   case badAnswer(ActionDecodingError)
-  /// The command used up its restart and failed again; it will not be asked any more.
+  /// The command used up its restart and failed again; it is not called again.
   case leftOff
 }
 
@@ -25,8 +25,8 @@ extension PolicyFault: CustomStringConvertible {
     case .ended(.exit(let code), let words): "the policy's command ended with exit code \(code)\(Self.quoted(words))"
     case .ended(.signal(let number), let words):
       "the policy's command was ended by signal \(number)\(Self.quoted(words))"
-    case .answerTooLong(let limit): "the policy's answer is longer than \(limit) bytes; expected one line"
-    case .badAnswer(let error): "the policy's answer is of no use: \(error)"
+    case .answerTooLong(let limit): "the policy's reply is longer than \(limit) bytes; expected one line"
+    case .badAnswer(let error): "the policy's reply is invalid: \(error)"
     case .leftOff: "the policy's command failed again after its restart; it is not asked any more"
     }
   }

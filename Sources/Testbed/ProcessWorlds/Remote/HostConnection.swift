@@ -221,8 +221,8 @@ final class HostConnection {
   }
 
   /// A reason with the place in the spec and the machine's name.
-  func refusal(_ reason: String) -> RunRefusal {
-    RunRefusal("\(machine.origin.text): \(machine.address): \(reason)")
+  func refusal(_ reason: String) -> RunError {
+    RunError("\(machine.origin.text): \(machine.address): \(reason)")
   }
 
   /// What `ssh` and the machine's shell said last.

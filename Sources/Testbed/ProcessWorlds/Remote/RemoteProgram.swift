@@ -44,7 +44,7 @@ struct RemoteProgram {
     var files: [File] = []
     var lines: [String] = []
     let sums = try Self.output(of: ["sha256sum", "--"] + paths.map(\.1)).split(separator: "\n")
-    guard sums.count == paths.count else { throw RunRefusal("sha256sum said nothing of some files") }
+    guard sums.count == paths.count else { throw RunError("sha256sum said nothing of some files") }
     for ((name, path), sum) in zip(paths, sums) {
       let facts = try FileManager.default.attributesOfItem(
         atPath: URL(fileURLWithPath: path).resolvingSymlinksInPath().path)
@@ -59,7 +59,7 @@ struct RemoteProgram {
 
   private static func output(of command: [String], _ input: String = "") throws -> String {
     let result = try ChildProcess.run(command, input: input)
-    guard result.end == .exit(code: 0) else { throw RunRefusal("\(command[0]) failed: \(result.errors)") }
+    guard result.end == .exit(code: 0) else { throw RunError("\(command[0]) failed: \(result.errors)") }
     return result.output
   }
 }

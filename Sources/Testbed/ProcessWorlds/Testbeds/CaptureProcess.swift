@@ -19,10 +19,10 @@ final class CaptureProcess {
     let deadline = MonotonicClock.now + Self.timeout
     while MonotonicClock.now < deadline {
       if child.takeLines().contains(where: { $0.hasPrefix("ready") }) { return }
-      if child.output == nil { throw RunRefusal("the capture could not begin: see \(errors)") }
+      if child.output == nil { throw RunError("the capture could not begin: see \(errors)") }
       usleep(1_000)
     }
-    throw RunRefusal("the capture did not begin within \(Self.timeout)")
+    throw RunError("the capture did not begin within \(Self.timeout)")
   }
 
   /// What went wrong since the last call.

@@ -23,7 +23,7 @@ final class NamespaceTestbed: Testbed {
   private let limitations: [String]
   /// The NICs that nodes emulate themselves because the kernel would not, and why it would not.
   private var egressInNodes: [NetworkEndpoint: Bandwidth] = [:]
-  private var egressFailure: NamespaceRefusal?
+  private var egressFailure: NamespaceError?
   private let namespaces: NamespaceNetwork
   private var spare: Range<Int>
   private var hosts: [NetworkEndpoint: SwitchHost] = [:]
@@ -65,7 +65,7 @@ final class NamespaceTestbed: Testbed {
       number: spare.removeFirst(), endpoint: endpoint.endpoint, site: endpoint.site, name: endpoint.name)
     hosts[endpoint.end] = host
     try namespaces.setCongestionControl(algorithm, ofHost: host.number)
-    do throws(NamespaceRefusal) {
+    do throws(NamespaceError) {
       if let rate = endpoint.egress { try namespaces.limitEgress(to: rate, ofHost: host.number) }
     } catch {
       egressInNodes[endpoint.end] = endpoint.egress
@@ -81,7 +81,7 @@ final class NamespaceTestbed: Testbed {
   }
 
   func start(_ command: [String], errors: String, for end: NetworkEndpoint) throws -> PipedProcess {
-    guard let host = hosts[end] else { throw RunRefusal("\(end) has no place in the network") }
+    guard let host = hosts[end] else { throw RunError("\(end) has no place in the network") }
     return try namespaces.run(in: .host(host.number)) { () throws(SystemError) in
       try PipedProcess(command, errors: .file(errors))
     }
@@ -89,7 +89,7 @@ final class NamespaceTestbed: Testbed {
 
   func administrator(of node: NodeID) throws -> Administrator {
     if let administrator = administrators[node] { return administrator }
-    guard let host = hosts[.node(node)] else { throw RunRefusal("\(node) has no place in the network") }
+    guard let host = hosts[.node(node)] else { throw RunError("\(node) has no place in the network") }
     // What the driver says goes over the node's own loopback: it is in no capture, and no partition stops it.
     let administrator = try namespaces.run(in: .host(host.number)) {
       try Administrator.inThisNamespace(of: cluster)

@@ -158,7 +158,7 @@ final class RemoteTestbed: Testbed {
     }
     guard let best = fit.min(by: { (nodes(on: $0), $0) < (nodes(on: $1), $1) }) else {
       let there = hosts.filter { $0.machine.site == endpoint.siteName }.map(\.machine.address).joined(separator: ", ")
-      throw RunRefusal(
+      throw RunError(
         "\(hosts[0].machine.origin.text): no machine at \(endpoint.siteName) has room for \(endpoint.name), a \(endpoint.guest): "
           + (there.isEmpty ? "there is none" : "there are \(there)"))
     }
@@ -184,7 +184,7 @@ final class RemoteTestbed: Testbed {
   // MARK: Processes
 
   func start(_ command: [String], errors: String, for end: NetworkEndpoint) throws -> PipedProcess {
-    guard var place = places[end] else { throw RunRefusal("\(end) stands on no machine") }
+    guard var place = places[end] else { throw RunError("\(end) stands on no machine") }
     let host = hosts[place.host]
     // Its directory and its port must be free again.
     _ = try host.ask("end \(place.directory)")

@@ -27,7 +27,7 @@ public struct FilesTrial<Files: LogFiles>: Sendable {
     var losses = 0
     for seed in seeds {
       if let (expected, found) = try ContentCheck(try make(SimulatedFiles())).difference(seed: seed) {
-        throw failure(.readsWrong, seed, "no loss of power", expected, found)
+        throw failure(.readsWrong, seed, "no power loss", expected, found)
       }
       var point = 0
       while try losePower(after: point, seed) { point += 1 }
@@ -51,7 +51,7 @@ public struct FilesTrial<Files: LogFiles>: Sendable {
       }
     } catch {
       guard disk.powerFailedIn != nil else {
-        throw failure(.failsLog, seed, "no loss of power", "a log that can be written", "\(error)")
+        throw failure(.failsLog, seed, "no power loss", "a log that can be written", "\(error)")
       }
     }
     let survivals: [MemoryFiles.Survival] = [.none, .all, .drawn, .drawn]

@@ -7,7 +7,7 @@ extension Manifest {
   /// How stale the run's `bounded` reads may be.
   package func boundedAge(in directory: String) throws -> TimeSpan { try parseSpec(in: directory).group.boundedAge }
 
-  /// Throws ``SpecRefusal`` if the spec cannot be read.
+  /// Throws ``SpecError`` if the spec cannot be read.
   func parseSpec(in directory: String) throws -> ExperimentSpec {
     try SpecLoader.parse(stored: spec, in: directory, source: "the manifest's spec", policies: policyNames).spec
   }

@@ -73,7 +73,7 @@ struct RunFacts {
 }
 
 extension RunFacts {
-  /// Reads the spec in a manifest; throws ``SpecRefusal`` when it cannot be read.
+  /// Reads the spec in a manifest; throws ``SpecError`` when it cannot be read.
   init(_ manifest: Manifest, directory: String) throws {
     let spec = try manifest.parseSpec(in: directory)
     sites = spec.sites

@@ -59,7 +59,7 @@ extension DiskContents {
   private func place(of index: LogIndex) -> Int { index - base - 1 }
 
   /// Reads the disk for a start: a torn record at the end is discarded, a damaged one refused; whether one was torn.
-  mutating func recover() throws(StorageRefusal) -> Bool {
+  mutating func recover() throws(StorageOpenError) -> Bool {
     for suspect in suspects {
       let computed = checksum(of: suspect.record)
       // A bit that was flipped leaves the length alone: all of the record is there.

@@ -9,9 +9,9 @@ package enum MachineFailure: Error, Hashable, Sendable, CustomStringConvertible 
   /// The disk could not be read at the start.
   case diskUnreadable
   /// What the disk holds is damaged, or is not the storage of this node.
-  case storage(StorageRefusal)
+  case storage(StorageOpenError)
   /// What the disk holds does not fit together.
-  case server(ServerRefusal)
+  case server(ServerStartError)
   /// The node stopped itself.
   case node(NodeFault)
 

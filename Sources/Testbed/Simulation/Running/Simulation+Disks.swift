@@ -163,7 +163,7 @@ extension Simulation {
       throw .diskUnreadable
     }
     if machine.pointee.disk.hasFailed { throw .durableWriteFailed }
-    do throws(StorageRefusal) {
+    do throws(StorageOpenError) {
       if try readStorage(slot) { diskFaultCounts.tornRecordsDiscarded += 1 }
     } catch {
       throw recordRefusal(error)
@@ -173,7 +173,7 @@ extension Simulation {
   }
 
   /// Counts why a start was refused, and makes a failure of it.
-  mutating func recordRefusal(_ refusal: StorageRefusal) -> MachineFailure {
+  mutating func recordRefusal(_ refusal: StorageOpenError) -> MachineFailure {
     switch refusal {
     case .identityMissing: diskFaultCounts.wipedStartsRefused += 1
     case .recordDamaged, .fileDamaged: diskFaultCounts.corruptionsDetected += 1
@@ -186,7 +186,7 @@ extension Simulation {
   func startServer(
     _ slot: Int, _ state: DurableState, _ snapshot: SnapshotBytes?, at local: Instant
   ) throws(MachineFailure) -> Server {
-    do throws(ServerRefusal) {
+    do throws(ServerStartError) {
       return try makeServer(
         machines[slot].id, of: machines[slot].group, at: machines[slot].site, on: machines[slot].model, state,
         snapshot: snapshot,
@@ -198,7 +198,7 @@ extension Simulation {
   }
 
   /// Checks whose disk it is and what it holds; whether a torn record was discarded.
-  private mutating func readStorage(_ slot: Int) throws(StorageRefusal) -> Bool {
+  private mutating func readStorage(_ slot: Int) throws(StorageOpenError) -> Bool {
     let machine = machines + slot
     if diskDefect == .reusesIdentity, machine.pointee.disk.contents.identity == nil {
       machine.pointee.disk.contents = DiskContents(

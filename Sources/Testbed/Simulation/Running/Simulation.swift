@@ -148,7 +148,7 @@ package struct Simulation: ~Copyable {
 
   /// Sets up machines that have never run.
   ///
-  /// Throws ``RaftNetworkModel/NetworkError`` when the links are impossible and ``Server/ServerRefusal`` when a node is, and
+  /// Throws ``RaftNetworkModel/NetworkError`` when the links are impossible and ``Server/ServerStartError`` when a node is, and
   /// ``Storage/StorageError`` when settings of storage are.
   package static func make(_ setup: SimulationSetup) throws -> Simulation {
     var simulation = Simulation(setup, try Network(setup.links, seed: setup.seed))
@@ -206,7 +206,7 @@ package struct Simulation: ~Copyable {
     _ id: NodeID, of group: GroupID, at site: SiteID, on machine: MachineModel, _ state: DurableState,
     snapshot: SnapshotBytes?,
     incarnation: UInt32, now: Instant
-  ) throws(ServerRefusal) -> Server {
+  ) throws(ServerStartError) -> Server {
     var server = try Server(
       id: id, state: state, snapshot: snapshot, raft: raftSettings(at: site),
       settings: serverSettings(of: group, on: machine),

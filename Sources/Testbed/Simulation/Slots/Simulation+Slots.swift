@@ -87,7 +87,7 @@ extension Simulation {
   /// - Parameters:
   ///   - kept: The members that the owner still refers to.
   ///   - willRelease: The last look at a member's server. Its site, group, status and counters stay until its ID is reused.
-  /// - Throws: ``Server/ServerRefusal`` when the setup allows no server.
+  /// - Throws: ``Server/ServerStartError`` when the setup allows no server.
   package mutating func reclaimSlots(
     keeping kept: [NodeID] = [], willRelease: (NodeID, borrowing Simulation) -> Void = { _, _ in }
   ) throws {

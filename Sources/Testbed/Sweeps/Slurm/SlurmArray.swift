@@ -26,7 +26,7 @@ package struct SlurmArray: Hashable {
     let lines: [Substring]
     do {
       lines = try Self.squeue(["--array", "--jobs=\(job)", "--format=%t"], on: cluster)
-    } catch let error as SweepRefusal where error.description.contains("Invalid job id") {
+    } catch let error as SweepError where error.description.contains("Invalid job id") {
       // Slurm forgets jobs some minutes after their end.
       return Queue()
     }
@@ -63,12 +63,12 @@ package struct SlurmArray: Hashable {
     do {
       result = try ChildProcess.run(prefix + command, input: input, usualSignals: [SIGINT, SIGTERM, SIGPIPE])
     } catch {
-      throw SweepRefusal("\(error); --slurm needs the commands of Slurm")
+      throw SweepError("\(error); --slurm needs the commands of Slurm")
     }
     guard result.end == .exit(code: 0) else {
       // A site's wrapper may give its reason on standard output.
       let reason = (result.errors + "\n" + result.output).split(whereSeparator: \.isNewline).joined(separator: "; ")
-      throw SweepRefusal("\(command[0]): \(result.end): \(reason)")
+      throw SweepError("\(command[0]): \(result.end): \(reason)")
     }
     return result.output
   }

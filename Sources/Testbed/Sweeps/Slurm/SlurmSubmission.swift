@@ -54,7 +54,7 @@ package struct SlurmSubmission {
       let elements = Self.divide(tasks, among: count)
       do {
         return (try submit(elements), elements)
-      } catch let error as SweepRefusal where elements.count > 1 && Self.isAboutJobCount(error) {
+      } catch let error as SweepError where elements.count > 1 && Self.isAboutJobCount(error) {
         if let array = try queuedArray() { return (array, elements) }
         // Such a limit depends on the account, the QOS and the user's other jobs, so it is found by trying.
         count = elements.count / 2
@@ -94,7 +94,7 @@ package struct SlurmSubmission {
         "--requeue", "--open-mode=append", "--output=\(outputPattern)",
       ] + options, input: Self.script(program: program, directory: absoluteDirectory, elements: elements))
     guard let array = try SlurmArray(sbatchOutput: output) ?? SlurmArray.find(named: name, on: clusters) else {
-      throw SweepRefusal("sbatch: found '\(output.trimmingCharacters(in: .whitespacesAndNewlines))', expected a job ID")
+      throw SweepError("sbatch: found '\(output.trimmingCharacters(in: .whitespacesAndNewlines))', expected a job ID")
     }
     try Data("\(array.text)\n".utf8).write(to: record, options: .atomic)
     return array
@@ -125,7 +125,7 @@ package struct SlurmSubmission {
   }
 
   /// Whether Slurm rejected an array for its size, by `MaxSubmitJobs` or a similar limit.
-  private static func isAboutJobCount(_ error: SweepRefusal) -> Bool {
+  private static func isAboutJobCount(_ error: SweepError) -> Bool {
     ["MaxSubmit", "GrpSubmit", "job submit limit", "Invalid job array"].contains { error.description.contains($0) }
   }
 

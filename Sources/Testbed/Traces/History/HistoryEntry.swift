@@ -100,7 +100,7 @@ package struct HistoryEntry: Hashable, Sendable {
     """
 }
 
-extension OperationResult.Refusal {
+extension OperationResult.Rejection {
   /// The word for the refusal in the history.
   var word: String {
     switch self {

@@ -180,7 +180,7 @@ private struct HistoryFields {
       case "present": result = .present(try reader.count())
       case "removed": result = .removed(try reader.count())
       case "refused":
-        guard let refusal = OperationResult.Refusal(word: try reader.string()) else {
+        guard let refusal = OperationResult.Rejection(word: try reader.string()) else {
           throw reader.error(expected: "not-an-integer | overflow | too-large | wrong-type")
         }
         result = .refused(refusal)

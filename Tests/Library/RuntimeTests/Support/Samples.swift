@@ -89,8 +89,8 @@ extension RecoveryRefusal: Enumerated {
   }
 }
 
-extension AdminRefusal: Enumerated {
-  static func sample(after sample: AdminRefusal?) -> AdminRefusal? {
+extension AdminRejection: Enumerated {
+  static func sample(after sample: AdminRejection?) -> AdminRejection? {
     switch sample {
     case nil: .configuration(.noVotersLeft)
     case .configuration: .transfer(.notVoter(four))
@@ -103,8 +103,8 @@ extension AdminRefusal: Enumerated {
   }
 }
 
-extension HelloRefusal: Enumerated {
-  static func sample(after sample: HelloRefusal?) -> HelloRefusal? {
+extension HandshakeRejection: Enumerated {
+  static func sample(after sample: HandshakeRejection?) -> HandshakeRejection? {
     switch sample {
     case nil: .noCommonVersion(ProtocolVersion(7)...ProtocolVersion(8))
     case .noCommonVersion: .otherCluster(ClusterID(high: 1, low: 2))

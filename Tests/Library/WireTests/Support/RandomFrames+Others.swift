@@ -31,7 +31,7 @@ extension RandomFrames {
   private mutating func run() -> MemberRun? { isTrue() ? MemberRun(start: number(), mark: number()) : nil }
 
   mutating func helloReply() -> HelloReply {
-    let refusals: [HelloRefusal] = [
+    let refusals: [HandshakeRejection] = [
       .noCommonVersion(versions()), .otherCluster(cluster()), .otherNode(node()), .ownIdentity(node()),
       .staleIncarnation(known: number()), .unknownSender, .tooManyConnections, .stopping,
       .copyRuns(start: number(), at: text()), .oldCopy(start: number()),
@@ -193,8 +193,8 @@ extension RandomFrames {
     }
   }
 
-  mutating func adminRefusal() -> AdminRefusal {
-    let refusals: [AdminRefusal] = [
+  mutating func adminRefusal() -> AdminRejection {
+    let refusals: [AdminRejection] = [
       .configuration(.proposal(.notLeader(hint: optionalNode()))), .configuration(.proposal(.transferring(to: node()))),
       .configuration(.proposal(.logFull)), .configuration(.proposal(.removed)),
       .configuration(.changePending(at: index())), .configuration(.mustLeaveJointFirst), .configuration(.notJoint),

@@ -31,7 +31,7 @@ struct RecordingTests {
       let network = try NamespaceNetwork()
       self.network = network
       _ = try network.addHosts(2)
-      wide = try network.run(in: .wideArea) { () throws(SwitchRefusal) in try RunningSwitch(seed: 3) }
+      wide = try network.run(in: .wideArea) { () throws(SwitchError) in try RunningSwitch(seed: 3) }
       sockets = (1...2).map { host in
         let descriptor = network.run(in: .host(host)) { socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0) }
         // Without a listener, the other host would reply that the port is unreachable.

@@ -90,7 +90,7 @@ struct NamespaceNetworkTests {
     network.remove()
     #expect(Self.names(of: network) == [])
     network.remove()
-    #expect(throws: NamespaceRefusal.removed) { try network.addHosts(1) }
+    #expect(throws: NamespaceError.removed) { try network.addHosts(1) }
     #expect(network.run(in: .host(9)) { Self.interfaces() } == ["lo"], "who comes too late finds nothing to reach")
   }
 
@@ -130,7 +130,7 @@ struct NamespaceNetworkTests {
     defer { network.remove() }
     // The second host's name is already taken.
     try IPTool.run(batch: ["netns add \(network.name)-2"])
-    #expect(throws: NamespaceRefusal.self) { try network.addHosts(2) }
+    #expect(throws: NamespaceError.self) { try network.addHosts(2) }
     #expect(Self.names(of: network) == [network.name + "-wan"])
   }
 

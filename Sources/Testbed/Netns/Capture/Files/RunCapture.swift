@@ -34,7 +34,7 @@ final class RunCapture {
     var remarks: [String] = []
     if isCutOff { remarks.append("the capture is cut off within a packet") }
     guard let report else {
-      return remarks + ["the recorder did not end in good order: nobody knows how many packets it missed"]
+      return remarks + ["the recorder did not exit cleanly, so the number of packets that it missed is unknown"]
     }
     if report.dropped > 0 { remarks.append("the recorder missed \(report.dropped) sightings of packets") }
     if report.removed > 0 {

@@ -3,7 +3,7 @@ import RaftBase
 /// Why the switch could not be measured.
 package enum MeasurementFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// There are no namespaces to measure in.
-  case namespaces(NamespaceRefusal)
+  case namespaces(NamespaceError)
   /// The switch does not work as a process.
   case process(SwitchProcess.Failure)
   /// The system refused something; the text says what.

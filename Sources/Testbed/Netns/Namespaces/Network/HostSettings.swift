@@ -20,10 +20,10 @@ enum HostSettings {
   ]
 
   /// Sets up the wide-area namespace.
-  static func applyToWideArea() throws(NamespaceRefusal) { try set(quiet) }
+  static func applyToWideArea() throws(NamespaceError) { try set(quiet) }
 
   /// Sets up a host's namespace, whose interface exists.
-  static func apply(toHost number: Int) throws(NamespaceRefusal) {
+  static func apply(toHost number: Int) throws(NamespaceError) {
     try set(quiet + host)
     let control = socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
     defer { if control >= 0 { close(control) } }
@@ -41,7 +41,7 @@ enum HostSettings {
     }
   }
 
-  private static func set(_ values: [(String, String)]) throws(NamespaceRefusal) {
+  private static func set(_ values: [(String, String)]) throws(NamespaceError) {
     for (name, value) in values {
       let failure = KernelFile.write(value, to: "/proc/sys/net/" + name)
       // A kernel without IPv6 has nothing to be switched off.

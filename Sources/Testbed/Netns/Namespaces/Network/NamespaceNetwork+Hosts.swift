@@ -11,7 +11,7 @@ extension NamespaceNetwork {
   }
 
   /// Sets the algorithm of the connections that a host makes from now on; it is one of ``congestionControl(for:)``.
-  package func setCongestionControl(_ algorithm: CongestionControl, ofHost number: Int) throws(NamespaceRefusal) {
+  package func setCongestionControl(_ algorithm: CongestionControl, ofHost number: Int) throws(NamespaceError) {
     let failure = run(in: .host(number)) {
       KernelFile.write(algorithm.rawValue, to: "/proc/sys/net/ipv4/tcp_congestion_control")
     }
@@ -22,11 +22,11 @@ extension NamespaceNetwork {
 
   /// Limits what a host sends, with a token bucket (`tc-tbf`) on its interface. Headers, acks and retransmissions count, and packets
   /// reach the switch after the NIC, so that captures still verify the links.
-  package func limitEgress(to rate: Bandwidth, ofHost number: Int) throws(NamespaceRefusal) {
+  package func limitEgress(to rate: Bandwidth, ofHost number: Int) throws(NamespaceError) {
     // A millisecond's bytes absorb late timers; the bucket must hold a whole packet.
     let burst = min(max(2 * 1_514, rate.bitsPerSecond / 8_000), 1 << 30)
     let order =
       "qdisc replace dev \(HostSettings.interface) root tbf rate \(rate.bitsPerSecond)bit burst \(burst) limit \(16 << 20)"
-    try run(in: .host(number)) { () throws(NamespaceRefusal) in try IPTool.runTrafficControl(batch: [order]) }
+    try run(in: .host(number)) { () throws(NamespaceError) in try IPTool.runTrafficControl(batch: [order]) }
   }
 }

@@ -40,7 +40,7 @@ package final class NamespaceNetwork: Sendable {
   }
 
   /// Makes the wide-area namespace, after a sweep.
-  package init() throws(NamespaceRefusal) {
+  package init() throws(NamespaceError) {
     if let refusal = Self.reason() { throw refusal }
     Self.sweep()
     let owner = ProcessIdentity.own
@@ -48,7 +48,7 @@ package final class NamespaceNetwork: Sendable {
     identity = (owner, network)
     name = NamespaceName.prefix(owner: owner, network: network)
     let wideArea = NamespaceName(owner: owner, network: network, place: "wan").text
-    do throws(NamespaceRefusal) {
+    do throws(NamespaceError) {
       try IPTool.run(batch: ["netns add \(wideArea)"])
       let descriptor = try Self.descriptor(of: wideArea)
       state = Mutex(State(wideArea: descriptor, cleaner: NamespaceCleaner(prefix: name)))
@@ -64,7 +64,7 @@ package final class NamespaceNetwork: Sendable {
   /// Why this process cannot make namespaces, in one line; nil when it can.
   package static func refusal() -> String? { reason()?.description }
 
-  private static func reason() -> NamespaceRefusal? {
+  private static func reason() -> NamespaceError? {
     if IPTool.path == nil { return .noTool }
     if !ThreadNamespace.canBeMade() { return .noPrivilege }
     return NamespaceDirectory.canBeWritten ? nil : .noDirectory(NamespaceDirectory.path)
@@ -89,21 +89,21 @@ package final class NamespaceNetwork: Sendable {
   }
 
   /// Adds hosts in one batch and returns their numbers, which go on from 1; when it throws, none was added.
-  package func addHosts(_ count: Int) throws(NamespaceRefusal) -> Range<Int> {
+  package func addHosts(_ count: Int) throws(NamespaceError) -> Range<Int> {
     precondition(count >= 0, "a negative number of hosts was asked for")
-    return try state.withLock { state throws(NamespaceRefusal) in
+    return try state.withLock { state throws(NamespaceError) in
       guard !state.isRemoved else { throw .removed }
       let first = state.hosts.count + 1
       guard count <= Self.mostHosts - state.hosts.count else { throw .tooManyHosts }
       let numbers = first..<first + count
       var made: [Int32] = []
-      do throws(NamespaceRefusal) {
-        try Self.inside(state.wideArea) { () throws(NamespaceRefusal) in
+      do throws(NamespaceError) {
+        try Self.inside(state.wideArea) { () throws(NamespaceError) in
           try IPTool.run(batch: numbers.flatMap { self.orders(forHost: $0) })
         }
         for number in numbers {
           made.append(try Self.descriptor(of: hostName(number)))
-          try Self.inside(made[made.count - 1]) { () throws(NamespaceRefusal) in
+          try Self.inside(made[made.count - 1]) { () throws(NamespaceError) in
             try HostSettings.apply(toHost: number)
           }
         }
@@ -162,7 +162,7 @@ package final class NamespaceNetwork: Sendable {
     ]
   }
 
-  private static func descriptor(of name: String) throws(NamespaceRefusal) -> Int32 {
+  private static func descriptor(of name: String) throws(NamespaceError) -> Int32 {
     let descriptor = open("\(NamespaceDirectory.path)/\(name)", O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .stepFailed("the namespace \(name) is not there: \(SystemError.reason())") }
     return descriptor
@@ -170,8 +170,8 @@ package final class NamespaceNetwork: Sendable {
 
   /// Runs `body` in the namespace behind a descriptor.
   private static func inside(
-    _ descriptor: Int32, _ body: () throws(NamespaceRefusal) -> Void
-  ) throws(NamespaceRefusal) {
+    _ descriptor: Int32, _ body: () throws(NamespaceError) -> Void
+  ) throws(NamespaceError) {
     guard let home = ThreadNamespace(), network_namespace_enter(descriptor) == 0 else { throw .noPrivilege }
     defer { precondition(home.enter(), "a thread cannot leave a network namespace: \(SystemError.reason())") }
     try body()

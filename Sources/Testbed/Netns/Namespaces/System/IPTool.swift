@@ -13,19 +13,19 @@ enum IPTool {
   }
 
   /// Runs the lines in this thread's network namespace; at the first one that fails the rest is left out.
-  static func run(batch lines: [String]) throws(NamespaceRefusal) {
+  static func run(batch lines: [String]) throws(NamespaceError) {
     guard let path else { throw .noTool }
     if let complaint = try run(path, batch: lines) { throw .toolFailed(complaint) }
   }
 
   /// The same with `tc`.
-  static func runTrafficControl(batch lines: [String]) throws(NamespaceRefusal) {
+  static func runTrafficControl(batch lines: [String]) throws(NamespaceError) {
     guard let path = find("tc") else { throw .stepFailed("the program tc is missing") }
     if let complaint = try run(path, batch: lines) { throw .stepFailed("tc failed: \(complaint)") }
   }
 
   /// Returns what the program said if it failed.
-  private static func run(_ path: String, batch lines: [String]) throws(NamespaceRefusal) -> String? {
+  private static func run(_ path: String, batch lines: [String]) throws(NamespaceError) -> String? {
     let result: ChildProcess.Result
     do throws(SystemError) {
       // Not in a group of its own: a Ctrl-C that ends this process ends what it is making, too.

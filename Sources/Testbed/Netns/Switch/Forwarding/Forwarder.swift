@@ -33,7 +33,7 @@ struct Forwarder: ~Copyable {
   private var failure: String?
 
   /// Makes the parts that need a privilege, in the network namespace of this thread.
-  static func open(seed: UInt64, mailbox: SwitchMailbox) throws(SwitchRefusal) -> Forwarder {
+  static func open(seed: UInt64, mailbox: SwitchMailbox) throws(SwitchError) -> Forwarder {
     guard let pool = PacketPool() else { throw .noResource("there is no memory for packets on their way") }
     return Forwarder(try .open(), try .open(), pool, seed: seed, mailbox: mailbox)
   }

@@ -25,7 +25,7 @@ struct PacketReceiver: ~Copyable {
   }
 
   /// Begins to receive; what comes before the first dispatch waits in 64 MB of memory.
-  static func open() throws(SwitchRefusal) -> PacketReceiver {
+  static func open() throws(SwitchError) -> PacketReceiver {
     var text = [CChar](repeating: 0, count: Int(PCAP_ERRBUF_SIZE))
     guard let handle = pcap_create("any", &text) else { throw .noResource("libpcap: \(Self.string(text))") }
     pcap_set_snaplen(handle, Int32(Self.headerBytes + PacketPool.frameBytes))

@@ -17,7 +17,7 @@ struct PacketSender: ~Copyable {
   private(set) var unsent: UInt64 = 0
 
   /// Opens a socket that only sends.
-  static func open() throws(SwitchRefusal) -> PacketSender {
+  static func open() throws(SwitchError) -> PacketSender {
     let socket = Glibc.socket(AF_PACKET, Int32(SOCK_RAW.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     if socket >= 0 { return PacketSender(socket) }
     if errno == EPERM || errno == EACCES { throw .noPrivilege }

@@ -30,7 +30,7 @@ package final class RunningSwitch: Sendable {
   }
 
   /// Starts a switch; `seed` decides which packets links lose and how they jitter.
-  package init(seed: UInt64) throws(SwitchRefusal) {
+  package init(seed: UInt64) throws(SwitchError) {
     mailbox = try SwitchMailbox()
     let work = Work(try Forwarder.open(seed: seed, mailbox: mailbox))
     idlePrevention = work.idlePrevention

@@ -16,7 +16,7 @@ final class SwitchMailbox: @unchecked Sendable {
   let bell: Int32
   private let replyBell: Int32
 
-  init() throws(SwitchRefusal) {
+  init() throws(SwitchError) {
     bell = bell_make(0)
     replyBell = bell_make(1)
     guard bell >= 0, replyBell >= 0 else {

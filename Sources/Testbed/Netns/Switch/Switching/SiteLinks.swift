@@ -38,7 +38,7 @@ struct SiteLinks: Sendable {
   }
 
   /// Describes a link, from now on if links are at work.
-  mutating func set(from: SiteID, to: SiteID, _ model: LinkModel, at now: Instant) throws(SwitchCommandRefusal) {
+  mutating func set(from: SiteID, to: SiteID, _ model: LinkModel, at now: Instant) throws(SwitchCommandError) {
     if let fault = model.fault { throw .network(.impossibleLink(from: from, to: to, fault: fault)) }
     if network != nil {
       for site in [from, to] where site.slot >= siteCount { throw .lateSite(site) }
@@ -55,7 +55,7 @@ struct SiteLinks: Sendable {
   }
 
   /// Puts the links to work between hosts, whose places are their endpoints in the network.
-  mutating func begin(hosts: [SwitchHost], seed: UInt64, at now: Instant) throws(SwitchCommandRefusal) {
+  mutating func begin(hosts: [SwitchHost], seed: UInt64, at now: Instant) throws(SwitchCommandError) {
     guard network == nil else { throw .goesAlready }
     guard !hosts.isEmpty else { throw .noHosts }
     let named = Set(hosts.map(\.site) + models.keys.flatMap { [$0.from, $0.to] }).sorted()
@@ -91,7 +91,7 @@ struct SiteLinks: Sendable {
   }
 
   /// Adds a host at the next place, or gives a place to another machine.
-  mutating func place(_ host: SwitchHost, at known: Int?) throws(SwitchCommandRefusal) {
+  mutating func place(_ host: SwitchHost, at known: Int?) throws(SwitchCommandError) {
     guard network != nil else { return }
     guard host.site.slot < siteCount else { throw .lateSite(host.site) }
     do {

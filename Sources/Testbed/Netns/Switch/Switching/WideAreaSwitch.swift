@@ -126,7 +126,7 @@ package struct WideAreaSwitch: Sendable {
   /// Applies a control command. Those that only the switch's host can execute (`origin`, `count`) change nothing.
   ///
   /// When it throws, nothing has changed.
-  package mutating func follow(_ order: SwitchCommand, at now: Instant) throws(SwitchCommandRefusal) {
+  package mutating func follow(_ order: SwitchCommand, at now: Instant) throws(SwitchCommandError) {
     switch order {
     case .host(let host): try add(host)
     case .link(let from, let to, let model): try links.set(from: from, to: to, model, at: now)
@@ -137,7 +137,7 @@ package struct WideAreaSwitch: Sendable {
     }
   }
 
-  private mutating func add(_ host: SwitchHost) throws(SwitchCommandRefusal) {
+  private mutating func add(_ host: SwitchHost) throws(SwitchCommandError) {
     guard (1...Self.highestHost).contains(host.number) else { throw .impossibleHost(host.number) }
     let known = hosts.place(of: host.number)
     if known >= 0 {

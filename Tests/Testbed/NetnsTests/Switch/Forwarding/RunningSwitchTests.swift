@@ -13,7 +13,7 @@ struct RunningSwitchTests {
   /// Hosts 1, 2 ... at the sites 0, 1 ... with the endpoints of the same numbers, all links alike.
   static func start(_ network: NamespaceNetwork, hosts: Int, _ model: LinkModel) throws -> RunningSwitch {
     let numbers = try network.addHosts(hosts)
-    let running = try network.run(in: .wideArea) { () throws(SwitchRefusal) in try RunningSwitch(seed: 1) }
+    let running = try network.run(in: .wideArea) { () throws(SwitchError) in try RunningSwitch(seed: 1) }
     var orders: [SwitchCommand] = []
     for number in numbers {
       let site = UInt16(number - 1)
@@ -23,7 +23,7 @@ struct RunningSwitchTests {
     }
     let reports = running.follow(orders + [.go])
     guard case .ready = reports.first, reports.count == 1 else {
-      throw SwitchRefusal.noResource("the switch reported \(reports)")
+      throw SwitchError.noResource("the switch reported \(reports)")
     }
     return running
   }

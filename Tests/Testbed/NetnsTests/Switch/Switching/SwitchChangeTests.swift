@@ -90,7 +90,7 @@ struct SwitchChangeTests {
 
   @Test func nothingIsForwardedBeforeGo() throws {
     var area = WideAreaSwitch(seed: 1)
-    #expect(throws: SwitchCommandRefusal.noHosts) { try area.follow(.go, at: .zero) }
+    #expect(throws: SwitchCommandError.noHosts) { try area.follow(.go, at: .zero) }
     for number in 1...2 {
       let site = SiteID(UInt16(number))
       try area.follow(
@@ -98,7 +98,7 @@ struct SwitchChangeTests {
     }
     let fate = area.admit(packet: 1, from: 1, to: 2, bytes: 1, at: .zero)
     #expect(fate == .strange)
-    #expect(throws: SwitchCommandRefusal.missingLink(from: SiteID(1), to: SiteID(2))) {
+    #expect(throws: SwitchCommandError.missingLink(from: SiteID(1), to: SiteID(2))) {
       try area.follow(.go, at: .zero)
     }
     for (from, to) in [(1, 2), (2, 1)] as [(UInt16, UInt16)] {
@@ -106,19 +106,19 @@ struct SwitchChangeTests {
     }
     try area.follow(.go, at: .zero)
     #expect(area.isForwarding)
-    #expect(throws: SwitchCommandRefusal.goesAlready) { try area.follow(.go, at: .zero) }
+    #expect(throws: SwitchCommandError.goesAlready) { try area.follow(.go, at: .zero) }
   }
 
   @Test func whatCannotBeIsRefusedAndChangesNothing() throws {
     let tested = try TestedSwitch()
     let lateSite = SwitchCommand.link(from: SiteID(0), to: SiteID(3), LinkModel(delay: .zero))
-    #expect(throws: SwitchCommandRefusal.lateSite(SiteID(3))) { try tested.follow(lateSite) }
+    #expect(throws: SwitchCommandError.lateSite(SiteID(3))) { try tested.follow(lateSite) }
     let stranger = SwitchHost(number: 1, endpoint: EndpointID(10), site: SiteID(3), name: "a")
-    #expect(throws: SwitchCommandRefusal.lateSite(SiteID(3))) { try tested.follow(.host(stranger)) }
+    #expect(throws: SwitchCommandError.lateSite(SiteID(3))) { try tested.follow(.host(stranger)) }
     let odd = SwitchHost(number: 65_535, endpoint: EndpointID(10), site: SiteID(0), name: "a")
-    #expect(throws: SwitchCommandRefusal.impossibleHost(65_535)) { try tested.follow(.host(odd)) }
+    #expect(throws: SwitchCommandError.impossibleHost(65_535)) { try tested.follow(.host(odd)) }
     let impossible = SwitchCommand.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .seconds(61)))
-    #expect(throws: SwitchCommandRefusal.self) { try tested.follow(impossible) }
+    #expect(throws: SwitchCommandError.self) { try tested.follow(impossible) }
     #expect(tested.send(1, 2, at: .zero) == .due(.milliseconds(20)))
   }
 }

@@ -25,7 +25,7 @@ final class TestedSwitch {
     try follow(.go)
   }
 
-  func follow(_ order: SwitchCommand, at now: Instant = .zero) throws(SwitchCommandRefusal) {
+  func follow(_ order: SwitchCommand, at now: Instant = .zero) throws(SwitchCommandError) {
     try area.follow(order, at: now)
   }
 

@@ -1,5 +1,5 @@
 /// Why network namespaces cannot be made or changed.
-package enum NamespaceRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum NamespaceError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The program `ip` is missing.
   case noTool
   /// The process may not make network namespaces, or not come back from one.

@@ -1,5 +1,5 @@
 /// Why the switch cannot start.
-package enum SwitchRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum SwitchError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The process may not read and send raw packets.
   case noPrivilege
   /// The system refused something else; the text says what.

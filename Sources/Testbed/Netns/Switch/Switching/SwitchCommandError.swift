@@ -2,7 +2,7 @@ import RaftBase
 import RaftNetworkModel
 
 /// Why the switch rejects a control command.
-package enum SwitchCommandRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum SwitchCommandError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Packets cannot be forwarded while a link between two sites is not described.
   case missingLink(from: SiteID, to: SiteID)
   /// Sites are those that had been named when forwarding began.

@@ -1,7 +1,7 @@
 import Raft
 
 /// Why a server may not start from a storage: what it acknowledged may be lost or damaged.
-package enum StorageRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package enum StorageOpenError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The storage is empty, though the member had one.
   case identityMissing(expected: StorageIdentity)
   /// The storage belongs to another member, or is another storage of this one.

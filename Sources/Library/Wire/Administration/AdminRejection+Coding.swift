@@ -1,7 +1,7 @@
 import Raft
 
 /// A byte for the reason and 12 bytes of numbers, whose meaning depends on it; for some reasons a text behind them.
-extension AdminRefusal {
+extension AdminRejection {
   /// A refusal as reason and numbers.
   private struct Form {
     var code: UInt8
@@ -12,8 +12,8 @@ extension AdminRefusal {
   private static let formSize = 13
 
   var encodedSize: Int {
-    if case .notAllowed(let text) = self { return AdminRefusal.formSize + 4 + text.utf8.count }
-    return AdminRefusal.formSize
+    if case .notAllowed(let text) = self { return AdminRejection.formSize + 4 + text.utf8.count }
+    return AdminRejection.formSize
   }
 
   private var form: Form {
@@ -49,7 +49,7 @@ extension AdminRefusal {
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(AdminRefusal.formSize, .refusal)
+    try reader.need(AdminRejection.formSize, .refusal)
     let code = reader.byte()
     let hint = reader.optionalNode()
     let number = reader.number(UInt64.self)
@@ -83,7 +83,7 @@ extension AdminRefusal {
       self = .noSuchGroup(GroupID(group))
     case 19: self = .busy
     case 20: self = .notAllowed(try reader.text())
-    default: throw reader.error(.unknownValue(.refusal, found: UInt64(code)), back: AdminRefusal.formSize)
+    default: throw reader.error(.unknownValue(.refusal, found: UInt64(code)), back: AdminRejection.formSize)
     }
   }
 }

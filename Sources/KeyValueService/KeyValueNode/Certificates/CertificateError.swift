@@ -1,7 +1,7 @@
 import RaftRuntime
 
 /// Why a certificate cannot be made.
-package enum CertificateRefusal: Error, Sendable, Hashable, CustomStringConvertible {
+package enum CertificateError: Error, Sendable, Hashable, CustomStringConvertible {
   /// The system has no `openssl`.
   case noCommand
   /// The command, or a file for it, failed; with what was said.

@@ -1,5 +1,5 @@
 /// Why a run cannot begin, or go on.
-package struct RunRefusal: Error, Sendable, CustomStringConvertible {
+package struct RunError: Error, Sendable, CustomStringConvertible {
   /// The reason as a sentence.
   package let description: String
 
