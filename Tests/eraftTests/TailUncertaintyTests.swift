@@ -9,7 +9,7 @@ import Testing
 
 /// About 1 % of these lease reads wait for a write, so a few samples decide whether their p99 is 0.5 or 50 ms.
 @Suite struct TailUncertaintyTests {
-  private func summary(_ overrides: String...) throws -> Summary {
+  private func summary(_ overrides: [String]) throws -> Summary {
     let text = """
       name: tail
       duration: 1min
@@ -27,18 +27,35 @@ import Testing
     return try #require(Manifest(directory: scratch.path + "/run").summary)
   }
 
+  /// In milliseconds.
+  private func readP99(_ summary: Summary) throws -> Double {
+    let reads = summary.lines.last { $0.operation == "read" }
+    return try #require(reads?.latencies).p99.seconds * 1e3
+  }
+
+  private func hasTailRemark(_ summary: Summary) -> Bool {
+    RunRemarks.on(summary).contains { $0.hasPrefix("resolution: the read p99 is from only") }
+  }
+
   @Test(arguments: [
     ("seed=1", true), ("resolution=none", false), ("duration=10min", false), ("workload[0].mix={read: 1}", false),
   ])
   func aWeightedRunRemarksOnASteepTailWithFewSamples(override: String, hasRemark: Bool) throws {
-    let remarks = try RunRemarks.on(summary(override))
-    #expect(remarks.contains { $0.hasPrefix("resolution: the read p99 rests on") } == hasRemark)
+    #expect(try hasTailRemark(summary([override])) == hasRemark)
+  }
+
+  @Test func aWeightedRunThatMissesTheTailHasARemark() throws {
+    let short = ["duration=13s", "workload[0].rate=6000/s", "workload[0].keys.count=1200"]
+    let expected = try readP99(summary(short + ["resolution=none"]))
+    let runs = try (1...12).map { try summary(short + ["seed=\($0)"]) }
+    let misses = try runs.filter { try readP99($0) < expected / 10 }
+    #expect(!misses.isEmpty)
+    #expect(misses.allSatisfy(hasTailRemark))
   }
 
   @Test func aSampledRunPrintsAReadIntervalThatContainsTheUnweightedValue() throws {
-    let reads = try summary("resolution=none").lines.last { $0.operation == "read" }
-    let expected = try #require(reads?.latencies).p99.seconds * 1e3
-    let printed = try Render.summary(summary("duration=20min", "sampling=auto"))
+    let expected = try readP99(summary(["resolution=none"]))
+    let printed = try Render.summary(summary(["duration=20min", "sampling=auto"]))
     let match = try #require(printed.firstMatch(of: /95 % within  read p99 (\S+) to (\S+) ms/))
     let (low, high) = (try #require(Double(match.1)), try #require(Double(match.2)))
     #expect(low < expected && expected < high && high < 160)

@@ -2,9 +2,7 @@ import Raft
 import RaftBase
 import RaftWorkload
 
-/// What makes the figures of a run say less than they seem to, whatever its checks found.
-///
-/// A verdict judges what it saw: that may have been little.
+/// Caveats on a run's metrics, which apply even if its verdict is `pass`.
 package enum RunRemarks {
   /// Unsuccessful operations count as a large part from one in this many.
   static let largePart = 10
@@ -12,6 +10,8 @@ package enum RunRemarks {
   static let mostNames = 3
   /// With this many samples beyond a percentile, their share has a standard error of a tenth.
   static let enoughTailSamples = 100
+  /// With fewer samples beyond a percentile, a run may have drawn no slow one, so that a steep tail looks flat.
+  static let fewestTailSamples = 10
 
   /// The caveats that accompany a run's verdict, one sentence each.
   package static func on(_ summary: Summary) -> [String] {
@@ -85,19 +85,20 @@ package enum RunRemarks {
     ]
   }
 
-  /// Weighted counts hide how few samples a p99 has, which matters where latency rises steeply around it. Sampled runs have
-  /// intervals instead.
+  /// Weighted counts hide how few samples a p99 has, which matters most where latency rises steeply around it. Sampled runs
+  /// have intervals instead.
   private static func sparseTails(_ summary: Summary) -> [String] {
     guard let weights = summary.weights, summary.sampling == nil, let total = summary.total else { return [] }
     return summary.lines.filter { $0.site == total.site }.compactMap { line in
       guard let kind = OperationKind(rawValue: line.operation), let latencies = line.latencies else { return nil }
       let weight = kind.isRead ? weights.read : weights.write
-      let samples = line.ok / max(1, weight) / 100
+      guard weight > 1 else { return nil }
+      let samples = line.ok / weight
       let isSteep = latencies.p999 - latencies.p95 > latencies.p95 + weights.resolution
-      guard weight > 1, samples < enoughTailSamples, isSteep else { return nil }
+      guard samples / 100 < (isSteep ? enoughTailSamples : fewestTailSamples) else { return nil }
       return
-        "resolution: the \(line.operation) p99 rests on \(samples) simulated operations in a steep tail, and can be "
-        + "far off: run longer, or with resolution: none"
+        "resolution: the \(line.operation) p99 is from only \(samples) simulated operations, and can be far off: "
+        + "run longer, or with resolution: none"
     }
   }
 
