@@ -169,6 +169,9 @@ def test_a_probe_judges_cpu_credits_like_a_whole_run_and_the_summary_names_the_l
         assert relieved.problem == ""
     caveat = conclusion(question, [Answer("raft", [plain]), Answer("learners", [relieved])])[-1]
     assert re.match(r"A raft design .* CPU credits: it uses 4[34]\.\d % of a core, and its baseline is 40 %", caveat)
+    unanswered = conclusion(question, [Answer("raft", [plain])])
+    assert unanswered[0].startswith("No design was found")
+    assert unanswered[-1] == caveat
 
 
 def test_an_hour_of_writes_does_not_use_up_the_cpu_credits_of_a_day(tmp_path):

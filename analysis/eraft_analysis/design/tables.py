@@ -85,7 +85,7 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
                 lines.append("With --leases, reads can be local.")
         if any(not trial.problem for trial in ranked(answers)):
             lines.append("Some designs passed their probe and were not tested further; a larger --effort tests more.")
-        return lines
+        return lines + _credit_caveat(answers)
     row = record(best)
     spread = (
         f" (95 % interval over seeds: {row['usd_per_day_low']:.2f} to {row['usd_per_day_high']:.2f})"
@@ -118,7 +118,7 @@ def _credit_caveat(answers: Sequence[Answer]) -> list[str]:
     trial = min(rejected, key=lambda trial: trial.cost)
     return [
         f"A {trial.design.family} design at about {trial.cost:.2f} USD per day was rejected because {trial.problem}. "
-        "Pin `resources` to compare the families without this limit."
+        "Pin `resources` to search without this limit."
     ]
 
 
