@@ -1,7 +1,7 @@
 /// Membership changes and joint consensus: applies a change to a configuration, or rejects it (Raft thesis, 4.3).
 ///
-/// Every member computes the same result when it applies the entry, so refusals happen before the entry exists.
-/// Entering a joint configuration whose halves share no voter is legal: both majorities must agree.
+/// Every member computes the same result when it applies the entry, so an invalid change is rejected before the entry
+/// is appended. Entering a joint configuration whose halves share no voter is legal: both majorities must agree.
 extension Configuration {
   /// The configuration after `change` is applied.
   public func applying(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> Configuration {

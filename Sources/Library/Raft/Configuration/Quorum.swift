@@ -1,4 +1,4 @@
-/// The voters of one configuration as slots, for counting without looking anything up.
+/// The voters of one configuration as slots, so that counting needs no lookups.
 ///
 /// In a joint configuration every decision needs both halves (Raft thesis, 4.3).
 struct Quorum: Sendable {
@@ -9,7 +9,7 @@ struct Quorum: Sendable {
     var takesHalfForMajority = false
   #endif
 
-  /// How a vote stands.
+  /// The result of an election so far.
   enum Outcome: Sendable { case won, lost, pending }
 
   init(_ configuration: Configuration) {
@@ -22,8 +22,8 @@ struct Quorum: Sendable {
   /// How many of the incoming voters make a majority.
   var majority: Int { incoming.count.majority }
 
-  /// The largest value that a quorum has reached, given every voter's value: the commit index of match indices, the
-  /// confirmed round of acknowledged rounds, the last contact of times of contact.
+  /// The largest value that a quorum has reached, given every voter's value. Match indices yield the commit index,
+  /// acknowledged rounds the confirmed round, and contact times the last contact with a quorum.
   @inline(__always)
   func reached(_ value: (Int) -> UInt64) -> UInt64 {
     let first = reached(incoming, value)
@@ -44,7 +44,7 @@ struct Quorum: Sendable {
     }
   }
 
-  /// How a vote stands, given each voter's ballot.
+  /// The result of an election so far, given each voter's ballot.
   func outcome(_ ballot: (Int) -> Ballot) -> Outcome {
     let first = outcome(incoming, ballot)
     if !isJoint || first == .lost { return first }
@@ -75,11 +75,11 @@ extension Int {
   package var majority: Int { self / 2 + 1 }
 }
 
-/// What a voter answered to a candidate.
+/// A voter's response to a candidate.
 enum Ballot: UInt8, Sendable { case missing, granted, refused }
 
 extension UnsafeMutableBufferPointer<UInt64> {
-  /// The element that would stand at `rank` if the buffer were sorted upwards; reorders the buffer.
+  /// The element at `rank` in ascending order; reorders the buffer.
   fileprivate func select(rank: Int) -> UInt64 {
     var low = 0
     var high = count - 1

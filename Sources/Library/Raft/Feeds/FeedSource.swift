@@ -3,7 +3,7 @@
 /// It admits observers, brings them up to date with a background transfer, and then pushes each committed entry. Its owner
 /// passes in its log, and drains ``messages`` and ``chunkRequests`` after every call.
 struct FeedSource: Sendable {
-  /// What the owner is and has at the time of a call.
+  /// The owner's state at the time of a call.
   struct Context {
     var term: Term
     var leader: NodeID?
@@ -11,21 +11,21 @@ struct FeedSource: Sendable {
     var depth: UInt8
     /// The last entry that observers may have.
     var end: LogIndex
-    /// The snapshots that the owner is sending to members.
+    /// The number of snapshots that the owner is sending to members.
     var otherTransfers = 0
     var now: Instant
   }
 
   /// A silent observer's snapshot transfer is kept for this long, so that it continues after a partition.
   static var transferRetention: TimeSpan { .seconds(60) }
-  /// After this long an observer that had no better source is sent to look again, if its transfer makes no headway.
+  /// How long a last-resort source keeps an observer whose transfer is starved, before it redirects the observer.
   private static var lastResortLifetime: TimeSpan { .seconds(30) }
   /// The size of a message to an observer that keeps up. A longer one would look like silence on a slow link.
   private static var liveMessageBytes: Int { 64 << 10 }
 
   var messages: ContiguousArray<Envelope> = []
   var chunkRequests: ContiguousArray<SnapshotChunkRequest> = []
-  /// What the host last reported.
+  /// The interface status that the host last reported.
   var egress = EgressStatus.idle
   var snapshotSizes: SnapshotSizes?
   /// A feed that lags by more is paced again, and shed if the interface is the cause; nil means never.
@@ -65,20 +65,20 @@ struct FeedSource: Sendable {
     subscriptions.contains { $0.observer == observer && $0.pacer != nil }
   }
 
-  /// How many observers are being sent a state.
+  /// The number of observers with a state transfer in progress.
   func transferCount(at now: Instant) -> Int { subscriptions.count { $0.isTransferring && $0.expires > now } }
 
   // MARK: Requests
 
   /// Handles an observer's request.
   mutating func receive(_ request: FeedRequest, from observer: NodeID, _ log: borrowing RaftLog, _ context: Context) {
-    // A group that commits nothing pushes nothing, so lapsed feeds are removed here too.
+    // A group that commits nothing pushes nothing, so expired feeds are removed here too.
     expire(at: context.now)
     switch request.want {
     case .entries(_, 0) where request.conditions != nil:
       subscriptions.removeAll { $0.observer == observer && $0.stream <= request.stream }
     case .entries(let position, let window):
-      // Beyond the committed entries nothing is known of the log, and nothing needs to be.
+      // A position beyond the committed entries cannot be checked, and need not be.
       let isConsistent = position.index > context.end || log.term(at: position.index) ?? position.term == position.term
       guard isConsistent || request.conditions?.needsSnapshot == true else {
         return reject(request.stream, of: observer)
@@ -98,20 +98,20 @@ struct FeedSource: Sendable {
     if !isCatchingUp { deadline = .distantFuture }
   }
 
-  /// Tells an observer to go elsewhere; with a `load`, that this source could serve it later or as a last resort.
+  /// Rejects an observer's stream. A `load` says that this source could serve it later or as a last resort.
   mutating func reject(_ stream: FeedStream, of observer: NodeID, load: SourceLoad? = nil) {
     var refusal = FeedRefusal(stream: stream)
     refusal.load = load
     send(.feedRefusal(refusal), to: observer)
   }
 
-  /// Sends all observers away.
+  /// Rejects and removes all subscriptions.
   mutating func rejectAll() {
     while let feed = subscriptions.popLast() { reject(feed.stream, of: feed.observer) }
     (isCatchingUp, deadline) = (false, .distantFuture)
   }
 
-  /// Sends all observers away, but pushes entries until their feeds lapse, which covers their search for another source.
+  /// Rejects all observers, but pushes entries until their feeds expire, which covers their search for another source.
   mutating func redirectObservers() {
     for feed in subscriptions { reject(feed.stream, of: feed.observer) }
     subscriptions.removeAll { $0.pacer != nil }
@@ -131,7 +131,7 @@ struct FeedSource: Sendable {
     if let index = index(of: observer) {
       let known = subscriptions[index].stream
       guard request.stream >= known else { return nil }
-      // A subscriber keeps its place and its plan after a snapshot or a gap; a restarted process does not.
+      // A subscription and its catch-up plan survive a snapshot or a gap, but not a restart of the observer.
       let continues = request.stream.incarnation == known.incarnation && !needsSnapshot
       if request.stream == known || continues, subscriptions[index].expires > context.now {
         if request.stream > known { subscriptions[index].restart(after: position) }
@@ -167,7 +167,7 @@ struct FeedSource: Sendable {
     return subscriptions.count - 1
   }
 
-  /// This source's load if it does not meet an observer's conditions, or has no transfer to spare.
+  /// This source's load if it does not meet an observer's conditions or cannot start another transfer; otherwise nil.
   private func objection(to conditions: FeedConditions, isTransfer: Bool, _ context: Context) -> SourceLoad? {
     let active = subscriptions.filter { $0.expires > context.now }
     let transfers = active.count { $0.isTransferring || $0.firstNeeded == nil } + context.otherTransfers
@@ -186,7 +186,7 @@ struct FeedSource: Sendable {
     switch subscriptions[index].state {
     case .entries: break
     case .snapshot(let transfer) where position >= transfer.last: subscriptions[index].restart(after: position)
-    // It asked before the first chunk reached it.
+    // The request was sent before the first chunk arrived.
     case .snapshot, .awaitingSnapshot: return keepTransferAlive(at: index, log, context)
     }
     // An acknowledgement in the middle of a catch-up needs no reply.
@@ -219,11 +219,12 @@ struct FeedSource: Sendable {
     if isCatchingUp { shedTransferIfStarved(context) }
   }
 
-  /// Sends the newest transfer elsewhere if the interface has no room for it. The only one stays if this is its last resort.
+  /// Sheds the newest transfer if the interface has too little capacity for it. A sole transfer is kept if this source
+  /// is its last resort.
   private mutating func shedTransferIfStarved(_ context: Context) {
     guard let index = subscriptions.lastIndex(where: { $0.isReceivingBacklog(at: context.now) }),
       let progress = subscriptions[index].pacer?.progress, progress.isStarved,
-      // An observer that had a state keeps the entries that it got.
+      // An observer that already had state keeps the entries that it received.
       progress.hasLittleToLose || (subscriptions[index].initialEnd == .zero && subscriptions[index].transfer == nil),
       let staysUntil = subscriptions[index].staysUntil,
       context.now >= staysUntil || !isFirstBacklog(index, at: context.now)
@@ -258,14 +259,14 @@ struct FeedSource: Sendable {
     return true
   }
 
-  /// Whether the latest snapshot brings an observer forward.
+  /// Whether the latest snapshot is usable, and ahead of the observer.
   private func isUsable(_ log: borrowing RaftLog, for index: Int) -> Bool {
     let last = log.snapshot.last.index
     return last > subscriptions[index].received && last >= log.base.index
       && (snapshotSizes == nil || snapshotSizes?.latest != nil)
   }
 
-  /// Chooses anew for an observer whose entries or snapshot are gone; false if nothing is left.
+  /// Chooses a new catch-up plan for an observer whose entries or snapshot are gone; false if there is none.
   private mutating func replan(at index: Int, _ log: borrowing RaftLog, _ context: Context) -> Bool {
     let position = subscriptions[index].received
     guard
@@ -364,8 +365,8 @@ struct FeedSource: Sendable {
     return transfer.acknowledge(offset, in: nil, &subscriptions[index].pacer!, limits, at: context.now)
   }
 
-  /// Replies to an observer that made no progress, so that it does not take a slow source for a dead one, and retransmits
-  /// what seems lost.
+  /// Replies to an observer that made no progress, so that it does not mistake a slow source for a dead one, and
+  /// retransmits what seems lost.
   private mutating func keepTransferAlive(at index: Int, _ log: borrowing RaftLog, _ context: Context) {
     if case .entries = subscriptions[index].state { return remove(at: index) }
     if var transfer = subscriptions[index].transfer,

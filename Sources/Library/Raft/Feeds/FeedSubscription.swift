@@ -1,9 +1,9 @@
 /// One observer's feed at its source: soft state that expires.
 struct FeedSubscription: Sendable {
   enum State: Sendable {
-    /// The next entry to send, and the last one that the observer has room for.
+    /// The next entry to send, and the last one within the observer's window.
     case entries(next: LogIndex, limit: LogIndex)
-    /// It waits for a free transfer, and for a snapshot that is newer than `stale` if that is set.
+    /// Waiting for a free transfer slot, and for a snapshot that is newer than `stale` if that is set.
     case awaitingSnapshot(stale: LogIndex?)
     indirect case snapshot(SnapshotTransfer)
   }
@@ -11,9 +11,9 @@ struct FeedSubscription: Sendable {
   let observer: NodeID
   var stream: FeedStream
   var state: State
-  /// When the feed lapses without another request.
+  /// When the feed expires unless another request arrives.
   var expires: Instant
-  /// The last entry that the observer said it has.
+  /// The last entry that the observer acknowledged.
   var received: LogIndex
   /// The messages with entries in flight.
   var inflights = Inflights()
@@ -23,9 +23,10 @@ struct FeedSubscription: Sendable {
   var initialEnd = LogIndex.zero
   /// Until when a saturated source keeps the observer, which knows of no better one; nil if it always does.
   var staysUntil: Instant?
-  /// An end of the log that the observer has yet to reach, and when the log ended there.
+  /// A log end that the observer has yet to reach, and when it was recorded.
   private var awaited: (end: LogIndex, since: Instant)?
-  /// Whether it has been awaited for too long. The feed then stays paced, even if everything has been sent.
+  /// Whether the observer is overdue in reaching `awaited`. The feed then stays paced, even if everything has been
+  /// sent.
   private(set) var isLagging = false
   /// Whether the observer acknowledges every message while it catches up, which pacing entries needs.
   var acknowledgesPromptly = false
@@ -51,7 +52,7 @@ struct FeedSubscription: Sendable {
     }
   }
 
-  /// Whether a state is being sent.
+  /// Whether a state transfer is in progress.
   var isTransferring: Bool {
     switch state {
     case .entries: pacer != nil && received < initialEnd
@@ -60,7 +61,7 @@ struct FeedSubscription: Sendable {
     }
   }
 
-  /// Whether the observer is there, and is being sent a snapshot or entries in the background.
+  /// Whether the subscription is live, and is being sent a snapshot or entries in the background.
   func isReceivingBacklog(at now: Instant) -> Bool { pacer != nil && firstNeeded != nil && expires > now }
 
   /// Continues with the entries after a position; whatever is in flight is obsolete.

@@ -22,9 +22,9 @@ package struct FeedCandidate: Sendable, Hashable {
 ///
 /// A source counts as idle until it rejects a request with its load, so the observer finds the least loaded by asking.
 struct SourceTable: Sendable {
-  /// Sources with this many feeds give way to idle ones that are further from the leader, so that feeds form a tree.
+  /// Sources with this many feeds rank below idle ones that are further from the leader, so that feeds form a tree.
   static var fanOut: UInt16 { 2 }
-  /// How many times as long as at first a source is avoided at most.
+  /// The maximum backoff from a source, as a multiple of the initial one.
   private static var longestAvoidance: Int64 { 64 }
 
   /// For how long a source counts as saturated.
@@ -38,9 +38,9 @@ struct SourceTable: Sendable {
   struct Source: Sendable {
     var candidate: FeedCandidate
     var avoidedUntil = Instant.zero
-    /// How many times in a row it was silent or could not serve.
+    /// The number of consecutive times that it timed out or could not serve.
     var failures = 0
-    /// Its last reported load, and until when that is believed.
+    /// Its last reported load, and when that report expires.
     var load: SourceLoad?
     var loadExpires = Instant.zero
     var saturatedUntil = Instant.zero
@@ -58,7 +58,7 @@ struct SourceTable: Sendable {
     var kind: FeedCandidate.Kind
     var depth: UInt8
 
-    /// The part of the order that is worth waiting for.
+    /// The leading fields of the rank. A busy source is worth waiting for only if its tier is better.
     var tier: (Int, Int64, Int, UInt16) {
       let role = isLeader ? 2 : isDistrusted && !isSaturated ? 1 : 0
       return (isSaturated ? 1 : 0, distance, role, isSaturated ? feeds : feeds / SourceTable.fanOut)
@@ -93,7 +93,7 @@ struct SourceTable: Sendable {
     index(of: node).map { sources[$0].saturatedUntil > now } ?? false
   }
 
-  /// Whether a source has recently said that it is busy, and nothing else since.
+  /// Whether a source has recently reported that it is busy, and has not failed since.
   func hasBusySource(at now: Instant) -> Bool {
     sources.contains { $0.failures == 0 && $0.loadExpires > now && $0.load?.isBusy == true }
   }
@@ -135,7 +135,8 @@ struct SourceTable: Sendable {
     return available.node
   }
 
-  /// A source that is worth leaving `current` for: it is nearer, spares the leader, or is a secretary with room.
+  /// A source that is worth leaving `current` for: it is nearer, offloads the leader, or is a secretary with spare
+  /// capacity.
   func improvement(on current: NodeID, at now: Instant) -> NodeID? {
     guard let index = index(of: current) else { return nil }
     var own = rank(of: sources[index], at: now)
@@ -153,7 +154,7 @@ struct SourceTable: Sendable {
     return best?.node
   }
 
-  /// What to demand of a source: that it is no worse than it was taken to be when it was chosen.
+  /// The conditions for a subscription: the source must be no worse than the rank that it was chosen for.
   func conditions(for node: NodeID, depth: UInt8, at now: Instant) -> FeedConditions {
     guard settings.feed == .nearest, sources.count > 1, let index = index(of: node) else {
       return FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
@@ -182,7 +183,7 @@ struct SourceTable: Sendable {
     (sources[index].failures, sources[index].avoidedUntil) = (0, .zero)
   }
 
-  /// Avoids a source that was silent or cannot serve, twice as long each time.
+  /// Backs off exponentially from a source that timed out or cannot serve.
   mutating func recordFailure(of node: NodeID, at now: Instant) {
     guard let index = index(of: node) else { return }
     let factor = min(1 << Int64(min(sources[index].failures, 62)), Self.longestAvoidance)
@@ -201,7 +202,7 @@ struct SourceTable: Sendable {
     sources[index].saturatedUntil = anySaturatedUntil
     guard sources[index].candidate.kind == .observer else { return }
     observersDistrustedUntil = now + Self.distrustLifetime
-    // The next source is the last resort, and must not be one more of the same.
+    // The next source is the last resort, and must not be yet another observer.
     let observers = sources.indices.filter { sources[$0].candidate.kind == .observer }
     guard observers.count(where: { sources[$0].saturatedUntil > now }) >= Self.saturatedInOverload else { return }
     for other in observers { sources[other].saturatedUntil = anySaturatedUntil }

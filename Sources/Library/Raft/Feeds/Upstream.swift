@@ -1,6 +1,6 @@
 /// An observer's subscription at one source.
 struct Upstream: Sendable {
-  /// How many times as long as at first a source may be silent at most.
+  /// The maximum source timeout, as a multiple of the initial one.
   static var longestTimeout: Int64 { 8 }
 
   let node: NodeID

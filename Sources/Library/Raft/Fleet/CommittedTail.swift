@@ -1,9 +1,9 @@
 /// The newest entries that one leader handed to a secretary in one term, and how many of them are committed.
 ///
-/// Within a term a leader only appends, so that batches which overlap hold the same entries where they do.
+/// Within a term a leader only appends, so overlapping batches agree on the entries that they share.
 struct CommittedTail: Sendable {
   private(set) var log = RaftLog(after: .zero)
-  /// The leader's commit index, as far as the secretary was told.
+  /// The highest commit index received from the leader.
   private(set) var commit = LogIndex.zero
   /// The most entries kept.
   private let capacity: Int
@@ -16,7 +16,7 @@ struct CommittedTail: Sendable {
   /// The last entry that may be fed.
   var lastCommitted: LogIndex { min(commit, end) }
 
-  /// Whether it knows a position of the log.
+  /// Whether the tail has a position in the log yet.
   var hasStarted: Bool { end > .zero }
 
   mutating func forget() {
@@ -24,7 +24,7 @@ struct CommittedTail: Sendable {
     commit = .zero
   }
 
-  /// Takes a batch of the leader whose batches are held.
+  /// Adds a batch, which must be from the same leader and term as the entries held.
   mutating func addBatch(_ batch: AppendEntries) {
     commit = max(commit, batch.commit)
     if end == log.base.index || batch.previous.index > end { log.reset(after: batch.previous) }
@@ -36,6 +36,6 @@ struct CommittedTail: Sendable {
     if excess > capacity / 2 { drop(through: log.base.index + excess) }
   }
 
-  /// Drops the entries up to one that is held.
+  /// Drops the entries through `last`, which must be held.
   mutating func drop(through last: LogIndex) { log.removeEntries(through: last) }
 }

@@ -3,7 +3,7 @@
 /// An unanswered probe is retried once, to tolerate one lost message. After a second timeout the member is unreachable
 /// until it has responded several times.
 struct MemberPaths: Sendable {
-  /// What is known of one path.
+  /// The state of the path to one member.
   private struct Path: Sendable {
     /// The minimum round trip of the latest responses, their count, and the previous minimum. The minimum excludes
     /// queueing delay.
@@ -17,23 +17,23 @@ struct MemberPaths: Sendable {
     /// When the unanswered probe was sent, and whether it was the retry.
     var asked: Instant?
     var wasAskedAgain = false
-    /// How many answers are to come before a lost path counts again.
+    /// How many more responses are needed before the member counts as reachable again.
     var answersMissing = 0
 
     var roundTrip: TimeSpan? { latest.map { min($0, earlier ?? $0) } ?? earlier }
   }
 
-  /// How many round trips the shortest is taken of.
+  /// The number of samples in one window of the minimum round trip.
   private static let window = 8
-  /// How many answers bring a lost path back.
+  /// The number of responses after which an unreachable member counts as reachable again.
   private static let answersForReturn = 3
 
-  /// By slot; nil for nodes that are no members.
+  /// Indexed by slot; nil for non-members.
   private var paths: ContiguousArray<Path?> = []
-  /// How long an answer may take beyond the round trip, and altogether where that is unknown.
+  /// The probe timeout on top of the round trip. `firstTimeout` is the whole timeout while the round trip is unknown.
   private let timeout: TimeSpan
   private let firstTimeout: TimeSpan
-  /// When the first question will have been unanswered for too long.
+  /// When the earliest outstanding probe times out.
   private(set) var deadline = Instant.distantFuture
 
   init(timeout: TimeSpan, firstTimeout: TimeSpan) {
@@ -41,7 +41,7 @@ struct MemberPaths: Sendable {
     self.firstTimeout = firstTimeout
   }
 
-  /// Keeps what is known of these members, and forgets others.
+  /// Keeps the paths to these members, and drops the others.
   mutating func setMembers(_ members: [NodeID]) {
     let known = paths
     paths = ContiguousArray(repeating: nil, count: (members.map(\.slot).max() ?? -1) + 1)
@@ -49,7 +49,7 @@ struct MemberPaths: Sendable {
     rearm()
   }
 
-  /// What the leader is to know: all paths that were measured, and those that are lost.
+  /// The paths to report to the leader: all that were measured, and those that are lost.
   var known: [Enlistment.Path] {
     var known: [Enlistment.Path] = []
     for (slot, path) in paths.enumerated() {
@@ -60,7 +60,7 @@ struct MemberPaths: Sendable {
     return known
   }
 
-  // MARK: What is said
+  // MARK: Traffic
 
   /// Records that a member was sent a message that it will answer, possibly to the leader.
   @inline(__always)
@@ -82,7 +82,7 @@ struct MemberPaths: Sendable {
     if wasAsked { rearm() }
   }
 
-  /// Takes the time that an answer took.
+  /// Records a round-trip time sample.
   mutating func recordRoundTrip(_ span: TimeSpan, to member: NodeID) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     path.latest = min(path.latest ?? span, span)
@@ -91,7 +91,7 @@ struct MemberPaths: Sendable {
     paths[member.slot] = path
   }
 
-  /// Takes note that a member cannot be reached; whether that is news.
+  /// Marks a member unreachable. Returns false if it already was.
   mutating func lose(_ member: NodeID) -> Bool {
     guard member.slot < paths.count, var path = paths[member.slot] else { return false }
     let isNews = path.answersMissing == 0
@@ -103,24 +103,24 @@ struct MemberPaths: Sendable {
     return isNews
   }
 
-  // MARK: Questions
+  // MARK: Probes
 
-  /// Why a member is to be asked.
+  /// Why a member needs a probe.
   enum ProbeReason {
-    /// It was sent something and not heard from since, or is lost.
+    /// It has not responded since it was last sent a message, or is unreachable.
     case doubt
-    /// Nothing was heard of it for a while.
+    /// It has not been heard from for a while.
     case survey
   }
 
-  /// Whether a member is to be asked now, and why; `interval` is the time between two looks at paths that are not used.
+  /// Why a member needs a probe now; nil if it needs none. `interval` is the probe interval for idle paths.
   func occasion(toAsk member: NodeID, at now: Instant, interval: TimeSpan) -> ProbeReason? {
     guard member.slot < paths.count, let path = paths[member.slot], path.asked == nil else { return nil }
     if path.owesResponse || path.answersMissing > 0 { return .doubt }
     return path.heard.map { $0 + interval <= now } ?? true ? .survey : nil
   }
 
-  /// Notes a question.
+  /// Records that a probe was sent.
   mutating func recordProbe(_ member: NodeID, at now: Instant) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     path.wasAskedAgain = path.asked != nil
@@ -129,7 +129,7 @@ struct MemberPaths: Sendable {
     if path.wasAskedAgain { rearm() } else { deadline = min(deadline, now + answerTimeout(with: path)) }
   }
 
-  /// Whether a member has left a question unanswered for too long, and whether it was asked once only.
+  /// Whether a member's probe has timed out, and whether it was the first attempt.
   func isOverdue(_ member: NodeID, at now: Instant) -> (isOverdue: Bool, wasAskedOnce: Bool) {
     guard member.slot < paths.count, let path = paths[member.slot], let asked = path.asked else {
       return (false, false)

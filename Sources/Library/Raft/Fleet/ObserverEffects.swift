@@ -9,7 +9,7 @@ public struct ObserverEffects: Sendable {
   public var snapshotChunks: ContiguousArray<FeedSnapshot> = []
   /// Reads that have their index or were rejected.
   public var reads: ContiguousArray<ReadOutcome> = []
-  /// Chunks of the host's own snapshots that another observer is to get.
+  /// Requests for chunks of the host's own snapshots, to be sent to other observers.
   package var snapshotChunkRequests: ContiguousArray<SnapshotChunkRequest> = []
 
   /// No effects.
@@ -29,7 +29,7 @@ public struct CommittedRun: Sendable {
   public var entries: ArraySlice<Entry>
 }
 
-/// What an observer did since it started.
+/// An observer's event counts since it started.
 public struct ObserverCounters: Sendable, Hashable {
   /// The number of switches to another source.
   public var sourceChanges = 0

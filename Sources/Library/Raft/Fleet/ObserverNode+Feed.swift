@@ -1,4 +1,4 @@
-/// Taking in what the source sends.
+/// Receiving entries and snapshots from the source.
 extension ObserverNode {
   /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
   /// for its liveness and for gap detection.
@@ -19,7 +19,7 @@ extension ObserverNode {
     isCaughtUp = !isCatchingUp && message.lastIndex > .zero
     isReady = isReady || isCaughtUp
     depth = min(message.progress?.depth ?? 1, .max - 1) + 1
-    // More is asked for before the source runs out of room, in entries or in bytes.
+    // Request more before the source exhausts its window, in entries or in bytes.
     if last.index - askedFrom >= (isCatchingUp ? 1 : max(1, Int(settings.window) / 2))
       || unaskedBytes >= ObserverNode.bytesForRequest
     {
@@ -120,7 +120,8 @@ extension ObserverNode {
       || last.index >= knownCommit || message.progress?.isCatchingUp == true
   }
 
-  /// A source that works is not left for one that knows no leader, or that would have to send a snapshot.
+  /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
+  /// would have to send a snapshot.
   private mutating func judgeTrial(by message: FeedEntries) {
     let isCutOff = message.leader == nil && leader != nil && message.term <= term
     if trial!.isImprovement, isCutOff || message.lastIndex == .zero { rejectTrial() } else { adoptTrial() }
@@ -140,13 +141,13 @@ extension ObserverNode {
     }
   }
 
-  // MARK: Asking
+  // MARK: Requests
 
   var wantedEntries: FeedRequest.Want { .entries(after: last, window: max(1, settings.window)) }
 
-  /// Asks the source for what follows.
+  /// Requests the next entries, or the rest of the snapshot, from the source.
   mutating func request() {
-    // Acknowledgements do not put off the timer, which also supervises the sources.
+    // Acknowledgements do not reset the timer, which also supervises the sources.
     if requestDeadline <= now { requestDeadline = now + settings.requestInterval }
     guard let upstream else { return }
     (askedFrom, unaskedBytes) = (last.index, 0)

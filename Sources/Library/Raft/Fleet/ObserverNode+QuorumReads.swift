@@ -4,10 +4,10 @@ struct QuorumRead: Sendable {
   var asked: [NodeID]
   var since: Instant
   var replies: [(from: NodeID, said: QuorumReadResponse)] = []
-  /// What a quorum said, once there is one.
+  /// The bound from a quorum's responses; nil until a quorum has responded.
   var bound: Bound?
 
-  /// Up to where the state must reach before the read is served.
+  /// The highest last index and term in a quorum. The read is served once the state reaches the index or a later term.
   struct Bound: Sendable {
     var index: LogIndex
     var term: Term
@@ -76,7 +76,7 @@ extension ObserverNode {
     }
   }
 
-  /// Goes to the leader when a quorum does not come about, be it that voters are silent or that they change.
+  /// Falls back to the leader for reads that timed out, because voters are silent or the configuration is changing.
   mutating func giveUpQuorum() {
     while let read = quorumReads.first, now >= read.since + settings.sourceTimeout { askLeaderAfterAll(forReadAt: 0) }
   }

@@ -4,7 +4,7 @@ extension ObserverNode {
   private static var deepestSource: UInt8 { 12 }
   /// An observer's machine may be too small to relay the log. Its subscribers are at its site, so the path does not explain this lag.
   private static var longestLiveLag: TimeSpan { .seconds(1) }
-  /// The log that is kept for observers that change their source.
+  /// The size of the log tail that is kept for observers that change their source.
   private static var keptBytes: Int { 4 << 20 }
 
   /// Lets the observer feed others. Its host must then call ``endTurn(at:)``, take the snapshots that it
@@ -17,7 +17,7 @@ extension ObserverNode {
     retainedBytes = bytes
   }
 
-  /// Sends its observers elsewhere, because it is about to be shut down.
+  /// Redirects its observers to other sources, because it is about to be shut down.
   package mutating func stopServingFeeds() {
     isLeaving = true
     feeds?.redirectObservers()
@@ -116,7 +116,7 @@ extension ObserverNode {
     feeds!.chunkRequests.removeAll(keepingCapacity: true)
   }
 
-  /// Keeps a short tail, and what subscribers need up to the retention limit.
+  /// Trims the log to a short tail, plus the entries that subscribers need up to the retention limit.
   private mutating func trimLog() {
     bytesSinceTrim = 0
     // A snapshot that is being taken will need the entries from now on.

@@ -1,7 +1,7 @@
 /// Choosing and changing the source of the feed.
 ///
-/// A source that has answered is kept until another accepts: one that is only slow, or cut off for a while, then continues where
-/// it was.
+/// A source that has responded is kept until another accepts, so one that is only slow or briefly partitioned can
+/// resume where it left off.
 extension ObserverNode {
   /// Replaces the feed sources, nearest first. Sources that remain keep their state.
   public mutating func setSources(_ nodes: [NodeID]) {
@@ -42,7 +42,7 @@ extension ObserverNode {
     requestDeadline = self.now
   }
 
-  /// Keeps the feed active, and looks for another source if there is a reason to.
+  /// Keeps the feed active, and looks for another source if this one is silent or a better one exists.
   mutating func superviseSources() {
     if let silent = trial, silent.isSilent(at: now) {
       recordSilence(of: silent)
@@ -74,7 +74,7 @@ extension ObserverNode {
 
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
     let isTrial = trial?.node == from && trial?.stream == refusal.stream
-    // A saturated source's refusal waits behind its data, which may complete a snapshot and so start a new stream.
+    // A saturated source's rejection queues behind its data, which may complete a snapshot and so start a new stream.
     let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
     guard isTrial || (from == source && (upstream?.stream == refusal.stream || isShed)) else { return }
     if let load = refusal.load {
@@ -85,7 +85,7 @@ extension ObserverNode {
     guard isTrial else {
       // An acknowledgement in flight would subscribe it again.
       if let old = upstream.take(), old.accepted != nil { unsubscribe(from: old) }
-      // Without a pause, sources that all reject would be asked at the speed of the network.
+      // Without a pause, the observer would retry in a tight loop when all sources reject it.
       return subscribeToBestSource(onlyIfAvailable: true)
     }
     trial = nil
@@ -133,7 +133,7 @@ extension ObserverNode {
 
   private mutating func startTrial(besides current: Upstream) {
     if current.isSilent(at: now) {
-      // A transfer that has made progress gets longer, because another source would start over.
+      // A snapshot transfer in progress gets a longer timeout, because another source would start over.
       guard arriving == nil || now >= current.heard + settings.sourceTimeout * 4 else { return }
       trial = bestSource(besides: current.node).map { newUpstream(at: $0) }
     } else if isCaughtUp, let better = sources.improvement(on: current.node, at: now) {

@@ -36,17 +36,17 @@ public struct ObserverNode: Sendable {
   /// The newest stream ID.
   var stream: FeedStream
   var arriving: Arriving?
-  /// Whether entries came that do not follow on what is here, since the last request.
+  /// Whether entries have arrived after a gap since the last request.
   var hasGap = false
   /// The highest read index received: a source that has less is lagging.
   var knownCommit = LogIndex.zero
-  /// How long a new source may take to respond: longer after each one that did not.
+  /// The timeout for a new source's first response. It doubles after each source that timed out.
   var firstTimeout: TimeSpan
   /// How many hops it is from the leader.
   var depth = UInt8.max
   /// The position of the last request.
   var askedFrom: LogIndex = .zero
-  /// The bytes of entries that came since.
+  /// The bytes of entries received since the last request.
   var unaskedBytes = 0
   var requestDeadline: Instant
   var now: Instant
@@ -57,7 +57,7 @@ public struct ObserverNode: Sendable {
   var retainedBytes = 0
   var bytesSinceTrim = 0
   var isLeaving = false
-  /// The reads that wait for a quorum, oldest first, and the voters when one answered last.
+  /// The reads that wait for a quorum, oldest first, and the voters as of the last successful quorum read.
   var quorumReads: ContiguousArray<QuorumRead> = []
   var knownVoters: [NodeID] = []
   #if Mutants
@@ -67,15 +67,15 @@ public struct ObserverNode: Sendable {
 
   /// The observer reports its progress after this many bytes of entries, often enough to keep the link busy.
   static let bytesForRequest = 128 << 10
-  /// The most bytes of a snapshot that are kept while something before them is missing.
+  /// The maximum bytes of out-of-order snapshot chunks to buffer.
   static let longestEarly = 16 << 20
 
-  /// A snapshot on its way.
+  /// A snapshot that is being received.
   struct Arriving: Sendable {
     var description: SnapshotDescription
     var received = 0
     var isComplete = false
-    /// Chunks that came before those that they follow on.
+    /// Chunks that arrived out of order.
     var early = EarlyChunks<FeedSnapshot>()
   }
 

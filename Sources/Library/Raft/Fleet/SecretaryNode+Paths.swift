@@ -2,12 +2,12 @@
 ///
 /// The probes are enlistments, which members of all versions answer.
 extension SecretaryNode {
-  /// The most members that are asked at once without a doubt.
+  /// The maximum number of idle paths that are probed at a time.
   private static let mostSurveyed = 8
 
-  /// Asks members that owe an answer, and some of those that were not heard from for a while.
+  /// Probes members that owe a response, and some of those that were not heard from for a while.
   ///
-  /// - Parameter leader: Who was just asked.
+  /// - Parameter leader: Skipped, since it was just sent an enlistment.
   mutating func askMembers(besides leader: NodeID) {
     var left = SecretaryNode.mostSurveyed
     let start = surveyed
@@ -31,7 +31,7 @@ extension SecretaryNode {
     send(.enlistment(enlistment(paths: [])), to: member)
   }
 
-  /// Asks again who has not answered in time; who leaves that unanswered, too, cannot be reached, and the leader is told.
+  /// Retries probes that timed out. If the retry times out too, the member is reported to the leader as unreachable.
   mutating func retryUnansweredProbes() {
     for member in contacts {
       let (isOverdue, wasAskedOnce) = paths.isOverdue(member, at: now)
@@ -40,7 +40,7 @@ extension SecretaryNode {
     }
   }
 
-  /// Takes note that a member cannot be reached.
+  /// Marks a member unreachable, and schedules a report to the leader if it was reachable before.
   mutating func markUnreachable(_ member: NodeID) {
     guard paths.lose(member) else { return }
     counters.pathsLost += 1

@@ -1,4 +1,4 @@
-/// Passing batches on, and carrying what followers answer (rules R1 to R6 of `docs/elastic.md`).
+/// Relaying batches to followers, and their responses to the leader (rules R1 to R6 of `docs/elastic.md`).
 extension SecretaryNode {
   mutating func handleBatch(_ batch: RelayAppend, from: NodeID) {
     counters.batches += 1
@@ -9,7 +9,7 @@ extension SecretaryNode {
     #endif
     guard batch.incarnation == incarnation, append.term >= seenTerm else { return drop() }
     observeTerm(append.term, leader: from)
-    // Signs of the leader spare a question.
+    // A batch from the leader counts as a reply to the enlistment.
     unansweredSince = nil
     guard batch.assignment >= seenAssignment else { return drop() }
     seenAssignment = batch.assignment
@@ -43,7 +43,7 @@ extension SecretaryNode {
     send(.relayNotice(RelayNotice(term: term, incarnation: incarnation, reason: reason)), to: target)
   }
 
-  /// Cuts every batch that waits into one append for each of its targets.
+  /// Slices every queued batch into one append per target.
   mutating func relayPendingBatches() {
     while !queue.isEmpty {
       let waiting = queue.removeFirst()
@@ -56,7 +56,7 @@ extension SecretaryNode {
     }
   }
 
-  /// One target's part of a batch: the leader's own term, round and commit index, and a run of its entries (rule R1).
+  /// Sends a target its slice of a batch, with the leader's own term, round and commit index (rule R1).
   private mutating func cut(_ batch: AppendEntries, for target: RelayTarget, of leader: NodeID) {
     guard let suffix = batch.suffix(from: target.next) else {
       counters.gaps += 1
@@ -73,7 +73,7 @@ extension SecretaryNode {
     messages.append(Envelope(from: leader, to: target.node, message: .appendEntries(append), via: id))
   }
 
-  /// Keeps a response for the leader it is addressed to, as it is (rule R4).
+  /// Queues a response, unmodified, for the leader that it is addressed to (rule R4).
   mutating func carry(_ envelope: Envelope, term: Term) {
     counters.carried += 1
     carried.append(envelope)
@@ -81,7 +81,7 @@ extension SecretaryNode {
     if term > seenTerm { observeTerm(term, leader: nil) }
   }
 
-  /// Sends what was carried in one message for each leader.
+  /// Forwards the queued responses, in one message per leader.
   mutating func deliverCarried() {
     #if Mutants
       if mutant != nil { mishandleCarried() }

@@ -27,18 +27,18 @@ public struct SecretaryNode: Sendable {
   var carried: [Envelope] = []
   var tail: CommittedTail
   var feeds: FeedSource
-  /// Until when observers are taken to want a feed, be it that they had to be turned away: what they need comes only
-  /// once the leader knows that they are there.
+  /// Until when observers are assumed to want a feed. Rejected requests count too, because the leader sends the entries
+  /// for a feed only once it knows of the observers.
   var feedWantedUntil = Instant.zero
-  /// Whom to ask for the leader: the members as the host knows them.
+  /// The members to ask for the leader, as the host knows them.
   var contacts: [NodeID]
   /// The contact asked last.
   var contact = 0
-  /// Whom the services were offered last, and since when that is unanswered.
+  /// The recipient of the last enlistment, and since when enlistments have gone unanswered.
   var offered: NodeID?
   var unansweredSince: Instant?
   var enlistmentDeadline: Instant
-  /// How far members are, and the place among the contacts from which on others are asked next.
+  /// The paths to members, and the index in `contacts` at which probing of idle paths resumes.
   var paths: MemberPaths
   var surveyed = 0
   var now: Instant
@@ -70,7 +70,7 @@ public struct SecretaryNode: Sendable {
     // Members and observers have snapshots; a secretary has none.
     feeds.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
     enlistmentDeadline = now
-    // Two questions are to be over before the leader gives a follower up: that is three intervals.
+    // A probe and its retry must time out before the leader gives up on a follower, which takes three intervals.
     paths = MemberPaths(timeout: settings.enlistmentInterval / 3, firstTimeout: settings.longestHold)
     paths.setMembers(contacts)
   }
@@ -140,11 +140,11 @@ public struct SecretaryNode: Sendable {
 
   // MARK: Enlisting
 
-  /// Offers its services to the leader, or to the next member that may know it.
+  /// Sends an enlistment to the leader, or to the next member that may know the leader.
   private mutating func enlist() {
     enlistmentDeadline = now + settings.enlistmentInterval
     guard !contacts.isEmpty else { return }
-    // What is news is said between two enlistments, too: only an answer that is missing for a whole interval is missing.
+    // Changes trigger extra enlistments, so a reply counts as missing only after a whole interval.
     let isIgnored = unansweredSince.map { $0 + settings.enlistmentInterval <= now } ?? false
     if isIgnored || leader == nil {
       leader = nil
@@ -158,7 +158,7 @@ public struct SecretaryNode: Sendable {
     if leader != nil { askMembers(besides: target) }
   }
 
-  /// What the secretary says of itself.
+  /// The enlistment that describes this secretary's current state.
   func enlistment(paths: [Enlistment.Path]) -> Enlistment {
     Enlistment(
       incarnation: incarnation, locality: settings.locality, capacity: settings.capacity, isRetiring: isRetiring,
@@ -172,11 +172,11 @@ public struct SecretaryNode: Sendable {
     if from == offered { unansweredSince = nil }
     guard answer.term >= seenTerm else { return }
     observeTerm(answer.term, leader: answer.leader)
-    // Another member leads: it is to hear of this secretary now, not an interval later.
+    // Another member is the leader: enlist with it now, not an interval later.
     if let leader = answer.leader, leader != offered { enlistmentDeadline = now }
   }
 
-  /// Takes note of a term: batches of older ones are dropped, and nothing else changes (rule R2).
+  /// Records a term. Batches of older terms are dropped, and nothing else changes (rule R2).
   mutating func observeTerm(_ term: Term, leader newLeader: NodeID?) {
     if term > seenTerm {
       #if Mutants
@@ -199,7 +199,7 @@ public struct SecretaryNode: Sendable {
   mutating func send(_ message: Message, to target: NodeID) { messages.append(envelope(message, to: target)) }
 }
 
-/// What a secretary did since it started.
+/// A secretary's event counts since it started.
 public struct SecretaryCounters: Sendable, Hashable {
   /// Batches accepted from leaders.
   public var batches = 0

@@ -1,15 +1,15 @@
-/// Consecutive entries in the batches in which they came, oldest first.
+/// Consecutive entries, stored in the batches in which they were appended, oldest first.
 ///
-/// A batch that came in a message is that message's array, and one that is sent or written is shared with messages and
-/// disk: no entry is copied. Of what is dropped, batches that this node made stay for a while, so that their memory can
-/// be used again; they stand before the `head` of the ring.
+/// A received batch is its message's array, and a batch that is sent or written shares its array with the messages and
+/// the write, so no entry is copied. Dropped local batches are kept for a while as spares, so that their memory can be
+/// reused; they precede the `head` of the ring.
 @usableFromInline
 struct EntryBatches: Sendable {
   private struct Batch: Sendable {
     /// The index of the first of the entries.
     var first = LogIndex.zero
     var entries: [Entry] = []
-    /// What the entries take together, if they were appended here; zero for those of a message.
+    /// The total size of the entries of a local batch; zero for a received one.
     var bytes = 0
 
     @inline(__always)
@@ -19,10 +19,10 @@ struct EntryBatches: Sendable {
     }
   }
 
-  /// The most bytes of dropped entries that are kept for the sake of their arrays.
+  /// The maximum bytes of dropped entries that are kept so that their arrays can be reused.
   private static let maximumSpareBytes = 256 << 10
 
-  /// A ring; the number of its places is a power of two.
+  /// A ring buffer whose capacity is a power of two.
   private var ring: ContiguousArray<Batch> = []
   private var head = 0
   private var count = 0
@@ -60,11 +60,12 @@ struct EntryBatches: Sendable {
     push(&entries, from: first, bytes: bytes)
   }
 
-  /// The array of a batch that was dropped, if there is one. Its entries are to be overwritten, which costs less than to remove them.
+  /// A dropped batch's array for reuse, if there is one. The caller overwrites its entries, which is cheaper than
+  /// removing them.
   @inline(__always)
   private mutating func spareArray(atMost count: Int) -> [Entry] {
     var entries: [Entry] = []
-    // What was dropped last may still be in others' hands, and its memory with it.
+    // The most recently dropped batch may still be referenced elsewhere, so its memory cannot be reused yet.
     if spares > 1 {
       let oldest = place(-spares)
       swap(&entries, &ring[oldest].entries)
@@ -94,7 +95,7 @@ struct EntryBatches: Sendable {
     for place in first..<commands.count { entries.append(Entry(term: term, payload: .command(commands[place]))) }
   }
 
-  /// Exchanges the entries for the empty array of a free place: to assign them would count references to both.
+  /// Swaps the entries with the empty array of a free slot. Assigning them would cause ARC traffic on both arrays.
   @inline(__always)
   private mutating func push(_ entries: inout [Entry], from first: LogIndex, bytes: Int) {
     if count &+ spares == ring.count { reserveSlot() }
@@ -113,8 +114,8 @@ struct EntryBatches: Sendable {
 
   // MARK: Dropping
 
-  /// Drops the entries up to `last`. Of a batch that is dropped in part, what is dropped stays in memory as long as it is
-  /// less than what remains.
+  /// Drops the entries up to `last`. A partly dropped batch stays in memory whole while less than half of it is
+  /// dropped.
   mutating func removeFirst(through last: LogIndex) {
     if spares == 0 { dropReceived(through: last) }
     while count > 0, ring[head].first + ring[head].entries.count <= last.next { dropFirst() }
@@ -126,7 +127,7 @@ struct EntryBatches: Sendable {
     if ring[head].bytes > 0 { ring[head].bytes = ring[head].entries[...].cost }
   }
 
-  /// Drops whole batches that came in messages, of which nothing is kept.
+  /// Drops whole received batches, which are never kept as spares.
   private mutating func dropReceived(through last: LogIndex) {
     var (head, count) = (head, count)
     ring.withUnsafeMutableBufferPointer { ring in
@@ -141,7 +142,7 @@ struct EntryBatches: Sendable {
   private mutating func dropFirst() {
     let bytes = ring[head].bytes
     let isKept = bytes > 0 && bytes <= EntryBatches.maximumSpareBytes
-    // Spares stand side by side.
+    // Spares must be contiguous.
     while spares > 0, !isKept || spareBytes + bytes > EntryBatches.maximumSpareBytes { forgetSpare() }
     if isKept {
       spareBytes += bytes
@@ -160,7 +161,7 @@ struct EntryBatches: Sendable {
     spares -= 1
   }
 
-  /// Cuts off the entries from `first` on.
+  /// Truncates the entries from `first` on.
   mutating func removeLast(from first: LogIndex) {
     while count > 0, ring[place(count - 1)].first >= first {
       ring[place(count - 1)].entries = []
@@ -221,7 +222,7 @@ struct EntryBatches: Sendable {
     return fits && ring[last].first == first ? bytes : nil
   }
 
-  /// The entries from `first` on, which is held: as many as the limits allow and at least one; and what they take.
+  /// The entries from `first` on, which must be held, and their size: as many as the limits allow, and at least one.
   @inline(__always)
   func cut(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
     if let bytes = bytes(ofLastFrom: first, maximumCount: maximumCount, maximumBytes: maximumBytes) {
@@ -230,7 +231,7 @@ struct EntryBatches: Sendable {
     return gather(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes)
   }
 
-  /// The same where that takes a look at each entry, and a new array unless they are one whole batch.
+  /// The slow path of `cut`, which examines each entry, and allocates an array unless the result is one whole batch.
   @inline(never)
   private func gather(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
     let start = offset(of: first)
@@ -254,7 +255,7 @@ struct EntryBatches: Sendable {
     entries.reserveCapacity(taken)
     offset = start
     while entries.count < taken {
-      // By pointer: many batches have a single entry, which costs less than a slice of them.
+      // Uses a pointer: many batches have a single entry, and copying it costs less than making a slice.
       ring[place(offset)].entries.withUnsafeBufferPointer { more in
         let first = offset == start ? skipped : 0
         for place in first..<min(more.count, first + taken - entries.count) { entries.append(more[place]) }
@@ -264,7 +265,7 @@ struct EntryBatches: Sendable {
     return (entries, bytes)
   }
 
-  /// What the entries up to `last` that each exceed `size` take together.
+  /// The total size of the entries up to `last` that each exceed `size`.
   func cost(ofEntriesAbove size: Int, through last: LogIndex) -> Int {
     var bytes = 0
     for offset in 0..<count {
@@ -277,7 +278,7 @@ struct EntryBatches: Sendable {
     return bytes
   }
 
-  /// What the entries from `first` to `last` take together; both are held.
+  /// The total size of the entries from `first` to `last`; both must be held.
   func cost(from first: LogIndex, through last: LogIndex) -> Int {
     var (offset, next, bytes) = (offset(of: first), first, 0)
     while next <= last {

@@ -1,4 +1,4 @@
-/// The replicated log as one node holds it: what follows `base`, and the snapshot that stands for the rest.
+/// One node's copy of the replicated log: the entries after `base`, and the snapshot that covers the rest.
 ///
 /// Invariant: terms never decrease with the index, and in a member `base.index <= snapshot.last.index`.
 @usableFromInline
@@ -10,11 +10,11 @@ struct RaftLog: Sendable {
   /// The end of the log.
   @usableFromInline private(set) var last: LogPosition
 
-  /// An index from which on all terms are the last one's; they may be so before it, too.
+  /// All entries from this index on have the last entry's term; earlier ones may have it too.
   private var lastTermStart: LogIndex
   @usableFromInline private(set) var batches = EntryBatches()
 
-  /// Entries that a node starts with are held in pieces, so that their memory becomes free bit by bit.
+  /// The initial entries are split into batches of this length, so that their memory is freed incrementally.
   private static let pieceLength = 1_024
 
   init(snapshot: SnapshotDescription, entries: [Entry]) {
@@ -59,20 +59,20 @@ struct RaftLog: Sendable {
     cut(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes).entries
   }
 
-  /// The same, and what the entries take together.
+  /// Like `entries(from:maximumCount:maximumBytes:)`, but also returns their total size.
   @inline(__always)
   func cut(from first: LogIndex, maximumCount: Int, maximumBytes: Int) -> (entries: [Entry], bytes: Int) {
     guard first <= last.index else { return ([], 0) }
     return batches.cut(from: first, maximumCount: maximumCount, maximumBytes: maximumBytes)
   }
 
-  /// What the entries from `first` to `last` cost together.
+  /// The total size of the entries from `first` to `last`.
   func cost(from first: LogIndex, through last: LogIndex) -> Int {
     precondition(first > base.index && last <= self.last.index, "no entries at \(first)...\(last)")
     return first <= last ? batches.cost(from: first, through: last) : 0
   }
 
-  /// What the entries up to `last` that each exceed `size` cost together, in a log that was never compacted.
+  /// The total size of the entries up to `last` that each exceed `size`, in a log that was never compacted.
   func cost(ofEntriesAbove size: Int, through last: LogIndex) -> Int {
     precondition(base.index == .zero, "the log is compacted")
     return batches.cost(ofEntriesAbove: size, through: last)
@@ -85,7 +85,7 @@ struct RaftLog: Sendable {
     return batches.start(ofLast: maximumBytes, through: last, notBefore: floor)
   }
 
-  /// Appends an entry of this node's own. The entries of a turn are one batch, which is sent and written as it is.
+  /// Appends a locally created entry. The entries of a turn form one batch, which is sent and written without copying.
   @inline(__always)
   mutating func append(_ entry: consuming Entry, startsBatch: Bool = false) {
     let position = LogPosition(index: last.index.next, term: entry.term)
@@ -121,7 +121,7 @@ struct RaftLog: Sendable {
     batches.append(more, from: first)
   }
 
-  /// Cuts off the entries from `first` on.
+  /// Removes the entries from `first` on.
   mutating func truncate(from first: LogIndex) {
     guard first <= last.index else { return }
     precondition(first > base.index, "truncation at \(first) would cut into the snapshot")
@@ -132,8 +132,8 @@ struct RaftLog: Sendable {
     lastTermStart = min(lastTermStart, index)
   }
 
-  /// The largest index at most `index` whose term is at most `term`: where a log that has `term` at `index` can
-  /// agree with this one at the latest. Terms never decrease, so halving finds it.
+  /// The largest index at most `index` whose term is at most `term`: the last position at which a log that has `term`
+  /// at `index` can match this one. Terms never decrease, so a binary search finds it.
   func latestPossibleMatch(at index: LogIndex, term: Term) -> LogPosition {
     var high = min(index, last.index)
     if high <= base.index { return base }
@@ -146,26 +146,26 @@ struct RaftLog: Sendable {
     return LogPosition(index: low, term: lowTerm)
   }
 
-  /// Notes a newer snapshot and forgets the entries before `first`, at most what the snapshot covers.
+  /// Records a newer snapshot and drops the entries before `first`, but none that the snapshot does not cover.
   mutating func compact(to snapshot: SnapshotDescription, keepingFrom first: LogIndex) {
     self.snapshot = snapshot
     removeEntries(through: min(first.previous, snapshot.last.index))
   }
 
-  /// Forgets the entries up to one that is held.
+  /// Drops the entries through `newBase`, which must be held.
   mutating func removeEntries(through newBase: LogIndex) {
     guard newBase > base.index, let term = term(at: newBase) else { return }
     base = LogPosition(index: newBase, term: term)
     batches.removeFirst(through: newBase)
   }
 
-  /// Forgets everything in favour of a snapshot from the leader.
+  /// Replaces the whole log with a snapshot from the leader.
   mutating func reset(to snapshot: SnapshotDescription) {
     self.snapshot = snapshot
     reset(after: snapshot.last)
   }
 
-  /// Forgets all entries, and continues after a position.
+  /// Drops all entries, and continues after a position.
   mutating func reset(after position: LogPosition) {
     base = position
     last = position

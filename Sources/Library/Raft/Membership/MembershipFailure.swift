@@ -6,7 +6,7 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case notVoter(NodeID)
   /// The change is impossible in this configuration.
   case invalid(ConfigurationRefusal)
-  /// Without the node's vote, the voters that are reachable would be no majority.
+  /// Without the node's vote, the reachable voters would not form a majority.
   case wouldLoseQuorum(NodeID, unreachable: [NodeID])
   /// Without the node's vote, the group would be below the ``VoterFloor``.
   case tooFewVoters(NodeID, left: Int, intended: Int)
@@ -16,7 +16,7 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case stalled(NodeID, lag: Int)
   /// No leader committed the change within this time. One that was proposed may still take effect.
   case timedOut
-  /// The leader has applied the change, and no majority of the new voters is known to have.
+  /// The leader has applied the change, but a majority of the new voters has not confirmed applying it.
   case unconfirmed
 
   package var description: String { description { "node \($0.rawValue)" } }

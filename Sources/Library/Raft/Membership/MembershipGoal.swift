@@ -1,4 +1,4 @@
-/// What a ``MembershipProcedure`` is to bring about.
+/// The target state of a ``MembershipProcedure``.
 package enum MembershipGoal: Hashable, Sendable {
   /// The node is a member. A new one joins as a learner.
   case addLearner(NodeID)
@@ -48,7 +48,7 @@ package enum MembershipGoal: Hashable, Sendable {
       && remainingSteps(in: configuration).isEmpty
   }
 
-  /// How many voters a caller expects in the end, who asks for the goal in this configuration.
+  /// The final number of voters that a caller expects when it requests the goal in this configuration.
   package func intendedVoterCount(from configuration: Configuration) -> Int {
     let voters = configuration.voters
     return switch self {

@@ -1,4 +1,4 @@
-/// Brings about one ``MembershipGoal`` without costing the group its quorum. Sans-I/O: the host looks at the group, calls
+/// Reaches one ``MembershipGoal`` without costing the group its quorum. Sans-I/O: the host polls the group, calls
 /// ``nextStep(_:at:)``, executes the step, and repeats after a short pause.
 ///
 /// The rules:
@@ -42,7 +42,7 @@ package struct MembershipProcedure: Sendable {
   private var floor: VoterFloor
   private var lastProgress: Instant
   private var progress: Progress?
-  /// What a timeout would be blamed on.
+  /// The failure to report on a timeout.
   private var obstacle = MembershipFailure.timedOut
   private var unreachableSince: Instant?
   private var catchUpRound: CatchUpRound?
@@ -51,8 +51,8 @@ package struct MembershipProcedure: Sendable {
   private var transfers: [(target: NodeID, at: Instant)] = []
   private var hasProposedPromotion = false
 
-  /// The learner's way to where the leader's log ended at `start` (Raft thesis, 4.2.1). A lag in entries alone says nothing
-  /// while the log is short, or its entries are large.
+  /// One round of catch-up, in which the learner must reach the leader's log end as of `start` (Raft thesis, 4.2.1). A
+  /// lag in entries alone says nothing while the log is short, or its entries are large.
   private struct CatchUpRound {
     var target: LogPosition
     var start: Instant
@@ -82,8 +82,8 @@ package struct MembershipProcedure: Sendable {
     lastProgress = now
   }
 
-  /// What undoes a procedure that failed or was cancelled; nil when there is nothing to undo. A replacement that may have
-  /// taken effect is not undone, since the group would be left with a voter less.
+  /// The goal that undoes a failed or cancelled procedure; nil when there is nothing to undo. A replacement that may
+  /// have taken effect is not undone, since the group would lose a voter.
   package var rollback: MembershipGoal? {
     if case .replace = goal, hasProposedPromotion { return nil }
     return goal.joining.map { .remove($0) }
@@ -135,7 +135,7 @@ package struct MembershipProcedure: Sendable {
     confirmationTarget = nil
     guard !view.isChangePending else { return .wait }
 
-    // A leader without a successor gets one first.
+    // A sole voter needs a successor before it can lose its vote.
     if steps.count > 1, goal.retiring == view.leader, configuration.voters.count == 1 { steps.removeLast() }
     let change = ConfigurationChange(steps)
     let next: Configuration
@@ -163,7 +163,7 @@ package struct MembershipProcedure: Sendable {
     return .propose(change)
   }
 
-  /// Why the goal makes no sense in a configuration.
+  /// Why the goal is invalid in a configuration; nil if it is valid.
   private func misfit(_ configuration: Configuration) -> MembershipFailure? {
     switch goal {
     case .promote(let node), .demote(let node): configuration.members.contains(node) ? nil : .notMember(node)
@@ -195,8 +195,8 @@ package struct MembershipProcedure: Sendable {
     return hasLog ? nil : .stalled(node, lag: lag)
   }
 
-  /// Moves leadership to a voter of `next`; nil when the leader is to propose its own removal. It then stays in office until a
-  /// majority knows of that.
+  /// Transfers leadership to a voter of `next`; nil when the leader should propose its own removal. It then remains
+  /// leader until a majority knows of the removal.
   private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
     // A transfer blocks writes, so one that failed is not repeated immediately.
     if let last = transfers.last, now - last.at < gracePeriod { return .wait }
@@ -218,7 +218,7 @@ package struct MembershipProcedure: Sendable {
     }
     let target = confirmationTarget!.index
     let configuration = view.configuration
-    // Reports are younger than the leader's status, and may show that a change in flight has undone the goal.
+    // Reports are newer than the leader's status, and may show that a change in flight has undone the goal.
     func agrees(_ node: NodeID) -> Bool {
       view.reports[node].map { $0.appliedIndex >= target && goal.isReached(in: $0.configuration) } ?? false
     }

@@ -3,9 +3,9 @@
 /// It protects callers that do not know of each other: two removals from three voters each intend to leave two. The check is
 /// atomic only if the leader accepts a proposal solely in the configuration of the view that it was derived from.
 package enum VoterFloor: Hashable, Sendable {
-  /// For a host that runs all procedures of its group, and means their effects to add up.
+  /// No floor: for a host that runs all procedures of its group, and intends their effects to accumulate.
   case unchecked
-  /// What the goal would leave of the first configuration that the procedure sees.
+  /// The number of voters that the goal would leave in the first configuration that the procedure sees.
   case intended
   case count(Int)
   /// No voter loses its vote.

@@ -20,13 +20,13 @@ public struct FeedStream: Hashable, Comparable, Sendable {
 public struct FeedRequest: Sendable, Hashable {
   /// The stream. A request with a new stream ID restarts the feed at the requested position.
   public var stream: FeedStream
-  /// What the observer wants.
+  /// The entries or snapshot data requested.
   public var want: Want
   /// What the source must meet to accept a new subscription; nil from earlier versions. With conditions, a window of zero
   /// ends the subscription.
   public var conditions: FeedConditions?
 
-  /// What an observer wants of a source.
+  /// The data that an observer requests from a source.
   public enum Want: Sendable, Hashable {
     /// The entries after a position, at most `window` of them before the next request.
     case entries(after: LogPosition, window: UInt32)

@@ -1,12 +1,12 @@
 /// Range checks: a message with a value that no correct member sends is dropped before it is processed.
 ///
-/// This is no defence against a member that lies; it keeps arithmetic from overflowing and logs from losing their
-/// order when a frame was damaged or comes from another program.
+/// This is no defence against a Byzantine member. It prevents arithmetic overflow and misordered logs when a frame is
+/// corrupt or comes from another program.
 extension Message {
-  /// Terms, rounds and indices beyond this are absurd: one more than them must still be a number.
+  /// The largest valid term, round or index, so that incrementing one cannot overflow.
   private static var largestNumber: UInt64 { .max >> 1 }
 
-  /// Whether the numbers in the message can be those of a member.
+  /// Whether all numbers in the message are in the range that a correct member sends.
   @inline(__always)
   var isPlausible: Bool {
     switch self {
@@ -53,7 +53,7 @@ extension AppendEntries {
   /// Whether the numbers are small enough and the terms never decrease nor exceed the message's.
   var isPlausible: Bool { scan != nil }
 
-  /// What the entries are like; nil when the message is not plausible.
+  /// A summary of the entries; nil when the message is not plausible.
   @inline(__always)
   var scan: EntryScan? {
     Message.isPlausible(term, previous.index) ? entries.scan(from: previous.term, to: term) : nil
@@ -86,7 +86,7 @@ extension GrantorMessage {
 }
 
 extension CarriedResponses {
-  /// Only what followers say to a leader about entries is carried.
+  /// A secretary carries only followers' responses to appends.
   fileprivate var isPlausible: Bool {
     envelopes.allSatisfy { envelope in
       switch envelope.message {
@@ -98,7 +98,7 @@ extension CarriedResponses {
 }
 
 extension Enlistment.Survey {
-  /// The longest round trip that is believed: sums of two must still be a number.
+  /// The longest valid round trip, so that the sum of two cannot overflow.
   private static let longestRoundTrip = TimeSpan.seconds(3_600)
 
   fileprivate var isPlausible: Bool {

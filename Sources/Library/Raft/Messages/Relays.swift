@@ -71,7 +71,8 @@ public struct CarriedResponses: Sendable, Hashable {
 }
 
 extension AppendEntries {
-  /// The part from an index on, with the same term, round and commit index; nil if that is neither in it nor the next one.
+  /// The entries from `next` on, with the same term, round and commit index; nil unless `next` is in the batch or
+  /// directly follows it.
   @inline(__always)
   func suffix(from next: LogIndex) -> AppendEntries? {
     guard next > previous.index, next <= lastIndex.next else { return nil }

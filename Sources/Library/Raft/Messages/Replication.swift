@@ -73,7 +73,8 @@ public struct Heartbeat: Sendable, Hashable {
   public var round: Round
   /// The smaller of the leader's commit index and the follower's match index.
   public var commit: LogIndex
-  /// The first entry that members who are catching up need, which the next leader must still have; zero if there are none.
+  /// The first entry needed by members that are catching up, which the next leader must still have; zero if there are
+  /// none.
   public var firstNeeded = LogIndex.zero
 
   /// Creates the message.

@@ -31,7 +31,7 @@ public struct InstallSnapshot: Sendable, Hashable {
   /// The delegate's ID, or a sentinel: an optional would enlarge every message.
   private var delegateID = UInt32.max
 
-  /// A member that the follower may fetch a snapshot from instead, which spares the leader.
+  /// A member that the follower may fetch a snapshot from instead, which offloads the leader.
   public var delegate: NodeID? {
     get { delegateID == .max ? nil : NodeID(delegateID) }
     set { delegateID = newValue?.rawValue ?? .max }

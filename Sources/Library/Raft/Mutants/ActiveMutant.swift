@@ -1,4 +1,4 @@
-/// The mutant that a component runs. Without the trait it is empty, and never plays one.
+/// The mutant that a component runs. Without the `Mutants` trait it is empty, and no mutant is ever active.
 package struct ActiveMutant: Sendable {
   #if Mutants
     package var value: Mutant?

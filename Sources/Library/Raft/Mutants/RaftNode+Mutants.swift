@@ -16,7 +16,7 @@ extension RaftNode {
     }
   #endif
 
-  /// Whether the node plays this variant: never, and at no cost, without the trait.
+  /// Whether this mutant is active. Without the `Mutants` trait it is always false, at no cost.
   @inlinable
   @inline(__always)
   package func plays(_ variant: Mutant) -> Bool {
@@ -52,7 +52,7 @@ extension RaftNode {
     return Quorum(configuration)
   }
 
-  /// Whether a promise leaves before what it rests on is durable.
+  /// Whether the active mutant sends this vote or ack before the state that it depends on is durable.
   @inline(__always)
   func breaksPromise(_ message: Message) -> Bool {
     #if Mutants

@@ -3,13 +3,13 @@
   struct RelayMutations: Sendable {
     /// The newest batch relayed, and its leader.
     var last: (batch: RelayAppend, leader: NodeID)?
-    /// A term that it took over from followers.
+    /// A term that it adopted from followers.
     var adopted = Term.zero
     /// The highest commit index seen.
     var commit = LogIndex.zero
-    /// What followers acknowledged, by slot, whatever the term.
+    /// Each follower's highest acknowledged index, regardless of term.
     var matches: [NodeID: LogIndex] = [:]
-    /// How many rounds of its own it made up.
+    /// The number of rounds that it has forged.
     var rounds: UInt64 = 0
   }
 
@@ -21,7 +21,7 @@
     /// Whether batches of older terms are relayed, too.
     var passesOnOldTerms: Bool { mutant == .relayRaisesCommit || mutant == .relayAdoptsTerm }
 
-    /// Takes note of a batch before anything about it is checked.
+    /// Records a batch before it is validated.
     mutating func remember(_ batch: RelayAppend, from leader: NodeID) {
       mutations.commit = max(mutations.commit, batch.append.commit)
       mutations.last = (batch, leader)
@@ -33,7 +33,7 @@
       }
     }
 
-    /// Changes a cut, or adds to it.
+    /// Tampers with a follower's slice of a batch, or sends extra messages.
     mutating func misbehave(with append: inout AppendEntries, for target: NodeID, of leader: NodeID) {
       switch mutant {
       case .relayAdoptsTerm: append.term = max(append.term, mutations.adopted)
@@ -51,7 +51,7 @@
       messages.append(Envelope(from: follower, to: leader, message: .appendAccepted(claim)))
     }
 
-    /// Remembers what followers said, mixes up who said it, or turns it into its contrary.
+    /// Caches followers' acks, misattributes them, or turns them into rejections.
     mutating func mishandleCarried() {
       if mutant == .relayForgesRejection { return forgeRejections() }
       for envelope in carried {
@@ -70,7 +70,7 @@
       }
     }
 
-    /// Goes on in the name of a leader that may be dead.
+    /// Keeps sending appends in the name of a leader that may be dead.
     mutating func speakForTheLeader() {
       guard let (batch, leader) = mutations.last else { return }
       var append = batch.append

@@ -1,4 +1,4 @@
-/// The secretaries that work for a leader, and which followers each of them serves; begins anew with every term it leads.
+/// A leader's secretaries, and the followers that each of them serves; reset for each term that it leads.
 @usableFromInline
 struct Fleet: Sendable {
   /// A secretary as the leader knows it.
@@ -8,22 +8,22 @@ struct Fleet: Sendable {
     var locality: Locality
     var capacity: Int
     var isRetiring: Bool
-    /// From behind which entry on it is sent everything for observers; nil while none wants a feed of it.
+    /// It is sent all entries after this index, for its observers; nil while no observer wants a feed from it.
     var feedStart: LogIndex?
-    /// Until when its feed is not sent again after a large resend, and how long that pause was.
+    /// Until when feed retransmission is paused after a large resend, and the length of that backoff.
     var feedSnooze = Instant.zero
     var feedBackoff = TimeSpan.zero
     var lastHeard: Instant
     /// The slots of the followers that it serves, in order.
     var served: ContiguousArray<Int> = []
-    /// Up to where it was sent entries, the highest commit index that it was sent, and when the last batch was.
+    /// The last entry and the highest commit index sent to it, and when the last batch was sent.
     var sentThrough: LogIndex
     var sentCommit: LogIndex = .zero
     var lastSent: Instant
-    /// The targets of the last batch, for the sake of their memory.
+    /// The targets of the last batch, kept to reuse the array.
     var targets: [RelayTarget] = []
 
-    /// Its paths to members, by slot, and how far it is from the leader, as it says.
+    /// Its paths to members, by slot, and its round trip to the leader, as it reported them.
     private var paths: ContiguousArray<Path> = []
     private var toLeader: TimeSpan?
 
@@ -56,12 +56,13 @@ struct Fleet: Sendable {
       }
     }
 
-    /// Whether the secretary can reach a member, as far as it said.
+    /// False only if the secretary reported the member unreachable.
     func reaches(_ slot: Int) -> Bool {
       if slot < paths.count, case .lost = paths[slot] { false } else { true }
     }
 
-    /// The way from the leader over the secretary to a member and back, as far as it was measured.
+    /// The round trip from the leader via the secretary to a member; nil if the secretary has not measured the member's
+    /// path.
     func length(to slot: Int) -> TimeSpan? {
       guard slot < paths.count, case .roundTrip(let span) = paths[slot] else { return nil }
       return span + (toLeader ?? .zero)
@@ -78,13 +79,13 @@ struct Fleet: Sendable {
     case roundTrip(TimeSpan)
   }
 
-  /// In order of their numbers, so that nothing rests on the order in which they came.
+  /// Sorted by node ID, so that nothing depends on the order of enlistment.
   private(set) var secretaries: ContiguousArray<KnownSecretary> = []
-  /// The place of a member's secretary among them, by slot; less than zero for members that are served directly.
+  /// The index in `secretaries` of each member's secretary, by slot; negative for members that are served directly.
   private var routes: ContiguousArray<Int16> = []
-  /// Counts changes of who serves whom.
+  /// The sequence number of the assignment of followers to secretaries, incremented when it changes.
   private(set) var assignment: UInt32 = 0
-  /// When that was decided last.
+  /// When the assignment was last computed.
   var assigned = Instant.zero
   /// The earliest time at which a secretary or relayed follower can time out.
   @usableFromInline var deadline: Instant = .distantFuture
@@ -96,7 +97,7 @@ struct Fleet: Sendable {
     _modify { yield &secretaries[place] }
   }
 
-  /// The place of the secretary that serves a member.
+  /// The index of the secretary that serves a member.
   func route(of slot: Int) -> Int? {
     guard slot < routes.count, routes[slot] >= 0 else { return nil }
     return Int(routes[slot])
@@ -119,7 +120,7 @@ struct Fleet: Sendable {
     if let last = members.last, routes.count <= last {
       routes.append(contentsOf: repeatElement(-1, count: last + 1 - routes.count))
     }
-    // Who serves whom now; the places in `routes` are those before the last secretary came or went.
+    // The current assignment. The indices in `routes` are stale if a secretary was added or removed since.
     var holders = ContiguousArray<Int16>(repeating: -1, count: routes.count)
     for place in secretaries.indices {
       for slot in secretaries[place].served { holders[slot] = Int16(place) }
@@ -142,7 +143,8 @@ struct Fleet: Sendable {
     if routes != holders { assignment += 1 }
   }
 
-  /// Gives a follower to a secretary at a place, or anywhere, unless the way over one at `others` is clearly shorter.
+  /// Assigns a follower to a secretary in `locality` (nil for any), unless the path via one in `others` is clearly
+  /// shorter.
   private mutating func give(
     _ slot: Int, heldBy holder: Int16, at locality: Locality?, unlessCloser others: Locality?
   ) {

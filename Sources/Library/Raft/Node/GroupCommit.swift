@@ -5,17 +5,17 @@
 /// commit and few follow it. After wrong guesses, as under open-loop load, the leader backs off. Under heavy load it
 /// always waits, because sharing a wave saves CPU time.
 struct GroupCommit: Sendable {
-  /// The most commits between two tries.
+  /// The maximum backoff, in commits between two attempts to wait.
   static let longestPause = 1_024
   /// This many entries cost about as much CPU time as the messages and fsyncs of their wave.
   static let largeBatch = 16
 
-  /// The entry with which all that is expected is there, and until when it is waited for.
+  /// The log index at which all expected proposals have arrived, and the deadline for them.
   private var last: LogIndex = .zero
   private(set) var end: Instant = .zero
-  /// How many entries the next commit is expected to have; zero when nothing is tried.
+  /// How many entries the next commit is expected to have; zero when the leader is not waiting.
   private var expected = 0
-  /// How many commits are to pass before the next try, and how many after the next one that fails.
+  /// The commits left before the next attempt, and the backoff after the next failed one.
   private var pause = 0
   private var nextPause = 0
 

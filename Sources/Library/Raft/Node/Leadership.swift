@@ -1,17 +1,17 @@
 /// The leader's state other than member progress, reset for each term that it leads.
 @usableFromInline
 struct Leadership: Sendable {
-  /// The index of the empty entry that began the term: entries from here on are of the current term.
+  /// The index of the no-op that began the term: entries from here on are of the current term.
   var termStart: LogIndex = .zero
-  /// The last wave sent.
+  /// The round of the last wave. A wave is one broadcast of appends or heartbeats.
   var round: Round = .zero
   /// The first entry that was appended and is not yet written.
   var unwritten: LogIndex?
   /// Whether entries were appended since the last wave of append messages.
   var unsent = false
-  /// Whether followers are to be told of a new commit index at the end of the turn.
+  /// Whether a new commit index must be sent to followers at the end of the turn.
   var commitToAnnounce = false
-  /// Until when the next wave may be put off, see ``Settings/writeBatchInterval``.
+  /// Until when the next wave may be deferred, see ``Settings/writeBatchInterval``.
   var batchEnd: Instant = .zero
   var groupCommit = GroupCommit()
   /// How many incoming voters have a match above the commit index.
@@ -22,7 +22,7 @@ struct Leadership: Sendable {
   /// No configuration may be proposed before this index is applied.
   var pendingConfiguration: LogIndex = .zero
   @usableFromInline var transfer: Transfer?
-  /// Whom the leader wanted to hand over to last because of its storage, and when it may try again.
+  /// The target of the last automatic leadership transfer, and when the next one may start.
   var lastSuccessor: NodeID?
   var nextLeadershipTransfer: Instant = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
@@ -37,12 +37,12 @@ struct Leadership: Sendable {
   @usableFromInline var heartbeatDeadline: Instant = .distantFuture
   @usableFromInline var quorumDeadline: Instant = .distantFuture
   @usableFromInline var readDeadline: Instant = .distantFuture
-  /// When a wave that was put off leaves at the latest.
+  /// The deadline for sending a deferred wave.
   @usableFromInline var waveDeadline: Instant = .distantFuture
   /// When commit progress is checked next; never unless a bound is set.
   @usableFromInline var stallDeadline: Instant = .distantFuture
 
-  /// Reads waiting for a round, oldest first; those behind `assignedReads` have no round yet.
+  /// Reads waiting for a round, oldest first; those after the first `assignedReads` have no round yet.
   var reads = Queue<PendingRead>()
   var assignedReads = 0
   /// When the last round for reads alone started.
@@ -54,10 +54,10 @@ struct Leadership: Sendable {
   /// The members that are catching up.
   var catchUps: ContiguousArray<MemberCatchUp> = []
 
-  /// The secretaries at work.
+  /// The enlisted secretaries.
   @usableFromInline var fleet = Fleet()
 
-  /// The entries last cut from the log, shared by all followers that need the same ones.
+  /// The last slice of the log, shared by all followers that need the same entries.
   var slice: [Entry] = []
   var sliceBytes = 0
   var sliceFirst: LogIndex = .zero
@@ -70,19 +70,19 @@ struct Leadership: Sendable {
     var wasTold = false
   }
 
-  /// A leader's last duty: to make sure that those who remain know that it was removed.
+  /// The state of a removed leader, which must make sure that the remaining members know of its removal.
   struct Departure: Sendable {
     /// The entry that removed the leader.
     var index: LogIndex
     /// Append messages of this round and later ones carry a commit index that covers it.
     var round: Round
-    /// The slots whose disks know.
+    /// The slots of the members that have persisted the removal and a commit index that covers it.
     var informed: [Int] = []
   }
 
   struct PendingRead: Sendable {
     var id: ReadID
-    /// Who asked; the leader itself included.
+    /// The requester, which may be the leader itself.
     var from: NodeID
     var index: LogIndex
     /// The round that confirms it.
@@ -103,14 +103,15 @@ struct Leadership: Sendable {
   }
 }
 
-/// When recent rounds were sent: what a lease is measured from.
+/// The send times of recent rounds, from which leases are measured.
 struct RoundTimes: Sendable {
   private static let capacity = 256
   private var rounds = ContiguousArray<UInt64>()
   private var times = ContiguousArray<Int64>()
   private var newest = -1
 
-  /// Notes a round; rounds sent within a millisecond of the last one noted are left out, which only shortens leases.
+  /// Records a round. Rounds sent within a millisecond of the last recorded one are skipped, which only shortens
+  /// leases.
   mutating func recordRound(_ round: Round, at now: Instant) {
     if newest >= 0 && now.nanoseconds - times[newest] < 1_000_000 { return }
     newest = (newest + 1) % RoundTimes.capacity
@@ -123,7 +124,7 @@ struct RoundTimes: Sendable {
     }
   }
 
-  /// When the latest noted round at most `round` was sent.
+  /// When the latest recorded round up to `round` was sent.
   func sent(atMost round: Round) -> Instant? {
     for back in 0..<rounds.count {
       let slot = (newest - back + RoundTimes.capacity) % RoundTimes.capacity

@@ -10,15 +10,15 @@ extension RaftNode {
     transferLeadershipIfUnfit()
   }
 
-  /// The fittest other voter among those that are `present`, and among equals the one with most of the log; nil when there
-  /// is none or this node does not lead.
+  /// The fittest other voter among those that are `present`, with ties broken by match index; nil when there is none or
+  /// this node is not the leader.
   package func fittestVoter(among present: (NodeID) -> Bool) -> NodeID? {
     guard role == .leader else { return nil }
     return configuration.voters.filter { $0 != id && present($0) }.min { isFitter($0.slot, than: $1.slot) }
   }
 
-  /// Whether a member has replied to this leader within an election timeout. A member that never replied has not, although
-  /// the quorum check gives it the benefit of the doubt.
+  /// Whether a member has replied to this leader within an election timeout. False for a member that never replied,
+  /// although the quorum check initially counts it as alive.
   package func hasRecentReply(from member: NodeID) -> Bool {
     guard role == .leader, member.slot < progress.count, progress[member.slot].isMember else { return false }
     return progress[member.slot].acknowledgedRound > .zero && isAnswering(member.slot)
@@ -43,7 +43,7 @@ extension RaftNode {
     beginTransfer(to: successor)
   }
 
-  /// Whether the others can elect one of them without this node, whose vote would not become durable in time.
+  /// Whether the other voters can elect a leader without this node, whose vote would not become durable in time.
   private func othersAreQuorum(where canVote: (LeaderPenalty) -> Bool) -> Bool {
     quorum.outcome { $0 != id.slot && isAnswering($0) && canVote(progress[$0].handicap) ? .granted : .refused } == .won
   }
@@ -57,7 +57,7 @@ extension RaftNode {
     return progress[left].match > progress[right].match
   }
 
-  /// The fittest of the voters that keep up. One that was asked last and did not take over comes last.
+  /// The fittest of the voters that keep up. The target of the last transfer, which did not take over, ranks last.
   private func successor(fitterThan own: LeaderPenalty) -> NodeID? {
     let candidates = quorum.incoming.filter { slot in
       // It has the entry that began the term: it replies to this leader, and not to an earlier one.

@@ -49,7 +49,7 @@ extension RaftNode {
     return leadership.catchUps.count - 1
   }
 
-  /// The same if the member, whose log may reach up to `position`, has a large backlog.
+  /// Starts a catch-up if the member, whose log may reach up to `position`, has a large backlog.
   @inline(never)
   mutating func beginCatchUpIfBehind(_ slot: Int, after position: LogIndex) {
     if !isBacklogSmall(after: position) { beginCatchUp(of: slot) }
@@ -77,7 +77,8 @@ extension RaftNode {
     }
   }
 
-  /// Whether commits or a leadership transfer wait for this voter, so that nothing should go before it.
+  /// Whether commits or a leadership transfer wait for this voter, so that no other traffic should take priority over
+  /// it.
   mutating func isNeededForQuorum(_ slot: Int) -> Bool {
     guard configuration.isVoter(NodeID(UInt32(slot))) else { return false }
     if leadership.transfer?.target.slot == slot { return true }
@@ -125,7 +126,7 @@ extension RaftNode {
     let slot = leadership.catchUps[index].slot
     let limit = settings.maximumInflightBytes
     leadership.catchUps[index].pacer.acknowledge(through: progress[slot].match.rawValue, limit: limit, at: now)
-    // Probing, or a snapshot that was not needed, has made what is left obsolete.
+    // Probing, or a cancelled snapshot, has made the pacer's remaining in-flight messages obsolete.
     if progress[slot].inflights.count == 0 { leadership.catchUps[index].pacer.forgetFlights(areLost: false) }
     while !endCatchUpIfSmall(index) {
       let position = progress[slot].next.previous

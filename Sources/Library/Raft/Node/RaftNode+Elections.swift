@@ -1,7 +1,7 @@
 /// Leader election, with pre-vote and leader stickiness.
 extension RaftNode {
   /// Whether the node may campaign: it votes in the configuration in force, has applied every configuration that it
-  /// knows to be committed, is not putting a snapshot in its log's stead, and can make its own vote durable.
+  /// knows to be committed, is not installing a snapshot, and can make its own vote durable.
   var isPromotable: Bool {
     if case .installing = arriving?.state { return false }
     guard configuration.isVoter(id), storageCondition != .stalled else { return false }
@@ -46,7 +46,7 @@ extension RaftNode {
       settleBallots()
     case .election, .transfer:
       becomeCandidate(campaign)
-      // The request leaves, and the own vote counts, only when term, vote and log are durable.
+      // The request is sent, and the node's own vote counts, only once term, vote and log are durable.
       let request = VoteRequest(term: term, last: log.last, isTransfer: campaign == .transfer)
       for voter in otherVoters { send(request, to: voter) }
       flushHardState()
@@ -60,7 +60,7 @@ extension RaftNode {
     settleBallots()
   }
 
-  /// The voters of both halves but this node.
+  /// The voters of both halves, except this node.
   private var otherVoters: [NodeID] {
     Array(Set(configuration.voters + configuration.outgoing)).sorted().filter { $0 != id }
   }
@@ -93,7 +93,7 @@ extension RaftNode {
     guard role != .leader, position.index > commitIndex, log.contains(position) else { return }
     counters.commitsLearntFromVoters += 1
     advanceCommit(to: position.index)
-    // A campaign under a configuration that is known to be over is given up.
+    // Abandon a campaign under a configuration that is known to be superseded.
     if role != .follower, !isPromotable { becomeFollower(term: term, leader: nil) }
   }
 
@@ -104,7 +104,7 @@ extension RaftNode {
     settings.checksQuorum && (role == .leader || now < stickyUntil)
   }
 
-  /// Answers without changing anything: neither term, nor vote, nor timer.
+  /// Responds without changing the term, the vote or the election timer.
   mutating func onPreVoteRequest(_ message: PreVoteRequest, from: NodeID) {
     guard message.term > term else {
       send(PreVoteResponse(term: term, isGranted: false, committed: committed), to: from)

@@ -3,7 +3,7 @@ extension RaftNode {
   /// The last entry that observers may have.
   var feedEnd: LogIndex { plays(.feedsUncommitted) ? log.lastIndex : commitIndex }
 
-  /// Whether observers have to be sent entries, or perhaps be sent away.
+  /// Whether observers need new entries, or may have to be redirected.
   @inline(__always)
   var hasUnfedEntries: Bool { !feeds.isEmpty && (feeds.pushed < feedEnd || !pendingConfigurations.isEmpty) }
 

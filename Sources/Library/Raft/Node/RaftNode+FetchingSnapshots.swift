@@ -3,10 +3,11 @@
 /// A snapshot holds only committed entries, so it is the same from any member. The leader keeps offering its own, which the
 /// node accepts if the delegate fails.
 extension RaftNode {
-  /// The requests, one per heartbeat interval, after which a silent delegate is given up: at first, and with progress to lose.
+  /// The number of unanswered requests, one per heartbeat interval, after which a delegate is abandoned: before the
+  /// transfer has started, and once it has.
   private static var mostUnanswered: (initially: Int, later: Int) { (4, 32) }
 
-  /// Whether the node leaves the leader's chunk aside, because it is fetching from a delegate or starts to.
+  /// Whether the node ignores the leader's chunk, because it is fetching from a delegate or starts to.
   mutating func fetchesElsewhere(offeredBy chunk: InstallSnapshot) -> Bool {
     if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
       // The clock makes the stream newer than those of an earlier process.

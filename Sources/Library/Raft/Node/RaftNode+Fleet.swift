@@ -1,4 +1,4 @@
-/// Hiring and dismissing secretaries: soft state of the leader, learnt from what they say themselves (elastic Raft, 4.2).
+/// Adding and dropping secretaries: soft state of the leader, learnt from their enlistments (elastic Raft, 4.2).
 extension RaftNode {
   /// A secretary enlisted with this leader.
   public struct Worker: Hashable, Sendable {
@@ -26,13 +26,13 @@ extension RaftNode {
 
   mutating func onEnlistment(_ message: Enlistment, from: NodeID) {
     if message.incarnation == .follower { return onFollowerEnlistment(message, from: from) }
-    // Members have a say of their own; a number that is both would count twice.
+    // A member cannot enlist as a secretary: an ID with both roles would count twice.
     guard from.slot >= progress.count || !progress[from.slot].isMember else { return }
     send(EnlistmentAnswer(term: term, leader: leader, asked: message.survey?.asked), to: from)
     guard role == .leader else { return }
     if let place = leadership.fleet.place(of: from) {
       if leadership.fleet[place].incarnation == message.incarnation { return refresh(place, message) }
-      // An older incarnation that is heard of late is not to replace the one at work.
+      // A delayed enlistment from an older incarnation must not replace the current one.
       guard leadership.fleet[place].incarnation < message.incarnation else { return }
       dismiss(place)
     }
@@ -62,7 +62,7 @@ extension RaftNode {
     watchFleet()
   }
 
-  /// Takes note of whether observers want a feed of a secretary, and of what it holds for them.
+  /// Records whether observers want a feed from a secretary, and which entries it holds for them.
   private mutating func updateFeed(_ place: Int, _ held: Enlistment.Holdings?) {
     guard let held else {
       leadership.fleet[place].feedStart = nil
@@ -116,7 +116,7 @@ extension RaftNode {
     let orphans = leadership.fleet[place].unreachableServed
     guard !orphans.isEmpty || now >= leadership.fleet.assigned + settings.electionTimeout.lowerBound else { return }
     assignFleet()
-    // The secretary's way to others may be whole, and so may another secretary's way to these.
+    // No backoff: the secretary may still reach other members, and another secretary may reach these.
     for slot in orphans where progress[slot].relayedSince != .distantFuture { takeOver(slot, avoidsRelay: false) }
   }
 
@@ -127,19 +127,19 @@ extension RaftNode {
     leadership.fleet.remove(at: place)
     assignFleet()
     for slot in orphans where progress[slot].relayedSince != .distantFuture {
-      // Another secretary is not to blame for the one that is gone.
+      // No backoff if another secretary has taken over the follower.
       takeOver(slot, avoidsRelay: leadership.fleet.route(of: slot) == nil)
     }
   }
 
-  /// Decides anew who serves whom.
+  /// Reassigns followers to secretaries.
   mutating func assignFleet() {
     guard !leadership.fleet.isEmpty || leadership.fleet.assignment > 0 else { return }
     leadership.fleet.assigned = now
     leadership.fleet.assign(peers, at: localities, reach: settings.relayReach)
   }
 
-  /// Looks after followers whose secretary is silent, and after silent secretaries.
+  /// Drops secretaries that timed out, and replicates directly to followers whose relayed entries timed out.
   mutating func superviseFleet() {
     leadership.fleet.deadline = .distantFuture
     if plays(.relayNeverTakenOver) { return }
@@ -166,8 +166,9 @@ extension RaftNode {
     watchFleet()
   }
 
-  /// Whether a follower has lately stopped answering heartbeats, which go directly. Then the link is slow or full and the secretary
-  /// is not to blame: a copy for each follower would only add to the queue. After an election timeout the follower counts as down.
+  /// Whether a follower has recently stopped responding to heartbeats, which are sent directly. Then the link is slow
+  /// or saturated and the secretary is not at fault: a copy for each follower would only add to the queue. After an
+  /// election timeout the follower counts as down.
   private func isDirectPathStalled(to slot: Int) -> Bool {
     let silence = now - progress[slot].lastHeard
     return silence > settings.heartbeatInterval + settings.heartbeatInterval / 2

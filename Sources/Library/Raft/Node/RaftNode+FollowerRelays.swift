@@ -5,10 +5,10 @@ extension RaftNode {
     role == .leader ? leadership.fleet.secretaries.filter { $0.isFollower && !$0.isRetiring }.map(\.node) : []
   }
 
-  /// Offers to relay, if another member here could use that. Older versions make no offer, and ignore one.
+  /// Offers to relay, if another member in this locality could use that. Older versions make no offer, and ignore one.
   @inline(never)
   mutating func enlistAsRelay(with leader: NodeID) {
-    // Reads cause many more heartbeats than the leader needs offers.
+    // Rate-limited, because reads cause many more heartbeats than the leader needs offers.
     guard now >= nextEnlistment else { return }
     nextEnlistment = now + settings.heartbeatInterval / 2
     sendEnlistment(to: leader, isRetiring: isLeaving)
@@ -28,7 +28,7 @@ extension RaftNode {
       Enlistment(incarnation: .follower, locality: here, capacity: 64, isRetiring: isRetiring, feed: nil), to: leader)
   }
 
-  /// Keeps at most one relay at work in a locality.
+  /// Handles a follower's offer to relay, and keeps at most one active relay per locality.
   mutating func onFollowerEnlistment(_ message: Enlistment, from: NodeID) {
     guard role == .leader, settings.followersRelay, peers.contains(from.slot) else { return }
     // A member that is catching up needs its link for that.
@@ -53,7 +53,7 @@ extension RaftNode {
     retireRelay(place)
   }
 
-  /// It stays listed for the relay timeout, so that another member's offer comes first.
+  /// Retires a relay. It stays listed for the relay timeout, so that another member's offer comes first.
   private mutating func retireRelay(_ place: Int) {
     (leadership.fleet[place].isRetiring, leadership.fleet[place].lastHeard) = (true, now)
     assignFleet()

@@ -27,7 +27,7 @@ extension RaftNode {
   mutating func onHeartbeat(_ message: Heartbeat, from: NodeID) {
     if acceptLeader(from, term: message.term, round: message.round) {
       if message.commit > commitIndex {
-        // A follower is told to commit only what it acknowledged; having less means having lost it.
+        // A heartbeat commits only entries that this follower acknowledged, so a shorter log has lost them.
         guard message.commit <= log.lastIndex else {
           stop(.acknowledgedEntriesLost(commit: message.commit, last: log.lastIndex))
           return
@@ -46,7 +46,7 @@ extension RaftNode {
       if message.firstNeeded != .zero { retention = RetentionHint(first: message.firstNeeded, at: now) }
       if case .fetching = delegation { superviseFetch() }
     } else if fault == nil {
-      // An old leader, or one whose followers moved on while it was away, learns the term from this.
+      // A stale leader learns the current term from this response.
       send(HeartbeatResponse(term: term, round: .zero), to: from)
     }
   }
@@ -61,14 +61,14 @@ extension RaftNode {
       if fault == nil { reject(message, from: from, via: secretary) }
       return
     }
-    // Nearly always they are commands that continue the log.
+    // Fast path: nearly always the entries are commands that extend the log.
     guard message.previous == log.last, !message.entries.isEmpty, !scan.hasConfiguration, !writes.isHardStateDirty,
       arriving == nil, !isBlank
     else { return fitIn(message, from: from, via: secretary) }
     extendLog(by: message.entries, commit: message.commit, round: message.round, from: from, via: secretary)
   }
 
-  /// Takes entries that continue the log. Not inlined, so that they are moved out of their message.
+  /// Appends entries that extend the log. Not inlined, so that they are moved out of their message.
   @inline(never)
   private mutating func extendLog(
     by entries: consuming [Entry], commit: LogIndex, round: Round, from: NodeID, via secretary: NodeID?
@@ -79,19 +79,19 @@ extension RaftNode {
     accept(through: log.lastIndex, commit: commit, round: round, from: from, via: secretary)
   }
 
-  /// Finds out where the leader's entries belong, if anywhere, and what they replace.
+  /// The slow path: checks the leader's entries against the log, and replaces any that conflict.
   @inline(never)
   private mutating func fitIn(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
-    // Entries cannot be placed while a snapshot is being put in the log's stead.
+    // Entries cannot be appended while a snapshot is being installed.
     if case .installing = arriving?.state { return }
 
-    // Entries alone would leave out whom the group began with: the node would take itself for the only voter.
+    // Entries alone lack the initial configuration, so the node would consider itself the only voter.
     if isBlank {
       reject(message, from: from, via: secretary)
       return
     }
 
-    // What the snapshot covers is committed and needs no comparing.
+    // Entries that the snapshot covers are committed, and need no comparison.
     var skipped = 0
     if message.previous.index < log.base.index {
       skipped = min(message.entries.count, log.base.index - message.previous.index)
@@ -128,8 +128,8 @@ extension RaftNode {
     return nil
   }
 
-  /// Puts the entries from `offset` on at the end of the log, cutting off what conflicts; false when they are not to be
-  /// had.
+  /// Appends the entries from `offset` on, after truncating any that conflict. Returns false if they cannot be
+  /// accepted.
   private mutating func place(_ message: AppendEntries, from offset: Int) -> Bool {
     let first = message.previous.index + offset + 1
     let hasConfiguration = message.entries[offset...].contains { $0.isConfiguration }
@@ -156,7 +156,7 @@ extension RaftNode {
       }
       writes.isHardStateDirty = true
     }
-    // The commit index that came along is stored with a configuration entry, so it must be taken first.
+    // The message's commit index is persisted with a configuration entry, so it must be adopted before the write.
     if offset == 0 { log.append(contentsOf: message.entries) } else { log.append(contentsOf: Array(entries)) }
     if writes.isHardStateDirty { advanceCommit(to: min(message.commit, message.lastIndex)) }
     write(from: first, entries: entries)
@@ -175,7 +175,7 @@ extension RaftNode {
     return true
   }
 
-  /// The log has all entries of a message, which end with `last`.
+  /// Advances the commit index and sends the ack, once the log has all entries of a message through `last`.
   @inline(__always)
   private mutating func accept(
     through last: LogIndex, commit: LogIndex, round: Round, from: NodeID, via secretary: NodeID?
@@ -201,7 +201,7 @@ extension RaftNode {
       via: secretary)
   }
 
-  /// Raises the commit index; configurations that it covers are made known to the disk before they take effect.
+  /// Raises the commit index. If it covers a configuration, it is persisted before that configuration takes effect.
   mutating func advanceCommit(to index: LogIndex) {
     guard index > commitIndex else { return }
     precondition(index <= log.lastIndex, "commit \(index) beyond the log's end \(log.last)")

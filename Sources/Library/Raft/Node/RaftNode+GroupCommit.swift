@@ -1,6 +1,6 @@
-/// When a wave is put off, so that more proposals share it; see ``Settings/writeBatchInterval``.
+/// Group commit: defers a wave so that more proposals share it; see ``Settings/writeBatchInterval``.
 extension RaftNode {
-  /// Lets the next wave leave, or says when it will at the latest.
+  /// Sends the next wave, or defers it and sets its deadline.
   @inline(__always)
   mutating func flushProposalsIfDue() {
     if now < leadership.batchEnd, let end = endOfWait {
@@ -10,7 +10,7 @@ extension RaftNode {
     }
   }
 
-  /// Whether the members or the leader are about to change: no message is kept back meanwhile.
+  /// Whether a configuration change or a change of leader is in progress. No message is deferred meanwhile.
   var isChangeInProgress: Bool {
     mutating get { !pendingConfigurations.isEmpty || leadership.transfer != nil || leadership.departure != nil }
   }

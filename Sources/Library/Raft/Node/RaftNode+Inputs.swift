@@ -63,21 +63,21 @@ extension RaftNode {
     stop(fault)
   }
 
-  /// Time never runs backwards inside a node, whatever the host says.
+  /// Advances the node's clock, which stays monotonic even if the host's does not.
   mutating func observe(_ now: Instant) {
     if now > self.now { self.now = now }
   }
 }
 
-// MARK: - The two ways out
+// MARK: - Sending and persisting
 
 extension RaftNode {
-  /// Sends what promises nothing.
+  /// Sends a message that does not depend on durable state, immediately.
   mutating func send(_ announcement: some Announcement, to target: NodeID, via secretary: NodeID? = nil) {
     effects.messages.append(Envelope(from: id, to: target, message: announcement.wrapped, via: secretary))
   }
 
-  /// Sends what rests on durable state, once it is.
+  /// Sends a message that depends on durable state, once all pending writes are durable.
   @inline(__always)
   mutating func send(_ promise: some DurablePromise, to target: NodeID, via secretary: NodeID? = nil) {
     flushHardState()
@@ -93,8 +93,8 @@ extension RaftNode {
 
   /// Writes term, vote and commit if they changed since the last write.
   ///
-  /// Entries that a leader appended in this turn go first, in the same record: a write that names the log's end must
-  /// not be taken for the write of entries that no write holds yet.
+  /// Entries that a leader appended in this turn go first, in the same record. Each write is tracked by the log's last
+  /// index, so otherwise its completion would mark unwritten entries as durable.
   @inline(__always)
   mutating func flushHardState() {
     if writes.isHardStateDirty { writeHardState() }
@@ -113,7 +113,7 @@ extension RaftNode {
     var hardState: HardState?
     var commit = LogIndex.zero
     if writes.isHardStateDirty {
-      // The commit index may run ahead of what this write makes durable; what is stored must not.
+      // The commit index may be ahead of what this write makes durable; the persisted one must not be.
       commit = min(commitIndex, log.lastIndex)
       hardState = HardState(term: term, vote: plays(.voteNotPersisted) ? nil : vote, commit: commit)
       writes.isHardStateDirty = false

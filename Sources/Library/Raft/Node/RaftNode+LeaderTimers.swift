@@ -24,7 +24,7 @@ extension RaftNode {
     }
   }
 
-  /// When a quorum had been heard from last.
+  /// When a quorum was last heard from.
   var quorumHeard: Instant {
     mutating get {
       progress[id.slot].lastHeard = now
@@ -37,8 +37,8 @@ extension RaftNode {
     leadership.stallDeadline = now + timeout
   }
 
-  /// Steps down when entries wait and none was committed for too long: a leader that heartbeats and cannot commit,
-  /// because disks have stopped, keeps everyone else from trying.
+  /// Steps down when entries are pending and none was committed for too long. A leader that sends heartbeats but cannot
+  /// commit, because disks have stalled, prevents any other node from being elected.
   private mutating func checkCommitProgress() {
     if commitIndex < log.lastIndex {
       counters.stallStepDowns += 1

@@ -31,7 +31,7 @@ extension RaftNode {
       return
     }
     leadership.transfer?.wasTold = true
-    // From here on the target may win at any time, even after the transfer is given up.
+    // From here on the target may win at any time, even after the transfer is aborted.
     leadership.timeoutNowIndex = log.lastIndex
     send(TimeoutNow(term: term, last: log.last), to: target)
   }

@@ -25,7 +25,7 @@ extension RaftNode {
     return true
   }
 
-  /// Whether proposals, reads or a transfer wait for the next deadline, which must not be put off then.
+  /// Whether proposals, reads or a transfer wait for the next deadline, which must then not be deferred.
   package var holdsBackRequests: Bool {
     mutating get {
       transferDeadline != .distantFuture
@@ -33,7 +33,7 @@ extension RaftNode {
     }
   }
 
-  /// Whether the node has all that a quiescent leader has, and knows that it is committed.
+  /// Whether the node has a quiescent leader's whole log, and knows that it is committed.
   package mutating func canQuiesce(under leader: NodeID, in term: Term, with last: LogIndex) -> Bool {
     fault == nil && role == .follower && self.leader == leader && self.term == term && log.lastIndex == last
       && appliedIndex == last && writes.isSettled

@@ -92,7 +92,7 @@ extension RaftNode {
   /// Whether the commit index covers everything that was acknowledged before this term.
   private var mayAssignReads: Bool { commitIndex >= leadership.termStart || plays(.readBeforeFirstCommit) }
 
-  /// Gives the reads that wait for a round the one that starts now.
+  /// Assigns the round that is starting to the reads that have none.
   mutating func assignReadsToRound() {
     guard mayAssignReads else { return }
     while leadership.assignedReads < leadership.reads.count {
@@ -123,7 +123,7 @@ extension RaftNode {
     if settings.thriftInterval > .zero { markSpares(of: confirmed) }
   }
 
-  /// The first commit of the term: the reads that came before it now have a sound index.
+  /// Called on the first commit of the term, which gives the reads that arrived before it a valid read index.
   mutating func releaseReadsHeldForTerm() {
     for offset in leadership.assignedReads..<leadership.reads.count { leadership.reads[offset].index = commitIndex }
     guard leadership.assignedReads < leadership.reads.count else { return }

@@ -17,7 +17,7 @@ extension RaftNode {
 
   /// Like ``receive(_:at:)``, but consumes the message. Its entries move into the log, which avoids ARC traffic.
   public mutating func receive(consuming envelope: consuming Envelope, at now: Instant) {
-    // Written out twice: neither of the two can call the other, nor both a third, without a copy of the message.
+    // Duplicated on purpose: calling the other overload, or a shared helper, would copy the message.
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
     case .appendEntries(let message): dispatch(message, from: envelope.from, via: envelope.via, at: now)

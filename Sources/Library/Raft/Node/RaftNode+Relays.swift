@@ -1,6 +1,7 @@
 /// Replication through secretaries (rules L1 to L8 of `docs/elastic.md`).
 extension RaftNode {
-  /// The secretary that serves a follower now: only who keeps up is relayed, since probing needs quick answers.
+  /// The secretary that currently serves a follower. Only followers that keep up are relayed, since probing needs quick
+  /// responses.
   @inline(__always)
   func relay(of slot: Int) -> Int? {
     guard !leadership.fleet.isEmpty, let place = leadership.fleet.route(of: slot),
@@ -9,17 +10,17 @@ extension RaftNode {
     return place
   }
 
-  /// Hands every secretary what its followers and observers lack.
+  /// Sends every secretary the entries that its followers and observers are missing.
   mutating func relayAll() {
     for place in leadership.fleet.secretaries.indices { relay(through: place) }
   }
 
-  /// Hands one secretary batches until each of its followers has everything on its way, or a full window.
+  /// Sends one secretary batches until each of its followers has all entries in flight, or a full window.
   mutating func relay(through place: Int) {
     startRelaying(of: place)
     while let next = lowestNext(through: place) {
       guard let batch = batch(from: next) else {
-        // What the follower lacks is compacted away: it needs a snapshot, and that goes directly.
+        // The follower's next entry is compacted: it needs a snapshot, which is sent directly.
         for slot in leadership.fleet[place].served where relay(of: slot) == place && progress[slot].next == next {
           sendAppend(to: slot, evenIfEmpty: false)
         }
@@ -41,7 +42,7 @@ extension RaftNode {
   private mutating func startRelaying(of place: Int) {
     let secretary = leadership.fleet[place].node
     for slot in leadership.fleet[place].served where progress[slot].via != secretary && relay(of: slot) == place {
-      // What is compacted away could not be sent again.
+      // Compacted entries could not be retransmitted.
       guard progress[slot].inflights.count > 0, log.term(at: progress[slot].match) != nil else { continue }
       if !isDraining(slot, for: place) { progress[slot].beginAgain(via: secretary) }
     }
@@ -76,11 +77,11 @@ extension RaftNode {
     return !progress[slot].inflights.isFull(limit: sharedWindow, bytes: settings.maximumInflightBytes / 4 * 3)
   }
 
-  /// How far a follower's window may be full before it asks for more.
+  /// A follower triggers a new batch only while it has fewer than this many messages in flight.
   ///
-  /// The last quarter of the window is for those that are a little slower than the others. Otherwise each would be sent
-  /// the same entries by itself as its window opens, and the leader would send them once for every follower instead of
-  /// once for all.
+  /// The last quarter of the window is reserved for followers that are slightly slower than the others. Otherwise each
+  /// would get its own batch as its window opens, and the leader would send the same entries once per follower instead
+  /// of once for all.
   private var sharedWindow: Int { settings.maximumInflightMessages - settings.maximumInflightMessages / 4 }
 
   /// A batch's targets: the followers that need part of it and whose window is open.
@@ -102,7 +103,7 @@ extension RaftNode {
     return targets
   }
 
-  /// What the leader would send to a follower that lacks everything from `next` on; nil when it no longer can.
+  /// The append for a follower that is missing the entries from `next` on; nil if they are compacted.
   private mutating func batch(from next: LogIndex) -> AppendEntries? {
     guard let term = log.term(at: next.previous) else { return nil }
     var entries: [Entry] = []
@@ -132,11 +133,11 @@ extension RaftNode {
       to: leadership.fleet[place].node)
   }
 
-  /// Sends a secretary that observers are fed by what no follower of it needed.
+  /// If a secretary feeds observers, sends it the entries and commit index that none of its followers needed.
   mutating func feedThrough(_ place: Int) {
     guard leadership.fleet[place].feedsObservers else { return }
     while leadership.fleet[place].sentThrough < log.lastIndex || leadership.fleet[place].sentCommit < commitIndex {
-      // What is compacted away, observers get elsewhere.
+      // Observers get compacted entries from other sources.
       if log.term(at: leadership.fleet[place].sentThrough) == nil {
         leadership.fleet[place].sentThrough = log.lastIndex
       }
@@ -145,9 +146,9 @@ extension RaftNode {
     }
   }
 
-  // MARK: What comes back
+  // MARK: Responses
 
-  /// Takes note of a follower's acknowledgement: the route works.
+  /// Records a follower's acknowledgement, which shows that the relayed route works.
   @inline(__always)
   mutating func recordRelayAck(_ slot: Int) {
     guard progress[slot].relayedSince != .distantFuture else { return }
@@ -159,7 +160,8 @@ extension RaftNode {
     }
   }
 
-  /// Goes on with a follower directly, from what it is known to have, and leaves its secretary out for a while.
+  /// Falls back to direct replication from the follower's match index. With `avoidsRelay`, backs off from its
+  /// secretary.
   mutating func takeOver(_ slot: Int, avoidsRelay: Bool = true) {
     guard case .replicate = progress[slot].state else {
       progress[slot].relayedSince = .distantFuture
@@ -171,8 +173,8 @@ extension RaftNode {
     sendAppend(to: slot, evenIfEmpty: true)
   }
 
-  /// Leaves a follower's secretary out: twice as long each time, and not for longer than half a minute. A way that was
-  /// good for as long as it was left out before is trusted as at first.
+  /// Bypasses a follower's secretary, with exponential backoff up to 30 s. The backoff resets once the route has worked
+  /// for as long as the last backoff lasted.
   mutating func snoozeRelay(of slot: Int) {
     guard progress[slot].relayedSince != .distantFuture else { return }
     progress[slot].relayedSince = .distantFuture
@@ -192,7 +194,7 @@ extension RaftNode {
     }
   }
 
-  /// Takes followers' own words that a secretary carried, each as if it had come by itself.
+  /// Handles the responses that a secretary forwarded, each as if it had arrived directly.
   mutating func onCarriedResponses(_ message: CarriedResponses) {
     for envelope in message.envelopes where envelope.to == id && envelope.from != id && envelope.from <= NodeID.largest
     {

@@ -24,7 +24,7 @@ extension RaftNode {
     return log.last
   }
 
-  /// Why a proposal of this size is not taken now.
+  /// Why a proposal of this size must be rejected now; nil if it is accepted.
   @inline(__always)
   func refusal(ofBytes bytes: Int) -> ProposalRefusal? {
     guard role == .leader, fault == nil else { return .notLeader(hint: fault == nil ? leader : nil) }
@@ -52,7 +52,7 @@ extension RaftNode {
     return log.last
   }
 
-  /// Writes what proposals appended and sends it: the disk and the followers work at the same time.
+  /// Writes and sends the proposed entries, so that the local write and replication run in parallel.
   mutating func flushProposals() {
     guard leadership.unsent || leadership.commitToAnnounce else { return }
     leadership.waveDeadline = .distantFuture
@@ -74,13 +74,14 @@ extension RaftNode {
     }
   }
 
-  /// Sends every member the next entries that it lacks, or else the commit index, directly or by its secretary.
+  /// Sends every member its next missing entries, or else the commit index, directly or via its secretary.
   mutating func broadcastAppends() {
     for slot in peers where relay(of: slot) == nil { sendWave(to: slot) }
     if !leadership.fleet.isEmpty { relayAll() }
   }
 
-  /// Sends a member the next entries, or else the commit index. A wave that ``MessageSize`` splits still leaves in one turn.
+  /// Sends a member the next entries, or else the commit index. A wave that ``MessageSize`` splits is still sent in one
+  /// turn.
   mutating func sendWave(to slot: Int) {
     sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
     if progress[slot].next <= log.lastIndex, bytesPerMessage < settings.maximumBytesPerMessage,
@@ -96,15 +97,15 @@ extension RaftNode {
   /// Sends the log's last batch, of size `bytes`, to members that are up to date, and missing entries to the others.
   private mutating func sendLastBatch(after previous: LogPosition, bytes: Int) {
     let count = log.lastIndex - previous.index
-    // Who has more on its way than one message may carry could have to wait for others.
+    // A member with more bytes in flight than one message may carry could have to wait for others.
     let byteLimit = min(settings.maximumBytesPerMessage, settings.maximumInflightBytes)
-    // By place: a loop over the elements holds on to the array.
+    // By index: a loop over the elements would retain the array.
     for place in peers.indices {
       let slot = peers[place]
       if progress[slot].awaits(
         previous.index.next, inflightLimit: settings.maximumInflightMessages, byteLimit: byteLimit)
       {
-        // Not by `send`, which borrows the message, and so counts a reference to its entries once more.
+        // Bypasses `send`, which borrows the message and so would retain its entries once more.
         let message = Message.appendEntries(append(log.batches.last, after: previous))
         effects.messages.append(Envelope(from: id, to: NodeID(UInt32(slot)), message: consume message))
         recordSent(to: slot, count: count, bytes: bytes)
@@ -123,13 +124,13 @@ extension RaftNode {
 
   // MARK: Sending
 
-  /// Numbers a new wave.
+  /// Starts the round of a new wave.
   mutating func nextRound() {
     leadership.round = leadership.round.next
     if case .lease = settings.readConfirmation { leadership.rounds.recordRound(leadership.round, at: now) }
   }
 
-  /// Keeps the entries from `first` on for every follower that needs the same ones.
+  /// Caches the entries from `first` on, for all followers that need the same ones.
   mutating func cutSlice(from first: LogIndex) {
     if leadership.sliceFirst == first && leadership.sliceLogEnd == log.lastIndex { return }
     (leadership.slice, leadership.sliceBytes) = log.cut(
@@ -138,7 +139,7 @@ extension RaftNode {
     leadership.sliceLogEnd = log.lastIndex
   }
 
-  /// Sends the follower what it lacks, as far as its window allows.
+  /// Sends the follower its next missing entries, if its window allows.
   mutating func sendAppend(to slot: Int, evenIfEmpty: Bool) {
     guard progress[slot].isMember, !progress[slot].isPaused else { return }
     let next = progress[slot].next
@@ -158,7 +159,7 @@ extension RaftNode {
     }
   }
 
-  /// Entries as they leave the leader now: never without the commit index of their batch (elastic protocol, 5.3).
+  /// An append with these entries. It always carries the current commit index (elastic protocol, 5.3).
   @inline(__always)
   func append(_ entries: [Entry], after previous: LogPosition) -> AppendEntries {
     AppendEntries(
@@ -194,7 +195,7 @@ extension RaftNode {
 
   /// Sends messages until the window is full or everything is sent.
   mutating func sendBacklog(to slot: Int) {
-    // What this turn's proposals appended leaves together at its end, and not in pieces after each answer.
+    // This turn's proposals are sent together at the end of the turn, not in pieces after each ack.
     let end = leadership.unwritten ?? log.lastIndex.next
     if let place = relay(of: slot) {
       if progress[slot].next < end { relay(through: place) }
@@ -207,7 +208,7 @@ extension RaftNode {
     }
   }
 
-  /// Shows every member that the leader is at work, and commits what each is known to hold.
+  /// Sends the periodic heartbeats, each with the commit index capped at the member's match index.
   mutating func sendHeartbeats() {
     leadership.heartbeatDeadline = now + settings.heartbeatInterval
     leadership.messageSize.update(settings)
@@ -215,7 +216,7 @@ extension RaftNode {
     reportLags()
   }
 
-  /// A wave of heartbeats; every read that waits without a round is confirmed by it.
+  /// Broadcasts heartbeats in a new round, which also confirms all reads that have no round yet.
   mutating func sendHeartbeatRound() {
     nextRound()
     assignReadsToRound()
@@ -231,9 +232,9 @@ extension RaftNode {
     send(heartbeat, to: NodeID(UInt32(slot)))
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
-  /// Whether the sender is a member that answers this leadership; steps down when its term is higher.
+  /// Whether a response is from a member and for this leader's term. Steps down if its term is higher.
   @inline(__always)
   private mutating func acceptAnswer(from: NodeID, term messageTerm: Term, round: Round) -> Bool {
     if messageTerm > term {
@@ -259,13 +260,13 @@ extension RaftNode {
       retrySnapshot(to: slot)
       return
     }
-    // A secretary is slower than a heartbeat, and has a bound of its own.
+    // Relayed entries are slower than a heartbeat, and have their own timeout.
     guard progress[slot].relayedSince == .distantFuture else { return }
     let isInformed = leadership.departure?.informed.contains(slot) ?? true
     guard progress[slot].match < log.lastIndex || !isReplicating(slot) || !isInformed else { return }
-    // Lost messages leave a full window or a paused probe behind; one more message finds out. Not while the
-    // answer to the last one may still be on its way: reads start many rounds in the time of one round trip, and each
-    // would send the same entries again.
+    // Message loss leaves a full window or a paused probe; one more append detects that. Skip it while the response to
+    // the last one may still be in flight: reads start many rounds per round trip, and each would resend the same
+    // entries.
     guard message.round > progress[slot].lastSentRound,
       now >= progress[slot].lastSent + settings.heartbeatInterval
     else { return }
@@ -276,8 +277,9 @@ extension RaftNode {
     sendAppend(to: slot, evenIfEmpty: true)
   }
 
-  /// Asks whether the member got the entries that it was probed with. They may still wait to be sent, since heartbeats go
-  /// before entries: to send them again would make the wait longer. An append without entries keeps its place behind them.
+  /// Checks with an empty append whether the member received the probe's entries. They may still be queued, since
+  /// heartbeats have priority over entries, and resending them would lengthen the queue. An empty append stays in order
+  /// behind them.
   private mutating func askAfterProbe(of slot: Int) {
     let previous = progress[slot].next.previous
     guard let previousTerm = log.term(at: previous) else { return startSnapshot(to: slot) }
@@ -293,14 +295,14 @@ extension RaftNode {
 
   mutating func onAppendAccepted(_ message: AppendAccepted, from: NodeID) {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
-    // An acknowledgement of what this leader does not have is not one of this leader's messages.
+    // An ack beyond this leader's log cannot be a response to one of its messages.
     guard message.match <= log.lastIndex else { return }
     let slot = from.slot
     let before = progress[slot].match
     let isNews = progress[slot].accept(message.match)
     switch progress[slot].state {
     case .probe(let awaited):
-      // The question after the probe was answered first: the probe is lost.
+      // The empty append that followed the probe was acknowledged first, so the probe was lost.
       if progress[slot].isProbeDoubted, let awaited, message.match < awaited,
         message.round >= progress[slot].lastSentRound
       {
@@ -340,7 +342,7 @@ extension RaftNode {
 
   // MARK: Committing
 
-  /// Takes note that the leader's own disk caught up.
+  /// Advances the leader's own match index to its durable index.
   mutating func onOwnWriteDurable() {
     let before = progress[id.slot].match
     guard writes.durableIndex > before else { return }
@@ -391,7 +393,8 @@ extension RaftNode {
     }
   }
 
-  /// What a quorum holds. When just a majority is ahead of the commit index, as usual, it is what the last of them holds.
+  /// The highest index that a quorum has. Usually exactly a majority is ahead of the commit index, and it is their
+  /// lowest match index.
   private var matchOfQuorum: LogIndex {
     mutating get {
       guard leadership.ahead == quorum.majority, !quorum.isJoint, !plays(.commitsOnHalf) else {
@@ -405,7 +408,8 @@ extension RaftNode {
     }
   }
 
-  /// What a quorum of the configuration in force has reached. A member's value is read in place: its progress is large.
+  /// The largest value that a quorum of the configuration in force has reached. Reads progress in place, since it is
+  /// large.
   @inline(__always)
   mutating func reached(_ value: (borrowing ContiguousArray<Progress>, Int) -> UInt64) -> UInt64 {
     quorum.reached { slot in value(progress, slot) }

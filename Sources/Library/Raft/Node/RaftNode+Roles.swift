@@ -1,4 +1,4 @@
-/// The only places where a node's part changes.
+/// Role transitions. A node's role changes only here.
 extension RaftNode {
   /// Follows `leader` in `term`, which is not lower than the node's own.
   mutating func becomeFollower(term newTerm: Term, leader newLeader: NodeID?) {
@@ -26,7 +26,7 @@ extension RaftNode {
     }
   }
 
-  /// Asks whether an election would succeed; the term stays (thesis, 9.6).
+  /// Starts a pre-vote, without changing the term (thesis, 9.6).
   mutating func becomePreCandidate() {
     changeToCampaigner(.preCandidate)
     effects.events.append(.campaignStarted(.preVote, term: term.next))
@@ -91,7 +91,7 @@ extension RaftNode {
     if let transfer = leadership.transfer, !transfer.wasTold {
       effects.events.append(.transferAborted(transfer.target))
     }
-    // Its own promise was part of every quorum that its read leases rest on.
+    // Its own promise was part of every quorum that its read leases depend on.
     if let end = leadership.grantor?.latestEnd { stickyUntil = max(stickyUntil, end) }
     leadership = Leadership()
     // A node that steps down drops its replication windows and slices.
@@ -104,7 +104,7 @@ extension RaftNode {
     electionDeadline = now + electionTimeout
   }
 
-  /// Brings the tables by slot in line with the configuration.
+  /// Updates the per-slot tables to match the configuration.
   mutating func rebuildMembership() {
     quorum = quorumInForce
     let members = configuration.members

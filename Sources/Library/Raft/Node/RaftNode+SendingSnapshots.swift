@@ -2,7 +2,7 @@
 extension RaftNode {
   /// Arranges a snapshot for a member that needs one, because its next entry is compacted or it has no configuration.
   mutating func startSnapshot(to slot: Int) {
-    // A member that is not there would only waste it.
+    // A snapshot would be wasted on a member that is down.
     guard !isSilent(slot), !(catchUpIndex(of: slot).map { leadership.catchUps[$0].awaitsSnapshot } ?? false) else {
       return
     }
@@ -70,7 +70,7 @@ extension RaftNode {
     requestSnapshotChunk(index)
   }
 
-  /// Continues with entries if an append's acknowledgement shows that the log follows on what the member has.
+  /// Cancels the snapshot and resumes replication if an ack shows that the member can continue from the log.
   @inline(never)
   mutating func cancelSnapshotIfUnneeded(to slot: Int) {
     guard case .snapshot(let transfer) = progress[slot].state, progress[slot].match >= log.base.index else { return }
@@ -85,7 +85,7 @@ extension RaftNode {
   /// Asks the host for the next chunk if the pacer allows one.
   mutating func requestSnapshotChunk(_ index: Int) {
     let slot = leadership.catchUps[index].slot
-    // While the member fetches elsewhere, only retransmissions repeat the offer.
+    // While the member fetches from a delegate, only retransmissions repeat the offer.
     guard case .snapshot(var transfer) = progress[slot].state,
       leadership.catchUps[index].delegate == nil || transfer.next == 0,
       let request = transfer.nextChunk(

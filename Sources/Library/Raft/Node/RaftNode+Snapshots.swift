@@ -1,17 +1,17 @@
 struct ArrivingSnapshot: Sendable {
   enum State: Sendable {
-    /// Chunks up to this offset in bytes are here.
+    /// The chunks up to this offset in bytes have arrived.
     case staging(received: Int)
-    /// Everything is here; the host restores it and makes it durable.
+    /// All chunks have arrived; the host is restoring the snapshot and making it durable.
     case installing
   }
 
   var description: SnapshotDescription
   var state: State
-  /// Whom to tell, and in answer to which round.
+  /// The node to reply to, and the round to echo.
   var from: NodeID
   var round: Round
-  /// Chunks that came before those that they follow on.
+  /// Chunks that arrived out of order.
   var early = EarlyChunks<InstallSnapshot>()
 }
 
@@ -57,15 +57,15 @@ extension RaftNode {
     if case .installing = arriving?.state { return }
     if skipSnapshotIfHeld(last) { return answerSnapshot(last.index, .installed, to: from, round: message.round) }
     if fetchesElsewhere(offeredBy: message) { return }
-    // A configuration that lacks this node is from before it was added: the entry that adds it follows, and until it
-    // is applied the node does not vote for itself. Refusing would wait for a newer snapshot for ever.
+    // A configuration without this node predates its addition: the entry that adds it follows, and until that is
+    // applied the node does not vote for itself. Rejecting the snapshot would mean waiting forever for a newer one.
     let received = stage(message, from: from)
     // A description without bytes is acknowledged once it is installed, and not before.
     if case .installing = arriving?.state, received == 0 { return }
     answerSnapshot(last.index, .wanted(offset: received), to: from, round: message.round)
   }
 
-  /// Whether the log has all that a snapshot covers, so that only its commit index is news.
+  /// If the log already has all that a snapshot covers, only advances the commit index, and returns true.
   mutating func skipSnapshotIfHeld(_ last: LogPosition) -> Bool {
     guard !isBlank, last.index <= commitIndex || log.contains(last) else { return false }
     counters.snapshotsUnneeded += 1
@@ -74,7 +74,7 @@ extension RaftNode {
     return true
   }
 
-  /// Passes a chunk to the host when it is due, and returns how many bytes of its snapshot have arrived in order.
+  /// Passes chunks to the host in order, and returns how many contiguous bytes of the snapshot have arrived.
   mutating func stage(_ message: InstallSnapshot, from: NodeID) -> Int {
     guard var snapshot = removeStaged(for: message, from: from), case .staging(var received) = snapshot.state else {
       return 0
@@ -145,7 +145,7 @@ extension RaftNode {
     observe(now)
     arriving = nil
     if case .fetched = delegation { delegation = .failed }
-    // In the newest round, which tells this from late words about the first chunk.
+    // Use the newest round, so that the leader can tell this from a delayed ack for offset zero.
     if leader == arrived.from {
       answerSnapshot(snapshot.last.index, .wanted(offset: 0), to: arrived.from, round: seenRound)
     }

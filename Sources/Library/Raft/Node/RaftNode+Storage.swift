@@ -20,7 +20,8 @@ extension RaftNode {
     min(writes.lastWriteTime, writes.previousWriteTime) > settings.electionTimeout.lowerBound
   }
 
-  /// What a follower reports. One slow write suffices, so that leadership stays put when all disks slow down together.
+  /// The slow-storage flag that a follower reports. One slow write suffices, so that leadership does not move when all
+  /// disks slow down together.
   @inline(__always)
   var mayStorageBeSlow: Bool { max(writes.lastWriteTime, writeStandstill) > settings.electionTimeout.lowerBound }
 
@@ -37,8 +38,8 @@ extension RaftNode {
 
   // MARK: Elections
 
-  /// Whether the node lets an election timeout pass for others to campaign. Not for ever: they may be in no better state,
-  /// or lack entries that are committed.
+  /// Whether the node skips an election timeout so that others campaign first. The skips are limited, since the others
+  /// may be no healthier, or may be missing committed entries.
   mutating func leavesElectionToOthers() -> Bool {
     guard storageCondition == .nearlyFull, timeoutsPassed < 2, !isAloneInQuorum else { return false }
     timeoutsPassed += 1

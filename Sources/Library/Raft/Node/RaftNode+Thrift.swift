@@ -1,7 +1,8 @@
-/// Thrift, as implementations of Paxos call it: a busy leader turns at once only to the members that made its last quorum.
+/// Thrift, as implementations of Paxos call it: a busy leader sends immediately only to the members of its last quorum.
 ///
-/// The others are spare. They get all entries of an interval in one message, and sooner what the quorum leaves unanswered. Who then
-/// makes the quorum is not spare any more. What counts as a quorum is not touched: only messages leave later.
+/// The others are spares. They get all entries of an interval in one message, or sooner if the quorum does not
+/// acknowledge them. A spare that then joins the quorum stops being one. The definition of a quorum is unchanged:
+/// messages are only delayed.
 extension RaftNode {
   /// How long the last quorum has to respond before the leader sends to all members.
   private var quorumTimeout: TimeSpan { settings.thriftInterval / 4 }
@@ -17,7 +18,7 @@ extension RaftNode {
   mutating func sendThriftyWave(from first: LogIndex) -> Bool {
     let hasEntries = first <= log.lastIndex
     defer { if hasEntries { leadership.thrift.wavesEnd = now + settings.thriftInterval } }
-    // A commit index alone is kept only from those who are owed entries.
+    // A wave with only a commit index is withheld only from members whose entries are already deferred.
     guard now < leadership.thrift.wavesEnd, hasEntries || leadership.thrift.firstOwed != nil, mayBeThrifty else {
       return false
     }
@@ -39,16 +40,16 @@ extension RaftNode {
     return true
   }
 
-  /// Whether all that a member lacks is owed to it, and leaves at a deadline.
+  /// Whether all of a member's missing entries are deferred until a deadline.
   @inline(__always)
   mutating func isLeftOut(_ slot: Int) -> Bool {
     guard let owed = leadership.thrift.firstOwed else { return false }
     return progress[slot].mayWait(forEntriesFrom: owed) && mayBeThrifty
   }
 
-  /// Takes note of who had no part in the commit that was just made.
+  /// Marks as spares the voters that were not in the quorum of the latest commit.
   mutating func markSparesOfCommit() {
-    // No learner is: it is promoted by how little it lags.
+    // A learner is never a spare, because its promotion depends on its lag.
     for slot in peers { progress[slot].isSpareForWrites = progress[slot].votes && progress[slot].match < commitIndex }
     // Keep the deadline while later entries are in flight: theirs would not be earlier.
     if commitIndex.next == leadership.unwritten ?? log.lastIndex.next {
@@ -76,7 +77,7 @@ extension RaftNode {
     return true
   }
 
-  /// Takes note of who had no part in confirming a round, whose reads are answered.
+  /// Marks as spares the members that were not in the quorum that confirmed a read round.
   mutating func markSpares(of confirmed: Round) {
     for slot in peers { progress[slot].isSpareForReads = progress[slot].acknowledgedRound < confirmed }
     if leadership.assignedReads == 0 { leadership.thrift.roundDeadline = .distantFuture }
@@ -84,19 +85,19 @@ extension RaftNode {
 
   // MARK: Deadlines
 
-  /// Sends those who were left out what is due.
+  /// Sends the spares the deferred entries and heartbeats that are due.
   mutating func sendOwed() {
     if now >= min(leadership.thrift.owedDeadline, leadership.thrift.commitDeadline) {
       leadership.thrift.owedDeadline = .distantFuture
       leadership.thrift.commitDeadline = .distantFuture
       leadership.thrift.firstOwed = nil
       for slot in peers { sendBacklog(to: slot) }
-      // A wave that waits brings the commit index, and is not to leave in pieces.
+      // A pending wave will carry the commit index, and should not be sent in pieces.
       if !leadership.commitToAnnounce, !leadership.unsent { broadcastAppends() }
     }
     guard now >= leadership.thrift.roundDeadline else { return }
     leadership.thrift.roundDeadline = .distantFuture
-    // The round began after its reads arrived, however late these heartbeats leave.
+    // The round began after its reads arrived, however late these heartbeats are sent.
     for slot in peers where progress[slot].acknowledgedRound < leadership.round { sendHeartbeat(to: slot) }
   }
 }

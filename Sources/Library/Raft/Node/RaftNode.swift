@@ -14,7 +14,7 @@ public struct RaftNode: Sendable {
   /// The pending actions for the host.
   public var effects = Effects()
 
-  // What survives a crash.
+  // Persistent state.
 
   /// The latest term the node has seen.
   public internal(set) var term: Term
@@ -23,7 +23,7 @@ public struct RaftNode: Sendable {
   @usableFromInline var log: RaftLog
   @usableFromInline var writes: WriteTracker
 
-  // What every node keeps.
+  // State of all roles.
 
   /// The node's role in its term.
   public internal(set) var role: Role = .follower
@@ -57,33 +57,33 @@ public struct RaftNode: Sendable {
     @usableFromInline package internal(set) var mutant: Mutant? {
       didSet { mutantTag = mutant?.tag ?? 0 }
     }
-    /// The same as a number: hosts ask all the time, and comparing numbers needs no copy of the node.
+    /// The mutant as a number: hosts check it constantly, and comparing numbers needs no copy of the node.
     @usableFromInline var mutantTag: UInt8 = 0
   #endif
   var now: Instant
 
-  // What followers and candidates keep.
+  // Follower and candidate state.
 
-  /// The timeout drawn for this term; drawn anew whenever an election timer starts over in a new part.
+  /// The randomized election timeout, drawn again by each `restartElectionTimer()`.
   var electionTimeout: TimeSpan
   @usableFromInline var electionDeadline: Instant
   /// Until when other candidates are ignored because a leader was heard (thesis, 4.2.3).
   var stickyUntil: Instant = .zero
-  /// How many election timeouts in a row the node has let pass, so that one with better storage is elected.
+  /// How many consecutive election timeouts the node has skipped, so that one with better storage is elected.
   var timeoutsPassed = 0
   /// The highest round seen from the leader of this term.
   var seenRound: Round = .zero
   var ballots: ContiguousArray<Ballot> = []
-  /// The snapshot that is arriving, and how many of its bytes are here.
+  /// The snapshot that is being received, and its progress.
   var arriving: ArrivingSnapshot?
-  /// The snapshot that is being fetched from another member than the leader.
+  /// The snapshot that is being fetched from a delegate instead of the leader.
   var delegation = SnapshotDelegation.none
-  /// What a leader last said that lagging members need.
+  /// The entries that lagging members need, as a leader last reported.
   var retention: RetentionHint?
   /// Whether the node is new and has not yet caught up with a leader.
   package internal(set) var isJoining: Bool
 
-  // What leaders keep.
+  // Leader state.
 
   @usableFromInline var leadership = Leadership()
   /// Per-member progress by slot; meaningful while leading.
@@ -92,10 +92,10 @@ public struct RaftNode: Sendable {
   var votes = false
   /// The slots of all members but this node, in order.
   var peers: ContiguousArray<Int> = []
-  /// Where members stand, by slot, as far as the host said so.
+  /// The members' localities by slot, as far as the host has set them.
   var localities: ContiguousArray<Locality?> = []
 
-  // What feeds observers.
+  // Observer feeds.
 
   /// The observers that take a committed feed from this node.
   var feeds: FeedSource
@@ -163,7 +163,7 @@ public struct RaftNode: Sendable {
   ) throws(RecoveryRefusal) {
     let log = RaftLog(snapshot: state.snapshot, entries: state.entries)
     guard id <= NodeID.largest else { throw .identifierTooLarge(id) }
-    // What was committed was durable once; a shorter log has lost it.
+    // Committed entries were durable, so a shorter log has lost data.
     guard state.hardState.commit <= log.lastIndex else {
       throw .commitBeyondLog(commit: state.hardState.commit, last: log.lastIndex)
     }

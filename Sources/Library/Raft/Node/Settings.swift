@@ -93,7 +93,7 @@ public struct Settings: Sendable, Hashable {
   /// The documented defaults.
   public init() {}
 
-  /// These settings with what read leases and follower relays imply.
+  /// These settings, with the changes that read leases and follower relays imply.
   package var effective: Settings {
     var settings = self
     if let readLeases {

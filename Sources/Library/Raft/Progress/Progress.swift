@@ -4,12 +4,12 @@
 struct Progress: Sendable {
   /// How entries are sent to the member.
   enum State: Sendable {
-    /// One message at a time until the leader knows where the logs agree; `awaiting` is the last entry of the one that
-    /// is to be answered first.
+    /// One message at a time until the leader knows where the logs agree; `awaiting` is the last entry of the probe in
+    /// flight.
     case probe(awaiting: LogIndex?)
-    /// Optimistically, several messages ahead; paused while the window is full and was probed.
+    /// Pipelined, with several messages in flight; paused while the window is full and was probed.
     case replicate(isPaused: Bool)
-    /// A snapshot in chunks; no entries. Behind one word, since it is rare.
+    /// A snapshot in chunks; no entries. Boxed, since it is rare.
     indirect case snapshot(SnapshotTransfer)
   }
 
@@ -19,7 +19,7 @@ struct Progress: Sendable {
   var next: LogIndex = LogIndex(1)
   /// How entries are sent.
   var state: State = .probe(awaiting: nil)
-  /// The messages on their way.
+  /// The appends in flight.
   var inflights = Inflights()
   /// The highest commit index sent.
   var sentCommit: LogIndex = .zero
@@ -27,33 +27,34 @@ struct Progress: Sendable {
   var acknowledgedRound: Round = .zero
   /// Until when the member has promised not to vote, by the leader's clock.
   var leaseExpiry: Instant = .zero
-  /// When the last message with entries, or a probe, was sent, and the wave that was current then.
+  /// When the last message with entries, or a probe, was sent, and its round.
   var lastSent: Instant = .zero
   var lastSentRound: Round = .zero
-  /// Whether the last message sent asks if the probe before it has arrived.
+  /// Whether the last message was an empty append that checks if the preceding probe arrived.
   var isProbeDoubted = false
   /// When the member was last heard from.
   var lastHeard: Instant = .zero
-  /// What would make the member a bad leader, as it said last.
+  /// How unsuitable the member is as leader, from its last heartbeat response.
   var handicap = LeaderPenalty()
-  /// The secretary that was handed what is on its way to the member; nil when the leader sent it itself.
+  /// The secretary that relays the appends in flight; nil when the leader sent them directly.
   var via: NodeID?
   /// Since when relayed entries have been unacknowledged; `distantFuture` if none are.
   var relayedSince: Instant = .distantFuture
-  /// Until when the member is served directly, and for how long it was the last time.
+  /// Until when the member is served directly, and the length of the last such backoff.
   var relaySnooze: Instant = .zero
   var relayBackoff: TimeSpan = .zero
   /// Whether its entries or its snapshot are background traffic; see ``MemberCatchUp``.
   var isCatchingUp = false
   /// Whether the learner's catching up was reported.
   var wasReportedCaughtUp = false
-  /// How far behind the member was when that was told last; zero when it has caught up since.
+  /// The member's last reported lag; zero when it has caught up since.
   var toldBehind = 0
   /// Whether the slot belongs to a member at all.
   var isMember = false
   /// Whether the member votes in the configuration; in a joint one, in the new half.
   var votes = false
-  /// Whether the last commit, and the last confirmation of reads, did without the member. They differ where its disk is slow.
+  /// Whether the member was outside the quorum of the last commit, and of the last read round. They differ if its disk
+  /// is slow.
   var isSpareForWrites = false
   var isSpareForReads = false
 
@@ -65,13 +66,14 @@ struct Progress: Sendable {
     }
   }
 
-  /// Whether entries from `first` on follow on what the member was sent, and may leave at once.
+  /// Whether `first` is the member's next entry, and can be sent immediately.
   func awaits(_ first: LogIndex, inflightLimit: Int, byteLimit: Int) -> Bool {
     guard case .replicate(isPaused: false) = state else { return false }
     return isMember && next == first && !inflights.isFull(limit: inflightLimit, bytes: byteLimit)
   }
 
-  /// Whether a thrifty leader may keep entries from `first` on back: who lacks earlier ones is to catch up at full speed.
+  /// Whether a thrifty leader may defer entries from `first` on. A member that is missing earlier ones catches up at
+  /// full speed.
   func mayWait(forEntriesFrom first: LogIndex) -> Bool {
     guard isSpareForWrites, case .replicate = state else { return false }
     return next >= first
@@ -90,7 +92,7 @@ struct Progress: Sendable {
     relayedSince = .distantFuture
   }
 
-  /// Lets a secretary go on with a member that replicates, from what the member is known to have.
+  /// Restarts pipelined replication from the match index, through a secretary.
   mutating func beginAgain(via secretary: NodeID) {
     next = match.next
     inflights.removeAll()
@@ -157,14 +159,14 @@ struct Progress: Sendable {
     return true
   }
 
-  /// Takes note that what was sent up to `index` has arrived, and lets more follow if that is news.
+  /// Frees the window up to `index`, and with `resumes` unpauses replication.
   @inline(__always)
   mutating func freeWindow(through index: LogIndex, resumes: Bool) {
     inflights.free(through: index)
     if resumes, isPaused { state = .replicate(isPaused: false) }
   }
 
-  /// Lets one more message through: the answer to a heartbeat shows that the member is there.
+  /// Allows one more message, since a heartbeat response shows that the member is alive.
   mutating func resume() {
     switch state {
     case .probe: state = .probe(awaiting: nil)
@@ -173,7 +175,7 @@ struct Progress: Sendable {
     }
   }
 
-  /// Takes an acknowledgement up to `index`; whether it says anything new.
+  /// Records an acknowledgement up to `index`. Returns whether the match index advanced.
   mutating func accept(_ index: LogIndex) -> Bool {
     guard index > match else { return false }
     match = index
@@ -183,12 +185,11 @@ struct Progress: Sendable {
 
   /// Whether the rejection of a message that followed `rejected` shows that something was lost before it.
   ///
-  /// It is an old message when the entry is known to match, or when none was sent that ends there since the logs agreed
-  /// last: when messages of one way overtake those of another, all of them are rejected, and only the first of them is
-  /// news.
+  /// The rejection is stale if the entry is known to match, or if no message in flight ends there. When messages on one
+  /// route overtake those on another, all of them are rejected, and only the first rejection counts.
   func isGap(after rejected: LogIndex) -> Bool { rejected > match && inflights.contains(rejected) }
 
-  /// Takes a rejection of a message that followed `rejected`; whether it is news.
+  /// Handles the rejection of a message that followed `rejected`. Returns false if the rejection is stale.
   mutating func reject(_ rejected: LogIndex, possibleMatch hint: LogIndex) -> Bool {
     switch state {
     case .replicate:

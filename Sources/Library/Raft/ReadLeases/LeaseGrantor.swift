@@ -4,7 +4,7 @@
 struct LeaseGrantor: Sendable {
   /// The most leases, and the most probes.
   static let capacity = 128
-  /// The longest that a node is refused, in durations.
+  /// The longest that a node is denied a lease, in lease durations.
   private static let longestPenalty: Int64 = 32
 
   /// A process. A restart ends no lease, because the old process may still be running.
@@ -108,7 +108,8 @@ struct LeaseGrantor: Sendable {
     penalties.contains { $0.node == node && $0.until > now }
   }
 
-  /// A holder that needs half a duration for an ack slows every write, and its lease would hardly outlast its grant's way back.
+  /// Penalises a holder that takes half a lease duration to ack. It slows every write, and its lease would nearly
+  /// expire before the grant arrives.
   private mutating func penaliseIfLate(_ lease: Lease, at now: Instant) {
     let (node, longest) = (lease.holder.node, settings.duration * Self.longestPenalty)
     guard let since = oldestUnacked(of: lease), now - since >= settings.duration / 2, !refuses(node, at: now) else {
@@ -120,7 +121,7 @@ struct LeaseGrantor: Sendable {
     penalties.append((node, now + length, length))
   }
 
-  /// Lets penalties age by time that a simulation skips.
+  /// Ages the penalties by a span that a simulation skips.
   mutating func skip(_ span: TimeSpan) {
     for index in penalties.indices { penalties[index].until = penalties[index].until - span }
   }
@@ -130,7 +131,7 @@ struct LeaseGrantor: Sendable {
       guard let limit, !refuses(holder.node, at: now) else { return messages.append((holder.node, .recall)) }
       return renew(index, requested: sent, limit: limit, at: now)
     }
-    // A failed probe stays for a while, or its late ack would pass for a prompt one of the next.
+    // A failed probe is kept for a while, or its late ack would be mistaken for a prompt ack of the next probe.
     probes.removeAll { [duration = settings.duration] in $0.deadline + duration <= now }
     guard limit != nil, probes.count < Self.capacity, !probes.contains(where: { $0.holder == holder }),
       !refuses(holder.node, at: now)

@@ -37,7 +37,7 @@ package struct LeaseHolder: Sendable {
   private var barrier = LogIndex.zero
   /// By key hash, the last entry that may have changed it; empty until the term's first.
   private var lastWrites: ContiguousArray<LogIndex> = []
-  /// Who got the last request, unless that was released.
+  /// The recipient of the last request, unless that was released.
   private var grantor: NodeID?
   private var releasedAt: Instant
   private var pausedUntil = never

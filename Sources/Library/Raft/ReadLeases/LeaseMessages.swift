@@ -17,7 +17,8 @@ package indirect enum GrantorMessage: Sendable, Hashable {
 }
 
 extension ReadID {
-  /// The ID of no batch. An older leader takes a lease message for a ReadIndex request, and its response is ignored.
+  /// A reserved ID that no batch uses. An older leader treats a lease message as a ReadIndex request, and its response
+  /// is ignored.
   package static var lease: ReadID { ReadID(.max) }
 }
 

@@ -17,7 +17,7 @@ extension RaftNode {
   /// The nodes that this leader refuses a lease because they have stalled writes.
   package var penalisedHolders: [NodeID] { leadership.grantor?.penalised(at: now) ?? [] }
 
-  /// Lets the penalties of holders age by time that a simulation skips.
+  /// Ages the holders' penalties by a span that a simulation skips.
   package mutating func skipLeasePenalties(_ span: TimeSpan) { leadership.grantor?.skip(span) }
 
   var hasLeaseHolders: Bool { @inline(__always) get { leadership.readLeaseDeadline != .distantFuture } }

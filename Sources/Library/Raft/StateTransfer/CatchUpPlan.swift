@@ -11,7 +11,7 @@ package struct SnapshotSizes: Sendable, Hashable {
   }
 }
 
-/// What a replica that lags is sent.
+/// How a lagging replica is brought up to date.
 enum CatchUpPlan: Sendable {
   /// The entries that it is missing.
   case log

@@ -1,4 +1,4 @@
-/// A chunk of a snapshot as it travels.
+/// A message that carries a snapshot chunk.
 protocol SnapshotChunk: Sendable {
   var offset: Int { get }
   var bytes: [UInt8] { get }
@@ -7,16 +7,16 @@ protocol SnapshotChunk: Sendable {
 extension InstallSnapshot: SnapshotChunk {}
 extension FeedSnapshot: SnapshotChunk {}
 
-/// Chunks that overtook others, kept until those are here, as far as there is room.
+/// A bounded reorder buffer for snapshot chunks that arrive before their predecessors.
 struct EarlyChunks<Chunk: SnapshotChunk>: Sendable {
-  /// The most that are kept, however small they are.
+  /// The maximum number of chunks, regardless of their size.
   static var capacity: Int { 1_024 }
 
-  /// In order of their offsets, no two with the same.
+  /// Sorted by offset, without duplicates.
   private var chunks: ContiguousArray<Chunk> = []
   private var bytes = 0
 
-  /// Keeps a chunk unless it is here already, or would make more than `limit` bytes.
+  /// Buffers a chunk, unless it is a duplicate or the buffer would exceed `limit` bytes.
   mutating func keep(_ chunk: Chunk, limit: Int) {
     guard chunks.count < EarlyChunks.capacity, bytes + chunk.bytes.count <= limit else { return }
     let place = chunks.firstIndex { chunk.offset <= $0.offset } ?? chunks.count
@@ -25,7 +25,7 @@ struct EarlyChunks<Chunk: SnapshotChunk>: Sendable {
     bytes += chunk.bytes.count
   }
 
-  /// Takes out the chunk that begins at `offset`, and forgets those before it.
+  /// Removes and returns the chunk that begins at `offset`, and drops earlier ones.
   mutating func removeChunk(at offset: Int) -> Chunk? {
     while let first = chunks.first, first.offset <= offset {
       chunks.removeFirst()

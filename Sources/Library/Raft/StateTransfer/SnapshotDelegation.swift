@@ -4,7 +4,7 @@ indirect enum SnapshotDelegation: Sendable {
   case fetching(Fetch)
   /// All chunks have arrived, and the host is installing them.
   case fetched
-  /// The delegate was of no help, so the leader's chunks are accepted.
+  /// The fetch from the delegate failed, so the leader's chunks are accepted.
   case failed
 
   struct Fetch: Sendable {

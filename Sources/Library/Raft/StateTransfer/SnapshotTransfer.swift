@@ -1,7 +1,8 @@
 /// State transfer of a snapshot to a member or an observer, in pipelined chunks.
 ///
-/// Acknowledgements are cumulative. Duplicates of one bring the missing chunk again, as in TCP NewReno (RFC 6582), and a timeout
-/// everything after it (go-back-N). This also works for receivers that accept chunks only in order, or do not acknowledge the last.
+/// Acknowledgements are cumulative. Duplicates trigger a retransmission of the missing chunk, as in TCP NewReno (RFC
+/// 6582), and a timeout also resends everything after it (go-back-N). This also works for receivers that accept chunks
+/// only in order, or do not acknowledge the last.
 struct SnapshotTransfer: Sendable {
   /// The state of reading the next chunk from the host.
   private enum Reading: Sendable {
@@ -24,7 +25,7 @@ struct SnapshotTransfer: Sendable {
 
   /// The snapshot, pinned: chunks of two snapshots never mix.
   let snapshot: SnapshotBox
-  /// Up to where the receiver has everything, in bytes.
+  /// The cumulatively acknowledged offset, in bytes.
   private(set) var received = 0
   /// Where the next chunk begins.
   private(set) var next = 0

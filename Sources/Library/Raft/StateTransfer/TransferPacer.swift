@@ -15,7 +15,7 @@ struct TransferPacer: Sendable {
   /// A path is backed up if a message is unacknowledged for this long beyond the base round trip.
   private static var backedUpAfter: TimeSpan { .milliseconds(250) }
   private static var mostCredit: Int { 4 << 20 }
-  /// Messages that are due this soon leave now, which saves a turn.
+  /// Messages that are due this soon are sent immediately, which saves a turn.
   private static var timerSlack: TimeSpan { .microseconds(250) }
 
   /// Permission to send one message.
@@ -38,7 +38,7 @@ struct TransferPacer: Sendable {
   private var window = TransferWindow()
   private var flights = Queue<Flight>()
   private var bytesInFlight = 0
-  /// The part of them that counts against the window.
+  /// The bytes in flight that count against the window.
   private var pacedInFlight = 0
   private var nextSend = Instant.zero
   /// The bytes by which the transfer is behind its minimum rate; negative if it is ahead.
@@ -53,7 +53,7 @@ struct TransferPacer: Sendable {
 
   var roundTrip: TimeSpan { window.roundTrip }
 
-  /// Takes in what happened at the source since the last call.
+  /// Accounts for the log growth and the host's egress since the last call.
   ///
   /// - Parameters:
   ///   - end: The last entry that the replica is to get.
@@ -139,7 +139,7 @@ struct TransferPacer: Sendable {
       if !flight.usedCredit { (paced, sent) = (paced + flight.bytes, flight.sent) }
     }
     guard paced > 0 else { return count }
-    // What waited for a lost message is timed from its retransmission, unless the original was only late.
+    // Messages held up by a lost one are timed from its retransmission, unless the original was only late.
     if resentAt <= sent || now - resentAt >= window.base ?? .zero {
       window.acknowledge(paced, of: pacedInFlight, sent: max(sent, resentAt), at: now, limit: limit)
     }

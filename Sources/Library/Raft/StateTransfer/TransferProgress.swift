@@ -43,6 +43,6 @@ struct TransferProgress: Sendable {
     if isSpare { period?.spareBytes += bytes }
   }
 
-  /// Judges anew, because a competing transfer has ended.
+  /// Restarts the measurement period, because a competing transfer has ended.
   mutating func restartPeriod() { (period, blockedSince, isStarved) = (nil, nil, false) }
 }

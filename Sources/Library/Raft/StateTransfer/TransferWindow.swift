@@ -23,7 +23,7 @@ struct TransferWindow: Sendable {
   /// When a round was last close to `base`, and the lowest round trip since.
   private var baseConfirmed = Instant.zero
   private var nextBase = TimeSpan(nanoseconds: .max)
-  /// The delay that is put down to noise: the spread of round trips, as far as every recent round had it.
+  /// The delay that is attributed to noise: the spread of round trips that every recent round had.
   private var jitter = TimeSpan.zero
   /// The highest delivery rate of a round, in bytes per second.
   private(set) var peakRate = 0.0
@@ -70,7 +70,8 @@ struct TransferWindow: Sendable {
     jitter = min(round.highest - round.lowest, jitter + base / 32, base / 2)
     let queueing = round.lowest - base - jitter
     if rate * queueing.seconds > allowedBacklog {
-      // Just below what the path holds, so that the queue drains; then slowly back, to overshoot by little.
+      // Shrink to just below the bandwidth-delay product, so that the queue drains; then grow slowly, to limit
+      // overshoot.
       bytes = max(Self.leastBytes, bytes / 2, min(bytes, Int(0.9 * rate * (base + jitter).seconds)))
       gain = 0.01
     } else {
