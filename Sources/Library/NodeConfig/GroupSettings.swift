@@ -12,14 +12,14 @@ package struct GroupSettings: Hashable, Sendable {
   package var snapshotEvery: Int? = 10_000
   /// How many entries before a snapshot stay in the log for slow followers.
   package var keepEntries = 5_000
-  /// The most payload that stays in the log beyond that, for members and observers that are catching up.
+  /// The maximum payload bytes retained beyond that, for members and observers that are catching up.
   package var maximumRetainedBytes = 256 << 20
-  /// How old the state may be that answers a bounded read.
+  /// The maximum staleness of a bounded read.
   package var boundedAge = TimeSpan.seconds(1)
   /// The queueing delay beyond which nodes reject requests as overloaded; nil admits all. The default is the clients' timeout:
   /// below it a queue causes no retries, and is fairer than rejections are.
   package var maximumQueueing: TimeSpan? = .seconds(1)
-  /// The least time between two pipelined ReadIndex requests of an observer.
+  /// The minimum interval between an observer's pipelined ReadIndex requests.
   package var readIndexInterval = TimeSpan.milliseconds(5)
   /// How long a real node polls for input instead of sleeping, while input arrives that often; zero disables polling.
   package var busyPoll = TimeSpan.zero
@@ -27,7 +27,6 @@ package struct GroupSettings: Hashable, Sendable {
   /// Beyond this, the cost of waking a thread is negligible.
   package static let longestBusyPoll = TimeSpan.milliseconds(10)
 
-  /// The documented defaults.
   package init() {}
 
   /// ``raft`` combined with ``relay``.
@@ -40,7 +39,7 @@ package struct GroupSettings: Hashable, Sendable {
     return settings
   }
 
-  /// The same for a node at a site.
+  /// ``settings`` for a node at a site.
   package func settings(at site: String) -> Settings {
     var settings = settings
     if readLeaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }

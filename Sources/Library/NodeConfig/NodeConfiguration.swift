@@ -5,9 +5,7 @@ import RaftWire
 package struct NodeConfiguration: Hashable, Sendable {
   /// The cluster ID, the same for all nodes. Nodes of other clusters are rejected.
   package var cluster = ClusterID(high: 0, low: 0)
-  /// The node's ID.
   package var node = NodeID(0)
-  /// The node's role.
   package var role = StartRole.voter
   /// The node's site, one of ``sites``.
   package var site = "local"
@@ -25,7 +23,7 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var data: String?
   /// What happens to a member's unsynced writes when its process is killed.
   package var unsynced = UnsyncedWriteLoss.kept
-  /// The disk space to keep free in addition to the log. With less, a member leaves leadership to others.
+  /// The disk space to keep free in addition to the log. With less, a member avoids leadership.
   package var diskReserve = 128 << 20
   /// The incarnation of a diskless node; nil derives it from the time.
   package var life: UInt64?
@@ -33,21 +31,21 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var nodes: [KnownNode] = []
   /// The group's Raft settings.
   package var group = GroupSettings()
-  /// How many groups the node is a member of, all with the same members at first; never changed.
+  /// The number of groups that the node is a member of. All start with the same members; the number never changes.
   package var groupCount = 1
   /// How a node that is not the leader handles a client's write.
   package var writes = WriteRoute.forward
   /// The source of an observer's feed.
   package var feed = ObserverSettings.FeedPreference.nearest
-  /// Whom an observer asks for a read index; nil for the leader.
+  /// Where an observer sends ReadIndex requests; nil for the leader.
   package var readIndex: ObserverSettings.ReadIndexSource?
   /// Whether followers serve linearizable reads using ReadIndex.
   package var followerReads = true
-  /// The files of mutual TLS; nil: plain text, which is refused for addresses that are not loopback.
+  /// The mutual TLS files; nil means plaintext, which is rejected for non-loopback addresses.
   package var tls: TLSFiles?
   /// Whether the network is an isolated testbed, where plaintext is accepted on all addresses.
   package var isolated = false
-  /// The most followers that a secretary serves; nil: the default.
+  /// The maximum number of followers that a secretary serves; nil uses the default.
   package var secretaryCapacity: Int?
   /// The metadata service to poll for interruption notices, if any.
   package var interruption: InterruptionSource?
@@ -76,20 +74,17 @@ package struct NodeConfiguration: Hashable, Sendable {
   }
 }
 
-/// A node that others know from the start.
+/// A node that is known at startup.
 package struct KnownNode: Hashable, Sendable {
-  /// Its ID.
   package var node: NodeID
-  /// Its role.
   package var role: StartRole
-  /// Its site.
   package var site: String
   /// Where it listens for other nodes.
   package var address: NetworkAddress
   /// Where it listens for clients, for redirects.
   package var clients: NetworkAddress?
 
-  /// Makes a node, by default one to be filled in.
+  /// Creates a node; the defaults are placeholders.
   package init(
     node: NodeID = NodeID(0), role: StartRole = .voter, site: String = "local",
     address: NetworkAddress = NetworkAddress(host: "127.0.0.1", port: 0), clients: NetworkAddress? = nil
@@ -102,16 +97,15 @@ package struct KnownNode: Hashable, Sendable {
   }
 }
 
-/// The files of mutual TLS, in PEM.
+/// The PEM files for mutual TLS.
 package struct TLSFiles: Hashable, Sendable {
   /// The node's certificate chain.
   package var certificate = ""
   /// The node's private key.
   package var key = ""
-  /// The authority that must have signed the certificates of the others.
+  /// The CA that must have signed the peers' certificates.
   package var authority = ""
 
-  /// Files to be filled in.
   package init() {}
 }
 
@@ -123,10 +117,9 @@ package struct InterruptionSource: Hashable, Sendable {
   package var metadata = NetworkAddress(host: "169.254.169.254", port: 80)
   /// The polling interval.
   package var interval = TimeSpan.seconds(2)
-  /// Whether a notice is acknowledged once the node has handed its work over; Azure then need not wait any longer.
+  /// Whether to acknowledge a notice after the node's handoff, so that Azure can start the event early.
   package var acknowledges = false
 
-  /// The documented defaults.
   package init() {}
 
   /// A cloud whose metadata service announces interruptions.
@@ -141,7 +134,7 @@ package struct InterruptionSource: Hashable, Sendable {
 }
 
 extension NodeConfiguration {
-  /// The configuration that a new group begins with, as a new member sees it; empty for one that joins later.
+  /// The initial configuration of a new group; empty for a member that joins later.
   package var bootstrap: Configuration {
     guard nodes.contains(where: { $0.node == node }) else { return Configuration(voters: []) }
     return Configuration(
@@ -163,7 +156,7 @@ extension NodeConfiguration {
       : group.settings.followerRelayProblem
   }
 
-  /// The number of a site.
+  /// The locality ID of a site.
   package func locality(of site: String) -> Locality { Locality(UInt16(clamping: sites.firstIndex(of: site) ?? 0)) }
 
   /// What is known about a node before its handshake, which excludes its storage ID and incarnation.

@@ -79,15 +79,15 @@ extension CodableStateMachine {
   public static func decodeAnswer(_ bytes: [UInt8]) -> Answer? { try? JSONCoding.decode(Answer.self, from: bytes) }
 }
 
-/// Values as JSON, of which equal ones are equal bytes.
+/// Deterministic JSON coding: equal values encode to equal bytes.
 private enum JSONCoding {
   static func encode(_ value: some Encodable) -> [UInt8] {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     encoder.nonConformingFloatEncodingStrategy = .convertToString(
       positiveInfinity: "inf", negativeInfinity: "-inf", nan: "nan")
-    // Only a user-defined `encode(to:)` can throw here. It shows on first use, and no node may continue without the
-    // value.
+    // Only a user-defined `encode(to:)` can throw here. Such a bug surfaces on first use, and no node may continue
+    // without the value.
     do { return Array(try encoder.encode(value)) } catch {
       preconditionFailure("a value of \(type(of: value)) cannot be encoded: \(error)")
     }

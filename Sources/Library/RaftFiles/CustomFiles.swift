@@ -10,43 +10,43 @@ package struct CustomFiles<Base: LogFiles>: FileSystem {
 
   private let base: Base
 
-  /// Has a log use files of a user's own.
+  /// Wraps user-provided storage.
   package init(_ base: Base) { self.base = base }
 
   /// The directory's path, for messages.
   package var path: String { base.path }
   /// The names of the files, sorted.
   package func list() throws(StorageError) -> [String] { try saying("list", path) { try base.list().sorted() } }
-  /// Makes a file, which must not be there, and opens it for reading and writing.
+  /// Creates a file, which must not exist, and opens it for reading and writing.
   package func create(_ name: String) throws(StorageError) -> File {
     File(file: try saying("create", name) { try base.create(name) }, name: name)
   }
-  /// Opens a file that is there.
+  /// Opens an existing file.
   package func open(_ name: String, _ access: FileAccess) throws(StorageError) -> File {
     File(file: try saying("open", name) { try base.open(name) }, name: name)
   }
-  /// The bytes of a file.
+  /// The file's size in bytes.
   package func size(of file: File) throws(StorageError) -> Int {
     try saying("look at", file.name) { try base.size(of: file.file) }
   }
-  /// Reads at most as many bytes as fit, starting at `offset`; none at the end of the file.
+  /// Reads into the buffer from `offset`, and returns the number of bytes read; 0 at the end of the file.
   package func read(
     _ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer
   ) throws(StorageError) -> Int {
     let count = try saying("read", file.name) { try base.read(file.file, at: offset, into: bytes) }
     return try check(count, 0...bytes.count, "read", file)
   }
-  /// Writes some of the bytes, starting at `offset`; how many.
+  /// Writes at `offset`, possibly partially, and returns the number of bytes written.
   package func write(_ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int) throws(StorageError) -> Int {
     guard !bytes.isEmpty else { return 0 }
     let count = try saying("write", file.name) { try base.write(bytes, to: file.file, at: offset) }
     return try check(count, 1...bytes.count, "write", file)
   }
-  /// Makes a file at least this many bytes long and sets room aside for all of them.
+  /// Extends a file to at least this many bytes, and preallocates space for all of them.
   package func allocate(_ bytes: Int, for file: File) throws(StorageError) {
     try saying("allocate space for", file.name) { try base.allocate(bytes, for: file.file) }
   }
-  /// Makes durable what was written to a file.
+  /// Makes a file's writes durable (fsync).
   package func synchronize(_ file: File) throws(StorageError) {
     try saying("synchronize", file.name) { try base.synchronize(file.file) }
   }
@@ -56,20 +56,20 @@ package struct CustomFiles<Base: LogFiles>: FileSystem {
   }
   /// Removes a file.
   package func remove(_ name: String) throws(StorageError) { try saying("remove", name) { try base.remove(name) } }
-  /// Makes the names durable.
+  /// Makes the directory entries durable.
   package func synchronizeDirectory() throws(StorageError) {
     try saying("synchronize the directory", path) { try base.synchronizeDirectory() }
   }
-  /// Opens a file, made when it is not there, and locks it as long as it is open.
+  /// Opens a file, creating it if necessary, and holds a lock on it while it is open.
   package func lock(_ name: String) throws(StorageError) -> File {
     File(file: try saying("lock", name) { try base.lock(name) }, name: name)
   }
-  /// The bytes that are still available.
+  /// The free space in bytes.
   package func availableBytes() throws(StorageError) -> Int {
     try saying("read the free space of", path) { try base.availableBytes() }
   }
 
-  /// A count that the files gave, which must make sense: else the log would read or skip what is not there.
+  /// Validates a byte count from the custom storage. An invalid one would make the log read or skip nonexistent bytes.
   private func check(
     _ count: Int, _ expected: ClosedRange<Int>, _ operation: String, _ file: File
   ) throws(StorageError) -> Int {

@@ -10,8 +10,8 @@ struct Attempt {
   /// The time that was left when the clock was last read.
   private var justRead: Duration?
   private var wait = Duration.milliseconds(5)
-  /// The timeout before a retry: a reply is lost with its connection, which not every node notices. It doubles, so that
-  /// large requests get through a slow network.
+  /// The timeout before a retry, needed because not every node notices when a reply is lost with its connection. It
+  /// doubles, so that large requests get through a slow network.
   private var longestWait = Duration.seconds(2)
   /// Whether an attempt may have taken effect.
   var mayHaveHappened = false

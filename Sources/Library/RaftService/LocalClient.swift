@@ -29,7 +29,7 @@ typealias MachineReply = ReplicaReply<MachineState>
 
 /// The embedding application as a client of its node. Everything but `inbox` is confined to the node's event loop.
 final class LocalClient: ClientConnection, @unchecked Sendable {
-  /// The most bytes that a command, a query or a result may have.
+  /// The maximum size in bytes of a command, query or result.
   static var largestCall: Int { FrameLimits().valueBytes }
 
   var requests = LocalRequests()
@@ -42,7 +42,7 @@ final class LocalClient: ClientConnection, @unchecked Sendable {
   func flush() {}
   func close() { requests.endAll() }
 
-  /// Has a request executed, by the leader if need be. Waits no longer than `limit`, and not at all once the task is cancelled.
+  /// Executes a request, on the leader if necessary. Waits at most `limit`, and returns immediately on cancellation.
   func execute(_ request: MachineRequest, in group: GroupID, on node: RunningNode, within limit: TimeSpan) async
     -> LocalReply
   {
@@ -85,7 +85,7 @@ final class LocalClient: ClientConnection, @unchecked Sendable {
     setTimer(to: local.due, on: host.loop)
   }
 
-  /// Makes sure that requests time out, with one timer for all of them.
+  /// Arms the single timer that times out all requests.
   private func setTimer(to due: Instant, on loop: any EventLoop) {
     guard due < timerDue else { return }
     timerDue = due

@@ -25,10 +25,10 @@ struct LocalRequests {
 
   var count: Int { waiting.count }
 
-  /// How many deadlines are remembered.
+  /// The number of stored deadlines.
   var deadlineCount: Int { deadlines.count }
 
-  /// Records a request; returns its number.
+  /// Registers a request, and returns its ID.
   mutating func begin(_ request: LocalRequest, until due: Instant) -> RequestID {
     repeat { next &+= 1 } while waiting[next] != nil
     waiting[next] = request
@@ -60,7 +60,7 @@ struct LocalRequests {
     return .distantFuture
   }
 
-  /// Ends all requests: the node has stopped.
+  /// Fails all requests because the node has stopped.
   mutating func endAll() {
     for request in waiting.values { request.end(.stopped) }
     waiting = [:]

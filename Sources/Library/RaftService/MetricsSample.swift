@@ -8,15 +8,15 @@ import RaftWire
 /// A node's status, counters and queue lengths, for the embedding application's metrics.
 struct MetricsSample: Sendable {
   var status: NodeStatus
-  /// Bytes of the entries that it wrote to its log.
+  /// The bytes of entries written to the log.
   var logBytes: UInt64
-  /// How often it learned of another leader.
+  /// The number of leader changes that the node has seen.
   var leaderChanges: UInt64
   /// The application's pending commands and queries.
   var waitingCalls: Int
   /// Entries of its log that are not durable yet.
   var entriesForDisk: Int
-  /// Bytes that wait for connections to other nodes.
+  /// The bytes queued for sending to peers.
   var bytesToSend: Int
   var leasedReads: Int
   var leaseHolders: Int

@@ -53,8 +53,8 @@ extension Replica {
   /// Replaces a voter, alive or dead, in all groups with a node that runs as for ``add(_:at:within:)``. The new node catches up as a
   /// learner, and then takes over the vote in one change. The old node may be shut down when this returns.
   ///
-  /// Throws ``ReplicaError/Reason/refused(_:)`` if that would leave fewer voters than the call found, as when the new node has
-  /// replaced another voter.
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if that would leave fewer voters than there were when the call began,
+  /// as when the new node has replaced another voter.
   public func replace(
     _ voter: NodeID, with newcomer: NodeID, at address: String, within limit: Duration = .seconds(60)
   ) async throws(ReplicaError) {
@@ -87,7 +87,7 @@ extension Replica {
     try await reachInAllGroups(goal, attempt)
   }
 
-  /// Reaches a goal in all groups, a few at a time, and stops at the first error.
+  /// Drives all groups to a membership goal, a few at a time, and stops at the first error.
   private func reachInAllGroups(_ goal: MembershipGoal, isForced: Bool = false, _ attempt: Attempt)
     async throws(ReplicaError)
   {
@@ -207,8 +207,8 @@ extension Replica {
     }
   }
 
-  /// Asks the leader and the members that it hears from. `leader` is the last one known, since a node that has been removed
-  /// no longer hears who leads.
+  /// Collects the statuses of the leader and its active peers. `leader` is the last known leader, since a removed node
+  /// no longer learns of leader changes.
   private func view(of group: GroupID, from node: RunningNode, leader: inout NodeID?) async -> GroupView? {
     @Sendable func status(of member: NodeID) async -> NodeStatus? {
       if case .status(let status) = await node.carryOut(.status, in: group, at: member) { status } else { nil }

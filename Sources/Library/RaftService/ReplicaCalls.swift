@@ -30,7 +30,7 @@ final class ReplicaCalls: Sendable {
 
   // MARK: The node
 
-  /// The node, once it runs.
+  /// Waits until the node is running, and returns it.
   func running(_ attempt: inout Attempt) async throws(ReplicaError) -> RunningNode {
     while true {
       if let node = try node(attempt) { return node }

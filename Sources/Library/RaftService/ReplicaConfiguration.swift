@@ -12,7 +12,7 @@ public struct ReplicaConfiguration: Sendable {
   public var node: NodeID
   /// The node's role in its group.
   public var kind = NodeKind.member
-  /// The number of the node's site. Relays serve their own site, and replicas prefer to catch up from it.
+  /// The ID of the node's site. Relays serve their own site, and replicas prefer to catch up from it.
   public var locality = Locality(0)
   /// The addresses of the group's initial members: `10.0.0.1:7000`, or a host name and a port.
   public var members: [NodeID: String]

@@ -106,7 +106,7 @@ struct CallMetrics: Sendable {
 }
 
 extension MetricsSample {
-  /// Their values when the node started, as far as known.
+  /// The estimated values at node startup: this sample with the node's own counters set to zero.
   fileprivate var atStart: MetricsSample {
     var start = self
     (start.logBytes, start.leaderChanges, start.leasedReads) = (0, 0, 0)

@@ -40,10 +40,10 @@ package enum ReplicaProcess<State: ReplicatedState>: @unchecked Sendable {
   }
 }
 
-/// Direct access to the process. The message path never reads a machine as a whole, since that would retain everything
-/// that it holds.
+/// Direct access to the process. The message path never reads a server as a whole value, since that would retain every
+/// reference in it.
 extension ReplicaProcess {
-  /// The server of a member; the fleet has none.
+  /// The member's server; traps for a fleet node.
   package var server: ReplicaServer<State> {
     @inline(__always)
     _read {
@@ -57,7 +57,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Whether it is a secretary or an observer, which have no disk to come back from.
+  /// Whether it is a secretary or an observer, which have no disk to recover from.
   @inline(__always)
   package var isFleet: Bool {
     if case .member = self { false } else { true }
@@ -82,7 +82,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// When it wants to be called next, by its own clock.
+  /// Its next deadline, on its local clock.
   @inline(__always)
   package var deadline: Instant {
     switch self {

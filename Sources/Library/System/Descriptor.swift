@@ -2,7 +2,7 @@ import Glibc
 
 /// System calls on file descriptors, retried after EINTR.
 package enum Descriptor {
-  /// Reads at most as many bytes as fit; 0 at the end of a file.
+  /// Reads into the buffer, and returns the number of bytes read; 0 at the end of a file.
   package static func readSome(
     _ descriptor: Int32, into buffer: UnsafeMutableRawBufferPointer
   ) throws(SystemError) -> Int {

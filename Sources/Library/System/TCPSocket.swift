@@ -3,7 +3,7 @@ import Raft
 
 /// Close-on-exec TCP sockets; hosts are numeric addresses.
 package enum TCPSocket {
-  /// A socket that has a port to itself.
+  /// A socket that is bound to a port exclusively.
   package static func bound(to host: String, port: UInt16) throws(SystemError) -> Int32 {
     try open(host, port) { descriptor, address, length in bind(descriptor, address, length) == 0 }
   }
@@ -32,7 +32,7 @@ package enum TCPSocket {
     setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
   }
 
-  /// The times to connect to a listener: one round trip each. It stops at the first failure, since each attempt takes
+  /// Measures connect times to a listener, one round trip each. Stops at the first failure, since each attempt takes
   /// three seconds where packets are dropped, as behind many firewalls.
   package static func roundTrips(to host: String, port: UInt16, count: Int) -> [TimeSpan] {
     var times: [TimeSpan] = []

@@ -41,7 +41,7 @@ struct ObserverSnapshots: Sendable {
     node.setSnapshotSizes(sizes)
   }
 
-  /// Takes an encoded snapshot; nil if the encoding failed.
+  /// Accepts an encoded snapshot, or nil if the encoding failed.
   mutating func finish(
     _ save: SnapshotSave?, _ node: inout ObserverNode, discarding discarded: inout ContiguousArray<any Sendable>,
     at now: Instant

@@ -3,8 +3,8 @@ import RaftStorage
 
 /// An observer that answers reads: its side of the protocol and a copy of the committed state (elastic Raft, 4.3).
 ///
-/// The host treats it as it treats ``ReplicaServer``. Nothing of it is durable. ReadIndex requests are pipelined, one for each
-/// ``ReplicaSettings/readIndexInterval`` at most: the leader's cost grows with observers, not with reads.
+/// The host drives it like a ``ReplicaServer``. It has no durable state. ReadIndex requests are pipelined, at most one
+/// per ``ReplicaSettings/readIndexInterval``: the leader's cost grows with observers, not with reads.
 package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// The observer's side of the protocol.
   package internal(set) var node: ObserverNode
@@ -31,8 +31,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     var lastIndex: LogIndex?
   #endif
 
-  /// Starts an observer with nothing; `incarnation` must differ between starts. `raft` bounds what it sends to other
-  /// observers.
+  /// Starts an observer with an empty state; `incarnation` must differ between starts. `raft` bounds what it sends to
+  /// other observers.
   package init(
     id: NodeID, incarnation: Incarnation, observer: ObserverSettings, settings: ReplicaSettings<State>,
     raft: Settings = Settings(), sources: [NodeID], now: Instant
@@ -56,7 +56,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     }
   #endif
 
-  /// The last entry of the snapshot that is arriving; nil when none is.
+  /// The last index of the incoming snapshot; nil if there is none.
   package var incomingSnapshot: LogIndex? { mutating get { node.incomingSnapshot } }
 
   // MARK: Inputs
@@ -66,8 +66,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     node.receive(envelope, at: now)
   }
 
-  /// Replaces the nodes to take a feed from. Among equals, it starts at one that depends on its ID, so that observers which
-  /// start together do not all ask the same.
+  /// Replaces the candidate feed sources. Ties are broken by the observer's ID, so that observers that start together
+  /// do not all choose the same source.
   package mutating func setCandidates(_ candidates: [FeedCandidate]) {
     let first = node.id.slot % max(1, candidates.count)
     node.setCandidates(Array(candidates[first...] + candidates[..<first]))
@@ -81,10 +81,10 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     source.finish(save, &node, discarding: &effects.discarded, at: now)
   }
 
-  /// Drops the entries before `first`: observers that lack them get a snapshot.
+  /// Drops the entries before `first`; observers that still need them get a snapshot.
   package mutating func dropEntries(before first: LogIndex) { node.dropEntries(before: first) }
 
-  /// Sends the observers that it feeds elsewhere, because it is about to be shut down.
+  /// Redirects its downstream observers to other sources, because it is about to be shut down.
   package mutating func retire() { node.stopServingFeeds() }
 
   /// Reports that the connection to a node is closed, so that reads need not wait for the source timeout.
@@ -96,9 +96,9 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     let wasPaused = now - .milliseconds(settings.readTimeoutMilliseconds / 2) > reads.deadline
     // Reads that timed out suggest that the known leader or the source is stale.
     guard reads.expire(at: now) else { return }
-    // The batches behind them asked the same leader, and each would change the source again.
+    // Later batches went to the same leader, and each timeout would switch the source again.
     reads.expireAll()
-    // Its own pause and a snapshot in flight are not the source's fault, and another source may be across the WAN.
+    // A local pause or a snapshot in flight is not the source's fault, and another source may be across the WAN.
     if !wasPaused, node.incomingSnapshot == nil { node.noteLagging(at: now) }
   }
 
@@ -131,12 +131,12 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     return reads.mayServeAtOnce(request.consistency, settings: settings, at: now)
   }
 
-  /// Ends a turn: entries are applied, reads get an index, and what can be answered is.
+  /// Ends a turn: applies entries, requests read indexes, and serves the reads that are ready.
   package mutating func endTurn(at now: Instant) {
     node.endTurn(at: now)
     leased?.route(&reads, of: store, applied: applied.index, leader: node.leader, in: node.term, at: now)
     var readsLeft = settings.operationsPerTurn
-    // An index that arrived in this turn lets the next request leave.
+    // A read index that arrived in this turn allows the next request to be sent.
     repeat {
       if nextReadIndexRequest <= now,
         let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds))
@@ -155,7 +155,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     (nextDeadline, self.leased) = (min(nextDeadline, leased.holder.deadline), leased)
   }
 
-  /// When the reads without a batch may ask for their index.
+  /// When the next ReadIndex request may be sent for the unbatched reads.
   private var nextReadIndexRequest: Instant {
     mutating get {
       guard reads.unasked > 0 else { return .distantFuture }
@@ -164,7 +164,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     }
   }
 
-  // MARK: From the feed to the state
+  // MARK: Applying the feed
 
   private mutating func drainNodeEffects(at now: Instant) {
     swap(&taken, &node.effects)

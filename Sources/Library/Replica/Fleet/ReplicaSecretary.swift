@@ -8,7 +8,7 @@ package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
   /// When ``advance(to:)`` is to be called next.
   package private(set) var nextDeadline: Instant
 
-  /// Starts a secretary that knows whom it may ask for the leader.
+  /// Starts a secretary; `contacts` are the members that it may ask for the leader.
   package init(id: NodeID, incarnation: Incarnation, settings: SecretarySettings, contacts: [NodeID], now: Instant) {
     node = SecretaryNode(id: id, incarnation: incarnation, settings: settings, contacts: contacts, now: now)
     nextDeadline = node.nextDeadline
@@ -32,12 +32,12 @@ package struct ReplicaSecretary<State: ReplicatedState>: Sendable {
     node.connectionLost(to: member, at: now)
   }
 
-  /// Drops the committed entries before `first`: observers that lack them must ask a member.
+  /// Drops the committed entries before `first`; observers that still need them must ask a member.
   package mutating func dropEntries(before first: LogIndex) { node.dropEntries(before: first) }
 
   package mutating func setEgressStatus(_ status: EgressStatus) { node.setEgressStatus(status) }
 
-  /// Makes the secretary leave.
+  /// Starts a graceful retirement.
   package mutating func retire(at now: Instant) { node.retire(at: now) }
 
   /// Rejects a client's request: a secretary has no state to serve it from.

@@ -5,7 +5,7 @@ import Raft
 package struct QuiescenceNotice: Hashable, Sendable {
   /// The leader's term.
   package var term: Term
-  /// The end of its log.
+  /// The leader's last log index.
   package var last: LogIndex
 
   package init(term: Term, last: LogIndex) {

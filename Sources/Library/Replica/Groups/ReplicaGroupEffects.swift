@@ -1,7 +1,7 @@
 import Raft
 import RaftStorage
 
-/// What a ``ReplicaGroups`` wants its host to do. Buffers keep their capacity between turns.
+/// The effects of a ``ReplicaGroups`` for its host to execute. Buffers keep their capacity between turns.
 package struct ReplicaGroupEffects<State: ReplicatedState>: Sendable {
   /// Messages to other nodes.
   package var messages: ContiguousArray<(group: GroupID, envelope: Envelope)> = []
@@ -17,17 +17,16 @@ package struct ReplicaGroupEffects<State: ReplicatedState>: Sendable {
   package var jobs: ContiguousArray<EncodingJob> = []
   /// Values that are slow to deallocate.
   package var discarded: ContiguousArray<any Sendable> = []
-  /// Why the node has to stop; nil while it can go on.
+  /// Why the node must stop; nil while it is healthy.
   package var failure: String?
-  /// The fault of the group whose stop is the failure; nil when the shared log failed.
+  /// The fault of the group that caused `failure`; nil if the shared log failed.
   package var fault: NodeFault?
   /// How many client operations were executed.
   package var operations = 0
 
-  /// No effects.
   package init() {}
 
-  /// Forgets everything and keeps the buffers.
+  /// Removes all effects, keeping the buffers' capacity.
   package mutating func removeAll() {
     if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
     if !quiescenceNotices.isEmpty { quiescenceNotices.removeAll(keepingCapacity: true) }

@@ -28,7 +28,8 @@ extension ReplicaGroups {
     }
   }
 
-  /// Reports that no connection to a node is left: groups that it leads need another leader unless it comes back.
+  /// Reports that the last connection to a node closed: the groups that it leads need a new leader unless it
+  /// reconnects.
   package mutating func connectionLost(to node: NodeID, at now: Instant) {
     connected.remove(node)
     guard !runs(.ignoresLostLeader) else { return }
@@ -45,11 +46,11 @@ extension ReplicaGroups {
     touch(index)
   }
 
-  /// Lets a group quiesce at the end of its turn, if it can; whether it is quiescent.
+  /// Quiesces a group at the end of its turn if possible, and returns whether it is quiescent.
   mutating func quiesceIfIdle(_ index: Int, at now: Instant) -> Bool {
     let server = groups[index].server
-    // The announcement outlasts local input, such as a local read: the leader does not know of that and sends no heartbeats, so
-    // a follower that stayed awake would campaign.
+    // The announcement stays valid after local input, such as a local read: the leader does not see that input and
+    // sends no heartbeats, so a follower that stayed awake would campaign.
     if let (notice, leader) = groups[index].announced,
       server.pointee.canQuiesce(under: leader, in: notice.term, with: notice.last)
     {

@@ -64,7 +64,7 @@ extension ReplicaGroups {
     }
   }
 
-  /// Stops every group: what of the log is durable is unknown.
+  /// Stops every group, since it is unknown which writes to the shared log are durable.
   mutating func failStorage(_ error: StorageError, at now: Instant) {
     hasFailed = true
     for index in groups.indices { groups[index].server.pointee.writeFailed(at: now) }

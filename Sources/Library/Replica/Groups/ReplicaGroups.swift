@@ -13,7 +13,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
     let server: UnsafeMutablePointer<ReplicaServer<State>>
     /// When its timer expires. Other entries of `timers` for this group are stale.
     var due = Instant.distantFuture
-    /// Since when it leads and would only send heartbeats, and its last round before that.
+    /// For an idle leader: when it became idle, and its last round before then.
     var idle: (since: Instant, round: Round)?
     /// Its leader's announcement, as long as nothing else has arrived for the group.
     var announced: (notice: QuiescenceNotice, leader: NodeID)?
@@ -29,7 +29,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
     static func < (left: Timer, right: Timer) -> Bool { (left.due, left.index) < (right.due, right.index) }
   }
 
-  /// Timers are rounded up to a tick, so that groups share turns and packets; not those that clients wait for.
+  /// Timers are rounded up to a tick so that groups share turns and packets, except for timers that block clients.
   package static var tick: TimeSpan { .milliseconds(10) }
 
   package let id: NodeID
@@ -77,7 +77,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   /// How many groups there are, and how many of them are quiescent.
   package var counts: (groups: Int, quiescent: Int) { (groups.count, groups.count { $0.isQuiescent }) }
 
-  /// When a turn is due without input.
+  /// When the next turn is due if no input arrives.
   package var nextDeadline: Instant { timers.min?.due ?? .distantFuture }
 
   /// Whether the group is one of these.
@@ -232,7 +232,7 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
     }
   }
 
-  /// Moves a group's timer forward if need be. One that expires early is set again.
+  /// Reschedules a group's timer if its deadline is earlier. A timer that fires early is rearmed.
   private mutating func armTimer(_ index: Int) {
     if runs(.keepsLaterTimer), groups[index].due != .distantFuture { return }
     let deadline = groups[index].server.pointee.nextDeadline

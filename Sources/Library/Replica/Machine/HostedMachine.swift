@@ -23,7 +23,8 @@ package struct HostedMachine: Sendable {
 }
 
 extension HostedMachine {
-  /// Executes a call whose result may have `limit` bytes: a session remembers it, and a snapshot frame has to hold it.
+  /// Executes a call. The result is limited to `limit` bytes, because a session caches it and it must fit in a snapshot
+  /// frame.
   package mutating func execute(_ call: MachineCall, limit: Int) -> MachineResult {
     switch call {
     case .submit(let command): MachineResult(value.apply(command), limit: limit)

@@ -17,7 +17,7 @@ package struct ReplicaRequest<State: ReplicatedState>: Hashable, Sendable {
   /// Its sequence number; a retry repeats it.
   package var sequence: SequenceNumber
   package var operation: State.Input
-  /// How fresh a read must be; without meaning for writes.
+  /// The consistency level of a read; ignored for writes.
   package var consistency: ReadConsistency
 
   package init(client: ClientID, sequence: SequenceNumber, operation: State.Input, consistency: ReadConsistency) {
@@ -51,9 +51,9 @@ package struct ReplicaReply<State: ReplicatedState>: Hashable, Sendable {
     case redirect(to: NodeID?)
     /// The server's group no longer owns the data and did nothing; retry at the group that this routing names.
     indirect case moved(State.Router)
-    /// The server did nothing and will not now: try again later.
+    /// The server did nothing and cannot accept the request now; retry later.
     case busy
-    /// The server did nothing, since the request would queue for too long: try again after this time, not before.
+    /// The server did nothing, since the request would queue for too long; wait at least this long before retrying.
     case overloaded(retryAfter: TimeSpan)
     /// The server did nothing now, because the session has expired: whether an earlier attempt took effect is unknown.
     /// The client continues with sequence numbers above this one.
@@ -73,7 +73,7 @@ package struct ReplicaReply<State: ReplicatedState>: Hashable, Sendable {
 }
 
 extension ReplicaReply.Outcome {
-  /// The reply to a request whose data a sharded group does not have, or not yet; nil when it does.
+  /// The reply to a request for data that a sharded group does not own or has not received yet; nil if it has the data.
   init?(_ place: ShardLocation<State.Router>) {
     switch place {
     case .here: return nil

@@ -10,29 +10,29 @@ import Raft
 /// * very many requests pile up before the first completes, or
 /// * the caller reports a rejection, a collapse or a backlog.
 ///
-/// The limit starts at the measured throughput times the wanted latency (Little's law), follows the latency, and is lifted when it
-/// is no longer reached.
+/// The limit starts at the measured throughput times the desired latency (Little's law), adapts to the latency, and is
+/// lifted when it is no longer reached.
 package struct ConcurrencyLimit: Sendable {
   /// How long a round collects samples.
   static var roundLength: TimeSpan { .milliseconds(100) }
   /// The interval over which throughput is measured.
   static var windowLength: TimeSpan { .milliseconds(500) }
-  /// After this many rounds a flat latency is the path's own, and a limit that is not reached is lifted.
+  /// After this many rounds, a flat latency is attributed to the path, and a limit that is not reached is lifted.
   static let settlingRounds = 10
   /// Just above capacity a queue grows in steps, with plateaus of up to about this length.
   static var longestPlateau: TimeSpan { .seconds(30) }
   /// How long a server may need to reach the throughput of those it replaces: an election, and TCP's slow start.
   static var takeoverTime: TimeSpan { .seconds(10) }
-  /// This many rounds in a row are evidence and not noise.
+  /// The number of consecutive rounds that rules out noise.
   static let conclusiveRounds = 3
-  /// The most requests that pile up for longer than a window before the first one completes.
+  /// The maximum number of requests that may accumulate for longer than a window before the first one completes.
   static let untriedLimit = 1_024
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package private(set) var limit = Int.max
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero
-  /// The most completions per second that were seen.
+  /// The highest throughput seen, in completions per second.
   package private(set) var peakThroughput = 0.0
 
   private let target: TimeSpan
@@ -45,17 +45,18 @@ package struct ConcurrencyLimit: Sendable {
   private let waitsForOthers: Bool
   /// The latency without queueing.
   private var base = TimeSpan(nanoseconds: .max)
-  /// The base before a plateau was taken for a longer path, and until when a growing queue refutes that.
+  /// The base before a plateau was attributed to a longer path, and until when a growing queue restores it.
   private var formerBase = (latency: TimeSpan.zero, until: Instant(nanoseconds: .min))
-  /// While the base may include a queue: its value before the last attempt to drain that.
+  /// Set while the base may include queueing delay: its value before the last attempt to drain the queue.
   private var suspectBase: TimeSpan?
   private var isProbingBase = false
   private var round = Round(start: .zero)
   private var previousMinimum = TimeSpan.zero
   private var window = Window(start: .zero)
-  /// When the last request was sent that completed on time or was one of few, and the requests in flight at that point.
+  /// The send time of the last request that completed on time or was sent under light load, and the number in flight at
+  /// that point.
   private var calm = (sent: Instant.zero, inFlight: 0)
-  /// A throughput that counts as proven for a while, although it was not seen here.
+  /// A throughput that is temporarily trusted although it was measured elsewhere.
   private var expected = (throughput: 0.0, until: Instant.zero)
   private var rise: Rise?
   /// When the limit was set, while the requests sent before are still completing.
@@ -88,7 +89,7 @@ package struct ConcurrencyLimit: Sendable {
     var comparableFrom: Instant
     /// The first round after that.
     var first: (sent: Instant, latency: TimeSpan)?
-    /// The highest latency until a window later, by when the jitter of a new path has shown.
+    /// The highest latency up to one window later, which includes the jitter of a new path.
     var reference = TimeSpan.zero
     /// The highest latency, and how often it has risen since the latency indicates a growing queue.
     var highest = TimeSpan.zero
@@ -106,10 +107,11 @@ package struct ConcurrencyLimit: Sendable {
     var count = 0
   }
 
-  /// Makes a limit that never falls below `floor` requests.
+  /// Creates a limit that never falls below `floor` requests.
   ///
-  /// If the requests also wait for a queue that only others fill (`waitsForOthers`), their latency does not reduce the limit below
-  /// what the server has recently completed in the target time: so few cannot be the cause.
+  /// If the requests also wait in a queue that only other senders fill (`waitsForOthers`), their latency does not
+  /// reduce the limit below the number that the server recently completed within the target time: so few requests
+  /// cannot be the cause.
   ///
   /// In a simulation each request may stand for `weight` operations. `floor` counts operations, and the limit requests.
   package init(target: TimeSpan, floor: Int, waitsForOthers: Bool = false, weight: Int = 1) {
@@ -123,7 +125,8 @@ package struct ConcurrencyLimit: Sendable {
   /// Whether requests are limited.
   package var isActive: Bool { limit != .max }
 
-  /// The limit for requests that may only use spare capacity. They need rounds without a queue, and leave room for the others.
+  /// The limit for requests that may only use spare capacity. It exceeds the floor only after several rounds without a
+  /// queue, and leaves headroom for other requests.
   package var spareLimit: Int { roundsWithoutQueue >= Self.conclusiveRounds ? max(floor, limit - limit / 4) : floor }
 
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.
@@ -166,10 +169,10 @@ package struct ConcurrencyLimit: Sendable {
     drainingSince = nil
   }
 
-  /// Takes over a load that other servers have completed at this rate, and that is therefore no surge.
+  /// Expects a load that other servers sustained at this rate, so that it is not treated as a surge.
   package mutating func expect(throughput: Double, at now: Instant) { expected = (throughput, now + Self.takeoverTime) }
 
-  /// Forgets the limit and all latencies, because the requests take another path, or the server has long had none.
+  /// Resets the limit and all latencies, because the path has changed or the server has been idle for a long time.
   package mutating func restart(inFlight: Int, at now: Instant) {
     let old = self
     self = ConcurrencyLimit(
@@ -186,13 +189,14 @@ package struct ConcurrencyLimit: Sendable {
     slackRounds = 0
   }
 
-  /// Records that one of `inFlight` requests timed out under an active limit. Without results, nothing else would lower it.
+  /// Records that one of `inFlight` requests timed out under an active limit. Without completions, nothing else would
+  /// lower the limit.
   package mutating func recordTimeout(inFlight: Int) { limit = max(floor, min(limit, inFlight) - 1) }
 
   /// Records that replies come too late to be measured. The limit starts over from its floor.
   package mutating func recordCollapse(at now: Instant) { activate(floor, at: now) }
 
-  /// This many requests in flight are not taken for overload, however slow they are.
+  /// Up to this many requests in flight never count as overload, however slow they are.
   private var few: Int { 4 * floor }
 
   /// The latency to aim for: below the target, so that noise does not cause a reduction in every round.
@@ -214,7 +218,8 @@ package struct ConcurrencyLimit: Sendable {
     now < expected.until ? max(peakThroughput, expected.throughput) : peakThroughput
   }
 
-  /// Far beyond capacity each further round would admit seconds of work, so the limit comes before the proof.
+  /// Activates the limit before overload is confirmed: far beyond capacity, each further round would admit seconds of
+  /// work.
   private mutating func detectSurge(_ inFlight: Int, at now: Instant) {
     let age = now - calm.sent
     let peak = provenThroughput(at: now)
@@ -225,8 +230,9 @@ package struct ConcurrencyLimit: Sendable {
     activate(Int(max(proven, throughput(at: now)) * setPoint.seconds), at: now)
   }
 
-  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle
-  /// while that batch is on the network. The pace is a quarter above the limit's rate, as in Linux TCP, with room for short bursts.
+  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would
+  /// be idle while that batch is on the network. The pacing rate is 25% above the limit's rate, as in Linux TCP, and
+  /// allows short bursts.
   private mutating func pace(at now: Instant) {
     guard previousMinimum >= base else { return }
     let gap = (base + min(previousMinimum - base, target)) / Int64(limit + limit / 4)
@@ -246,7 +252,7 @@ package struct ConcurrencyLimit: Sendable {
         limit = max(floor, Int(throughput(at: now) * setPoint.seconds))
       }
     }
-    // What was sent under the previous limit says nothing about this one.
+    // Ignore samples that were sent under the previous limit.
     if isActive, sent < round.start { return }
     round.peakInFlight = max(round.peakInFlight, inFlight)
     if now - sent < round.minimum { (round.minimum, round.sentOfMinimum) = (now - sent, sent) }
@@ -280,7 +286,8 @@ package struct ConcurrencyLimit: Sendable {
     }
     if sent < rise.comparableFrom + Self.windowLength { rise.reference = max(rise.reference, latency) }
     if rise.first == nil, sent >= rise.comparableFrom { rise.first = (sent, latency) }
-    // At k times the capacity each second of requests adds k - 1 seconds. Beyond k = 3 there is no time to wait for the reference.
+    // At k times the capacity, each second of requests adds k - 1 seconds of delay. Beyond k = 3 there is no time to
+    // wait for the reference.
     let isSteep = rise.first.map { latency - $0.latency > max($0.latency / 2, (sent - $0.sent) * 2) } ?? false
     let isGrowing = round.peakInFlight > few && (isSteep || latency > rise.reference + rise.reference / 2)
     rise.newHighs = isGrowing ? rise.newHighs + (latency > rise.highest ? 1 : 0) : 0
@@ -333,8 +340,8 @@ package struct ConcurrencyLimit: Sendable {
     var series = reductions ?? Reductions(latency: latency, limit: limit)
     if latency < series.latency - target / 8 { series = Reductions(latency: latency, limit: limit) }
     guard series.count < Self.conclusiveRounds else {
-      // The path is longer, or others hold the queue. Raising the base no further than to make this latency the set point keeps
-      // competing senders from outbidding each other.
+      // The path is longer, or other senders fill the queue. Raising the base only until this latency is the set point
+      // keeps competing senders from outbidding each other.
       base = base + (latency - setPoint)
       limit = min(limit * 8, series.limit)
       reductions = nil

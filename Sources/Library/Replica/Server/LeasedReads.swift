@@ -6,7 +6,7 @@ import Raft
 struct LeasedReads<State: ReplicatedState>: Sendable {
   typealias Pending = PendingReads<State.Input.Read>
 
-  /// Whose reads stay in order: a session, or a connection without one.
+  /// The scope within which reads stay in order: a session, or a connection without one.
   private struct Reader: Hashable {
     var connection: UInt32
     var client: ClientID
@@ -21,12 +21,12 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
 
   private var waiting: ContiguousArray<(read: Pending.Waiting, target: LogIndex)> = []
   private var lastTargets: [Reader: LogIndex] = [:]
-  /// What was applied when `waiting` was last examined, and the term of its targets.
+  /// The applied index when `waiting` was last scanned, and the term of its target indexes.
   private var examined = LogIndex.zero
   private var term = Term.zero
   /// An entry that was announced and is not applied yet. Everything that was committed at that time precedes it.
   private var checkpoint: (index: LogIndex, term: Term, at: Instant)?
-  /// An entry that takes this long is not held up by the failure of another holder, but by this replica's lag.
+  /// A wait this long for an entry indicates that this replica lags, not that another holder has failed.
   private let timeout: TimeSpan
   private var footprint = Footprint()
 
@@ -45,7 +45,8 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     if !isLeader { counts.eligible += 1 }
   }
 
-  /// Under a lease, takes over all `reads`; without one, gives them the reads that wait here. Call it before they ask for an index.
+  /// With a valid lease, takes over all `reads`; without one, moves the reads that wait here back to `reads`. Call it
+  /// before requesting a read index.
   mutating func route(
     _ reads: inout Pending, of state: State, applied: LogIndex, leader: NodeID?, in leaderTerm: Term, at now: Instant
   ) {
@@ -54,13 +55,13 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
       if applied >= index || leaderTerm > announcedIn {
         checkpoint = nil
       } else if now >= since + timeout {
-        // Reads with an index time out, and go to a replica that keeps up.
+        // Fall back to ReadIndex: those reads time out and move to a replica that keeps up.
         holder.pause(until: now + timeout)
       }
     }
     holder.advance(to: now, leader: leader)
     let isValid = holder.isValid(at: now)
-    // A new leader may never fill the log up to a target of the old one.
+    // The new leader's log may never reach a target index from the old term.
     if !waiting.isEmpty, !isValid || term != holder.term {
       reads.prepend(waiting.map(\.read))
       waiting.removeAll(keepingCapacity: true)
@@ -84,7 +85,7 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
     waiting.removeAll { $0.target <= applied }
   }
 
-  /// Forgets the reads that were ready, and sends the holder's messages.
+  /// Clears the ready reads, and sends the holder's messages.
   mutating func endTurn(sending messages: inout ContiguousArray<Envelope>) {
     ready.removeAll(keepingCapacity: true)
     messages.append(contentsOf: holder.messages)
@@ -110,13 +111,13 @@ struct LeasedReads<State: ReplicatedState>: Sendable {
   }
 }
 
-/// A replica's reads since its start.
+/// A replica's read counts since startup.
 package struct LeasedReadCounts: Sendable {
-  /// Those that needed a lease or a read index while it did not lead.
+  /// Reads that needed a lease or a read index while it was not the leader.
   package var eligible = 0
-  /// Those that it served under a lease.
+  /// Reads served under a lease.
   package var served = 0
-  /// Those that waited for a conflicting write.
+  /// Reads that waited for a conflicting write.
   package var conflicts = 0
 }
 

@@ -1,7 +1,7 @@
 import DequeModule
 import Raft
 
-/// Commands in the leader's log whose clients wait, in the order of the log.
+/// The commands in the leader's log whose clients await a reply, in log order.
 struct PendingWrites: Sendable {
   struct Waiting: Sendable {
     var position: LogPosition
@@ -28,7 +28,8 @@ struct PendingWrites: Sendable {
 
   var count: Int { waiting.count }
 
-  /// When to retry a write that cannot be admitted now, by which time half of the queue is gone; nil if it can.
+  /// The retry delay for a write that cannot be admitted now, long enough for half of the queue to drain; nil if it is
+  /// admitted.
   @inline(__always)
   var retryHint: TimeSpan? { waiting.count < admission.limit ? nil : maximumQueueing.map { $0 / 2 } }
 
@@ -39,7 +40,7 @@ struct PendingWrites: Sendable {
     admission.recordCompletion(sent: write.admitted, inFlight: waiting.count + 1, at: now)
   }
 
-  /// Forgets the measured latencies, which say nothing about a later term.
+  /// Resets the measured latencies, which do not apply to a later term.
   mutating func resetAdmission() {
     admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit, weight: weight)
   }
@@ -98,19 +99,19 @@ struct PendingReads<Query: Sendable>: Sendable {
     unasked += 1
   }
 
-  /// Puts reads before those of this turn. There must be no batch.
+  /// Inserts reads ahead of this turn's. Requires that there is no batch.
   mutating func prepend(_ earlier: [Waiting]) {
     reads.prepend(contentsOf: earlier)
     unasked += earlier.count
   }
 
-  /// Forgets all requests for an index. The caller then removes all reads.
+  /// Cancels all ReadIndex requests. The caller then removes all reads.
   mutating func cancelBatches() {
     batches.removeAll(keepingCapacity: true)
     unasked = 0
   }
 
-  /// Makes a batch of the reads of this turn; nil when there are none.
+  /// Batches this turn's reads, and returns the ID for their ReadIndex request; nil if there are none.
   mutating func ask(at now: Instant, deadline: Instant) -> ReadID? {
     guard unasked > 0 else { return nil }
     let id = ReadID(nextID)
@@ -156,8 +157,8 @@ struct PendingReads<Query: Sendable>: Sendable {
     return last.asked
   }
 
-  /// Whether a read may be served without an index of its own: one that need not be fresh, or one for which the last
-  /// index that was waited for is recent enough.
+  /// Whether a read may be served without its own read index: a local read, or a bounded read if the state is known to
+  /// be fresh enough.
   func mayServeAtOnce(_ consistency: ReadConsistency, settings: ReplicaSettings<some ReplicatedState>, at now: Instant)
     -> Bool
   {
@@ -177,7 +178,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// Whether ``endReadyBatch(applied:)`` may have a batch; most turns have none, and ask no more than this.
+  /// A cheap check of whether ``endReadyBatch(applied:)`` may return a batch; most turns have none.
   @inline(__always)
   var mayHaveReady: Bool {
     switch batches.first?.state {
@@ -186,8 +187,8 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// Ends the next batch that can be answered: how many reads it has, each of which is to be taken by ``removeFirst()``, and whether
-  /// they may be served.
+  /// Removes the next batch that is ready, and returns its number of reads and whether they may be served. The caller
+  /// takes each read with ``removeFirst()``.
   mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
     guard let first = batches.first else { return nil }
     let isServed: Bool

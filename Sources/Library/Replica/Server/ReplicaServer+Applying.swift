@@ -1,6 +1,6 @@
 import Raft
 
-/// From the core's effects to the state machine and the clients.
+/// Processes the core's effects: applies entries to the state machine and replies to clients.
 extension ReplicaServer {
   mutating func drainNodeEffects(at now: Instant) {
     if !node.effects.messages.isEmpty { move(&node.effects.messages, into: &effects.messages) }
@@ -31,7 +31,7 @@ extension ReplicaServer {
   private mutating func handle(_ event: Event) {
     switch event {
     case .roleChanged(let role, _) where role != .leader && !node.plays(.answersOverwritten):
-      // Whether what was proposed is committed by the next leader cannot be known here.
+      // This node cannot know whether the next leader commits its pending proposals.
       while let waiting = writes.popFirst() {
         reply(.unknown(leader: node.leader), to: waiting.address, waiting.client, waiting.sequence)
       }
@@ -77,7 +77,8 @@ extension ReplicaServer {
     answerWriters(at: position, .sharded(answer))
   }
 
-  /// Replies to the writes that waited for this index or an earlier one, where a different entry was committed.
+  /// Replies to the writes that wait for this index or an earlier one. If a different entry was committed in a write's
+  /// place, its outcome is unknown.
   mutating func answerWriters(at position: LogPosition, _ outcome: ReplicaReply<State>.Outcome) {
     while let waiting = writes.popFirst(through: position.index) {
       writes.recordCommit(of: waiting, at: clock)

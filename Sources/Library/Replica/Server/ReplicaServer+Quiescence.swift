@@ -28,14 +28,14 @@ extension ReplicaServer {
     node.isAcknowledged(after: round, by: isConnected)
   }
 
-  /// Whether clients wait for the next deadline, which must not be put off then.
+  /// Whether clients are waiting for the next deadline, in which case it must not be delayed.
   package var holdsBackRequests: Bool { mutating get { node.holdsBackRequests } }
   /// The leader, as far as the server knows.
   package var leader: NodeID? { mutating get { node.leader } }
   package var term: Term { mutating get { node.term } }
-  /// The end of its log.
+  /// The last log index.
   package var lastIndex: LogIndex { mutating get { node.lastPosition.index } }
-  /// The fittest other voter, if this server leads.
+  /// The best other voter to transfer leadership to; nil if there is none or this server is not the leader.
   package mutating func successor(among present: (NodeID) -> Bool) -> NodeID? { node.fittestVoter(among: present) }
 
   /// All members but this one.

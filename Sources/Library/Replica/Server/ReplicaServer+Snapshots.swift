@@ -54,7 +54,7 @@ extension ReplicaServer {
     if node.appliedIndex - node.snapshot.last.index >= settings.snapshotEvery || isLogLarge { _ = takeSnapshot() }
   }
 
-  /// Whether the log takes much memory, and more than the last snapshot would.
+  /// Whether the log since the last snapshot exceeds both the byte threshold and that snapshot's size.
   /// Inlined, since a call would copy the whole server in every turn.
   @inline(__always)
   private var isLogLarge: Bool {
@@ -125,8 +125,8 @@ extension ReplicaServer {
     node.compact(snapshotAt: last, keepingFrom: min(usual, needed))
   }
 
-  /// Reports that a state of `effects.frozen` could not be encoded: another one may be, later. If the disk has no room for it, not before
-  /// a tenth as many entries were applied as between two snapshots.
+  /// Reports that a state of `effects.frozen` could not be encoded; a later snapshot may succeed. If the disk is full,
+  /// the next attempt waits for a tenth of the snapshot interval, counted in applied entries.
   package mutating func snapshotGivenUp(forWantOfRoom isFull: Bool = false) {
     isSavingSnapshot = false
     if isFull { nextSnapshot = node.appliedIndex + max(1, settings.snapshotEvery / 10) }
@@ -139,13 +139,13 @@ extension ReplicaServer {
     node.setSnapshotSizes(snapshots.sizes(of: settings.snapshotEvery > 0 ? store : nil))
   }
 
-  /// How many bytes the snapshot up to an entry takes; nil when it is not kept.
+  /// The size in bytes of the snapshot that ends at an index; nil if it is not retained.
   package func snapshotSize(at last: LogIndex) -> Int? { snapshots[last]?.content.count }
 
   /// Takes a snapshot if a lagging replica waits for one, and keeps the node's sizes current.
   @inline(never)
   mutating func attendToTransfers(at now: Instant) {
-    // A transfer that was given up must not keep this server from taking snapshots of its own.
+    // An abandoned transfer must not keep this server from taking its own snapshots.
     if case .snapshot(let partial) = arrival, partial.restored == nil, node.incomingSnapshot == nil {
       effects.discarded.append(partial)
       arrival = .nothing
@@ -212,7 +212,7 @@ extension ReplicaServer {
       arriving = snapshot
       return
     }
-    // The configuration that a joining node gets first comes without a state: at position zero there is none.
+    // A joining node first receives only the configuration: there is no state at position zero.
     let bytes = description.last == .zero ? SnapshotWriter.empty(settings.state.limits) : chunk.bytes
     snapshot.received += bytes.count
     guard snapshot.received <= settings.maximumSnapshotBytes else { return node.snapshotRefused(description, at: now) }
@@ -223,7 +223,7 @@ extension ReplicaServer {
         snapshot.restored = try snapshot.restorer.finish()
         let content = try snapshot.content?.finish() ?? SnapshotBytes()
         effects.snapshots.append(SnapshotSave(description: description, content: content, replacesLog: true))
-        // The disk has them from now on, or the thread that writes to it.
+        // The disk or its writer thread owns the bytes from here on.
         snapshot.content = nil
       }
     } catch let error as StorageError {

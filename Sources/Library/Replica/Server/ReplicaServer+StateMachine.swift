@@ -12,7 +12,7 @@ extension ReplicaServer {
       if let command = try? ReplicaCommand<State.Input>(decoding: bytes) {
         if store.add(command, at: index, to: &batch) { continue }
         applyBatch()
-        // It was left out only because the batch had to end.
+        // Retry in the new batch: the command may have been left out only because the previous batch had to end.
         if store.add(command, at: index, to: &batch) { continue }
       }
       applyBatch()

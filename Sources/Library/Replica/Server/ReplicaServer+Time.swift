@@ -2,22 +2,22 @@ import Raft
 
 /// Timed operations: those that need the wall clock.
 ///
-/// The leader puts its clock into the entries that need it; replicas never look at theirs. While nothing else brings the time,
-/// it appends an entry of its own when something expires.
+/// The leader timestamps the entries that need it; replicas never read their own clocks. If something expires and no
+/// other entry carries a timestamp, the leader appends one that only advances the clock.
 ///
-/// The first timed operation is followed by a snapshot immediately. Release 0.1.0 would start from the log, skip such
-/// operations and continue with another state; it rejects a directory whose snapshot it cannot read.
+/// The first timed operation is immediately followed by a snapshot. Release 0.1.0 would replay the log, skip such
+/// operations and diverge, but it rejects a directory whose snapshot it cannot read.
 extension ReplicaServer {
   /// The delay before an entry that the log rejected is retried.
   private static var passingRetry: TimeSpan { .milliseconds(10) }
 
-  /// Milliseconds since 1970 at a moment.
+  /// Converts an instant to Unix milliseconds.
   private func unixTime(at now: Instant) -> Int64 { (now - Instant.zero + calendar).nanoseconds / 1_000_000 }
 
   /// Appends a timed operation to the leader's log, if the state accepts it.
   mutating func proposeTimed(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
     var command = ReplicaCommand(client: request.client, sequence: request.sequence, operation: request.operation)
-    // Once one was applied, nodes that do not know them are no longer admitted.
+    // After the first timed operation is applied, nodes that do not support them are no longer admitted.
     let obstacle = store.isTimed ? nil : timedOperationObstacle
     if let rejection = State.stamp(&command.operation, unixMilliseconds: unixTime(at: now), obstacle: obstacle) {
       return reply(.done(rejection), to: address, request.client, request.sequence)
@@ -44,7 +44,7 @@ extension ReplicaServer {
     }
   }
 
-  /// Whether the entry that was appended last is still to be applied.
+  /// Whether the last clock-advancing entry has yet to be applied.
   private var isPassingTime: Bool {
     passing.map { $0.term == node.term && $0.index > node.appliedIndex } ?? false
   }

@@ -13,13 +13,12 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// The effects for the host to execute.
   package var effects = ReplicaEffects<State>()
   package let settings: ReplicaSettings<State>
-  /// When ``advance(to:)`` is to be called next, as of the end of the last turn. Stored, since hosts look at it all the
-  /// time.
+  /// When ``advance(to:)`` is to be called next, as of the end of the last turn. Cached, since hosts read it often.
   package private(set) var nextDeadline: Instant
   /// The time since 1970 at ``Instant/zero`` by this machine's wall clock; the host updates it periodically.
   package var calendar = TimeSpan.zero
-  /// Why timed operations may not enter the log: a node that receives the log may not know them. The host sets it; it
-  /// counts until the first one is applied.
+  /// Why timed operations may not enter the log: a node that receives the log may not support them. Set by the host,
+  /// and ignored once the first one is applied.
   package var timedOperationObstacle: String?
 
   private let mayFail: Bool
@@ -35,11 +34,11 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   var snapshots: RetainedSnapshots
   /// When the node is next told the sizes of the state and of the latest snapshot.
   var nextSizeReport = Instant(nanoseconds: .min)
-  /// The bytes of the commands that were applied since a snapshot was taken last.
+  /// The bytes of commands applied since the last snapshot.
   var bytesSinceSnapshot = 0
   /// No snapshot is taken before this entry was applied.
   var nextSnapshot = LogIndex.zero
-  /// Whether a snapshot of the server's own is on its way to the disk.
+  /// Whether a locally taken snapshot is being written to disk.
   var isSavingSnapshot = false
   var arrival = SnapshotArrival<State>.nothing
   /// Why a snapshot's file could not be read or written, which stops the server permanently; nil while it can. A
@@ -49,12 +48,12 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   var passing: LogPosition?
   /// No such entry is retried before this time, since the log rejected the last one.
   var passingPause = Instant.zero
-  /// Whether a snapshot says that the state is timed.
+  /// Whether a snapshot records that the state has applied a timed operation.
   var isSealed = false
 
   /// Starts a server from what its disk holds; `incarnation` must differ between starts.
   ///
-  /// Throws ``ServerStartError`` when the disk's contents cannot be relied on.
+  /// Throws ``ServerStartError`` if the disk's contents cannot be trusted.
   package init(
     id: NodeID, state: DurableState, snapshot: SnapshotBytes?, raft: Settings, settings: ReplicaSettings<State>,
     random: RandomSource, incarnation: UInt64, now: Instant
@@ -102,13 +101,13 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// Checks the node's own invariants in place.
   package mutating func check(with invariants: inout Invariants) -> String? { node.check(with: &invariants) }
 
-  /// Lets a closure look at the node in place; a node that is passed from module to module is copied, which costs more
-  /// than most checks.
+  /// Gives a closure in-place access to the node. Passing a node between modules copies it, which costs more than most
+  /// checks.
   package mutating func withNode<Result>(_ look: (UnsafePointer<RaftNode>) -> Result) -> Result {
     withUnsafePointer(to: &node) { look($0) }
   }
 
-  /// Whether entries wait for the disk or, on a leader, for their commit, or reads for their index.
+  /// Whether entries are waiting for the disk or, on a leader, for their commit, or reads are waiting for a read index.
   var isBlockedOnIO: Bool {
     // Mutating, since the server would be copied otherwise.
     mutating get {
@@ -136,14 +135,14 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     node.writesCompleted(through: sequence, at: now)
   }
 
-  /// Reports that a write or a snapshot could not be made durable: the server stops permanently and says nothing more.
+  /// Reports that a write or a snapshot could not be made durable: the server stops permanently and sends nothing more.
   package mutating func writeFailed(at now: Instant) { node.writeFailed(at: now) }
 
   /// Reports whether the disk is down to its reserve. While it is, the server rejects writes, and leads only if no
   /// other voter can.
   package mutating func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
     node.setStorageNearlyFull(isNearlyFull, at: now)
-    // Without writes none would become due, though the log behind it may be what fills the disk.
+    // Without writes no snapshot would become due, yet the uncompacted log may be what fills the disk.
     if isNearlyFull, settings.snapshotEvery > 0 { _ = takeSnapshot() }
   }
 
@@ -158,7 +157,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     }
   }
 
-  /// Ends a turn: batches leave, what is committed is applied, and what can be answered is.
+  /// Ends a turn: sends batches, applies committed entries, and replies to the requests that are ready.
   package mutating func endTurn(at now: Instant) {
     guard node.fault == nil else { return fallSilent() }
     clock = now
@@ -183,7 +182,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if now >= nextSizeReport || node.isTransferringState { attendToTransfers(at: now) }
     if store.isTimed, !isSealed { isSealed = takeSnapshot() }
     if (mayFail && storeFailure != nil) || snapshotFailure != nil {
-      // Before any effect leaves that depends on a state that could not be read or written.
+      // Stop before emitting any effect that depends on a state that could not be read or written.
       node.stateMachineFailed(at: now)
       return fallSilent()
     }
@@ -200,7 +199,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     return arriving.restored?.failure
   }
 
-  /// What stopped the server's state machine permanently; nil for nothing.
+  /// Why the server's state machine stopped permanently; nil if it has not.
   package var failureReason: String? { storeFailure.map { "\($0)" } ?? snapshotFailure }
 
   /// Discards the pending effects of a server whose node has stopped, except the report of the fault.
@@ -252,7 +251,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     guard node.role == .leader else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    // What is applied is committed: a retry of it needs no second entry.
+    // A retry of an applied command needs no second entry: the first is committed.
     if !node.plays(.duplicateExecuted), let outcome = store.recall(request.client, request.sequence),
       let result = outcome.result
     {
@@ -274,7 +273,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if hasReadLeases { declareFootprint(of: request.operation, ifProposedAfter: last) }
   }
 
-  /// Appends a command to the leader's log, and answers when it is applied or when it cannot be appended.
+  /// Appends a command to the leader's log, and replies when it is applied or if it cannot be appended.
   @inline(__always)
   package mutating func propose(
     _ command: @autoclosure () -> [UInt8], for client: ClientID, _ sequence: SequenceNumber,
@@ -311,7 +310,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   // MARK: Administration
 
-  /// Appends a change of the configuration to the leader's log.
+  /// Appends a configuration change to the leader's log.
   package mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
     try node.propose(change)
   }
@@ -319,7 +318,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// Asks the node to campaign now, unless it knows a leader.
   package mutating func campaign(at now: Instant) { node.campaign(at: now) }
 
-  /// Tells the server that its machine is about to be shut down: it leads only while no voter that stays can take over.
+  /// Tells the server that its machine is about to be shut down: it leads only while no voter that is staying can take
+  /// over.
   package mutating func prepareToLeave(at now: Instant) { node.prepareToLeave(at: now) }
 
   /// Transfers leadership to another voter.

@@ -3,7 +3,7 @@ import RaftStorage
 
 /// The snapshots that a replica can send: the latest, and older ones that are still being transferred.
 struct RetainedSnapshots: Sendable {
-  /// How often a node is told the sizes. It needs only an estimate.
+  /// How often the snapshot sizes are reported to the node, which needs only an estimate.
   static var sizeReportInterval: TimeSpan { .milliseconds(100) }
 
   private let model: SnapshotModel?

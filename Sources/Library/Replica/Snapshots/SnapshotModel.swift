@@ -26,9 +26,9 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   package var skippedStateBytes = 0
   /// The last index that was committed before the last skip. A snapshot up to there also stands for skipped entries.
   package var skipIndex = LogIndex.zero
-  /// The bytes of log that followed on the last real snapshot at `skipIndex`: a new node fetches them, too.
+  /// The bytes of log after the last real snapshot, as of `skipIndex`; a new node fetches them too.
   package var skippedTailBytes = 0
-  /// For nodes that were away during skips and would catch up from the log: the bytes of log up to `skipIndex`.
+  /// For nodes that were absent during skips and would catch up from the log: the bytes of log up to `skipIndex`.
   package var missedLogBytes: [NodeID: Int] = [:]
 
   /// The states that a server or a disk still has.
@@ -36,7 +36,6 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   /// A buffer for each size of chunk. Sizes are rounded down to four significant bits, so that there are few.
   private var fillers: [Int: [UInt8]] = [:]
 
-  /// A model without snapshots.
   package init() {}
 
   /// The content of a snapshot of a state at an index.

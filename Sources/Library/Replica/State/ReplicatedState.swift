@@ -11,7 +11,7 @@ package protocol ReplicatedState: Sendable {
   associatedtype Output: StateOutput
   associatedtype Setup: StateSetup
   associatedtype Restorer: SectionRestorer where Restorer.State == Self
-  /// Tells clients which group has what, in a sharded state.
+  /// In a sharded state, tells clients which group owns which data.
   associatedtype Router: Hashable & Sendable = Never
   /// The reply to a request that moves shards.
   associatedtype ShardReply: Hashable & Sendable = Never
@@ -34,11 +34,11 @@ package protocol ReplicatedState: Sendable {
 
   // MARK: Snapshots
 
-  /// What a snapshot has in addition to the sessions. May be slow: it is called by the thread that encodes.
+  /// The snapshot's contents other than the sessions. May be slow: it is called on the encoding thread.
   var snapshotLayout: SnapshotLayout { get }
   /// The size of a snapshot, for simulations that do not encode it.
   var estimatedSnapshotBytes: Int { get }
-  /// As much of that as is known without encoding anything.
+  /// The part of that size that is known without encoding anything.
   var knownSnapshotBytes: Int { get }
 
   // MARK: Batches
@@ -62,7 +62,7 @@ package protocol ReplicatedState: Sendable {
   var isSharded: Bool { get }
   func place(of operation: Input) -> ShardLocation<Router>
   func place(of query: Input.Read) -> ShardLocation<Router>
-  /// Applies an entry that is no client command; nil if it does not move shards either.
+  /// Applies an entry that is not a client command; nil if it does not move shards either.
   mutating func applyShardEntry(_ bytes: [UInt8], at index: LogIndex) -> (reply: ShardReply, operations: Int)?
 
   // MARK: Timed operations
@@ -110,7 +110,7 @@ package protocol StateInput: Hashable, Sendable {
   static func additionalLookups(of query: Read) -> Int
   /// The command for a ``StateMachine``, if that is what the operation is.
   var batchedCommand: [UInt8]? { get }
-  /// Whether the operation needs the leader's wall clock. Nodes of release 0.1.0 know no such operations.
+  /// Whether the operation needs the leader's wall clock. Release 0.1.0 does not support such operations.
   var isTimed: Bool { get }
 
   var tag: UInt8 { get }
@@ -137,13 +137,13 @@ package protocol StateSetup: Hashable, Sendable {
   var inMemory: Self { get }
 }
 
-/// Where a sharded state has the data of an operation.
+/// The location of an operation's data in a sharded state.
 package enum ShardLocation<Router: Hashable & Sendable>: Hashable, Sendable {
   /// In this group.
   case here
   /// In another group, by this routing.
   case moved(Router)
-  /// In this group, once it has arrived from the group that had it.
+  /// In this group, once its migration from the previous owner completes.
   case awaited
 }
 

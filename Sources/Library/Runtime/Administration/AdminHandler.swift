@@ -6,12 +6,12 @@ import RaftStorage
 import RaftSystem
 import RaftWire
 
-/// Executes the control commands of administrators and peers, and sends those of the program that the node runs in.
+/// Executes control commands from administrators and peers, and sends those of the embedding application.
 final class AdminHandler: @unchecked Sendable {
   unowned let host: NodeHost
   /// Called when an administrator asks the node to stop.
   var onStopAsked: () -> Void = {}
-  /// The program's commands that other nodes are executing, by number.
+  /// The application's commands that other nodes are executing, by request ID.
   private var pendingCommands: [UInt64: (AdminResponse?) -> Void] = [:]
   private var commandNumber: UInt64 = 0
 
@@ -48,7 +48,7 @@ final class AdminHandler: @unchecked Sendable {
     return .done
   }
 
-  /// Executes a command here, or has another node do it.
+  /// Executes a command locally, or sends it to another node.
   func execute(_ order: AdminOperation, in group: GroupID, on node: NodeID, _ done: @escaping (AdminResponse?) -> Void)
   {
     guard !host.hasEnded else { return done(nil) }
@@ -64,7 +64,7 @@ final class AdminHandler: @unchecked Sendable {
     host.loop.scheduleTask(in: .seconds(2)) { self.pendingCommands.removeValue(forKey: number)?(nil) }
   }
 
-  /// Tells the connected nodes that have a log, and are not in the leader's configuration, that they are not.
+  /// Sends a removal notice to every connected node with a member role that is not in the leader's configuration.
   func notifyNodes(outside configuration: Configuration, asOf index: LogIndex) {
     let members = configuration.members
     for link in host.peers.links where link.isUp && link.introduction?.role.isMember == true {
@@ -93,7 +93,7 @@ final class AdminHandler: @unchecked Sendable {
 }
 
 extension RunningNode {
-  /// Has this node or another one execute a command; nil when that one does not reply.
+  /// Executes a command on this node or another; nil if that node does not reply.
   package func carryOut(_ order: AdminOperation, in group: GroupID = .first, at node: NodeID) async -> AdminResponse? {
     await withCheckedContinuation { continuation in
       let isAccepted = onLoop {

@@ -82,7 +82,7 @@ struct Forwarding<State: ReplicatedState> {
     return remove(number)
   }
 
-  /// Ends the requests that `isLost` picks.
+  /// Removes and returns the requests that match `isLost`.
   mutating func giveUp(_ isLost: (NodeID, Instant) -> Bool) -> [Request] {
     var lost: [Request] = []
     for place in requests.indices {

@@ -10,8 +10,8 @@ import RaftWire
 
 /// Runs one replica on one event loop: sockets and the disk are its inputs and outputs, turns are its steps.
 ///
-/// The host has the node's identity and life cycle; each of its components owns the state of one job. All of them are confined to
-/// the loop, and other threads report by a task on it.
+/// The host owns the node's identity and life cycle; each component owns the state for one responsibility. All are
+/// confined to the loop, and other threads report to them by scheduling a task on it.
 package final class NodeHost: @unchecked Sendable {
   /// How long before its announced termination an observer stops serving.
   static let drainTime = TimeSpan.seconds(5)
@@ -38,9 +38,9 @@ package final class NodeHost: @unchecked Sendable {
   package private(set) var hasEnded = false
   /// Whether the machine has received an interruption notice.
   private var hasNotice = false
-  /// Whether the node has started to hand its work over because of a notice.
+  /// Whether the node has started its handoff because of a notice.
   private(set) var isLeaving = false
-  /// Called when the server or its disk has failed permanently; the first call counts.
+  /// Called when the server or its disk has failed permanently; only the first call has an effect.
   var onFailure: (String) -> Void = { _ in }
   private var removal: RemovalState
   private var troubles = LogRateLimit()
@@ -67,8 +67,8 @@ package final class NodeHost: @unchecked Sendable {
     peers.placesChanged()
   }
 
-  /// Runs the periodic work, now and until the loop ends. It dials first: a node that is to be asked for its vote should already
-  /// be connected.
+  /// Runs periodic maintenance, now and until the loop ends. It dials first, so that peers are connected before their
+  /// votes are requested.
   func startMaintenance() {
     let now = MonotonicClock.now
     storage.logConditionChange()
@@ -114,7 +114,7 @@ package final class NodeHost: @unchecked Sendable {
   /// Logs something that an operator may want to know.
   package func logNotice(_ text: String) { log.notice("\(text)") }
 
-  /// Logs a problem with a connection, at a limited rate.
+  /// Logs a connection problem, rate-limited.
   func logTrouble(_ text: @autoclosure () -> String) {
     if let text = troubles.admit(text(), at: MonotonicClock.now) { logNotice(text) }
   }
@@ -168,7 +168,8 @@ package final class NodeHost: @unchecked Sendable {
     if let timeLeft = notice.timeLeft(at: date) { observer?.interruptionAnnounced(timeLeft: timeLeft, at: now) }
     guard introduction.role == .observer else { return startLeaving(at: now) }
     if observer?.isExperiment == true {
-      // The engine has just been told of the provider's notice, and sends its own when the observer is to stop serving.
+      // The policy engine has just been told of the provider's notice, and sends its own when the observer is to stop
+      // serving.
       if case .metadata = notice { return }
     } else if let timeLeft = notice.announcedTimeLeft(at: date), timeLeft > Self.drainTime {
       loop.scheduleTask(in: .nanoseconds((timeLeft - Self.drainTime).nanoseconds)) {
@@ -179,8 +180,8 @@ package final class NodeHost: @unchecked Sendable {
     startLeaving(at: now)
   }
 
-  /// A secretary hands its work over (rule R7), an observer accepts no more requests, so that its clients go elsewhere, and a
-  /// member leads only while no voter that stays can.
+  /// Starts the handoff. A secretary hands its work over (rule R7), an observer stops accepting requests so that its
+  /// clients go elsewhere, and a member leads only while no voter that is staying can.
   private func startLeaving(at now: Instant) {
     guard !isLeaving, !hasEnded else { return }
     isLeaving = true
@@ -204,7 +205,7 @@ package final class NodeHost: @unchecked Sendable {
 
   private func waitForSuccessor(until limit: Instant, _ done: EventLoopPromise<Void>) {
     guard isHandoffPending, MonotonicClock.now < limit else {
-      // Lets the messages of this turn leave, and a relay forward what is on its way.
+      // Allows time to send this turn's messages, and for a relay to forward those in flight.
       let linger = configuration.group.relay.followers ? configuration.group.relay.timeout : .milliseconds(20)
       loop.scheduleTask(in: .nanoseconds(linger.nanoseconds)) { done.succeed() }
       return

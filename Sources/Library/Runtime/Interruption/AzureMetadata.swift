@@ -24,7 +24,7 @@ struct AzureMetadata: Sendable {
     return MetadataRequest(path: Self.events, fields: Self.fields, timeout: .seconds(isAwake ? 10 : 150))
   }
 
-  /// Lets the event begin; nil when there is none, or it has begun.
+  /// The request that lets the event start early; nil if there is no event or it has started.
   var acknowledgement: MetadataRequest? {
     guard let event, event.status == "Scheduled",
       let body = try? JSONEncoder().encode(["StartRequests": [["EventId": event.id]]])

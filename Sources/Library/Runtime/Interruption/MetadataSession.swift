@@ -10,13 +10,13 @@ struct MetadataSession: Sendable {
   struct Step: Hashable, Sendable {
     /// The time until the next request; nil when polling is over.
     var pause: TimeSpan?
-    /// The notice, once.
+    /// The interruption notice; reported only once.
     var notice: InterruptionNoticeSource?
     /// A message to log.
     var remark: String?
   }
 
-  /// Half of the shortest notice that a cloud gives.
+  /// Half of the shortest notice period of any cloud.
   static let longestPause = TimeSpan.seconds(15)
 
   private enum Service {

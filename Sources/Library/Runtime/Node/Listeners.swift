@@ -11,7 +11,6 @@ extension NodeConfiguration {
 
 /// The sockets that a node listens on.
 struct Listeners: Sendable {
-  /// All of them.
   var all: [any Channel] = []
   /// Where other nodes connect.
   var nodes: NetworkAddress
@@ -29,7 +28,7 @@ struct Listeners: Sendable {
     return transport.listen(at: configuration.listen).flatMap { openSockets(for: host, nodes: nil, group) }
   }
 
-  /// The same, when a custom transport, if any, already listens for peers.
+  /// Opens the sockets, after the custom transport, if any, has started listening for peers.
   private static func openSockets(
     for host: NodeHost, nodes: NetworkAddress?, _ group: any EventLoop
   ) -> EventLoopFuture<Listeners> {

@@ -9,14 +9,14 @@ import RaftSystem
 import RaftTransport
 import RaftWire
 
-/// What a node starts from: its configuration, and for members what the disk holds.
+/// A node's startup inputs: its configuration and, for a member, the recovered disk contents.
 package final class NodeStartup: @unchecked Sendable {
   let configuration: NodeConfiguration
   let introduction: NodeIntroduction
   let random: RandomSource
   /// The start number. Its lower 24 bits, from which request IDs are made, differ from those of the previous start.
   let start: UInt64
-  /// Which process of a member this is; nil for the fleet.
+  /// Identifies this run of a member's process; nil for fleet nodes.
   let run: MemberRun?
   /// The start counts in a member's directory; nil for the fleet, and with custom storage.
   private(set) var startCounter: StartCounter?

@@ -17,7 +17,7 @@ package final class RunningNode: Sendable {
   private let group: MultiThreadedEventLoopGroup
   package let host: NodeHost
   private let servers: [any Channel]
-  /// The threads that write logs: of the first group, and of the others.
+  /// The log writer threads: one for the first group, and one for all other groups.
   private let disks: [StorageWriter]
   private let poller: MetadataPoller?
   private let end: EventLoopPromise<NodeEnd>
@@ -35,9 +35,9 @@ package final class RunningNode: Sendable {
   package enum NodeEnd: Sendable, Hashable {
     /// It was stopped on request.
     case asked
-    /// It stopped rather than risk what was committed, or its disk failed.
+    /// It stopped to protect committed data, or its disk failed.
     case failed(String)
-    /// Its storage is unsafe to use, and is marked so that no later start does.
+    /// Its storage is unsafe to use, and is marked so that later starts reject it.
     case rejected(String)
 
     /// Why it stopped by itself; nil if it was stopped on request.
@@ -99,8 +99,7 @@ package final class RunningNode: Sendable {
     host.loop.execute { self.host.leave(.signal, at: MonotonicClock.now) }
   }
 
-  /// Stops gracefully: transfers leadership, lets what is in flight complete, closes connections and the log. Once it was
-  /// called, further calls do nothing.
+  /// Stops gracefully: transfers leadership, drains in-flight work, and closes the connections and the log. Idempotent.
   package func stop() async {
     guard
       isStopping.withLock({ before in
@@ -182,7 +181,7 @@ package final class RunningNode: Sendable {
     }.flatMapError { error in close(host, disks, end, error) }
   }
 
-  /// A node that cannot start leaves nothing behind: the logs' locks are released, and nothing waits for it to end.
+  /// Cleans up after a failed start: releases the logs' locks, and leaves nothing waiting for the node to end.
   private static func close(
     _ host: NodeHost, _ disks: [StorageWriter], _ end: EventLoopPromise<NodeEnd>, _ error: any Error
   ) -> EventLoopFuture<RunningNode> {
@@ -205,7 +204,7 @@ package enum NodeStartError: Error, Sendable, CustomStringConvertible {
   case configuration(String)
   /// The directory has no log, and this is not the member's first start.
   case noLog(String)
-  /// The files of mutual TLS cannot be used.
+  /// The mutual TLS files cannot be used.
   case security(TLSFilesError)
   /// The disk cannot be used.
   case storage(StorageError)

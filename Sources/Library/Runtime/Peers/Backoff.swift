@@ -17,7 +17,7 @@ package struct Backoff {
   /// Whether the last attempt failed.
   var hasFailed: Bool { span > Backoff.shortest }
 
-  /// Whether it is time to try.
+  /// Whether the pause has elapsed.
   package func isOver(at now: Instant) -> Bool { now >= until }
 
   package mutating func fail(at now: Instant, _ random: inout RandomSource) {

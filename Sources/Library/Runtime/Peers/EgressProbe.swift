@@ -6,7 +6,7 @@ import Raft
 /// The kernel charges a socket for its packets until they have left the queueing discipline and the driver. Unlike unsent bytes,
 /// that does not include data that waits for a slow peer or a congestion window.
 package struct EgressProbe {
-  /// The most sockets that are asked in one turn. With more than that backlogged, any of them shows it.
+  /// The maximum number of sockets queried in one turn. If more are backlogged, any one of them reveals it.
   private static let mostWatched = 32
   /// `SO_MEMINFO`, which Swift does not import.
   private static let memoryOption: SocketOptionName = 55
@@ -44,13 +44,13 @@ package struct EgressProbe {
     if watched.count < Self.mostWatched, !watched.contains(where: { $0 === channel }) { watched.append(channel) }
   }
 
-  /// False for a channel that is closed or is no socket.
+  /// False for a channel that is closed or is not a socket.
   private static func hasQueuedPackets(_ channel: any Channel) -> Bool {
     guard let socket = channel as? any SocketOptionProvider else { return false }
     var isQueued = false
     let memory: EventLoopFuture<SocketMemory> = socket.unsafeGetSocketOption(
       level: SocketOptionLevel(NIOBSDSocket.OptionLevel.socket.rawValue), name: memoryOption)
-    // On the channel's own loop the result is there already.
+    // On the channel's own loop, the future is already complete.
     memory.assumeIsolated().whenSuccess { isQueued = $0.queuedForInterface >= leastPacketBytes }
     return isQueued
   }

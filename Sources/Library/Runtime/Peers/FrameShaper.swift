@@ -6,7 +6,7 @@ import RaftWire
 package protocol FrameShaper: AnyObject {
   /// Accepts a frame for a peer, to be passed to ``PeerNetwork/enqueue(_:for:)`` when it is due.
   func shape(_ frame: ShapedFrame, to link: PeerLink)
-  /// May hold back the reply, `bytes` long, that was just written for a client.
+  /// May delay the reply of length `bytes` that was just written for a client.
   func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant)
   /// How long a new reply would wait behind others; nil when none waits.
   var replyDelay: TimeSpan? { get }
@@ -25,7 +25,7 @@ package protocol FrameShaper: AnyObject {
 /// A frame on its way over an emulated link.
 package struct ShapedFrame {
   package var bytes: ByteBuffer
-  /// Whether it goes before others that wait for the connection.
+  /// Whether it overtakes other frames that are queued for the connection.
   package var isUrgent = false
 }
 

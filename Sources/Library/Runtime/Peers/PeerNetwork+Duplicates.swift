@@ -20,7 +20,7 @@ import RaftWire
 /// process marks its directory as rejected and stops. If each of the two reaches some node first, both stop, which
 /// loses a member but no data.
 extension PeerNetwork {
-  /// The process that shows that a caller's directory is an old copy; nil when none does.
+  /// The known run that proves that a connecting peer's directory is an old copy; nil if there is none.
   func newerRun(than run: MemberRun?, of node: NodeID) -> MemberRun? {
     guard let run, let known = table[node]?.run, known != run, run.start <= known.start else { return nil }
     return known
@@ -34,7 +34,7 @@ extension PeerNetwork {
 
   /// Pings the connected process while the new one waits.
   func ask(_ link: PeerLink, about rival: FrameConnection, _ hello: Hello) {
-    // Only the last caller is waited for: the one before it has most likely given up.
+    // Keep only the latest waiting connection: the previous one has most likely timed out.
     let earlier = link.rival?.connection
     link.rival = PeerLink.Rival(connection: rival, hello: hello, asked: MonotonicClock.now)
     earlier?.close()
@@ -51,7 +51,7 @@ extension PeerNetwork {
     link.rival = nil
     let known = link.connection?.run
     logDuplicate("\(link.node) runs twice, on copies of one data directory", rival.hello.run, known)
-    // Earlier versions know no more specific rejection.
+    // Earlier versions do not understand the more specific rejection.
     rival.connection.refuse(
       rival.hello.run == nil
         ? .staleIncarnation(known: link.introduction?.incarnation ?? 0)
@@ -64,7 +64,7 @@ extension PeerNetwork {
     // Both ends may have opened a connection: the process is pinged over the remaining one.
     guard link.connection == nil else { return askAgain(link) }
     link.rival = nil
-    // Not while the closed connection is being cleaned up.
+    // Deferred until the closed connection has been cleaned up.
     host.loop.execute { if case .rival = rival.connection.stage { rival.connection.answer(rival.hello) } }
   }
 
@@ -79,7 +79,8 @@ extension PeerNetwork {
       """, metadata: ["caller_start": "\(start(caller))", "known_start": "\(start(known))"])
   }
 
-  /// Whether a peer's refusal shows that this member runs on a copy of its directory, or on a new one under its old node ID.
+  /// Whether a peer's rejection shows that this member runs on a copy of its directory, or on a new one under its old
+  /// node ID.
   func isRejected(by refusal: HandshakeRejection) -> Bool {
     switch refusal {
     case .copyRuns, .oldCopy: true
@@ -88,7 +89,7 @@ extension PeerNetwork {
     }
   }
 
-  /// Stops permanently after such a refusal, and sends nothing more.
+  /// Stops permanently after such a rejection, and sends nothing more.
   func standDown(_ refusal: HandshakeRejection, says peer: NodeID) {
     guard !host.hasEnded else { return }
     host.isStopping = true

@@ -42,7 +42,8 @@ extension PeerNetwork {
     return .accepted(welcome)
   }
 
-  /// Whether a caller is an earlier incarnation of a stateless node that is connected, or a member on other storage.
+  /// Whether a connecting peer is an earlier incarnation of a connected stateless node, or a member on different
+  /// storage.
   private func isOver(_ caller: NodeIntroduction, _ known: NodeIntroduction) -> Bool {
     if caller.role.isMember { return isAnotherStorage(caller) }
     return table[caller.node]?.isUp == true && caller.incarnation < known.incarnation

@@ -19,7 +19,7 @@ extension PeerNetwork {
     shaper?.placesChanged(places)
   }
 
-  /// Another observer has connected or gone, which changes an observer's sources.
+  /// Updates an observer's feed sources after another observer has connected or disconnected.
   func observersChanged() {
     if introduction.role == .observer, host.replica != nil, !host.hasEnded { placesChanged() }
   }
@@ -36,7 +36,8 @@ extension PeerNetwork {
     }
   }
 
-  /// Links to observers that are long gone stay in the table, and each would cost a timeout.
+  /// Whether an observer is a usable feed source. Links to departed observers stay in the table, and each would cost a
+  /// timeout.
   private func mayFeed(observer node: NodeID) -> Bool {
     guard let link = table[node] else { return false }
     guard let version = link.version else { return !link.pause.hasFailed }

@@ -21,7 +21,7 @@ package final class PeerNetwork: @unchecked Sendable {
 
   unowned let host: NodeHost
   let introduction: NodeIntroduction
-  /// Which process of a member this is; nil for the fleet.
+  /// Identifies this run of a member's process; nil for fleet nodes.
   let run: MemberRun?
   let security: TransportSecurity?
   let allocator = ByteBufferAllocator()
@@ -29,16 +29,16 @@ package final class PeerNetwork: @unchecked Sendable {
   private(set) var transport: CustomTransport?
   /// Emulates the network in a testbed; nil: frames leave immediately.
   package internal(set) var shaper: (any FrameShaper)?
-  /// Where the node listens for others.
+  /// The listen address for peers.
   var listenAddress: NetworkAddress
   var table = PeerTable()
   /// All connections of the node port.
   var connections: [ObjectIdentifier: FrameConnection] = [:]
-  /// The most connections at a time, those of clients included.
+  /// The maximum number of concurrent connections, including those of clients.
   var connectionLimit = DescriptorLimit.connections
   /// Encodes entries that go to several nodes once.
   var batches = BatchEncoder()
-  /// Is told of all that the node sends, to peers and to clients.
+  /// Tracks everything that the node sends, to peers and to clients.
   package var egress = EgressProbe()
   private var random: RandomSource
 
@@ -64,7 +64,7 @@ package final class PeerNetwork: @unchecked Sendable {
   /// Whether connections use TLS.
   package var usesTLS: Bool { security != nil }
 
-  /// An address as the program knows it.
+  /// An address in the form that the application uses.
   func name(of address: NetworkAddress) -> String { transport == nil ? "\(address)" : address.host }
 
   // MARK: Sending
@@ -140,13 +140,13 @@ package final class PeerNetwork: @unchecked Sendable {
   private func write(_ portion: SendQueue.Portion, to channel: any Channel, of link: PeerLink) {
     channel.write(portion.bytes, promise: nil)
     egress.recordWrite(of: portion.bytes.readableBytes, to: channel)
-    // What went over an emulated link was counted when it was sent.
+    // Frames on an emulated link were already counted when they were sent.
     guard shaper == nil else { return }
     link.counters.framesOut += UInt64(portion.frames)
     link.counters.bytesOut += UInt64(portion.bytes.readableBytes)
   }
 
-  /// Whether a frame can be sent now; begins to open a connection where there is none.
+  /// Whether a frame can be sent now; starts dialling if there is no connection.
   package func isReady(_ link: PeerLink, isUrgent: Bool = false) -> Bool {
     if link.connection?.channel != nil, link.sendQueue.hasSpareCapacity(isUrgent: isUrgent) { return true }
     link.counters.dropped += 1
@@ -194,11 +194,11 @@ package final class PeerNetwork: @unchecked Sendable {
     connection.holdLittle()
     host.replica.connectionOpened(to: link.node)
     if link.introduction?.role == .observer { observersChanged() }
-    // The peer may not know this node's addresses of others yet.
+    // Share the known node addresses, which the peer may not have yet.
     writeDirectly(to: link) { $0.writeFrame(.adminRequest(AdminRequest(id: 0, order: .introduce(knownAddresses)))) }
   }
 
-  /// The link to a node that called.
+  /// The link for the peer of an incoming connection.
   func link(to caller: NodeIntroduction) -> PeerLink? {
     guard let link = table.link(to: caller.node, allocator: allocator) else { return nil }
     let before = link.introduction
@@ -232,7 +232,7 @@ package final class PeerNetwork: @unchecked Sendable {
     }
   }
 
-  /// Dials what is down, pings what is quiet, and closes what is dead.
+  /// Dials disconnected links, pings idle connections, and closes dead ones.
   func maintain(at now: Instant) {
     for link in links {
       guard let connection = link.connection else {

@@ -9,7 +9,7 @@ import RaftWire
 /// The connection gets one portion at a time, so an urgent frame waits only for the channel's and the kernel's buffers.
 /// A frame is never split: one that is larger than a portion is sent whole.
 struct SendQueue {
-  /// Frames that are handed over together.
+  /// Frames that are written to the connection together.
   struct Portion {
     var bytes: ByteBuffer
     var frames = 0
@@ -29,7 +29,7 @@ struct SendQueue {
   /// memory, and the core retransmits what a follower misses. A full in-flight window (`Settings.maximumInflightBytes`)
   /// fits.
   static let choke = (low: 16 << 20, high: 32 << 20)
-  /// How many bytes of urgent frames may wait.
+  /// The maximum queued bytes of urgent frames.
   static let mostUrgent = 1 << 20
 
   private let allocator: ByteBufferAllocator
@@ -37,7 +37,7 @@ struct SendQueue {
   /// The portion that is being filled, behind those that are full.
   private var last: Portion
   private var full = Deque<Portion>()
-  /// How many bytes wait that are not urgent.
+  /// The queued bytes of non-urgent frames.
   private(set) var waiting = 0
   private var isChoked = false
 
@@ -49,7 +49,7 @@ struct SendQueue {
 
   var isEmpty: Bool { urgent.frames == 0 && waiting == 0 }
 
-  /// Whether there is room for one more frame.
+  /// Whether the queue accepts another frame.
   mutating func hasSpareCapacity(isUrgent: Bool) -> Bool {
     if isUrgent { return urgent.bytes.readableBytes < SendQueue.mostUrgent }
     if waiting >= SendQueue.choke.high { isChoked = true }
@@ -57,7 +57,7 @@ struct SendQueue {
     return !isChoked
   }
 
-  // MARK: Filling
+  // MARK: Enqueueing
 
   /// Adds a message whose size was computed before.
   @inline(__always)
@@ -102,14 +102,14 @@ struct SendQueue {
     last = Portion(bytes: allocator.buffer(capacity: SendQueue.portion))
   }
 
-  // MARK: Emptying
+  // MARK: Dequeueing
 
-  /// Takes out all urgent frames; nil when there are none.
+  /// Dequeues all urgent frames; nil if there are none.
   mutating func takeUrgent() -> Portion? {
     urgent.frames > 0 ? urgent.drain(allocator) : nil
   }
 
-  /// Takes out the next portion of the others; nil when there are none.
+  /// Dequeues the next portion of non-urgent frames; nil if there are none.
   mutating func takeNext() -> Portion? {
     guard waiting > 0 else { return nil }
     let next = full.isEmpty ? last.drain(allocator) : full.removeFirst()

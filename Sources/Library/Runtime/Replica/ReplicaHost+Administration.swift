@@ -26,7 +26,7 @@ extension ReplicaHost {
       if !isStopping {
         server.pointee.prepareToLeave(at: now)
       } else if let best = server.pointee.successor(among: { host.peers[$0]?.isUp == true }) {
-        // Even to a voter that is leaving too: this node is about to stop.
+        // The target may itself be leaving, which is acceptable since this node is about to stop.
         do { try server.pointee.transferLeadership(to: best, at: now) } catch {
           host.logNotice("cannot transfer leadership: \(error)")
         }

@@ -15,7 +15,7 @@ extension ReplicaHost {
     switch (try connection.decoder.frame(frame, of: State.self), connection.stage) {
     case (.clientRequest(let request), .client(let slot)):
       let address = host.clients.addresses.address(of: slot)
-      // The replies of one turn are bounded too: a single read may bring hundreds of requests for large values.
+      // Also bound one turn's replies: a single socket read may contain hundreds of requests for large values.
       if connection.outgoing.readableBytes < PeerNetwork.choke.high {
         admit(request, for: address, at: now)
       } else {
@@ -109,7 +109,8 @@ extension ReplicaHost {
     let (request, group, client) = (passed.request, passed.group, passed.client)
     guard case .redirect(let leader?) = answer.outcome, leader != node, passed.passes < Forwarding<State>.mostPasses
     else {
-      // As this node's own reply: a client that learns the leader from replies must not take this node for it.
+      // Reply with this node's own role, so that a client that learns the leader from replies does not mistake this
+      // node for it.
       return reply(answer.outcome, request.client, request.sequence, to: client)
     }
     // This node may have been elected meanwhile.
@@ -119,7 +120,7 @@ extension ReplicaHost {
     forward(request, in: group, to: leader, for: client, passes: passed.passes + 1, at: host.turns.time())
   }
 
-  /// Tells the clients of the forwarded requests that `isLost` picks that their outcome is unknown.
+  /// Replies with an unknown outcome to the forwarded requests that match `isLost`.
   func abandonForwarded(_ isLost: (NodeID, Instant) -> Bool) {
     for passed in forwarding.giveUp(isLost) {
       reply(.unknown(leader: nil), passed.request.client, passed.request.sequence, to: passed.client)

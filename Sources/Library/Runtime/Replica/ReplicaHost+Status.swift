@@ -60,7 +60,7 @@ extension ReplicaHost {
     return status
   }
 
-  /// Whether anything came from a node within an election timeout, or within the time after which it is pinged.
+  /// Whether anything was received from a node within an election timeout, or within the keepalive interval.
   private func wasHeard(_ node: NodeID) -> Bool {
     guard let connection = host.peers[node]?.connection else { return false }
     let bound = max(

@@ -60,7 +60,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
     host.storage.sideThread.encode(state) { [host] result in
       host.loop.execute {
         guard !host.hasEnded, case .observer(let server) = self.process else { return }
-        // Without a directory there is no storage error; nil stands for a state that could not be read.
+        // Without a directory there is no storage error; nil means that the state could not be read.
         let save: SnapshotSave? = if case .success(let save) = result { save } else { nil }
         server.pointee.snapshotEncoded(save, at: host.turns.time())
         host.turns.schedule()
@@ -160,7 +160,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
         host.logNotice("node \(node.rawValue) stalled writes while it held a read lease, and gets none for a while")
       }
     }
-    // Deadlines rise: while the first has not passed, none has.
+    // Deadlines are in ascending order, so it suffices to check the oldest.
     guard let oldest = forwarding.oldestDeadline, oldest <= now else { return }
     abandonForwarded { _, deadline in deadline <= now }
   }

@@ -32,13 +32,13 @@ extension ReplicatedService {
   }
 }
 
-/// A ``ReplicaHost`` as the rest of the node sees it, whatever its state is.
+/// The interface of a ``ReplicaHost`` to the rest of the node, independent of its state type.
 package protocol HostedReplica: AnyObject {
   var entryPoints: ReplicaEntryPoints { get }
   /// A copy of a member's core; nil for the fleet.
   var member: RaftNode? { get }
   var status: NodeStatus { get }
-  /// A member's state of this moment; nil when nothing was ever applied.
+  /// A member's current state; nil if nothing was ever applied.
   var frozen: FrozenState? { get }
   /// Whether it has caught up and does the work of its role.
   var isReady: Bool { get }
@@ -49,7 +49,7 @@ package protocol HostedReplica: AnyObject {
   /// How many groups the node has after its first one, and how many of them are quiescent.
   var groupCounts: (groups: Int, quiescent: Int) { get }
   var isAdministeredByPeers: Bool { get }
-  /// The versions of the protocol that the node speaks with other nodes.
+  /// The protocol versions that the node supports with peers.
   var peerVersions: ClosedRange<ProtocolVersion> { get }
   func hasTimedOperations(_ message: Message) -> Bool
   func clientHandler() -> (any ChannelHandler)?
@@ -70,8 +70,8 @@ package protocol HostedReplica: AnyObject {
   func maintain(at now: Instant)
 }
 
-/// What runs for every message and every turn. Closures, because they keep the specialisation for the service's state that a
-/// protocol witness of a generic class loses.
+/// The hot-path entry points, called for every message and every turn. They are closures, which keep the specialisation
+/// for the service's state that a protocol witness of a generic class loses.
 package final class ReplicaEntryPoints {
   var receiveMessage: (Envelope, GroupID, Instant) -> Void = { _, _, _ in }
   /// Handles a client's frame, or one that a peer forwarded; false for a frame that the sender may not send.

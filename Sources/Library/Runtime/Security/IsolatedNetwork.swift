@@ -7,7 +7,7 @@ enum IsolatedNetwork {
   /// The name that a testbed gives to the one interface of a host.
   static let interface = "wan0"
 
-  /// Why the network is not closed; nil when it is.
+  /// Why the network is not isolated; nil if it is.
   static var refusal: String? {
     var list: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&list) == 0 else { return "cannot list the network interfaces: \(SystemError.reason())" }

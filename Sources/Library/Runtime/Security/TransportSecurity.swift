@@ -30,7 +30,7 @@ package struct TransportSecurity: Sendable {
   /// The handler of a connection that another node opens.
   func serverHandler() -> TLSHandler { TLSHandler(context, .server) }
 
-  /// The name that the certificate of a node carries: `node-3.eraft`.
+  /// The name in a node's certificate, such as `node-3.eraft`.
   package static func name(of node: NodeID) -> String { "node-\(node.rawValue).eraft" }
 
   /// Whether the peer on a channel presented the certificate of a node.
@@ -39,11 +39,11 @@ package struct TransportSecurity: Sendable {
     return shown?.carries(name(of: node)) == true
   }
 
-  /// The name that the certificate of an administrator carries.
+  /// The name in an administrator's certificate.
   package static let administrator = "admin.eraft"
 }
 
-/// Why the files of mutual TLS cannot be used.
+/// Why the mutual TLS files cannot be used.
 package struct TLSFilesError: Error, Sendable, CustomStringConvertible {
   /// The files that were named.
   package var files: TLSFiles

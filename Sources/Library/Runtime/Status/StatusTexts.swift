@@ -6,7 +6,7 @@ import RaftWire
 
 /// The texts of the status page.
 extension NodeHost {
-  /// The metrics in the format of Prometheus.
+  /// The metrics in the Prometheus text format.
   func metricsText() -> String {
     let status = replica.status
     var text = MetricsText()

@@ -7,14 +7,14 @@ import RaftSystem
 struct CustomLog {
   /// The storage ID.
   let incarnation: UInt64
-  /// Which start of the node this is.
+  /// The node's start number.
   let start: UInt64
   /// Starts the thread that writes the log; to be called once.
   let startWriter: (@escaping @Sendable (StorageReport) -> Void) -> StorageWriter
   /// Writes the ``RejectionMarker``; to be called when that thread has ended, since one thread at a time uses the files.
   let markRejected: @Sendable (String) throws(StorageError) -> Void
 
-  /// Opens the log of a member, and reads what it holds; a first start `creates` it.
+  /// Opens and recovers a member's log; a first start `creates` it.
   static func open(
     _ files: any LogFiles, _ configuration: NodeConfiguration, creates: Bool
   ) throws(NodeStartError) -> (log: CustomLog, recovered: RecoveredStorage) {

@@ -55,7 +55,7 @@ extension NodeStorage {
     return node.storageCondition
   }
 
-  /// What is wrong with the disk, and what follows from that; nil when nothing is.
+  /// The disk's problem and its consequences; nil if there is none.
   var diskTrouble: String? {
     guard let node = host.replica.member else { return nil }
     let what: String
@@ -64,7 +64,7 @@ extension NodeStorage {
       let seconds = node.writeStandstill.nanoseconds / 1_000_000_000
       what = "disk stalled: no write has completed for \(seconds) s"
     case (.nearlyFull, .nearlyFull(let available, let needed)):
-      // Rounded so that what is free never looks like enough.
+      // Rounded so that the free space never looks sufficient.
       what = "disk nearly full: \(available / 1_000_000) MB free, \((needed + 999_999) / 1_000_000) MB needed"
     default: return nil
     }

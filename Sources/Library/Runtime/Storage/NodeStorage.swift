@@ -8,7 +8,7 @@ import RaftStorage
 /// A member's disk: the thread that writes its log, the thread that encodes snapshots, and what is known of its condition.
 final class NodeStorage: @unchecked Sendable {
   unowned let host: NodeHost
-  /// The threads that write logs: of the first group, and of the others.
+  /// The log writer threads: one for the first group, and one for all other groups.
   var writers: [StorageWriter] = []
   /// Where snapshots are encoded.
   let sideThread = BackgroundThread()
@@ -58,7 +58,7 @@ final class NodeStorage: @unchecked Sendable {
 
   /// Handles a report of the first group's writer.
   func handle(_ report: StorageReport) {
-    // First, so that the turn's time includes all of it.
+    // Schedule first, so that the turn's duration includes handling the report.
     host.turns.schedule()
     let now = host.turns.time()
     host.replica.receive(report, at: now)
@@ -72,8 +72,9 @@ final class NodeStorage: @unchecked Sendable {
 
   // MARK: Fail-stop conditions that a restart must not clear
   //
-  // Their evidence is in the memory of peers, so the next start might not meet it again. Damaged files need no marker, since every
-  // start reads them, and neither does a failed write, which was never acknowledged and which the next start repeats.
+  // The evidence is only in the peers' memory, so the next start might not detect the condition again. Corrupt files
+  // need no marker, since every start reads them, and neither does a failed write, which was never acknowledged and
+  // which the next start repeats.
 
   /// Stops because the core has stopped.
   func fail(_ reason: String, after fault: NodeFault) {
@@ -100,7 +101,7 @@ final class NodeStorage: @unchecked Sendable {
     host.fail(reason)
   }
 
-  /// Makes the count of starts durable before a handshake tells it to a peer; false, and the node stops, when that fails.
+  /// Persists the start count before a handshake announces it to a peer. On failure, stops the node and returns false.
   func recordAnnouncement() -> Bool {
     do throws(StorageError) {
       try startCounter?.recordAnnouncement()

@@ -4,7 +4,7 @@ import RaftNodeConfig
 import RaftStorage
 import RaftSystem
 
-/// The log of a member, on files that its configuration asks for.
+/// A member's log, on the kind of storage that its configuration selects.
 enum OpenedLog {
   /// A killed process loses nothing that it wrote.
   case disk(WriteAheadLog<DiskFiles>)
@@ -13,7 +13,7 @@ enum OpenedLog {
   /// Custom storage decides what a killed process loses.
   case foreign(CustomLog)
 
-  /// Opens the log of a member in its directory, and reads what it holds; a first start `creates` it.
+  /// Opens and recovers a member's log in its directory; a first start `creates` it.
   static func open(
     _ configuration: NodeConfiguration, in data: String, creates: Bool
   ) throws(NodeStartError) -> (log: OpenedLog, recovered: RecoveredStorage) {
@@ -41,7 +41,7 @@ enum OpenedLog {
     }
   }
 
-  /// Opens the log of a member on some files, and reads what it holds; a first start `creates` it.
+  /// Opens and recovers a member's log on the given file system; a first start `creates` it.
   static func open<Files: FileSystem>(
     _ files: Files, _ configuration: NodeConfiguration, creates: Bool
   ) throws(StorageError) -> (log: WriteAheadLog<Files>, recovered: RecoveredStorage) {
@@ -71,7 +71,7 @@ enum OpenedLog {
     }
   }
 
-  /// Where its member writes large snapshots; nil where their bytes would miss what the files do with them.
+  /// Where the member writes large snapshots; nil for volatile and custom storage, which direct writes would bypass.
   var snapshotDirectory: SnapshotDirectory? {
     switch self {
     case .disk(let log): SnapshotDirectory(log.files)

@@ -22,13 +22,12 @@ final class CustomTransport: Sendable {
 
   private let base: any NodeTransport
   private unowned let host: NodeHost
-  /// The thread at the other ends of the pairs.
+  /// The thread that serves the transport's ends of the socket pairs.
   private let thread = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-  /// What opens and accepts streams, and what carries their bytes.
+  /// The tasks that open and accept streams, and those that relay their bytes.
   private let openers = TaskPool(), carriers = TaskPool()
   private let closeListener = Mutex<(@Sendable () async -> Void)?>(nil)
 
-  /// Has a node use a transport.
   init(_ base: any NodeTransport, for host: NodeHost) {
     self.base = base
     self.host = host
@@ -106,9 +105,9 @@ final class CustomTransport: Sendable {
     try? await thread.shutdownGracefully()
   }
 
-  // MARK: Carrying
+  // MARK: Relaying
 
-  /// Joins a stream to a new connection of the node, until either end is closed.
+  /// Bridges a stream to a new connection of the node, until either end is closed.
   private func carry(
     _ stream: StreamBridge<some NodeStream>, to connection: FrameConnection?, _ opened: EventLoopPromise<any Channel>?
   ) async {

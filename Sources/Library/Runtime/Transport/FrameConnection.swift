@@ -54,7 +54,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   var copy: StateCopy?
   /// Whether this node opened the connection.
   let wasOpenedHere: Bool
-  /// Which process of a member is at the other end, as far as it said so.
+  /// The run of the member at the other end, if its handshake identified it.
   private(set) var run: MemberRun?
 
   /// An incoming connection, or an outgoing one to the peer of a link.
@@ -69,7 +69,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   // MARK: The channel
 
   package func channelActive(context: ChannelHandlerContext) {
-    // Descriptors that the log needs are not given to callers.
+    // Reject an incoming connection rather than use descriptors that the log needs.
     guard wasOpenedHere || host.hasSpareCapacity else { return context.close(promise: nil) }
     channel = context.channel
     host.peers.connections[ObjectIdentifier(self)] = self
@@ -288,7 +288,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     }
     outgoing.writeFrame(.helloReply(answer))
     flush()
-    // The flush may have found the connection ended.
+    // The flush may have found the connection closed.
     if case .closed = stage { return }
     guard case .accepted(let welcome) = answer else { return closeAfterFlush() }
     timeout?.cancel()
@@ -367,7 +367,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     channel?.eventLoop.scheduleTask(in: .milliseconds(200)) { channel?.close(promise: nil) }
   }
 
-  /// The machine at the other end.
+  /// The peer's IP address.
   var remoteHost: String? { channel?.remoteAddress?.ipAddress }
 
   /// The peer's certificate; nil without TLS.

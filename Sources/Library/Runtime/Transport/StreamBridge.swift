@@ -23,7 +23,7 @@ final class StreamBridge<Stream: NodeStream>: Sendable {
     if !isClosed.exchange(true, ordering: .relaxed) { await stream.close() }
   }
 
-  /// Carries bytes between the stream and a socket, whose other end is the node's, until both are closed.
+  /// Relays bytes between the stream and a socket whose other end is the node's, until both are closed.
   func carry(
     between socket: NIOAsyncChannel<ByteBuffer, ByteBuffer>, _ nodeEnd: any Channel, note: @Sendable (String) -> Void
   ) async {
@@ -79,7 +79,7 @@ final class StreamBridge<Stream: NodeStream>: Sendable {
   }
 }
 
-/// The end of a pair of sockets from which, and to which, a stream's bytes are carried.
+/// Wraps the end of a socket pair through which a stream's bytes are relayed.
 func carryingEnd(
   _ socket: CInt, on thread: MultiThreadedEventLoopGroup
 ) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {

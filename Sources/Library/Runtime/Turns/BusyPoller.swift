@@ -15,7 +15,7 @@ final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
 
   private unowned let host: NodeHost
   private var window: PollingWindow
-  /// The channel that the byte comes back by, and the socket that it is sent to; nil unless both are open.
+  /// The channel that receives the byte, and the socket that it is written to; nil unless both are open.
   private var ends: (channel: any Channel, socket: CInt)?
   private var isByteInFlight = false
 
@@ -52,7 +52,7 @@ final class BusyPoller: ChannelInboundHandler, @unchecked Sendable {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    // Once the loop has seen what else there is.
+    // Deferred until the loop has handled its other ready events.
     host.loop.execute {
       self.isByteInFlight = false
       self.poll(at: MonotonicClock.now)

@@ -4,8 +4,8 @@ import RaftSystem
 
 /// A node's turns and its one timer.
 ///
-/// All input that arrives while the loop polls its sockets belongs to one turn. At the turn's end the server's effects leave
-/// together: one submission to the disk, and one write and flush for each peer and each client.
+/// All input that arrives while the loop polls its sockets belongs to one turn. At the turn's end the server's effects
+/// are executed together: one submission to the disk, and one write and flush for each peer and each client.
 package final class TurnScheduler: @unchecked Sendable {
   private unowned let host: NodeHost
   /// Keeps the loop awake between turns; nil: it sleeps.
@@ -65,7 +65,7 @@ package final class TurnScheduler: @unchecked Sendable {
     host.peers.shaper?.sendDueFrames()
     host.clients.flush()
     isEnding = false
-    // Replies may have let clients' next requests through.
+    // Replies may have unblocked the clients' next requests.
     if replica.hasEffects() { schedule() }
     host.observer?.turnEnded()
     let end = MonotonicClock.now
@@ -75,7 +75,7 @@ package final class TurnScheduler: @unchecked Sendable {
     busyPoller?.recordTurn(from: began, to: end, operations: Int(host.metrics.operations - operationsBefore))
   }
 
-  /// Moves the timer forward if need be; one that fires early starts a turn that sets it again.
+  /// Reschedules the timer if the deadline is earlier. A timer that fires early starts a turn, which rearms it.
   private func setTimer(to due: Instant, at end: Instant) {
     guard due < timerDue || timerDue <= now else { return }
     timer.take()?.cancel()

@@ -1,15 +1,14 @@
-/// What is wrong with a file of a storage, and where.
+/// The location and kind of corruption in a storage file.
 package struct FileDamage: Hashable, Sendable, CustomStringConvertible {
   /// The file's name in its directory.
   package var file: String
-  /// The first byte concerned.
+  /// The offset of the first affected byte.
   package var offset: Int
-  /// What is there.
+  /// A description of the actual content.
   package var found: String
-  /// What belongs there.
+  /// A description of the expected content.
   package var expected: String
 
-  /// Creates a report of damage.
   package init(file: String, offset: Int, found: String, expected: String) {
     self.file = file
     self.offset = offset
@@ -17,12 +16,12 @@ package struct FileDamage: Hashable, Sendable, CustomStringConvertible {
     self.expected = expected
   }
 
-  /// The value as a sentence.
+  /// A readable message.
   package var description: String { "\(file) is damaged at byte \(offset): found \(found), expected \(expected)" }
 }
 
 extension StorageError {
-  /// The refusal of a damaged file.
+  /// The error for a corrupt file.
   package static func damaged(_ file: String, _ offset: Int, found: String, expected: String) -> StorageError {
     .refused(.fileDamaged(FileDamage(file: file, offset: offset, found: found, expected: expected)))
   }

@@ -1,6 +1,6 @@
 import Raft
 
-/// The file that says whose storage a directory is: 56 bytes, written once at the set-up.
+/// The file that identifies the member that owns a directory: 56 bytes, written once at setup.
 package enum IdentityFile {
   static let magic: UInt64 = 0x3144_4954_4641_5245  // "ERAFTID1"
   static let bytes = 56

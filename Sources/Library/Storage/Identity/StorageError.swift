@@ -1,24 +1,24 @@
-/// Why a storage cannot be used, or cannot be used any longer.
+/// Why storage cannot be opened, or has failed.
 ///
-/// Every error of a log that is open is terminal: what the medium holds after a failed write or sync is unknown, and a
-/// later sync that succeeds says nothing about it. The host stops the server; a restart reads what is there.
+/// Every error on an open log is fatal: after a failed write or fsync the disk's contents are unknown, even if a later
+/// fsync succeeds. The host stops the server, and a restart recovers what is on disk.
 package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// An operation of the file system failed.
+  /// A file system operation failed.
   case file(FileError)
   /// Another process has the storage open.
   case locked(path: String)
-  /// What is stored may not be started from.
+  /// The stored state is unsafe to start from.
   case refused(StorageOpenError)
   /// The disk has no space for the next segment. Durable data is intact.
   case full(needed: Int, available: Int)
-  /// A write did not follow on the stored log: the node has broken the order of its writes.
+  /// A write is not contiguous with the stored log: the node submitted its writes out of order.
   case outOfOrder(end: UInt64, first: UInt64)
   /// One write is larger than a segment can hold.
   case tooLarge(bytes: Int, limit: Int)
-  /// The log failed earlier, and takes nothing more.
+  /// The log failed earlier, and accepts no more writes.
   case failedBefore
 
-  /// Whether all that is wrong is that the disk is full.
+  /// Whether the only problem is a full disk.
   package var isFullDisk: Bool {
     switch self {
     case .file(let error): error.reason == .full
@@ -27,7 +27,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// The value as a sentence.
+  /// A readable message.
   package var description: String {
     switch self {
     case .file(let error): error.description

@@ -1,23 +1,23 @@
 import Raft
 
-/// Why a server may not start from a storage: what it acknowledged may be lost or damaged.
+/// Why a server must not start from its storage: acknowledged data may be lost or corrupt.
 package enum StorageOpenError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The storage is empty, though the member had one.
+  /// The storage has no identity, although the member was set up before.
   case identityMissing(expected: StorageIdentity)
-  /// The storage belongs to another member, or is another storage of this one.
+  /// The storage belongs to another member, or has a different storage ID.
   case identityMismatch(expected: StorageIdentity, found: StorageIdentity)
-  /// A record is all there and its checksum is not that of its content.
+  /// A record is complete, but its checksum does not match its content.
   case recordDamaged(StoredRecord, checksum: UInt64, computed: UInt64)
-  /// A file of the storage is not as it was written.
+  /// A storage file is corrupt.
   case fileDamaged(FileDamage)
-  /// The directory holds a storage already: it is set up once and never anew.
+  /// The directory is already set up, and is never reinitialised.
   case alreadySetUp(StorageIdentity)
-  /// The directory holds other files than those of a storage, or those of one whose identity is gone.
+  /// The directory contains unrelated files, or storage files without an identity file.
   case foreignDirectory(path: String, found: String)
   /// An earlier process found the storage unsafe to use, and left a ``RejectionMarker``.
   case rejected(marker: String, reason: String)
 
-  /// The value as a sentence.
+  /// A readable message.
   package var description: String {
     switch self {
     case .identityMissing(let expected):

@@ -1,17 +1,17 @@
 import Raft
 
-/// Setting up.
+/// Initialising a data directory.
 extension WriteAheadLog {
-  /// Whose storage a directory is; nil when it was never set up.
+  /// The directory's storage identity; nil if it was never set up.
   package static func identity(in files: Files) throws(StorageError) -> StorageIdentity? {
     var files = files
     return try IdentityFile.read(&files)
   }
 
-  /// Sets up an empty directory for a new member, or ends a set-up that a crash interrupted.
+  /// Sets up an empty directory for a new member, or redoes a setup that a crash interrupted.
   ///
-  /// Throws ``StorageOpenError/alreadySetUp(_:)`` or ``StorageOpenError/foreignDirectory(path:found:)`` when something else is
-  /// there: a storage is never set up anew.
+  /// Throws ``StorageOpenError/alreadySetUp(_:)`` or ``StorageOpenError/foreignDirectory(path:found:)`` if the
+  /// directory contains anything else: storage is never reinitialised.
   package static func setUp(
     _ files: Files, identity: StorageIdentity, bootstrap: Configuration, settings: StorageSettings
   ) throws(StorageError) {
@@ -19,7 +19,7 @@ extension WriteAheadLog {
     try setUp(in: &files, identity: identity, bootstrap: bootstrap, settings: settings)
   }
 
-  /// The same for files that are a value, which hold the storage afterwards.
+  /// Sets up a file system with value semantics in place.
   package static func setUp(
     in files: inout Files, identity: StorageIdentity, bootstrap: Configuration, settings: StorageSettings
   ) throws(StorageError) {
@@ -29,8 +29,8 @@ extension WriteAheadLog {
     try endSetUp(in: &files, identity, LogImage(snapshot: snapshot, end: .zero), settings)
   }
 
-  /// Sets up an empty directory for a member of a group that begins with a state, as if that had been its last snapshot;
-  /// `term` is the highest that is known of the log that the state comes from.
+  /// Sets up an empty directory for a member of a group that starts from an existing state, which is stored as its
+  /// latest snapshot. `term` is the highest known term of the log that the state comes from.
   package static func setUp<Source: StateSource>(
     in files: inout Files, identity: StorageIdentity, from state: SnapshotDescription, term: Term,
     _ content: inout Source, settings: StorageSettings
@@ -68,7 +68,7 @@ extension WriteAheadLog {
     return lock
   }
 
-  /// Starts the log behind the snapshot, and says that the set-up is complete.
+  /// Creates the first segment after the snapshot, and marks the setup as complete.
   private static func endSetUp(
     in files: inout Files, _ identity: StorageIdentity, _ image: LogImage, _ settings: StorageSettings
   ) throws(StorageError) {

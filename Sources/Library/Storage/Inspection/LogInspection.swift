@@ -1,14 +1,14 @@
 import Raft
 
-/// What is in a storage's directory, damage included; nothing is changed, and no lock is taken.
+/// A report of a data directory's contents, including corruption. Inspection is read-only and takes no lock.
 package struct LogInspection: Sendable {
   /// A segment and its batches.
   package struct SegmentSummary: Sendable {
     /// The file's name.
     package var file: String
-    /// The bytes of the file that the log may use.
+    /// The usable size of the file in bytes.
     package var bytes = 0
-    /// The byte at which the log ends in it.
+    /// The offset at which the log ends in the file.
     package var end = 0
     /// The batches, in order.
     package var batches: [BatchSummary] = []
@@ -16,13 +16,13 @@ package struct LogInspection: Sendable {
 
   /// A batch: what one durable write covered.
   package struct BatchSummary: Sendable {
-    /// Its number.
+    /// The batch number.
     package var number: UInt64
-    /// Its first byte in the file.
+    /// Its offset in the file.
     package var offset: Int
-    /// The sectors of 512 bytes that it takes.
+    /// Its size in 512-byte sectors.
     package var sectors: Int
-    /// Its records in words.
+    /// Summaries of its records.
     package var records: [RecordSummary]
   }
 
@@ -34,11 +34,11 @@ package struct LogInspection: Sendable {
     case snapshot(LogPosition, number: UInt64, replacesLog: Bool)
   }
 
-  /// Whose storage it is; nil when that cannot be read.
+  /// The storage identity; nil if it cannot be read.
   package private(set) var identity: StorageIdentity?
   /// The segments, oldest first.
   package private(set) var segments: [SegmentSummary] = []
-  /// What a start would find, as far as the log could be read.
+  /// The hard state that recovery would find, as far as the log could be read.
   package private(set) var hardState = HardState()
   /// The last entry that the snapshot covers.
   package private(set) var snapshot = LogPosition.zero
@@ -46,10 +46,10 @@ package struct LogInspection: Sendable {
   package private(set) var lastIndex = LogIndex.zero
   /// A final batch torn by a power loss, which recovery discards.
   package private(set) var discarded: DiscardedTail?
-  /// Why a start would be refused, one reason for each file; empty when it would not be.
+  /// The errors that would prevent a start, one for each file; empty if there are none.
   package private(set) var damage: [StorageError] = []
 
-  /// Looks at a directory; throws when it cannot be read at all.
+  /// Inspects a directory; throws if it cannot be read at all.
   package init<Files: FileSystem>(_ files: Files) throws(StorageError) {
     var files = files
     let names = try files.list()
@@ -77,7 +77,7 @@ package struct LogInspection: Sendable {
     if let identity, damage.isEmpty { readAsAStartDoes(names, identity, &files) }
   }
 
-  /// Reads every segment by itself: damage in one does not hide the others.
+  /// Reads each segment independently, so that corruption in one does not hide the others.
   private mutating func readSegments<Files: FileSystem>(_ headers: [SegmentHeader], _ files: inout Files) {
     for (place, header) in headers.enumerated() {
       var summary = SegmentSummary(file: header.name, bytes: header.sectors * Sector.bytes)
@@ -99,7 +99,7 @@ package struct LogInspection: Sendable {
     }
   }
 
-  /// Reads the log as a whole, as a start does.
+  /// Reads the whole log, as recovery does.
   private mutating func readAsAStartDoes<Files: FileSystem>(
     _ names: [String], _ identity: StorageIdentity, _ files: inout Files
   ) {
@@ -132,18 +132,18 @@ extension LogInspection.RecordSummary {
   }
 }
 
-/// What is in a snapshot's file.
+/// A report of a snapshot file's contents.
 package struct SnapshotInspection: Sendable {
-  /// What the snapshot stands for.
+  /// The snapshot's metadata.
   package let description: SnapshotDescription
   /// The number in the file's name.
   package let number: UInt64
-  /// The bytes of content; nil for the snapshot that a storage is set up with.
+  /// The content size in bytes; nil for the bootstrap snapshot that setup writes.
   package let contentBytes: Int?
-  /// How many chunks the content is in.
+  /// The number of content chunks.
   package let chunks: Int
 
-  /// Reads and checks a snapshot's file; throws what is wrong with it.
+  /// Reads and verifies a snapshot file; throws if it is invalid.
   package init<Files: FileSystem>(_ file: String, in files: Files) throws(StorageError) {
     var files = files
     let snapshot = try SnapshotFile.read(file, in: &files)

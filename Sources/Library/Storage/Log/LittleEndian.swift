@@ -1,4 +1,4 @@
-/// Numbers in files are little-endian, at any address.
+/// Numbers in files are little-endian, and may be unaligned.
 extension UnsafeMutableRawPointer {
   @inline(__always)
   package func put<Number: FixedWidthInteger & BitwiseCopyable>(_ number: Number, at offset: Int) {
@@ -15,7 +15,7 @@ extension UnsafeRawPointer {
   }
 }
 
-/// A number as files' names and messages give it.
+/// Formats a number as zero-padded hexadecimal, for file names and messages.
 package func hex(_ number: some BinaryInteger, digits: Int = 0) -> String {
   let text = String(number, radix: 16)
   return String(repeating: "0", count: max(0, digits - text.utf8.count)) + text

@@ -5,17 +5,17 @@
 /// or an older batch in a recycled segment), and a corrupted one. A power loss during an unacknowledged write causes
 /// only the second.
 package enum Sector {
-  /// The bytes of a sector.
+  /// The sector size in bytes.
   package static let bytes = 512
-  /// The bytes of a sector before what it carries: checksum, index in the batch, number of the batch.
+  /// The size of the header before the payload: checksum, index in the batch, and batch number.
   static let prefix = 16
-  /// The bytes that a sector carries.
+  /// The payload size in bytes.
   static let capacity = bytes - prefix
 
-  /// How many sectors carry this many bytes.
+  /// The number of sectors needed for a payload of this size.
   static func count(carrying content: Int) -> Int { (content + capacity - 1) / capacity }
 
-  /// Fills in the prefix of a sector whose content is there.
+  /// Writes the header of a sector whose payload is already in place.
   @inline(__always)
   static func seal(_ sector: UnsafeMutableRawPointer, index: Int, batch: UInt64, at place: Int) {
     sector.put(UInt32(truncatingIfNeeded: index), at: 4)
@@ -23,30 +23,30 @@ package enum Sector {
     sector.put(checksum(UnsafeRawPointer(sector), at: place), at: 0)
   }
 
-  /// The checksum of a sector at a place in its file, counted in sectors.
+  /// The checksum of a sector at the given sector index in its file.
   @inline(__always)
   static func checksum(_ sector: UnsafeRawPointer, at place: Int) -> UInt32 {
     CRC32C.checksum(
       UnsafeRawBufferPointer(start: sector + 4, count: bytes - 4), seed: UInt32(truncatingIfNeeded: place))
   }
 
-  /// Whether a sector holds nothing but zeros.
+  /// Whether a sector is all zeros.
   static func isBlank(_ sector: UnsafeRawPointer) -> Bool {
     for offset in stride(from: 0, to: bytes, by: 8) where sector.get(UInt64.self, at: offset) != 0 { return false }
     return true
   }
 
-  /// What a sector is found to be.
+  /// The result of checking a sector.
   package enum Condition: Hashable {
-    /// Nothing but zeros.
+    /// All zeros.
     case blank
     /// A sector of a batch, as it was written.
     case intact(batch: UInt64, index: Int)
-    /// Neither.
+    /// Neither blank nor intact: the checksum does not match.
     case damaged(checksum: UInt32, computed: UInt32)
   }
 
-  /// Looks at a sector.
+  /// Classifies a sector.
   package static func condition(_ sector: UnsafeRawPointer, at place: Int) -> Condition {
     if isBlank(sector) { return .blank }
     let (stored, computed) = (sector.get(UInt32.self, at: 0), checksum(sector, at: place))

@@ -1,6 +1,6 @@
 import Raft
 
-/// The first sector of a segment: which one it is, whose it is, and what the log amounted to where it begins.
+/// The first sector of a segment: its number, its storage identity, and the log's metadata at its start.
 package struct SegmentHeader: Hashable, Sendable {
   static let magic: UInt64 = 0x4C41_5754_4641_5245  // "ERAFTWAL"
   static let version: UInt32 = 1
@@ -11,9 +11,8 @@ package struct SegmentHeader: Hashable, Sendable {
   var sectors: Int
   /// The number of the last batch before it.
   var lastBatch: UInt64
-  /// Whose log it is.
   var identity: StorageIdentity
-  /// What the log amounted to before it.
+  /// The log's metadata at the start of the segment.
   var image: LogImage
 
   /// The name of the segment's file.
@@ -24,7 +23,7 @@ package struct SegmentHeader: Hashable, Sendable {
   /// The number in a segment's name; nil for other names.
   package static func number(_ name: String) -> UInt64? { FileName.number(name, prefix: "wal-") }
 
-  /// The sector.
+  /// The encoded sector.
   var bytes: [UInt8] {
     var bytes = [UInt8](repeating: 0, count: Sector.bytes)
     bytes.withUnsafeMutableBytes { buffer in
@@ -53,7 +52,7 @@ package struct SegmentHeader: Hashable, Sendable {
     return bytes
   }
 
-  /// Reads the header of the segment that should be number `expected` of `identity`, or of any when that is nil.
+  /// Decodes a header, and checks that it has segment number `expected` and, unless nil, `identity`.
   init(_ bytes: [UInt8], of file: String, number expected: UInt64, identity: StorageIdentity?) throws(StorageError) {
     guard bytes.count >= Sector.bytes else {
       throw StorageError.damaged(file, bytes.count, found: "the end of the file", expected: "a header of 512 bytes")

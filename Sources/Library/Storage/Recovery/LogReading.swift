@@ -11,11 +11,11 @@ package struct LogReading<Files: FileSystem> {
   private(set) var highestSeen: UInt64 = 0
   private(set) var discarded: DiscardedTail?
   private var lastSectors: Range<Int>?
-  /// The sectors behind the end of a segment's log that are damaged, for each segment that has some.
+  /// The corrupt sectors past the end of the log, for each segment that has any.
   private var spoilt: [(file: Files.File, places: [Int])] = []
   private let access: FileAccess
 
-  /// Starts with what the first segment's header says.
+  /// Starts from the image in the first segment's header.
   init(_ image: LogImage, _ access: FileAccess = .write) {
     replay = LogReplay(image)
     self.access = access
@@ -72,7 +72,7 @@ package struct LogReading<Files: FileSystem> {
     try files.synchronize(current)
   }
 
-  /// Reads a whole storage, whose files have these names.
+  /// Reads the entire storage, given the names of its files.
   package static func all(
     _ names: [String], identity: StorageIdentity, _ access: FileAccess, in files: inout Files
   ) throws(StorageError) -> (reading: LogReading, recovered: RecoveredStorage) {

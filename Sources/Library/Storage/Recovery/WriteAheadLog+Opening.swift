@@ -1,11 +1,11 @@
 import Raft
 
-/// Opening: reading back what is durable, and refusing what is damaged.
+/// Recovery: reads the durable state, and rejects corrupt storage.
 extension WriteAheadLog {
-  /// Opens the storage of a member and reads what it holds; `identity` is whose it must be.
+  /// Opens and recovers a member's storage, which must have the given `identity`.
   ///
-  /// Throws a ``StorageOpenError`` when the storage is another one, damaged or rejected, ``StorageError/locked(path:)`` when another
-  /// process has it open.
+  /// Throws a ``StorageOpenError`` if the storage has another identity, is corrupt or is marked as rejected, and
+  /// ``StorageError/locked(path:)`` if another process has it open.
   package static func open(
     _ files: Files, identity: StorageIdentity, settings: StorageSettings
   ) throws(StorageError) -> (log: WriteAheadLog, recovered: RecoveredStorage) {
@@ -13,7 +13,7 @@ extension WriteAheadLog {
     return try open(in: &files, identity: identity, settings: settings)
   }
 
-  /// The same for files that are a value, which are as the start left them when it throws.
+  /// Opens a file system with value semantics in place. If this throws, `files` keeps the changes made so far.
   package static func open(
     in files: inout Files, identity: StorageIdentity, settings: StorageSettings
   ) throws(StorageError) -> (log: WriteAheadLog, recovered: RecoveredStorage) {
@@ -28,8 +28,8 @@ extension WriteAheadLog {
     try RejectionMarker.check(names, in: &files)
     let (reading, recovered) = try LogReading.all(names, identity: identity, .write, in: &files)
     let image = reading.replay.image
-    // What is read may be in the system's memory alone, since the process before this one was killed before it, or its
-    // disk, said that it is durable. It must be before anyone hears of it.
+    // The recovered data may be only in the page cache, if the previous process was killed before its fsync completed.
+    // It must be durable before any peer or client learns of it.
     try reading.makeDurable(in: &files)
     try files.synchronizeDirectory()
     try removeLeftovers(names, keeping: image.snapshot, in: &files)
@@ -40,7 +40,7 @@ extension WriteAheadLog {
     return (log, recovered)
   }
 
-  /// Removes what interrupted operations left: nothing refers to it.
+  /// Removes unreferenced files left by interrupted operations.
   private static func removeLeftovers(
     _ names: [String], keeping snapshot: SnapshotReference, in files: inout Files
   ) throws(StorageError) {
@@ -75,7 +75,7 @@ extension SegmentHeader {
     return headers
   }
 
-  /// Reads and checks a segment's header, and that the file is as long as that says.
+  /// Reads and verifies a segment's header, and checks the file's length against it.
   static func read<Files: FileSystem>(
     _ name: String, number: UInt64, identity: StorageIdentity?, in files: inout Files
   ) throws(StorageError) -> SegmentHeader {

@@ -4,12 +4,12 @@ import Raft
 package enum SnapshotFile {
   static let magic: UInt64 = 0x504E_5354_4641_5245  // "ERAFTSNP"
   static let version: UInt32 = 1
-  /// The bytes of the header before the members of the configuration, and before a chunk.
+  /// The size of the header up to the configuration's members, and the size of a chunk's header.
   static let headerBytes = 72
   static let chunkHead = 8
   /// The bytes of content in every chunk but the last.
   package static let chunkBytes = 64 << 10
-  /// The most members that a configuration's list may have: one for each identifier.
+  /// The maximum length of a configuration's member list: one for each node ID.
   static let mostMembers = 65_536
 
   static let hasContent: UInt32 = 1
@@ -20,7 +20,7 @@ package enum SnapshotFile {
   /// The number in a snapshot's name; nil for other names.
   package static func number(_ name: String) -> UInt64? { FileName.number(name, prefix: "snapshot-") }
 
-  /// The header of a snapshot; without content it is the one that a storage is set up with.
+  /// Encodes a snapshot's header; `content` is nil for the bootstrap snapshot that setup writes.
   static func header(_ description: SnapshotDescription, number: UInt64, content: Int?) -> [UInt8] {
     let configuration = description.configuration
     let lists = [configuration.voters, configuration.outgoing, configuration.learners, configuration.learnersNext]
@@ -51,7 +51,7 @@ package enum SnapshotFile {
     return bytes
   }
 
-  /// The head of a chunk: its length, and a checksum over that and its bytes that is bound to its number.
+  /// A chunk's header: its length, and a checksum of the length and the bytes, seeded with the chunk number.
   package static func chunkHead(_ bytes: UnsafeRawBufferPointer, number: Int) -> (length: UInt32, checksum: UInt32) {
     let length = UInt32(bytes.count)
     let seed = withUnsafeBytes(of: length.littleEndian) {
@@ -60,7 +60,7 @@ package enum SnapshotFile {
     return (length, CRC32C.checksum(bytes, seed: seed))
   }
 
-  /// Goes on with the checksum of a file: over the header's bytes first, then over the checksum of every chunk.
+  /// Starts a file's running checksum, which covers the header's bytes and then each chunk's checksum.
   package static func fingerprint(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { CRC32C.checksum($0) } }
 
   package static func fingerprint(_ earlier: UInt32, adding checksum: UInt32) -> UInt32 {

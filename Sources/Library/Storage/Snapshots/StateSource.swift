@@ -1,15 +1,15 @@
 import Raft
 
-/// The bytes of a state in pieces, for files that are written without all of them in memory.
+/// Streams an encoded state in chunks, so that a file can be written without holding the whole state in memory.
 package protocol StateSource {
-  /// How many bytes there are.
+  /// The total size in bytes.
   var count: Int { get }
-  /// The next piece, of 64 KiB but for the last one; nil after that.
+  /// The next chunk, which is 64 KiB unless it is the last; nil at the end.
   mutating func next() throws(StorageError) -> [UInt8]?
 }
 
 extension SnapshotFile {
-  /// Appends a chunk with its head to what is to be written; the chunk's checksum.
+  /// Appends a chunk and its header to the write buffer, and returns the chunk's checksum.
   package static func append(_ chunk: [UInt8], number: Int, to buffer: inout [UInt8]) -> UInt32 {
     let head = chunk.withUnsafeBytes { chunkHead($0, number: number) }
     withUnsafeBytes(of: (head.length.littleEndian, head.checksum.littleEndian)) { buffer.append(contentsOf: $0) }
@@ -17,7 +17,7 @@ extension SnapshotFile {
     return head.checksum
   }
 
-  /// Writes a snapshot whose content comes piece by piece, and gives it its name, durably.
+  /// Streams a snapshot to a temporary file, then durably renames it.
   static func write<Files: FileSystem, Source: StateSource>(
     _ description: SnapshotDescription, number: UInt64, _ source: inout Source, in files: inout Files
   ) throws(StorageError) -> SnapshotReference {

@@ -1,8 +1,8 @@
 import Raft
 
-/// A byte for the reason and 12 bytes of numbers, whose meaning depends on it; for some reasons a text behind them.
+/// A reason byte, then 12 bytes of reason-specific numbers, then a string for some reasons.
 extension AdminRejection {
-  /// A refusal as reason and numbers.
+  /// A rejection as a reason code and its numbers.
   private struct Form {
     var code: UInt8
     var node: NodeID? = nil

@@ -4,7 +4,6 @@ import Raft
 package struct AdminReply: Hashable, Sendable {
   /// The ID of the request.
   package var id: UInt64
-  /// The answer.
   package var answer: AdminResponse
 
   package init(id: UInt64, answer: AdminResponse) {
@@ -27,7 +26,7 @@ package enum AdminResponse: Hashable, Sendable {
   case state(StatePart)
 }
 
-/// A part of a member's state of one moment, in the encoding of snapshots.
+/// A part of a point-in-time copy of a member's state, in the snapshot encoding.
 package struct StatePart: Hashable, Sendable {
   /// The last entry that the state reflects; the same for all parts.
   package var last: LogPosition
@@ -60,7 +59,7 @@ package enum AdminRejection: Error, Hashable, Sendable {
 }
 
 extension AdminRejection: CustomStringConvertible {
-  /// The value as a sentence: what is wrong, and what to do.
+  /// A readable message: what is wrong, and what to do.
   package var description: String {
     switch self {
     case .configuration(let refusal): refusal.description

@@ -4,7 +4,7 @@ import Raft
 package struct AdminRequest: Hashable, Sendable {
   /// The request's ID within its connection; the reply echoes it.
   package var id: UInt64
-  /// What is asked.
+  /// The command to execute.
   package var order: AdminOperation
 
   package init(id: UInt64, order: AdminOperation) {
@@ -17,7 +17,7 @@ package struct AdminRequest: Hashable, Sendable {
 package enum AdminOperation: Hashable, Sendable {
   /// Requests the node's status; the reply is ``AdminResponse/status(_:)``.
   case status
-  /// Proposes a change of the configuration to the leader: answered with ``AdminResponse/proposed(_:)``.
+  /// Proposes a configuration change to the leader; the reply is ``AdminResponse/proposed(_:)``.
   ///
   /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRejection/busy``. Versions before
   /// 0.4.0 ignore the condition.
@@ -64,12 +64,12 @@ package struct PeerAddress: Hashable, Sendable {
 
 /// A notice that a machine will be interrupted.
 package struct InterruptionNotice: Hashable, Sendable {
-  /// What becomes of the machine.
+  /// What the provider will do to the machine.
   package var action: Action
-  /// How long the machine still has.
+  /// The time until the interruption.
   package var timeLeft: TimeSpan
 
-  /// What becomes of a machine.
+  /// The kind of interruption.
   package enum Action: UInt8, Hashable, Sendable, CaseIterable {
     /// It is terminated, and its disk is deleted.
     case terminate = 1

@@ -7,7 +7,7 @@ extension NodeStatus {
 }
 
 extension GroupView {
-  /// The view that the statuses of real nodes give; nil unless `leader` leads.
+  /// Builds the view from node statuses; nil unless `leader` reports that it is the leader.
   package init?(leader: NodeStatus, others: [NodeStatus]) {
     guard leader.part == .leader, let configuration = leader.configuration else { return nil }
     let members = leader.members.map { status in
@@ -28,7 +28,7 @@ extension GroupView {
 }
 
 extension AdminRejection {
-  /// Whether the state of the group is the reason, which the next ``GroupView`` shows, rather than the node that was asked.
+  /// Whether the cause is the group's state, which the next ``GroupView`` shows, rather than the node that was asked.
   package var isFromRaft: Bool {
     switch self {
     case .configuration, .transfer, .busy: true

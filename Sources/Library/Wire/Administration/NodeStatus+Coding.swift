@@ -2,7 +2,8 @@ import Raft
 import RaftReplica
 
 extension NodeStatus {
-  /// The bytes between the introduction and what is there only sometimes: part, term, leader, five indices, three flags.
+  /// The size of the fixed fields between the introduction and the optional ones: part, term, leader, five indices,
+  /// three flags.
   private static let numbersSize = 1 + 8 + 4 + 5 * 8 + 3
 
   var encodedSize: Int {
@@ -109,7 +110,7 @@ extension NodeStatus.Member {
     writer.flag(isActive)
   }
 
-  /// Reads a line whose bytes are already bounds-checked.
+  /// Reads a record whose bytes are already bounds-checked.
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     let node = reader.node()
     let match = reader.index()
@@ -128,7 +129,7 @@ extension NodeStatus.FleetNode {
     writer.flag(isRetiring)
   }
 
-  /// Reads a line whose bytes are already bounds-checked.
+  /// Reads a record whose bytes are already bounds-checked.
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     let node = reader.node()
     let role = try StartRole(from: &reader)

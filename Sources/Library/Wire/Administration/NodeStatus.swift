@@ -31,11 +31,11 @@ package struct NodeStatus: Hashable, Sendable {
   package var isRetiring: Bool
   /// Why the node stopped permanently; nil if it is running.
   package var fault: String?
-  /// What is wrong with the node's disk, and what follows from that; nil when nothing is, and from versions that do not say.
+  /// The node's disk problem and its consequences; nil if there is none, and from versions that do not send it.
   package var diskTrouble: String?
   /// The node addresses that this node knows, including its own; empty from versions that do not send them.
   package var addresses: [PeerAddress]
-  /// Whether the node knows that it was removed from the group; false from versions that do not say.
+  /// Whether the node knows that it was removed from the group; false from versions that do not send it.
   package var isRemoved = false
 
   /// A member as its leader knows it.

@@ -1,11 +1,11 @@
 import Raft
 
-/// Encodes messages of which several carry the same entries: those are encoded twice at most, and copied as one piece for
+/// Encodes messages that share the same entries. The entries are encoded at most twice, and copied in one piece for
 /// every further message.
 ///
-/// A leader hands the same array of entries to all followers that need them, and to their secretaries. The encoder holds
-/// on to the array it saw last, so that no other can take its place in memory, and recognises it by that. The second
-/// message shows that there are several, so that its section is kept for those that follow.
+/// A leader passes the same array of entries to all followers that need them, and to their secretaries. The encoder
+/// recognises the last array by its address, and retains it so that the address cannot be reused. A second message
+/// shows that the array is shared, so its encoded section is cached for those that follow.
 package struct BatchEncoder: Sendable {
   private var entries: [Entry] = []
   private var sectionSize = EntriesSection.headSize
@@ -14,12 +14,12 @@ package struct BatchEncoder: Sendable {
   /// Whether `entries` were written since they were recorded.
   private var isWritten = false
 
-  /// The most memory that is kept from batch to batch.
+  /// The maximum buffer capacity that is kept between batches.
   private static let keptCapacity = 1 << 20
 
   package init() {}
 
-  /// The bytes of the frame that carries a message, header included.
+  /// The size in bytes of a message's frame, including the header.
   package mutating func size(of envelope: Envelope) -> Int {
     let size = FrameHeader.size + Envelope.headSize + envelope.message.fieldsSize
     guard let carried = envelope.message.entries else { return size }

@@ -3,14 +3,14 @@ import RaftReplica
 
 /// The eight bytes before every body.
 package struct FrameHeader: Hashable, Sendable {
-  /// The bytes of a header.
+  /// The header size in bytes.
   package static let size = 8
   /// The version of the frame format that this code writes and reads; the byte at offset 5 of every frame.
   package static let formatVersion: UInt8 = 1
 
-  /// The bytes of the body that follows.
+  /// The body size in bytes.
   package var bodySize: Int
-  /// What the body is.
+  /// The body's type.
   package var kind: FrameKind
   /// The group that the body concerns; zero in frames that concern the connection.
   package var group: GroupID
@@ -27,10 +27,10 @@ package struct FrameHeader: Hashable, Sendable {
 /// The body is valid until its buffer changes: for a frame from a ``FrameSplitter``, until the next frame is requested.
 package struct RawFrame {
   package var header: FrameHeader
-  /// The bytes after the header, as many as that says.
+  /// The bytes after the header, of the length that the header specifies.
   package var body: UnsafeRawBufferPointer
 
-  /// Makes a frame of a header and a body of the size that the header names.
+  /// Creates a frame; the body must have the size that the header specifies.
   package init(header: FrameHeader, body: UnsafeRawBufferPointer) {
     precondition(body.count == header.bodySize, "a body has \(body.count) bytes, its header says \(header.bodySize)")
     self.header = header

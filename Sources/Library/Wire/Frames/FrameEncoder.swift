@@ -1,7 +1,7 @@
 import Raft
 import RaftReplica
 
-/// Writes frames into memory that the caller provides, of a size that is asked for first.
+/// Writes frames into a buffer that the caller provides, after querying the required size.
 ///
 /// ```swift
 /// buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: FrameEncoder.size(of: envelope)) {
@@ -9,10 +9,10 @@ import RaftReplica
 /// }
 /// ```
 ///
-/// Nothing is allocated for messages and for clients' requests and replies, and payloads are copied once, to where they
-/// leave from. Memory that is too small stops the program.
+/// Encoding messages and client requests and replies does not allocate, and payloads are copied once, directly into the
+/// send buffer. A buffer that is too small causes a trap.
 package enum FrameEncoder {
-  /// The bytes of the frame that carries a message, header included.
+  /// The size in bytes of a message's frame, including the header.
   package static func size(of envelope: Envelope) -> Int {
     FrameHeader.size + bodySize(of: envelope)
   }
@@ -30,7 +30,7 @@ package enum FrameEncoder {
     return writer.offset
   }
 
-  /// Everything of a message's frame that comes before the section of entries.
+  /// Writes the part of a message's frame that precedes the entries section.
   @inline(__always)
   static func writeHead(of envelope: Envelope, fieldsSize: Int, group: GroupID, to writer: inout WireWriter) {
     writeHeader(envelope.message.kind, bodySize: Envelope.headSize + fieldsSize, group: group, to: &writer)
@@ -48,7 +48,7 @@ package enum FrameEncoder {
     FrameHeader(bodySize: bodySize, kind: kind, group: group).write(to: &writer)
   }
 
-  /// The bytes of a frame of any kind, header included.
+  /// The size in bytes of any frame, including the header.
   package static func size(of frame: WireFrame<some WireState>) -> Int { FrameHeader.size + bodySize(of: frame) }
 
   /// Writes a frame of any kind, and returns its size.

@@ -3,8 +3,8 @@
 /// Within these limits, a decoded frame's memory is bounded by the bytes actually received, see ``memoryPerByte``, and
 /// for a routing by the number of ``groups``, which are placed on a ring.
 package struct FrameLimits: Hashable, Sendable {
-  /// The most bytes of a frame's body. It must have room for the largest single entry: a key, a value and what is
-  /// around them.
+  /// The maximum size in bytes of a frame's body. It must fit the largest single entry: a key, a value and their
+  /// encoding overhead.
   package var bodyBytes: Int
   /// The most entries in one message.
   package var entries: Int
@@ -23,11 +23,11 @@ package struct FrameLimits: Hashable, Sendable {
 
   /// Decoded values take at most this many bytes of memory for each byte of the body, and ``memoryPerFrame`` more.
   package static let memoryPerByte = 40
-  /// What a decoded frame may take whatever the size of its body.
+  /// The fixed memory allowance of a decoded frame, independent of its body size.
   package static let memoryPerFrame = 1_024
 
-  /// Makes limits. The defaults suit the defaults of `Settings` and `StoreLimits`; each is at least 1, smaller numbers
-  /// are raised to that, and a body has at most 1 GiB.
+  /// Creates limits. The defaults accommodate those of `Settings` and `StoreLimits`. Each limit is raised to at least
+  /// 1, and the body size is capped at 1 GiB.
   package init(
     bodyBytes: Int = 32 << 20, entries: Int = 65_536, keyBytes: Int = 4_096, valueBytes: Int = 16 << 20,
     snapshotChunkBytes: Int = 8 << 20, textBytes: Int = 1_024, listLength: Int = 65_536,

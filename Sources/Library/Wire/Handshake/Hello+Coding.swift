@@ -1,6 +1,6 @@
 import Raft
 
-/// The beginning, up to the versions, is the same in all versions of the protocol.
+/// The prefix, up to the versions, is the same in all protocol versions.
 extension Hello {
   private static let headSize = 8 + 4 + ClusterID.encodedSize + 4 + 2 + 1
 
@@ -50,7 +50,7 @@ extension Hello {
   }
 }
 
-/// Zero and a welcome, or the number of a refusal and what it says.
+/// A zero byte and a ``Welcome``, or a rejection code and its fields.
 extension HelloReply {
   var encodedSize: Int {
     switch self {

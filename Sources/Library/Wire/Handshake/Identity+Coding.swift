@@ -9,7 +9,7 @@ extension ClusterID {
     writer.number(high)
   }
 
-  /// Reads a name whose bytes are already bounds-checked.
+  /// Reads a cluster ID whose bytes are already bounds-checked.
   init(from reader: inout WireReader) {
     let low = reader.number(UInt64.self)
     self.init(high: reader.number(UInt64.self), low: low)
@@ -17,7 +17,7 @@ extension ClusterID {
 }
 
 extension ClosedRange<ProtocolVersion> {
-  /// The oldest and the newest.
+  /// Writes the oldest version, then the newest.
   func write(to writer: inout WireWriter) {
     writer.number(lowerBound.rawValue)
     writer.number(upperBound.rawValue)

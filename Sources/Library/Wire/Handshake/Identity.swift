@@ -2,8 +2,8 @@ import Raft
 
 /// A version of the protocol: which frames there are and which fields they have.
 ///
-/// The two ends of a connection speak the highest version that both know. Within a version bodies may grow at their
-/// end, so that a new version is needed only where an old reader would misunderstand.
+/// The two ends of a connection use the highest version that both support. Within a version, fields may be appended to
+/// a body, so a new version is needed only where an old reader would misinterpret a frame.
 package struct ProtocolVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
   package var rawValue: UInt16
 
@@ -42,7 +42,7 @@ package enum StartRole: UInt8, Hashable, Sendable, CaseIterable {
 
 /// One run of a member's process. Two live runs with one node ID are using copies of one data directory.
 package struct MemberRun: Hashable, Sendable {
-  /// How often the member was started on its storage, this time included. Copies may count to the same number.
+  /// The number of times that the member has started on its storage, including this one. Copies may have equal counts.
   package var start: UInt64
   /// A random number that the process drew at startup.
   package var mark: UInt64
@@ -57,11 +57,11 @@ package struct MemberRun: Hashable, Sendable {
 package struct NodeIntroduction: Hashable, Sendable {
   /// The node.
   package var node: NodeID
-  /// Which storage a member runs on, or which start of a stateless node this is.
+  /// A member's storage ID, or a stateless node's start number.
   package var incarnation: UInt64
   /// The role that it was started in.
   package var role: StartRole
-  /// Nodes with the same number are near each other.
+  /// Nodes with the same locality are near each other.
   package var locality: Locality
   /// The name of its site.
   package var site: String

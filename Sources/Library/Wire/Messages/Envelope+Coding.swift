@@ -61,7 +61,7 @@ extension Message {
     }
   }
 
-  /// The bytes of the fields, without those of the section of entries.
+  /// The size of the fields in bytes, excluding the entries section.
   @inline(__always)
   var fieldsSize: Int {
     switch self {
@@ -93,7 +93,7 @@ extension Message {
     }
   }
 
-  /// The entries that end the fields; nil for messages that have no such section.
+  /// The entries that follow the fields; nil for messages without an entries section.
   @inline(__always)
   var entries: [Entry]? {
     switch self {
@@ -142,7 +142,7 @@ extension Message {
     }
   }
 
-  /// Reads the fields of a message; nil for kinds of frame that carry none.
+  /// Reads the fields of a message; nil for frame kinds that are not Raft messages.
   @inline(__always)
   init?(_ kind: FrameKind, from reader: inout WireReader) throws(WireError) {
     switch kind {

@@ -70,7 +70,7 @@ extension AppendRejected {
 extension Heartbeat {
   private static let numbersSize = 24
 
-  /// With `firstNeeded` unless it is zero. Earlier versions neither write nor read it.
+  /// Includes `firstNeeded` unless it is zero. Earlier versions neither write nor read it.
   var encodedSize: Int { Heartbeat.numbersSize + (firstNeeded == .zero ? 0 : 8) }
 
   @inline(__always)
@@ -97,7 +97,8 @@ extension HeartbeatResponse {
   private static let leavingBit: UInt8 = 2
   private static let promiseBit: UInt8 = 4
 
-  /// With the byte on the storage and, unless it is zero, a byte of flags. Earlier versions neither write nor read them.
+  /// Includes the storage condition byte and, unless it is zero, a flags byte. Earlier versions neither write nor read
+  /// them.
   var encodedSize: Int { HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) + (leasePromise > .zero ? 8 : 0) }
 
   private var flags: UInt8 {
