@@ -3,15 +3,15 @@ import RaftBase
 
 /// The files that an external policy may depend on. Runs are repeated when one of them changes.
 ///
-/// These are the files that its command and parameters name, those next to them, such as model weights, and what Python imports.
-/// A stale result is worse than a repeated run, so only what is known to be no input is left out.
+/// These are the files that its command and parameters name, their sibling files, such as model weights, and Python
+/// imports. A stale result is worse than a repeated run, so only files that are known not to be inputs are excluded.
 struct PolicyInputs {
   /// Logs and plots, which never count.
   private static let outputs: Set<String> = ["log", "out", "err", "stdout", "stderr", "png", "svg", "pdf", "html"]
   /// Specs and notes, which count if the command or one of its source files names them.
   private static let texts: Set<String> = ["yaml", "yml", "txt", "md"]
   private static let largestSource = 1 << 20
-  /// A directory with more entries counts as unknown, which also ends cycles of links.
+  /// A directory with more entries counts as unknown, which also ends symlink cycles.
   private static let mostEntries = 20_000
 
   struct Fingerprint {
@@ -47,12 +47,12 @@ struct PolicyInputs {
     if let python = PythonCommand(command, program: program, shebang: shebang) {
       sum += fingerprint(of: python)
     } else {
-      // An installed program may be an interpreter or a launcher. Any other binary is taken for the policy itself.
+      // An installed program may be an interpreter or a launcher. Any other binary is assumed to be the policy itself.
       let isInstalled =
         program != command[0] || URL(fileURLWithPath: program).resolvingSymlinksInPath().path.contains("bin/")
       sum.isComplete = head.starts(with: "\u{7F}ELF".utf8) && !isInstalled
     }
-    // Paths also stand in `--model=FILE` and in a shell's command line.
+    // Paths also occur in `--model=FILE` and in a shell's command line.
     let parts = command.flatMap { $0.split { $0.isWhitespace || "=:;'\"".contains($0) }.map(String.init) }
     for path in Set(command + parts).sorted() where Self.isInput(path) { sum += fingerprint(around: path) }
     return sum
@@ -133,7 +133,8 @@ struct PolicyInputs {
     }
   }
 
-  /// Empty if the path is no directory; nil if it cannot be listed, although a policy may still be able to open its files.
+  /// Empty if the path is not a directory; nil if it cannot be listed, although a policy may still be able to open its
+  /// files.
   private static func names(in directory: String) -> [String]? {
     guard let stream = opendir(directory) else { return errno == ENOENT || errno == ENOTDIR ? [] : nil }
     closedir(stream)

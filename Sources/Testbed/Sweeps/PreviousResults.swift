@@ -46,7 +46,7 @@ package struct PreviousResults {
     return (manifest.version == Version.current ? [] : [version]) + SpecDifference.all(from: manifest.spec, to: spec)
   }
 
-  /// Backs up those of the entries that exist. The older backup is deleted only once the new one is whole.
+  /// Backs up the entries that exist. The older backup is deleted only once the new one is complete.
   func keep(_ names: [String], moving moved: [String] = []) throws {
     let (files, staging) = (FileManager.default, "\(directory)/\(Self.staging)")
     let present = Set(try files.contentsOfDirectory(atPath: directory))

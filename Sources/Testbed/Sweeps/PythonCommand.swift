@@ -7,7 +7,7 @@ struct PythonCommand: Hashable {
   private var interpreter: [String]
   /// Empty with `-m`.
   private var script = ""
-  /// That of `-m`, and those in arguments of the form `module:attribute`.
+  /// The module of `-m`, and those in arguments of the form `module:attribute`.
   private var modules: [String] = []
 
   /// Nil for other commands, and for `-c`. `shebang` is the first line of the file `program`, if that is a script.

@@ -101,7 +101,7 @@ package struct SweepPlan: Hashable, Sendable {
     let isChanged = old != plan
     if isChanged {
       if let note = try plan.keepPreviousSweep(in: directory, specs: texts, after: old) { warn(note) }
-      // Now, because the new table may be written much later, or never.
+      // Remove derived outputs here, because the new table may be written much later, or never.
       if old != nil { try DerivedOutputs.remove(from: directory) }
     }
     try files.removeIfPresent("\(directory)/\(SweepTable.fileName)")

@@ -121,7 +121,7 @@ package struct SweepTable {
 
   init(axes: [String]) { self.axes = axes }
 
-  /// The first name of an axis that the table needs for a column; nil when there is none.
+  /// The first axis name that collides with a column of the table; nil if there is none.
   static func collision(in axes: [SweepAxis]) -> String? {
     let columns = [run.name] + metrics.map(\.column.name)
     return axes.map(\.name).first(where: columns.contains)

@@ -1,9 +1,11 @@
 import Raft
 import RaftBase
 
-/// What a fault can do to a run. The engine resolves targets, writes `faults.csv`, and undoes the fault after its span.
+/// The operations available to a fault. The engine resolves targets, writes `faults.csv`, and undoes the fault after
+/// its duration.
 package protocol FaultInjector {
-  /// Applies an operation to the nodes of a target that have a matching status. With `undo` the fault lasts.
+  /// Applies an operation to the nodes of a target that have a matching status. With `undo`, the fault stays active
+  /// until it is undone.
   func apply(
     _ operation: NodeOperation, to target: Target, where matches: (ProcessStatus) -> Bool, undo: NodeOperation?)
   func revoke(_ target: Target, notice: TimeSpan)
@@ -16,7 +18,7 @@ package protocol FaultInjector {
   func promoteLearner(_ target: Target)
 }
 
-/// What the engine does to one node.
+/// An operation that the engine performs on one node.
 package enum NodeOperation {
   /// Places the node in a zone, by the zone's index within its site, for counting cross-zone traffic.
   case setZone(Int, of: Int)

@@ -11,7 +11,7 @@ package struct InputFile: Sendable {
 
   /// The subdirectory, next to the spec.
   package static let directory = "inputs"
-  /// Above the limit of users' tables: scaled rates have up to 17 digits.
+  /// Higher than the limit for user-supplied tables, because scaled rates have up to 17 digits.
   static let byteLimit = 256 << 20
   private static let checksumDigits = 16
 
@@ -24,7 +24,7 @@ package struct InputFile: Sendable {
     self.bytes = bytes
   }
 
-  /// Throws unless the bytes have the checksum in the path. CRLF line ends, as from a Git checkout, are no change.
+  /// Throws unless the bytes match the checksum in the path. CRLF line endings, as from a Git checkout, are accepted.
   init(path: String, verifying bytes: [UInt8]) throws(UserFileError) {
     let (found, expected) = (Self.checksum(of: bytes), Self.checksum(in: path) ?? "")
     self.path = path
@@ -69,7 +69,7 @@ extension [InputFile] {
     }
   }
 
-  /// Removes the input files of earlier specs from a directory. Files of the user's stay.
+  /// Removes the input files of earlier specs from a directory. The user's own files are kept.
   package func removeOthers(from parent: String) throws {
     for path in Set(try InputFile.paths(in: parent)).subtracting(map(\.path)) {
       guard unlink("\(parent)/\(path)") == 0 || errno == ENOENT else { throw SystemError("\(parent)/\(path)") }

@@ -44,7 +44,7 @@ package struct SpecDifference: Hashable, Sendable, CustomStringConvertible {
         differences(old.dropFirst($0).first, new.dropFirst($0).first, at: "\(key)[\($0)]")
       }
     }
-    // Also for mappings that differ only in their order, which numbers the nodes.
+    // Includes mappings that differ only in key order, which determines the node IDs.
     return inner.isEmpty ? [SpecDifference(key: key.isEmpty ? "spec" : key, old: before, new: after)] : inner
   }
 }

@@ -38,7 +38,7 @@ private final class InputCollector: Sendable {
 
   private let state = Mutex(State())
 
-  /// Returns the path that stands for the rows.
+  /// Returns the path that replaces the rows in the YAML.
   func add<Row>(_ rows: [Row], as format: InputFormat<Row>) -> String {
     state.withLock { state in
       let hash = rows.hashValue
@@ -51,7 +51,7 @@ private final class InputCollector: Sendable {
     }
   }
 
-  /// What was added since the last call.
+  /// Removes and returns the files added since the last call.
   func drain() -> (files: [InputFile], rowCount: Int) {
     state.withLock { state in
       defer { (state.files, state.rowCount) = ([], 0) }

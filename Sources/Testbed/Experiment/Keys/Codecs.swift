@@ -23,6 +23,6 @@ extension Codec<Target> {
     "a node (us-east-1.0), a site, leader, or follower, learner, secretary, observer or any "
     + "(also with a site: follower@us-west-2)"
 
-  /// Whom a fault concerns.
+  /// The target of a fault.
   static let target = parsed("target", expected: expected) { Target($0) }
 }

@@ -9,7 +9,7 @@ struct DiurnalLoad: Hashable, Sendable {
   var peak: PerSite<TimeSpan>?
   var steps = 24
 
-  /// The most points of all sites together.
+  /// The maximum number of points, summed over all sites.
   static let pointLimit = 20_000
 
   static let codec = Codec<DiurnalLoad>.section(
@@ -26,7 +26,8 @@ struct DiurnalLoad: Hashable, Sendable {
 
   private var step: TimeSpan { TimeSpan(nanoseconds: max(1, period.nanoseconds / Int64(steps))) }
 
-  /// The rates of a site from `start` to `end` of the run. Each is that at the middle of its step, so a cycle keeps the mean.
+  /// A site's rates from `start` to `end` of the run. Each step uses the rate at its midpoint, which preserves the mean
+  /// over a cycle.
   fileprivate func points(mean: Double, peak: TimeSpan, from start: TimeSpan, to end: TimeSpan) -> [RatePoint] {
     stride(from: 0, to: max(1, (end - start).nanoseconds), by: Int(step.nanoseconds)).map { offset in
       let time = TimeSpan(nanoseconds: offset)

@@ -4,7 +4,7 @@ import RaftNetworkModel
 
 /// The keys of `instance_types`, and references to instance types.
 enum InstanceTypeKeys {
-  /// Is not written when it is empty, so that earlier releases can read the run's spec.
+  /// Omitted when empty, so that earlier releases can read the run's spec.
   static let codec = definition.list("a list of mappings", of: "instance types", allowsEmpty: true)
     .map({ $0 }, back: { $0.isEmpty ? nil : $0 })
 
@@ -13,7 +13,7 @@ enum InstanceTypeKeys {
     describe(builtIn: InstanceCatalog.all.map(\.name.rawValue)), expected: "an instance type such as c5.large"
   ) { InstanceTypeName($0) }
 
-  /// The value of a key that names a machine, for the reference.
+  /// Describes the value of a key that names a machine, for the spec reference.
   static func describe(builtIn names: [String]) -> String {
     names.map { "`\($0)`, " }.joined() + "or a type that the spec defines"
   }

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// The ways to say where round-trip times come from.
+/// The spec syntax for the source of round-trip times.
 enum MatrixKeys {
   static let codec = Codec<MatrixSource>(
     type: "a matrix's name, a path, or a mapping",
@@ -23,7 +23,7 @@ enum MatrixKeys {
     })
 
   private static func named(_ text: String, _ node: SpecNode, _ key: String, _ reading: SpecReading) -> MatrixSource? {
-    // A name holds no slash and no suffix; whatever does is meant as a path.
+    // A matrix name has no slash or file extension; anything else is a path.
     guard TableFile.isNamed(by: text) || text.contains("/") else {
       if LatencyTable.builtIn.contains(where: { $0.name == text }) { return .builtIn(text) }
       let names = LatencyTable.builtIn.map(\.name)

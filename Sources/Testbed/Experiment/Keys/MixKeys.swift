@@ -1,6 +1,6 @@
 import RaftWorkload
 
-/// The ways to say which kinds of operation a phase consists of.
+/// The spec syntax for a phase's operation mix.
 enum MixKeys {
   static let codec = Codec<OperationMix>(
     type: "a mix's name, or a mapping",

@@ -22,7 +22,7 @@ enum PolicyCodecs {
       reading.refuse(key, at: node.place, "found nothing, expected a value")
       return nil
     case .scalar(let text, _):
-      // Quotes do not count: a spec is written to the run directory without them, and must mean the same there.
+      // Quotes are ignored: the spec is written to the run directory without them, and must mean the same there.
       if let flag = Bool(text.lowercased()) { return .bool(flag) }
       var reader = JSONReader(strict: ArraySlice(text.utf8))
       let value = try? reader.value()
@@ -52,7 +52,7 @@ enum PolicyCodecs {
     }
   }
 
-  /// Whether a built-in policy takes all of these parameters; the first that is wrong is reported.
+  /// Whether a built-in policy accepts all of these parameters. Reports the first invalid one.
   static func validate(_ members: [JSONValue.Member], for policy: TunablePolicy, _ key: String, _ reading: SpecReading)
     -> Bool
   {
@@ -89,8 +89,8 @@ enum PolicyCodecs {
       write: { kinds in kinds.isEmpty ? nil : list.write(all.filter(kinds.contains)) })
   }()
 
-  /// Makes arguments absolute that name a file in the spec's directory but not in the working directory. A program's bare name is
-  /// left to the search path.
+  /// Resolves to absolute paths the arguments that name a file in the spec's directory but not in the working
+  /// directory. A bare program name is left for `PATH` lookup.
   static func resolve(_ command: [String], besideSpec spec: String) -> [String] {
     let folder = URL(fileURLWithPath: spec).deletingLastPathComponent()
     return command.enumerated().map { index, word in

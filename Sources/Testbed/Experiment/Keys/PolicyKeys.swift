@@ -84,7 +84,7 @@ enum PolicyKeys {
     ])
   }
 
-  /// A policy that comes with eraft, or that the program which reads the spec has registered.
+  /// A built-in policy, or one registered by the program that reads the spec.
   private static let name = Codec<String>(
     type: names.map { "`\($0)`" }.joined(separator: ", "),
     read: { node, key, reading in

@@ -3,7 +3,7 @@ import RaftCloud
 
 /// The keys of `zones` and `spot.pools`.
 enum PoolKeys {
-  /// As many as there are letters to name them.
+  /// Zones are named by the letters a to z.
   static let zoneLimit = 26
 
   static let zones = Codec<ZonePlan>(
@@ -51,7 +51,7 @@ enum PoolKeys {
     ])
   }
 
-  /// `spot.revocation` leaves its shocks to the key `spot.shocks` when it is written; a pool has no such key.
+  /// Also writes the shocks. For `spot.revocation` they are written under `spot.shocks`, but a pool has no such key.
   private static let revocation = {
     var codec = RevocationKeys.codec
     codec.write = { plan in

@@ -2,16 +2,16 @@ import Raft
 import RaftBase
 import RaftCloud
 
-/// What a spec takes of the price histories that it names.
+/// A spec's selection from its price history files.
 struct PriceChoice {
   var type: String?
   var product: String?
   var zones: PerSite<String>?
   var from: CalendarTime?
-  /// The key of the prices, under which those of this choice stand.
+  /// The parent key of this selection's keys.
   var key: String
 
-  /// What the files say together: several are the pages of one history.
+  /// Reads and merges the files. Multiple files are treated as pages of one history.
   func read(_ paths: [String], _ fileKey: String, _ reading: SpecReading) -> RecordedPrices? {
     var records: [SpotPriceRecord] = []
     var contradictions: [SpotPriceHistory.Contradiction] = []
@@ -54,7 +54,7 @@ struct PriceChoice {
     return .history(history)
   }
 
-  /// One history for all sites: each has the prices of its zone.
+  /// Splits one history by site: each site gets the prices of its zone.
   func series(
     in history: SpotPriceHistory, _ paths: [String], _ fileKey: String, _ reading: SpecReading
   ) -> PerSite<PriceSeries>? {
@@ -73,7 +73,7 @@ struct PriceChoice {
     }
   }
 
-  /// A site's prices: those of the zone that is named for it, else of the only one that it has in the history.
+  /// A site's prices: those of the zone that the spec selects, or else of the site's only zone in the history.
   func series(
     at site: String?, in history: SpotPriceHistory, _ paths: [String], _ fileKey: String, _ reading: SpecReading
   ) -> PriceSeries? {
@@ -84,7 +84,7 @@ struct PriceChoice {
       return try history.pool(for: selection)
     }
     guard let pool else { return nil }
-    // All sites have one clock, which begins with the first price of any of them.
+    // All sites share one time origin: the earliest price at any of them.
     let first = history.records.first { $0.pool.type == pool.type && $0.pool.product == pool.product }?.time
     return history.series(of: pool, from: from ?? first).flatMap { reading.bounded($0, name(of: paths), fileKey) }
   }

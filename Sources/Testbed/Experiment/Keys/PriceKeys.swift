@@ -11,10 +11,10 @@ enum PriceKeys {
   private enum Model: String, CaseIterable, Sendable {
     case catalog, constant, generated, recorded
 
-    /// The parameters that the model needs.
+    /// The model's required parameters.
     var parameters: [String] { self == .constant ? ["usd_per_hour"] : [] }
 
-    /// The parameters that the model also takes.
+    /// The model's optional parameters.
     var optional: [String] {
       switch self {
       case .catalog, .constant: []
@@ -81,7 +81,7 @@ enum PriceKeys {
       return SpecTime(text: text, time: time)
     }, format: { $0.text })
 
-  /// A point of the calendar as it is written.
+  /// A wall-clock timestamp, with its text in the spec.
   private struct SpecTime: Sendable {
     var text: String
     var time: CalendarTime

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftWorkload
 
-/// The ways to give a rate that changes with time.
+/// The spec syntax for a time-varying rate.
 enum RateTraceKeys {
   static let codec = Codec<[RatePoint]>(
     type: "a path, or a list of [duration, rate]",

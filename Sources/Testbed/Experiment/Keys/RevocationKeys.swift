@@ -8,7 +8,7 @@ enum RevocationKeys {
     { section }, initial: { Draft() }, finish: { draft, node, key, reading in draft.plan(node, key, reading) },
     start: { Draft($0.base) })
 
-  /// The values of a trace.
+  /// The valid range of a trace's values.
   static let counts = 0...1_000_000
 
   private static let models = ["none", "preset"] + RevocationKind.allCases.dropFirst().map(\.name)
@@ -60,12 +60,12 @@ enum RevocationKeys {
     return Section(fields: selection + ruleFields + others)
   }
 
-  /// What a trace says.
+  /// How a trace's values are interpreted.
   enum Replay: String, CaseIterable, Sendable {
     case availability, capacity, share
   }
 
-  /// Another model; the reference does not go through its keys again.
+  /// A nested model. The spec reference does not list its keys again.
   private static let base = Codec<BaseRevocation>(
     type: "a mapping",
     read: { node, key, reading in
@@ -117,7 +117,7 @@ enum RevocationKeys {
       (model, self.replays) = ("trace", replays)
       self.offset = offset == .start ? nil : offset
       steps = series?.map { $1.steps }
-      // One key gives the period of all sites; files of different lengths that repeat are refused.
+      // One key sets the period for all sites; repeating files of different lengths are rejected.
       period = series?.values.first?.period
     }
 

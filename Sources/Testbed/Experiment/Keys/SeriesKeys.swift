@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftCloud
 
-// How quantities that change over the time of a run are written in a spec, and where their files are read.
+// The spec syntax for time series, and the loading of their files.
 
 extension Codec where Value: Hashable & Sendable {
   /// The value for all sites, or a mapping from sites to values.
@@ -71,7 +71,7 @@ extension Codec<String> {
   /// The path of a file that is read.
   static let path = word.filtered("the path of a .csv or .json file") { TableFile.isNamed(by: $0, or: [".json"]) }
 
-  /// A name of letters, digits and the few other marks that occur in names of providers.
+  /// A name made of letters, digits and the punctuation that providers use in names.
   static func plain(_ what: String, such example: String) -> Codec {
     word.filtered("\(what) such as \(example)") { text in
       text.utf8.allSatisfy { byte in
@@ -87,7 +87,7 @@ extension Codec<String> {
 }
 
 extension Codec<[String]> {
-  /// The path of a file that is read, or a list of such.
+  /// The path of a file to read, or a list of paths.
   static let paths = Codec<[String]>(
     type: "\(Codec<String>.path.type), or a list of such",
     read: { node, key, reading in
@@ -104,7 +104,7 @@ extension Codec<[String]> {
 }
 
 extension SpecReading {
-  /// What a file that a spec names says; nil after reporting why it says nothing.
+  /// Reads and parses a file that the spec names; nil after reporting an error.
   func parse<Value>(
     _ path: String, _ key: String, _ parse: ([UInt8]) throws(UserFileError) -> Value
   ) -> Value? {
@@ -122,7 +122,7 @@ extension SpecReading {
     }
   }
 
-  /// The series itself, unless it is longer than durations in specs can be.
+  /// Returns the series; nil after reporting that it exceeds the maximum duration in a spec.
   func bounded<Value>(_ series: StepSeries<Value>, _ path: String, _ key: String) -> StepSeries<Value>? {
     let end = max(series.steps.last?.at ?? .zero, series.period ?? .zero)
     if end <= DurationText.longest { return series }
@@ -130,7 +130,7 @@ extension SpecReading {
     return nil
   }
 
-  /// Reports that not exactly one of `file` and `steps` is given.
+  /// Reports that both or neither of `file` and `steps` are given.
   func refuseSource(_ key: String, of model: String, at node: SpecNode, isMissing: Bool) {
     refuse(
       key, at: node.place,
@@ -146,7 +146,8 @@ extension PerSite {
 }
 
 extension PerSite {
-  /// These steps as series; nil when one has no period that ends after its last step.
+  /// Converts the steps to series; nil if any of them is invalid with this `period`, which must end after the last
+  /// step.
   func series<Step: Hashable & Sendable>(period: TimeSpan?) -> PerSite<StepSeries<Step>>?
   where Value == [StepSeries<Step>.Step] {
     map { StepSeries($1, period: period) }

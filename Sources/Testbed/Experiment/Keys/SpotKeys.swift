@@ -89,7 +89,7 @@ enum SpotKeys {
       switch severity {
       case .observed: .text("observed")
       case .share(let share): .text(FractionText.format(share))
-      // Specs have no word for other mixtures, and nothing makes them.
+      // Specs have no syntax for other mixtures, and no code creates them.
       case .mixture: nil
       }
     })

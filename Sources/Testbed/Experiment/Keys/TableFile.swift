@@ -4,8 +4,8 @@ import RaftBase
 enum TableFile {
   static let byteLimit = 16 << 20
 
-  /// Whether a text ends as the names of tables do, in any case, or in one of `others`. Workbooks count, so that
-  /// their reader can say how to export them.
+  /// Whether the text ends in a table's file extension (case-insensitive) or in one of `others`. Workbooks are
+  /// included, so that the reader can explain how to export them.
   static func isNamed(by text: String, or others: [String] = []) -> Bool {
     let name = text.lowercased()
     return ([".csv", ".tsv", ".tab", ".txt", ".dat", ".xlsx", ".xls", ".ods"] + others).contains { name.hasSuffix($0) }
@@ -13,10 +13,10 @@ enum TableFile {
 }
 
 extension SpecReading {
-  /// What a table that a spec names says; nil after reporting why it says nothing.
+  /// Reads and parses a table that the spec names; nil after reporting an error.
   ///
-  /// `read` gets the bytes, and tells what it ignored or assumed, which becomes warnings. `options` must contain
-  /// whatever else its result depends on, because results are cached.
+  /// `read` gets the bytes; its notes on what it ignored or assumed become warnings. Results are cached, so `options`
+  /// must contain every other input that affects the result.
   func readTable<Value: Sendable>(
     _ path: String, _ key: String, options: String = "",
     _ read: (_ bytes: [UInt8], _ noting: (TableNote) -> Void) throws(UserFileError) -> Value

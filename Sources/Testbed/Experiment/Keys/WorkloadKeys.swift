@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// The keys of `workload`: phases, each of which takes what it leaves out from the one before it.
+/// The keys of `workload`: a list of phases, each of which inherits omitted keys from the previous one.
 enum WorkloadKeys {
   static let codec = Codec<[WorkloadPhase]>(
     type: "a list of mappings",
@@ -131,14 +131,14 @@ struct PhaseDraft: Sendable {
   var value = ValueSize.constant(128)
   var consistency = ReadConsistency.linearizable
 
-  /// How the gaps of an open loop are drawn.
+  /// The distribution of an open loop's inter-arrival times.
   enum OpenArrival: String, CaseIterable, Sendable {
     case poisson, constant
   }
 
   init() {}
 
-  /// The draft that makes a phase.
+  /// Converts a phase back to a draft.
   init(_ phase: WorkloadPhase) {
     start = phase.load.start
     sites = phase.sites
@@ -171,7 +171,7 @@ struct PhaseDraft: Sendable {
     }
   }
 
-  /// Forgets what the next phase does not take from this one: its start, and the source of load when it has its own.
+  /// Clears the values that the next phase does not inherit: the start, and the load source if that phase sets its own.
   mutating func prepare(for node: SpecNode, isFirst: Bool) {
     start = isFirst ? .zero : nil
     let sources = ["rate", "trace", "clients"]
@@ -201,7 +201,7 @@ struct PhaseDraft: Sendable {
     return true
   }
 
-  /// The phase, or nil after reporting which keys do not go together.
+  /// The phase, or nil after reporting conflicting keys.
   mutating func phase(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> WorkloadPhase? {
     guard let start else {
       reading.refuse("\(key).from", at: node.place, "found nothing, expected the time at which the phase begins")
@@ -212,7 +212,7 @@ struct PhaseDraft: Sendable {
       gaps == .poisson ? Arrival.poisson(rate: rate) : Arrival.constant(rate: rate)
     }
     let traces: PerSite<Arrival>? = trace?.map { _, points in
-      // Unscaled, the runs of a sweep share the array.
+      // Without scaling, the runs of a sweep share the array's storage.
       Arrival.trace(points: factor == 1 ? points : points.map { RatePoint(time: $0.time, rate: $0.rate * factor) })
     }
     let loops: PerSite<Arrival>? = clients.map { .everywhere(.closed(clients: $0, think: think)) }

@@ -6,7 +6,7 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftWorkload
 
-/// A spec that may leave its group open, with the prices, machines and links that `eraft design` chooses from.
+/// A spec whose group may be unspecified, with the prices, machines and links that `eraft design` chooses from.
 ///
 /// The search is written in Python. It reads this as JSON, so that there is one parser and one catalog.
 package struct DesignQuestion: Encodable {
@@ -67,7 +67,7 @@ package struct DesignQuestion: Encodable {
     }
   }
 
-  /// Fills in what a run requires and a question does not.
+  /// Fills in the keys that a run requires but `eraft design` does not.
   private static func completed(_ root: SpecNode) -> SpecNode {
     func value(_ key: String, in node: SpecNode?) -> SpecNode? { node?.entries?.first { $0.key == key }?.value }
     func adding(_ defaults: [(String, SpecNode)], to node: SpecNode) -> SpecNode {

@@ -24,7 +24,7 @@ struct HostsFile {
     let reader = HostsFile(sites: root["sites"]?.items?.compactMap(\.text) ?? [], reading: reading)
     var hosts = document["hosts"] ?? document
     if let replies = hosts.items, replies.contains(where: { $0["Reservations"] != nil }) {
-      // The provider knows only the machines, so `ssh_config` and the other keys remain the spec's.
+      // The provider's output lists only machines, so `ssh_config` and the other keys still come from the spec.
       let machines = SpecNode(content: .sequence(reader.machines(ofEC2: replies)), place: place)
       hosts = SpecNode(content: .mapping(root["hosts"]?.entries ?? []), place: place).setting("machines", to: machines)
     } else if let machines = hosts["machines"] {
@@ -43,7 +43,8 @@ struct HostsFile {
     return SpecNode(content: .scalar(String(match.1), isPlain: true), place: zone.place)
   }
 
-  /// A list of machines as a cloud CLI's query prints it: with zones for sites, and null for a stopped instance's address.
+  /// Normalizes a machine list from a cloud CLI query, which has zones instead of sites, and a null address for a
+  /// stopped instance.
   private func normalized(_ list: SpecNode) -> SpecNode {
     guard let items = list.items else { return list }
     let machines = items.compactMap { machine -> SpecNode? in

@@ -1,7 +1,7 @@
 import Foundation
 
 extension SpecLoader {
-  /// The most bytes of a sweep, and of a spec that eraft wrote. Up to 0.3.0 it inlined traces of any length.
+  /// The size limit of a sweep, and of a spec that eraft wrote. Releases up to 0.3.0 inline traces of any length.
   static let storedByteLimit = 1 << 26
 
   /// Reads the spec of a manifest or sweep task, whose input files are below `directory`. It may name no other files.
@@ -17,7 +17,7 @@ extension SpecLoader {
     return try parse(file, overrides: [], seed: nil, policies: policies)
   }
 
-  /// Reads a spec's file. Sweeps and what eraft stored, the spec or its input files, may be larger than other files.
+  /// Reads a spec file. Sweeps, stored specs and their input files have a higher size limit than other files.
   static func file(at path: String) throws(SpecError) -> SpecFile {
     let bytes: [UInt8]
     do {
@@ -43,7 +43,8 @@ extension SpecLoader {
     }
   }
 
-  /// Whether a spec above the usual limit is a sweep, or is so large only by inlined load traces, which eraft writes on their phase's line.
+  /// Whether a spec above the usual limit is a sweep, or exceeds it only because of inlined load traces, which eraft
+  /// writes on their phase's line.
   private static func mayExceedLimit(_ bytes: [UInt8]) -> Bool {
     guard bytes.count > SpecDocument.byteLimit, bytes.count <= storedByteLimit else { return false }
     let data = Data(bytes)

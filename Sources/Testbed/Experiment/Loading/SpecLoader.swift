@@ -4,18 +4,18 @@ import RaftBase
 import RaftPolicies
 import RaftWorkload
 
-/// A spec that can run, with what is doubtful about it.
+/// A valid spec and its warnings.
 package struct LoadedSpec: Hashable, Sendable {
   /// The spec with all defaults filled in.
   package var spec: ExperimentSpec
-  /// What may not do what was meant, in the order of the file.
+  /// Warnings about likely mistakes, in file order.
   package var warnings: [SpecProblem]
 }
 
 /// Reads specs.
 package enum SpecLoader {
-  /// Reads the spec in a file; `overrides` are the `key=value` of `--set`, `seed` that of `--seed`, and `policies` the
-  /// names of a `PolicyRegistry` that come to those of eraft.
+  /// Reads the spec in a file. `overrides` are the `key=value` arguments of `--set`, `seed` is the value of `--seed`,
+  /// and `policies` are the names in a `PolicyRegistry`, accepted in addition to the built-in ones.
   ///
   /// Paths in the spec are relative to its directory. The contents of the file `hosts` replace the spec's `hosts`.
   /// Throws all problems, one line each.
@@ -26,7 +26,7 @@ package enum SpecLoader {
     return try parse(file(at: path), overrides: overrides, seed: seed, policies: policies, hosts: hosts)
   }
 
-  /// Reads the spec in `text`, which problems call `source`; a spec read so cannot name other files.
+  /// Reads the spec in `text`; `source` is its name in diagnostics. Such a spec cannot refer to other files.
   package static func parse(
     _ text: String, source: String = "spec.yaml", overrides: [String] = [], seed: UInt64? = nil,
     policies: [String] = []
@@ -54,7 +54,7 @@ package enum SpecLoader {
     return LoadedSpec(spec: spec, warnings: problems.filter { $0.severity == .warning })
   }
 
-  /// The values of a spec with the overrides in place; nil after reporting why there are none.
+  /// The spec's value tree with the overrides applied; nil after reporting an error.
   static func tree(_ bytes: [UInt8], overrides: [String], seed: UInt64?, _ reading: SpecReading) -> SpecNode? {
     guard var root = Self.root(of: bytes, reading) else { return nil }
     for text in overrides {
@@ -69,10 +69,10 @@ package enum SpecLoader {
     return root
   }
 
-  /// The spec that the values make; nil when one of them cannot be read. What is wrong is reported.
+  /// Builds the spec from the value tree and reports all problems; nil if a value cannot be read.
   static func spec(of root: SpecNode, _ reading: SpecReading) -> ExperimentSpec? {
     var spec = ExperimentSpec()
-    // Not a complete spec: what could be read is checked all the same, so that one attempt tells everything.
+    // An incomplete spec is still validated as far as it was read, so that one attempt reports all problems.
     let isComplete = SpecKeys.section.read(root, "", into: &spec, reading)
     spec.derive()
     DiurnalLoad.expand(in: &spec, reading)
@@ -85,7 +85,8 @@ package enum SpecLoader {
 }
 
 extension ExperimentSpec {
-  /// Released specs rely on this default, although it makes a sampled run another experiment than the full one.
+  /// Defaults `policy.epoch` to `sampling.epoch`. Released specs rely on this, although it makes the sampled run a
+  /// different experiment from the full one.
   fileprivate mutating func inheritPolicyEpoch(_ reading: SpecReading) {
     guard let sampling, !sampling.isAutomatic, !reading.gives("policy.epoch"), sampling.epoch != policy.epoch else {
       return
@@ -99,7 +100,7 @@ extension ExperimentSpec {
     policy.epoch = sampling.epoch
   }
 
-  /// Fills in what follows from other keys.
+  /// Fills in the values that are derived from other keys.
   fileprivate mutating func derive() {
     for position in workload.indices where workload[position].sites.isEmpty { workload[position].sites = sites }
     resolveNotice()

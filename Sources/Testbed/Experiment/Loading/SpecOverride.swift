@@ -1,20 +1,20 @@
-/// A value given on the command line that takes the place of one in the spec: `--set group.heartbeat=50ms`.
+/// A command-line override of a value in the spec: `--set group.heartbeat=50ms`.
 struct SpecOverride {
-  /// A step from a value into a part of it.
+  /// A component of a key path.
   enum Step {
     case key(String)
     case item(Int)
   }
 
-  /// The option as it was given, for problems.
+  /// The option as it was given, for diagnostics.
   var option: String
   /// The key as it was given.
   var key: String
   var steps: [Step]
   var value: SpecNode
 
-  /// Reads `key=value`, where the key is dotted (`workload[0].rate`) and the value is YAML in one line; nil after
-  /// reporting why not.
+  /// Parses `key=value`, where the key is dotted (`workload[0].rate`) and the value is single-line YAML; nil after
+  /// reporting an error.
   init?(_ text: String, option: String? = nil, reading: SpecReading) {
     let option = option ?? "--set \(SpecNode.quote(text))"
     let place = SpecLocation.option(option)
@@ -41,7 +41,7 @@ struct SpecOverride {
     }
   }
 
-  /// The steps of a dotted key such as `workload[0].rate`; nil when it is none.
+  /// The components of a dotted key such as `workload[0].rate`; nil if it is malformed.
   static func steps(_ key: String) -> [Step]? {
     var steps: [Step] = []
     for part in key.split(separator: ".", omittingEmptySubsequences: false) {
@@ -58,7 +58,7 @@ struct SpecOverride {
     return steps.count <= SpecDocument.depthLimit ? steps : nil
   }
 
-  /// Puts the value into the tree, making the mappings on the way; false after reporting what stands in its way.
+  /// Sets the value in the tree, creating intermediate mappings; false after reporting an error.
   func apply(to root: inout SpecNode, reading: SpecReading) -> Bool { apply(steps[...], to: &root, path: "", reading) }
 
   private func apply(_ steps: ArraySlice<Step>, to node: inout SpecNode, path: String, _ reading: SpecReading) -> Bool {

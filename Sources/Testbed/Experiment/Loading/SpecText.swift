@@ -33,7 +33,7 @@ extension ExperimentSpec {
     }
   }
 
-  /// The round trips between sites, and how long a write takes at least with the leader at each.
+  /// The round-trip times between sites, and the minimum write latency with the leader at each site.
   private func roundTrips(_ links: LinkTable) -> [String] {
     var lines = ["", "round trips in ms, and the least time to commit with the leader at the row's site"]
     let voters = group.voters.flatMap { entry in Array(repeating: siteID(of: entry.site), count: entry.count) }
@@ -92,7 +92,7 @@ extension ExperimentSpec {
 }
 
 extension MachineModel {
-  /// The machine as it stands under `resources` in a spec.
+  /// The machine as written under `resources` in a spec.
   package var specText: String {
     YAMLText.document(.mapping(ResourceKeys.codec().write(.init(model: self)).map { [("resources", $0)] } ?? []))
   }

@@ -4,37 +4,37 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftWorkload
 
-/// An experiment: everything that a run is a function of, together with the binary.
+/// An experiment. Together with the binary, it is the complete input of a run.
 ///
-/// Names are as the spec gives them; ``nodes`` and ``siteID(of:)`` map them to the numbers that the other modules use.
+/// Names are as the spec gives them; ``nodes`` and ``siteID(of:)`` map them to the IDs that the other modules use.
 package struct ExperimentSpec: Hashable, Sendable {
-  /// What the experiment is called; part of the run directory's name.
+  /// Part of the run directory's name.
   package var name = ""
-  /// What all random draws derive from.
+  /// The seed of all random streams.
   package var seed: UInt64 = 1
   /// Where the experiment runs.
   package var world = WorldKind.simulated
   /// How long the workload runs.
   package var duration = TimeSpan.seconds(60)
-  /// How long the run goes on before its operations count.
+  /// The initial period whose operations are excluded from the metrics.
   package var warmup = TimeSpan.zero
-  /// The names of the sites; a site's place in the list is its ``SiteID``.
+  /// The names of the sites; a site's index in the list is its ``SiteID``.
   package var sites: [String] = []
   /// The availability zones of the sites; a site that is left out has one.
   package var zones = PerSite.everywhere(ZonePlan.count(1))
-  /// What lies between the sites.
+  /// The network links between the sites.
   package var links = LinkPlan()
-  /// The system that is run.
+  /// The system under test.
   package var system = SystemKind.raft
   /// The secretaries and observers at the start.
   package var fleet = FleetPlan()
   /// The spot markets.
   package var spot = SpotPlan()
-  /// Who decides about the membership.
+  /// The policy that manages the membership.
   package var policy = PolicyPlan()
-  /// What may be spent.
+  /// The spending limits.
   package var budget = BudgetPlan()
-  /// What things cost; nil means that nothing is billed.
+  /// The billing settings; nil means that nothing is billed.
   package var costs: CostPlan?
   /// How steady states are fast-forwarded; nil simulates all of the run.
   package var sampling: Sampling?
@@ -52,15 +52,15 @@ package struct ExperimentSpec: Hashable, Sendable {
   package var instanceTypes: [InstanceTypeDefinition] = []
   /// The machines of `world: remote`.
   package var hosts = HostPlan()
-  /// What the clients do, phase after phase in the order of their starts.
+  /// The workload phases, ordered by start time.
   package var workload: [WorkloadPhase] = []
-  /// How clients ask, wait and retry.
+  /// The clients' routing, timeout and retry settings.
   package var clients = ClientSettings()
-  /// What breaks and what changes, in the order of the spec.
+  /// The faults and scheduled changes, in spec order.
   package var faults: [TimedFault] = []
-  /// What an operation must take at most to count as good.
+  /// The latency SLOs that define goodput.
   package var objectives = SLOSpec()
-  /// What is written down and checked.
+  /// The recording and checking options.
   package var record = Recording()
   /// What `eraft sweep` varies; empty for a spec that is one run.
   package var sweep: [SweepAxis] = []
@@ -73,11 +73,11 @@ package struct ExperimentSpec: Hashable, Sendable {
 package enum WorldKind: String, Hashable, Sendable, CaseIterable {
   /// Under virtual time, in one thread.
   case simulated
-  /// With real processes on this machine, which delay what they send.
+  /// With real processes on this machine, which delay their outgoing messages.
   case local
   /// With real processes, each in a network namespace of its own, behind a switch that delays their packets.
   case netns
-  /// With real processes on machines that are reached over ssh, and the links that lie between those.
+  /// With real processes on machines that are reached over ssh, using the real network between them.
   case remote
 
   /// Whether nodes are real processes, in real time.
@@ -92,7 +92,7 @@ package struct SLOSpec: Hashable, Sendable {
   package var write: TimeSpan?
 }
 
-/// What a run writes down and checks.
+/// A run's recording and checking options.
 package struct Recording: Hashable, Sendable {
   /// The share of operations that get a row in `latency.csv`, in 0 ... 1.
   package var latencyRatio = 1.0
@@ -111,7 +111,7 @@ package struct Recording: Hashable, Sendable {
     case none
     /// Once, when the run has ended.
     case end
-    /// After every simulated step: slow, and finds the step that broke something.
+    /// After every simulated step: slow, but finds the step that violated an invariant.
     case everyStep = "every-step"
   }
 }

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftCloud
 
-/// The stateless part of an elastic group: who works from the start, and on what machines.
+/// The stateless part of an elastic group: the initial secretaries and observers, and their instances.
 package struct FleetPlan: Hashable, Sendable {
   /// How many secretaries each site has from the start.
   package var secretaries: [SiteCount] = []
@@ -10,13 +10,13 @@ package struct FleetPlan: Hashable, Sendable {
   package var observers: [SiteCount] = []
   /// The instance type that fleets are hired on.
   package var instance: InstanceTypeName = "c5.large"
-  /// How they are paid for.
+  /// The purchase option: spot or on-demand.
   package var purchase = Purchase.spot
   /// The most followers that one secretary serves.
   package var capacity = 64
-  /// Whom observers take their feed from.
+  /// The preferred source of an observer's feed.
   package var feed = ObserverSettings.FeedPreference.nearest
-  /// Whom observers ask for a read index.
+  /// Where observers request a read index.
   package var readIndex = ObserverSettings().readIndex
   /// How long before its revocation a node stops taking work; nil for the default of its role, which for a secretary is the
   /// whole notice period.
@@ -29,24 +29,25 @@ package struct FleetPlan: Hashable, Sendable {
   package var isEmpty: Bool { (secretaries + observers).allSatisfy { $0.count == 0 } }
 }
 
-/// What a run costs.
+/// A run's billing settings.
 package struct CostPlan: Hashable, Sendable {
-  /// How time becomes money.
+  /// The billing granularity.
   package var billing = Billing.perSecond
-  /// Whose rules bill instances; nil takes the provider of each site's region.
+  /// The provider whose billing rules apply; nil for the provider of each site's region.
   package var provider: Provider?
-  /// What voters and other machines that are not of the catalog cost, each hour; nil takes the catalog's price.
+  /// The hourly on-demand price of voters, and of other machines that are not in the catalog; nil for the catalog
+  /// price.
   package var onDemand: HourlyRate?
   /// Whether data between sites and between zones is billed.
   package var transfer = true
   /// The volume of each voter and learner; nil if disks are not billed.
   package var disk: DiskPlan? = .auto
 
-  /// How time becomes money.
+  /// The billing granularity.
   package enum Billing: String, Hashable, Sendable, CaseIterable {
-    /// Started seconds, at least 60.
+    /// Rounded up to whole seconds, with a minimum of 60.
     case perSecond = "per-second"
-    /// Started hours (AWS before October 2017).
+    /// Rounded up to whole hours (AWS before October 2017).
     case perHour = "per-hour"
   }
 }
@@ -61,13 +62,13 @@ package enum DiskPlan: Hashable, Sendable {
   static let largest = 1 << 46
 }
 
-/// What may be spent on instances.
+/// The limits on instance spending.
 package struct BudgetPlan: Hashable, Sendable {
   /// In one epoch; nil means no cap.
   package var perEpoch: Money?
   /// In the whole run; nil means no cap.
   package var total: Money?
 
-  /// Whether anything may be spent.
+  /// Whether neither cap is set.
   package var isUnlimited: Bool { perEpoch == nil && total == nil }
 }

@@ -38,12 +38,9 @@ package struct GroupPlan: Hashable, Sendable {
 
 /// A number of nodes at a site.
 package struct SiteCount: Hashable, Sendable {
-  /// The site's name.
   package var site: String
-  /// How many.
   package var count: Int
 
-  /// Makes a number of nodes at a site.
   package init(site: String, count: Int) {
     self.site = site
     self.count = count

@@ -45,12 +45,12 @@ package struct MachineLayout: Sendable {
   /// The replicas of the fullest machine.
   var mostReplicas: Int { machines.map(\.replicas.count).max() ?? 1 }
 
-  /// By the name of a machine: how many replicas it holds.
+  /// The number of replicas on each machine, by machine name.
   package var replicaCounts: [String: Int] {
     Dictionary(uniqueKeysWithValues: machines.map { (names[$0.replicas[0].slot], $0.replicas.count) })
   }
 
-  /// Round-robin, except that surviving the loss of a zone comes before an even load.
+  /// Round-robin, except that zone fault tolerance takes priority over an even load.
   private mutating func place(_ voters: SiteCount, ofGroup group: Int, on range: Range<Int>) {
     var free = Array(range)
     var inZone: [String?: Int] = [:]

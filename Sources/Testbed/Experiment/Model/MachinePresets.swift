@@ -5,11 +5,11 @@ import RaftNetworkModel
 
 /// A machine that specs may name.
 package struct MachinePreset: Hashable, Sendable {
-  /// What it can do.
+  /// Its performance model.
   package var model: MachineModel
   /// Nil if it is unlimited or unknown.
   package var memoryBytes: Int?
-  /// Where the figures come from.
+  /// The source of the values.
   package var source: String
 }
 
@@ -26,7 +26,7 @@ package enum MachinePresets {
   static let published =
     "network and disk throughput: AWS baselines; CPU: by eraft calibrate on a virtual machine outside EC2; sync time: assumed"
 
-  /// A machine that takes no time for anything.
+  /// A machine on which all work takes zero time.
   package static let ideal = MachinePreset(model: .ideal, source: "by definition: nothing takes time")
   /// 2 vCPU (burstable), 1 GiB; 0.064 Gbps (burst 5), EBS 87 Mbps; CPU credits are not modelled.
   package static let t3Micro = instance(InstanceCatalog.t3Micro, memoryGiB: 1, disk: 87)
@@ -42,10 +42,11 @@ package enum MachinePresets {
   /// 2 vCPU, 16 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
   package static let r5Large = instance(InstanceCatalog.r5Large, memoryGiB: 16, disk: 650)
 
-  /// What `eraft calibrate` found of the real server on another, faster virtual machine of two shared cores (medians of three runs of
-  /// 3 s a load, 2026-11-25; the costs explain each node's time within 36 to 59 %). Its NIC was not measured.
+  /// Measured by `eraft calibrate` with the real server on another, faster virtual machine with two shared cores
+  /// (medians of three runs, 3 s per load, 2026-11-25; the costs explain each node's CPU time within 36 to 59 %). Its
+  /// NIC was not measured.
   ///
-  /// A turn of the loop, with its system calls, costs far more than a message in it: an idle server pays 18 us for each
+  /// An event loop turn, with its system calls, costs far more than one message: an idle server spends 18 us per
   /// message, a busy one a fraction of 1 us.
   package static let measured = MachinePreset(
     model: MachineModel(
@@ -54,7 +55,7 @@ package enum MachinePresets {
       diskSync: .nanoseconds(101_662), diskThroughput: Bandwidth(bitsPerSecond: 10_383_000_000)),
     source: "by eraft calibrate on two shared virtual cores, but for the network")
 
-  /// All of them, in the order in which they are listed.
+  /// All presets, in display order.
   package static let all = [ideal, t3Micro, t3Medium, c5Large, m5Large, m5ExtraLarge, r5Large, measured]
 
   /// The machine of that name.
@@ -65,7 +66,7 @@ package enum MachinePresets {
   /// The instance type, in pools and traces, of a mapping in `resources`.
   static let customName = "custom"
 
-  /// A type of the catalog of prices, with its disk's throughput in Mbps.
+  /// A preset for a type in the price catalog; `disk` is the throughput in Mbps.
   private static func instance(_ type: InstanceType, memoryGiB: Int, disk: UInt64) -> MachinePreset {
     instance(type.name.rawValue, egress: type.network, memoryGiB: memoryGiB, disk: disk)
   }

@@ -2,31 +2,31 @@ import Raft
 import RaftBase
 import RaftPolicies
 
-/// The policy that decides about the membership, and how often.
+/// The membership policy, with its schedule and limits.
 package struct PolicyPlan: Hashable, Sendable {
-  /// Which policy.
   package var choice = PolicyChoice.none
   /// How long an epoch is: a policy decides at the end of each.
   package var epoch = TimeSpan.seconds(60)
-  /// The policy is first asked at the end of an epoch from this time on; nil for the start.
+  /// The policy is first invoked at an epoch end at or after this time; nil for the start of the run.
   package var from: TimeSpan?
-  /// The most instances at one site, voters included.
+  /// The maximum number of instances per site, voters included.
   package var instancesPerSite = 32
-  /// The most instances in all, voters included.
+  /// The maximum total number of instances, voters included.
   package var instances = 64
-  /// The most groups.
+  /// The maximum number of groups.
   package var groups = 16
   /// Named parameters: any for a command, validated ones for a built-in policy.
   package var parameters: [JSONValue.Member] = []
   /// The events that a command is woken for.
   package var wakeUps: Set<PolicyEvent.Kind> = []
-  /// Whether observations and replies are written to the run directory; nil for commands only.
+  /// Whether observations and replies are written to the run directory; nil means true for external policies only.
   package var isRecorded: Bool?
-  /// Whether on-demand instances stand in for an empty pool; nil for all but `static` and `external`.
+  /// Whether to fall back to on-demand instances when a pool is empty; nil means true except for `static` and
+  /// `external`.
   package var fallsBack: Bool?
-  /// Where a policy that only sizes a fleet keeps the voters; nil leaves them alone.
+  /// The market in which a policy that only sizes a fleet keeps the voters; nil leaves them unmanaged.
   package var voters: VoterMarket?
-  /// Where a policy buys learners with plain Raft; nil for `group.market`.
+  /// The market in which a policy buys learners with plain Raft; nil for `group.market`.
   package var learners: Purchase?
 }
 
@@ -34,11 +34,11 @@ package struct PolicyPlan: Hashable, Sendable {
 package enum PolicyChoice: Hashable, Sendable {
   /// No policy: lost instances are not replaced.
   case none
-  /// One that comes with eraft.
+  /// A built-in policy.
   case shipped(ShippedPolicy)
-  /// One that the program which runs the spec has registered under this name.
+  /// A policy registered under this name by the program that runs the spec.
   case registered(String)
-  /// A command that is asked.
+  /// An external command that is queried for decisions.
   case external(command: [String], timeout: TimeSpan, lookahead: Lookahead)
 
   /// The name that specs use.
@@ -54,20 +54,20 @@ package enum PolicyChoice: Hashable, Sendable {
 
 /// Fast-forward: transients are simulated in full, and a window of each steady state stands for the rest of it.
 package struct Sampling: Hashable, Sendable {
-  /// A steady state is measured anew at every multiple of this.
+  /// A steady state is measured again at every multiple of this.
   package var epoch = TimeSpan.seconds(3_600)
-  /// How long a steady state is measured, at least.
+  /// The minimum time for which a steady state is measured.
   package var window = TimeSpan.seconds(10)
-  /// By what share a rate trace must move to start a new segment.
+  /// The relative change in a rate trace that starts a new segment.
   package var loadChange = 0.02
   /// Whether the spec says `sampling: auto`.
   package var isAutomatic = false
 
   static let automatic = Sampling(window: .seconds(1), isAutomatic: true)
-  /// With `auto`, all windows together have this many seconds and operations, up to a share of the run.
+  /// With `auto`, the target for all windows together, in seconds and operations, capped at a share of the run.
   package static let budget = (seconds: 200.0, operations: 100_000.0, share: 0.1)
 
-  /// The share of a run that its windows take at least.
+  /// The minimum share of a run that its windows cover.
   func leastShare(of duration: TimeSpan) -> Double {
     max(
       min(1, window.seconds / epoch.seconds),

@@ -7,15 +7,16 @@ import RaftNetworkModel
 package enum ZonePlan: Hashable, Sendable {
   /// This many, named like the provider's: `us-east-1a`, `us-east1-a`. A single zone has no name.
   case count(Int)
-  /// These.
+  /// Explicit zone names.
   case named([String])
 }
 
-/// An item of `spot.pools`: which pools it selects, and what is different in them. Nil selects or keeps everything.
+/// An item of `spot.pools`: a pool selector and its overrides. A nil selector matches everything; a nil override keeps
+/// the value.
 package struct PoolOverride: Hashable, Sendable {
   package var site: String?
   package var zone: String?
-  /// Also puts the type on offer there.
+  /// Also makes the type available in the selected zones.
   package var instance: InstanceTypeName?
   package var price: PricePlan?
   package var revocation: RevocationPlan?
@@ -28,16 +29,16 @@ package struct PoolOverride: Hashable, Sendable {
   }
 }
 
-/// One instance type in one zone of one site, with all that the spec says about it.
+/// One instance type in one zone of one site, with all its settings from the spec.
 package struct PoolPlan: Hashable, Sendable {
   package var id: MarketID
   /// The name of its site.
   package var site: String
-  /// Whether `fleet.instance` or `spot.pools` lists it. The other pools are there for the members' type.
+  /// Whether `fleet.instance` or `spot.pools` lists it. The other pools exist for the members' type.
   package var isListed: Bool
   package var price: PricePlan
   package var revocation: RevocationPlan
-  /// The most spot instances at a time; nil for no limit.
+  /// The maximum number of concurrent spot instances; nil for no limit.
   package var capacity: Int?
 }
 
@@ -51,7 +52,8 @@ extension ExperimentSpec {
     }
   }
 
-  /// The zones that a fault's target may mean. A site's only zone answers to the name that the first of several would have.
+  /// The zones that a fault's target may refer to. A site's only zone matches the name that the first of several would
+  /// have.
   package func zones(named name: String) -> [(site: String, zone: String?)] {
     sites.flatMap { site in
       zones(at: site).filter { $0 ?? Self.zoneNames(at: site, count: 1)[0] == name }.map { (site, $0) }
@@ -86,7 +88,7 @@ extension ExperimentSpec {
     }
   }
 
-  /// When a site's instances are revoked, by `plan` or else by `spot.revocation`; never at a site without a trace.
+  /// A site's revocation model, from `plan` or else `spot.revocation`. A site that a trace omits has no revocations.
   package func revocation(at site: String, by plan: RevocationPlan? = nil) -> RevocationModel {
     let plan = plan ?? spot.revocation
     let revocation: Revocation =

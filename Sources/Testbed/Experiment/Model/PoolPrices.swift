@@ -9,7 +9,7 @@ package struct PriceQuote: Hashable, Sendable {
   package var source: PriceSource
 }
 
-/// What instances cost.
+/// Instance prices.
 extension ExperimentSpec {
   /// The on-demand price of a type at a site: `costs.on_demand` for the members' type, else the price in `instance_types` or the
   /// catalog, else `costs.on_demand`, else an estimate; nil without any of these.
@@ -23,7 +23,7 @@ extension ExperimentSpec {
       ?? listed?.estimatedPrice(in: site).map { PriceQuote(rate: $0.onDemand, source: .estimate) }
   }
 
-  /// The same as a rate; free where there is no price, which only specs without costs get away with.
+  /// The on-demand price as a rate; zero if there is none, which is valid only in specs without costs.
   package func onDemandPrice(of type: InstanceTypeName, at site: String) -> HourlyRate {
     onDemandQuote(of: type, at: site)?.rate ?? .free
   }

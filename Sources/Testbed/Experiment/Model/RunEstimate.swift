@@ -3,15 +3,15 @@ import RaftBase
 import RaftNetworkModel
 import RaftWorkload
 
-/// What a run of a spec needs, roughly. The sizes per operation are rounded from simulated runs of three voters.
+/// A rough estimate of a run's resource needs. The sizes per operation are rounded from simulated runs of three voters.
 package struct RunEstimate: Sendable {
   /// Operations that are executed: in a sampled run, only those of its steady windows. A bundle counts once.
   package var operations = 0.0
-  /// Bytes of the simulator's process at its peak.
+  /// The simulator's peak memory, in bytes.
   package var memory = 52e6
   /// Bytes of the run directory.
   package var disk = 0.0
-  /// Whether the number of operations rests on an assumed latency.
+  /// Whether the number of operations depends on an assumed latency.
   package var hasClosedLoop = false
   /// Nil if they are invalid, which validation reports.
   private let links: LinkTable?
@@ -66,7 +66,8 @@ package struct RunEstimate: Sendable {
     return Double(clients) * span.seconds / cycle
   }
 
-  /// The seconds of an operation without queueing: a round trip to a voter and one to its quorum, averaged over the voters.
+  /// An operation's latency in seconds without queueing: a round trip to a voter and one to its quorum, averaged over
+  /// the voters.
   private func latency(from site: String, _ spec: ExperimentSpec) -> Double {
     let processing = 0.001
     let voters = spec.nodes.filter { $0.origin == .voter }.map(\.site)

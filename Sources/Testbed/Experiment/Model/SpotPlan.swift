@@ -13,16 +13,16 @@ package struct SpotPlan: Hashable, Sendable {
   package var notice: NoticePlan? = .provider
   /// The probability that the notice is lost.
   package var noticeLost = 0.0
-  /// How long before its notice an instance is told that it is at risk; nil for never.
+  /// How long before its notice an instance gets a rebalance recommendation; nil for never.
   package var rebalance: TimeSpan?
-  /// From the request until the instance exists, and from then until its node works.
+  /// The delays from the request to the launch, and from the launch until the node runs.
   package var startUp = StartUp(pending: .seconds(30), boot: .zero)
-  /// The most spot instances that run in one pool at a time; nil for no limit.
+  /// The maximum number of concurrent spot instances per pool; nil for no limit.
   package var capacity: Int?
   /// Further instance types, and pools that differ from the rest. Later items override earlier ones.
   package var pools: [PoolOverride] = []
 
-  /// Forgets what is recorded of other sites.
+  /// Drops the recorded traces of all other sites.
   mutating func keep(_ sites: [String]) {
     price.keep(sites)
     revocation.base.keep(sites)
@@ -47,9 +47,9 @@ package enum PricePlan: Hashable, Sendable {
   case catalog
   /// One price for all sites.
   case constant(HourlyRate)
-  /// A walk around a median, drawn anew for every pool; nil takes the catalog's mean for the median.
+  /// A random walk around a median, generated separately for each pool; a nil median means the catalog's mean.
   case generated(median: HourlyRate?, deviation: Double, reversion: TimeSpan)
-  /// What was once paid, read from a file or given in the spec.
+  /// Historical prices, read from a file or given in the spec.
   case recorded(PerSite<PriceSeries>, offset: TraceOffset)
 }
 
@@ -61,13 +61,13 @@ package struct RevocationPlan: Hashable, Sendable {
   package var shocks: CorrelatedShocks?
 }
 
-/// A revocation model by itself, as specs give it.
+/// A revocation model without shocks, as specs give it.
 package enum BaseRevocation: Hashable, Sendable {
   /// A model, the same at all sites.
   case model(Revocation)
-  /// Whether instances could be had once.
+  /// A recorded trace of whether instances were available.
   case availability(PerSite<StepSeries<Bool>>, offset: TraceOffset)
-  /// How many instances there were once.
+  /// A recorded trace of instance counts.
   case counts(PerSite<StepSeries<Int>>, CountRule, offset: TraceOffset)
 }
 

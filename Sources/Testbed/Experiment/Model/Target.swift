@@ -4,7 +4,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
   case node(site: String, number: Int)
   /// The nodes of a site, or of a zone if no site has the name.
   case site(String)
-  /// The leader of the moment.
+  /// The current leader.
   case leader
   /// One voter, drawn at random, that does not lead; at the site when one is given.
   case follower(at: String?)
@@ -17,7 +17,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
   /// One observer, drawn at random; at the site when one is given.
   case observer(at: String?)
 
-  /// The words that name roles, which no site may be called.
+  /// The role names, which are not valid as site names.
   static let roles = Naming.roles
 
   /// Reads `leader`, `follower`, `follower@us-west-2`, `us-east-1.0` or `us-east-1`; nil when the text is none of these.
@@ -47,7 +47,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// The target as a spec says it.
+  /// The target in spec syntax.
   package var description: String {
     func at(_ site: String?) -> String { site.map { "@\($0)" } ?? "" }
     return switch self {

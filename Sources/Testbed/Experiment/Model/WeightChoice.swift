@@ -22,7 +22,7 @@ package struct WeightChoice {
   /// An upper bound on a weight.
   private struct Limit {
     var weight: Double
-    /// Continues "because".
+    /// A clause to follow "because".
     var reason: String
   }
 
@@ -84,7 +84,7 @@ package struct WeightChoice {
     return min((objective ?? roundTrip) / 50, max(roundTrip / 10, .milliseconds(1)))
   }
 
-  /// What a fault may make of a link.
+  /// The link model that a fault may produce.
   private static func link(after timed: TimedFault) -> LinkModel? {
     guard let patch = timed.fault.linkPatch else { return nil }
     var link = LinkModel(delay: .zero)
@@ -239,7 +239,8 @@ package struct WeightChoice {
       ]
   }
 
-  /// The limits by CPUs, NICs and links, for an operation that a node sends `copies` times and gets from `streams` sites.
+  /// The limits imposed by CPUs, NICs and links, for an operation that a node sends `copies` times and receives from
+  /// `streams` sites.
   private func serviceLimits(bytes: Int, keys: Int, copies: Int, streams: Int, isVariable: Bool) -> [Limit] {
     let wireBytes = TCPSegment.wireBytes(inFullSegments: bytes) * copies
     let service = machines.reduce(0.0) { longest, machine in
@@ -261,6 +262,6 @@ package struct WeightChoice {
 }
 
 extension Fault {
-  /// What a slow disk adds to each fsync.
+  /// The delay that a slow disk adds to each fsync.
   fileprivate var diskDelay: TimeSpan? { arguments[Arguments.Key<TimeSpan>(name: "slower_by")] }
 }

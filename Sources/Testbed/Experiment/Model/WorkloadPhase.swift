@@ -5,11 +5,11 @@ import RaftWorkload
 package struct WorkloadPhase: Hashable, Sendable {
   /// The names of the sites.
   package var sites: [String]
-  /// What the clients do. Its arrival is that of all sites together, unless they have ``ownArrivals``.
+  /// The clients' load. Its arrival process is the total over all sites, unless they have ``ownArrivals``.
   package var load: LoadPhase
-  /// When operations begin at each of the sites, in their order; empty when they share the arrival of ``load``.
+  /// The arrival process of each site, in the order of `sites`; empty when they share that of ``load``.
   package private(set) var ownArrivals: [Arrival] = []
-  /// What modulates the rate, until the loader has made a trace of it.
+  /// The rate modulation, until the loader expands it into a trace.
   var diurnal: DiurnalLoad?
   /// `think` in an open loop and `arrival` without a rate, kept for the warnings about them.
   var unusedThink = TimeSpan.zero
@@ -21,7 +21,7 @@ package struct WorkloadPhase: Hashable, Sendable {
     self.load = load
   }
 
-  /// Makes a phase in which each site has a rate of its own; the arrival of `load` does not count.
+  /// Creates a phase in which each site has its own rate; the arrival process of `load` is ignored.
   package init(arrivals: [(site: String, arrival: Arrival)], load: LoadPhase) {
     sites = arrivals.map(\.site)
     self.load = load
@@ -29,11 +29,11 @@ package struct WorkloadPhase: Hashable, Sendable {
     ownArrivals = arrivals.map(\.arrival)
   }
 
-  /// When operations begin at a site alone; nothing does at one that does not take part.
+  /// The arrival process of one site; the rate is zero at a site that does not take part.
   package func arrival(at site: String) -> Arrival { load(at: site, outOf: 1).arrival }
 
-  /// What a site's clients do when `count` sites have clients: each of these takes an equal part of the rate that it is
-  /// given, and is given as much more.
+  /// A site's load when `count` sites have clients. The rate is the site's own times `count`, because each site's
+  /// clients generate `1 / count` of the rate that they are given.
   package func load(at site: String, outOf count: Int) -> LoadPhase {
     var load = load
     if let place = sites.firstIndex(of: site) {
@@ -48,7 +48,7 @@ package struct WorkloadPhase: Hashable, Sendable {
 }
 
 extension Arrival {
-  /// The same with another rate; a closed loop, which has none, stays as it is.
+  /// Scales the rate. A closed loop has no rate and is unchanged.
   fileprivate func scaled(by factor: Double) -> Arrival {
     if factor == 1 { return self }
     return switch self {
@@ -61,7 +61,7 @@ extension Arrival {
 }
 
 extension ExperimentSpec {
-  /// The places in ``sites`` of those that have clients in any phase.
+  /// The indices in ``sites`` of the sites that have clients in any phase.
   package var busySites: [Int] {
     sites.indices.filter { site in workload.contains { $0.sites.contains(sites[site]) } }
   }

@@ -5,7 +5,7 @@ struct RequiredKeys {
   private struct Requirement {
     /// At least one of these is needed.
     var names: [String]
-    /// The key whose presence makes it so, if any, and with which values; none means any.
+    /// The key that triggers the requirement, if any. It must have one of `values`, or any value if that is empty.
     var trigger: String?
     var values: [String] = []
   }

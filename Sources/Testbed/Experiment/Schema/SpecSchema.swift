@@ -107,7 +107,7 @@ package enum SpecSchema {
     }
     json.object("sweptValues", lined: true) { json in
       writeDottedKeys(of: values, to: &json) { json, path in json.object("items") { $0.string("$ref", path.pointer) } }
-      // Only an axis of cases may have a name that is no key.
+      // Only an axis of cases may have a name that is not a spec key.
       json.object("additionalProperties") { $0.string("type", "object") }
     }
     json.object("case", lined: true) { json in

@@ -28,7 +28,7 @@ struct ValueShape {
   }
 
   var isAnything = false
-  /// Any scalar but null: the reader takes `name: 5` for text.
+  /// Any scalar but null: the reader treats `name: 5` as text.
   var isAnyText = false
   var isFlag = false
   var words: [String] = []
@@ -93,7 +93,7 @@ private struct ShapeReader {
     if type == Codec<Bool>.flag.type {
       return ValueShape(isFlag: true, patterns: ["[Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee]"])
     }
-    // One site needs no list.
+    // A single site may be given without a list.
     var sum = ValueShape(isAnyText: type == Codec<[String]>.sites.type)
     var rest = type[...]
     // A list of words takes all the words that follow.

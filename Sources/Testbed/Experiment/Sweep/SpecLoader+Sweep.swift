@@ -3,8 +3,8 @@ import Foundation
 extension SpecLoader {
   /// Reads the sweep in a file, its runs included; nil when the spec has no `sweep`.
   ///
-  /// `overrides` and `seed` are as for ``load(path:overrides:seed:)`` and concern every run. Throws everything that
-  /// keeps any run from being made: what concerns all runs as it is, the rest with the first run that it concerns.
+  /// `overrides` and `seed` are as for ``load(path:overrides:seed:)`` and apply to every run. Throws the errors of all
+  /// runs; an error that affects only some runs names the first of them.
   package static func loadSweep(
     path: String, overrides: [String] = [], seed: UInt64? = nil
   ) throws(SpecError) -> LoadedSweep? {
@@ -12,7 +12,7 @@ extension SpecLoader {
     return try loadSweep(file, overrides: overrides, seed: seed)
   }
 
-  /// Reads the sweep in `text`, which problems call `source`; a spec read so cannot name other files.
+  /// Reads the sweep in `text`; `source` is its name in diagnostics. Such a spec cannot refer to other files.
   package static func parseSweep(
     _ text: String, source: String = "spec.yaml", overrides: [String] = [], seed: UInt64? = nil
   ) throws(SpecError) -> LoadedSweep? {
@@ -66,7 +66,7 @@ extension SpecLoader {
     SpecError(problems: reading.sortedProblems.filter { $0.severity == .error })
   }
 
-  /// An option that every run would overwrite was meant to do something.
+  /// Rejects a command-line override of a key that the sweep sets, since it would have no effect.
   private static func refuseLostOverrides(
     _ overrides: [String], seed: UInt64?, axes: [SweepAxis]
   ) throws(SpecError) {
@@ -82,7 +82,7 @@ extension SpecLoader {
   }
 }
 
-/// What is wrong with the runs of a sweep, each thing once.
+/// The problems of a sweep's runs, deduplicated.
 private struct SweepProblems {
   private var order: [SpecProblem] = []
   private var counts: [SpecProblem: (count: Int, firstRun: String)] = [:]
@@ -102,7 +102,7 @@ private struct SweepProblems {
     order.removeAll { warnings.contains(SpecWarning(key: $0.key, message: $0.message)) }
   }
 
-  /// The problems in the order in which they were found; what does not concern all runs names the first one.
+  /// The problems in the order found. One that affects only some runs names the first of them.
   var merged: [SpecProblem] {
     // Warnings must not push an error beyond the limit.
     (hasErrors ? order.filter { $0.severity == .error } : order).prefix(SpecReading.problemLimit).map { problem in

@@ -1,6 +1,6 @@
-/// The key `sweep`: a mapping from keys of the spec to what is tried for each.
+/// The key `sweep`: a mapping from spec keys to the values to try.
 enum SweepKeys {
-  /// The most runs of a sweep.
+  /// The maximum number of runs in a sweep.
   static let runLimit = 10_000
 
   static let codec = Codec<[SweepAxis]>(
@@ -101,7 +101,7 @@ enum SweepKeys {
     return true
   }
 
-  /// Whether no key is set by two axes, of which one would silently lose.
+  /// Whether no key is set by two axes, where one would silently override the other.
   private static func areApart(_ axes: [SweepAxis], at node: SpecNode, _ key: String, _ reading: SpecReading) -> Bool {
     var owners: [String: String] = [:]
     for axis in axes {

@@ -20,7 +20,7 @@ struct SystemComparison {
     root.entries?.first { $0.key == "system" }?.value.text.map(SystemKind.init(rawValue:)) ?? .raft
   }
 
-  /// The spec that the values of one run make, as ``SpecLoader/spec(of:_:)``; `scratch` is an unused reading of the same file.
+  /// Builds the spec of one run, like ``SpecLoader/spec(of:_:)``; `scratch` is an unused reading of the same file.
   func spec(of root: SpecNode, _ reading: SpecReading, scratch: SpecReading) -> ExperimentSpec? {
     guard systems.count > 1, let system = Self.system(of: root), var entries = root.entries else {
       return SpecLoader.spec(of: root, reading)
@@ -28,7 +28,7 @@ struct SystemComparison {
     func remove(_ keys: [String], from section: String, onlyFor owners: String) {
       guard let index = entries.firstIndex(where: { $0.key == section }), let inner = entries[index].value.entries
       else { return }
-      // A case that empties the fleet itself loses nothing.
+      // No warning if the case itself sets all counts to zero.
       for entry in inner
       where keys.contains(entry.key) && entry.value.entries?.allSatisfy({ $0.value.text == "0" }) != true {
         reading.warn("\(section).\(entry.key)", at: entry.keyPlace, "applies only to the runs of \(owners)")

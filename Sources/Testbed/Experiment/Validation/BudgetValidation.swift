@@ -3,7 +3,7 @@ import RaftBase
 import RaftCloud
 import RaftNetworkModel
 
-/// Refuses budgets that nothing could keep: members may not be sent away, so they have to be paid at least.
+/// Rejects budgets that cannot be met: members cannot be dismissed, so the budget must at least cover them.
 extension Validation {
   func checkBudget() {
     guard !spec.budget.isUnlimited, knowsDuration else { return }
@@ -32,7 +32,7 @@ extension Validation {
     }
   }
 
-  /// What is billed for the members that are sure to be there to the end.
+  /// The billed time of the members that are certain to stay until the end of the run.
   private func certainMembers() -> [BilledTime] {
     let mayShrink = spec.policy.choice != .none || spec.faults.contains { $0.fault.kind == .remove }
     return spec.nodes.flatMap { node -> [BilledTime] in
@@ -47,12 +47,13 @@ extension Validation {
         purchase: .onDemand, launched: .zero + since, ended: .zero + spec.duration, endedBy: .endOfRun)
       let price = spec.onDemandPrice(of: life.market.type, at: spec.sites[node.site.slot])
       let time = BilledTime(life, prices: .constant(price), rule: spec.billingRule(at: node.site))
-      // Policies may remove groups, but for one.
+      // A policy may remove all groups but one.
       return Array(repeating: time, count: mayShrink ? 1 : spec.group.count)
     }
   }
 
-  /// The epoch in which members cost most: the first, one that follows an addition, or the last, which pays the minimum.
+  /// The epoch in which members cost most: the first, one that follows an addition, or the last, which pays the minimum
+  /// charge.
   private func dearestEpoch(_ members: [BilledTime]) -> (start: TimeSpan, end: TimeSpan, cost: Money)? {
     let length = spec.epochLength
     let last = spec.epochCount - 1

@@ -6,7 +6,7 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftWorkload
 
-/// Holds fleets, markets, policies and sampling against the rest of the spec.
+/// Checks fleets, markets, policies and sampling against the rest of the spec.
 extension Validation {
   func checkElastic() {
     checkMembers()

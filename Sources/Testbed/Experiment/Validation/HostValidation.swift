@@ -1,4 +1,4 @@
-/// Finds nodes and clients that no machine of `world: remote` would take, before anything starts.
+/// Finds nodes and clients that cannot be placed on any machine of `world: remote`, before anything starts.
 extension Validation {
   func checkHosts() {
     guard spec.world == .remote, !reading.blames("hosts") else { return }

@@ -1,8 +1,8 @@
 import Raft
 import RaftNetworkModel
 
-/// Finds the link settings that reach no link on which they matter. Links are configured in layers: `links`, then its overrides,
-/// then faults.
+/// Finds the link settings that have no effect on any link. Links are configured in layers: `links`, then its
+/// overrides, then faults.
 struct LinkUsage {
   private typealias Link = (from: String, to: String)
   private typealias Layer = (key: String, patch: LinkPatch)

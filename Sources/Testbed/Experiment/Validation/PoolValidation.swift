@@ -74,7 +74,8 @@ extension Validation {
     }
   }
 
-  /// A start that is drawn needs a trace that repeats, or is as long as the run; one that is fixed has to lie within it.
+  /// A random start offset needs a trace that repeats or is as long as the run; a fixed offset must lie within the
+  /// trace.
   private func requireTraceCoversRun<Value>(
     for offset: TraceOffset, in series: PerSite<StepSeries<Value>>, _ key: String
   ) {

@@ -1,6 +1,6 @@
 import RaftPolicies
 
-/// Refuses what real processes on one machine cannot do, before anything starts.
+/// Rejects settings that real processes on one machine cannot support, before anything starts.
 extension Validation {
   func checkRealWorld() {
     if spec.record.packets, spec.world != .netns {

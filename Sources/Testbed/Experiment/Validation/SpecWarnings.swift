@@ -29,7 +29,7 @@ struct SettingUse {
   /// Nil if the key may affect the run.
   let warning: SpecWarning?
 
-  /// `reason` continues "has no effect".
+  /// `reason` is a phrase to follow "has no effect".
   init(_ key: String, isIgnored: Bool, _ reason: String) {
     self.key = key
     warning = isIgnored ? SpecWarning(key: key, message: "has no effect \(reason)") : nil

@@ -5,18 +5,18 @@ import RaftWorkload
 
 /// Cross-checks the parts of a spec, and reports each problem at its location.
 ///
-/// A part that could not be read has its default, and checks that would then blame it are left out.
+/// A part that could not be read has its default value, and the checks that would report errors in it are skipped.
 struct Validation {
   let spec: ExperimentSpec
   let reading: SpecReading
 
-  /// The most sites of an experiment.
+  /// The maximum number of sites in an experiment.
   static let siteLimit = 256
-  /// The most nodes of an experiment.
+  /// The maximum number of nodes in an experiment.
   static let nodeLimit = 10_000
   /// The maximum number of injections of a repeated fault.
   static let injectionLimit = 100_000
-  /// The most windows of a run.
+  /// The maximum number of windows in a run.
   static let windowLimit = 1_000_000
 
   func check() {
@@ -144,7 +144,7 @@ struct Validation {
         + "(\(Int(needed.milliseconds.rounded(.up)))ms): leases may lapse between renewals")
   }
 
-  /// Doubts timeouts that the round trips between voters eat up (they need a vote and its answer).
+  /// Warns if the minimum election timeout is less than twice the longest round trip between voters.
   private func checkTimeouts(_ links: LinkTable) {
     checkReadLeases(links)
     let voters = spec.group.voters.filter { $0.count > 0 }.compactMap { spec.siteID(of: $0.site) }
@@ -187,7 +187,7 @@ struct Validation {
     return isSound ? table : nil
   }
 
-  /// Reports each site that the matrix lacks; other errors as they are.
+  /// Reports each site that is missing from the matrix. Other errors are reported unchanged.
   private func refuse(_ error: LatencyError) {
     guard case .unknownSite = error else {
       reading.refuse("links.matrix", "found that \(error)")
@@ -238,7 +238,7 @@ struct Validation {
           case .trace: "\(key).trace.\(site)"
           default: "\(key).rate.\(site)"
           }
-        // What a phase takes from the one before it was refused there.
+        // A duplicate in inherited sites was already reported in the phase that lists them.
         if requireSite(site, place), phase.sites[..<number].contains(site), reading.gives("\(key).sites") {
           reading.refuse(place, "found \(site) a second time, expected each site once")
         }
@@ -260,7 +260,7 @@ struct Validation {
     }
   }
 
-  /// Whether the experiment has the site; reports it when not.
+  /// Whether the experiment has the site; reports an error if not.
   @discardableResult
   func requireSite(_ site: String, _ key: String) -> Bool {
     if spec.sites.contains(site) { return true }

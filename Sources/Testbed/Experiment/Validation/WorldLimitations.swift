@@ -10,7 +10,7 @@ extension ExperimentSpec {
   }
 }
 
-/// A row of the one table of what worlds ignore. What a world rejects is in `RealWorldValidation.swift`.
+/// A row in the table of settings that worlds ignore. For rejected settings, see `RealWorldValidation.swift`.
 private struct WorldLimitation: Sendable {
   /// The worlds, with `remote` split by `hosts.emulate_links`.
   enum Network {
@@ -28,13 +28,13 @@ private struct WorldLimitation: Sendable {
   }
 
   var networks: Set<Network>
-  /// Continues the world's name.
+  /// A phrase to follow the world's name.
   var effect: String
   /// The key at which a spec uses the setting; nil if it does not.
   var key: @Sendable (ExperimentSpec) -> String?
 
   private static let real: Set<Network> = [.local, .netns, .remoteEmulated, .remoteBare]
-  /// Those whose senders emulate the links.
+  /// The worlds in which the senders emulate the links.
   private static let shaped: Set<Network> = [.local, .remoteEmulated]
   private static let lossWithoutWindow =
     "delays lost segments but has no congestion window, so throughput under loss is too high; world: netns has one"
@@ -91,8 +91,8 @@ private struct WorldLimitation: Sendable {
 }
 
 extension ExperimentSpec {
-  /// Whether the spec chose a part of `resources`. The default is no choice, nor is what a mapping without a preset leaves out,
-  /// and `measured` stands for the real machine.
+  /// Whether the spec explicitly sets a part of `resources`. The default does not count, nor do values omitted from a
+  /// mapping without a preset, nor `measured`, which stands for the real machine.
   fileprivate func setsResources(_ part: (MachineModel) -> some Equatable) -> Bool {
     let neutral = [ExperimentSpec().resources, MachinePresets.measured.model]
     guard MachinePresets.named(resources.name) == nil else { return !neutral.contains(resources) }

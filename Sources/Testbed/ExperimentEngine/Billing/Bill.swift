@@ -7,14 +7,15 @@ import RaftTraces
 
 /// What a run has spent and is committed to spend.
 ///
-/// Secretaries, observers and spot learners can be dismissed, so they count to the end of the epoch at current prices, and with
-/// their minimum charge at the prices that it will have. Other members count to the end of the run.
+/// Secretaries, observers and spot learners can be dismissed, so they are projected to the end of the epoch at current
+/// prices; their minimum charge uses the prices that will apply to it. Other members are projected to the end of the
+/// run.
 final class Bill {
   private let run: RunContext
   private let fleet: Fleet
   /// The cost of the instances whose last billed second has passed.
   private var settled = Money.zero
-  /// The instances that the last settlement left open, and how many it looked at.
+  /// The instances whose charges were not final at the last `sumFinalCharges()`; `reviewed` is how many existed then.
   private var open: [InstanceID] = []
   private var reviewed = 0
 
@@ -32,7 +33,7 @@ final class Bill {
     (open, reviewed) = ([], fleet.instances.count)
     for instance in instances {
       guard let time = billedTime(of: instance) else { continue }
-      // What is billed beyond this moment still counts in the epochs to come.
+      // Time that is billed beyond this moment still counts toward future epochs.
       if instance.lifeCycle.phase == .ended, time.launched + .seconds(time.seconds) <= run.marketNow {
         settled += time.cost(from: .zero, to: .distantFuture)
       } else {
@@ -56,7 +57,7 @@ final class Bill {
 
   var hasBudget: Bool { run.spec.costs != nil && !run.spec.budget.isUnlimited }
 
-  /// What would be exceeded if all that is there stayed, together with what else is billed; nil when nothing would be.
+  /// The budget overrun if all current instances stay and `more` is billed too; nil if the budget holds.
   func excess(with more: [BilledTime] = []) -> BudgetExcess? {
     guard hasBudget else { return nil }
     let fleetTimes = unsettled.filter(\.isExpendable).compactMap { billedTime(of: $0) }
@@ -93,9 +94,9 @@ final class Bill {
     min(.zero + run.spec.epochLength * Int64(currentEpoch + 1), run.loadEnd)
   }
 
-  // MARK: What is billed
+  // MARK: Billed time
 
-  /// What is billed for a machine of a new member, to the end of the run.
+  /// The billed time of a new member's instance, to the end of the run.
   func newMember(_ type: InstanceTypeName, at site: SiteID) -> BilledTime {
     newTime(
       on: MarketID(site: site, type: type), .onDemand, launched: run.marketNow + run.spec.spot.startUp.pending,
@@ -103,7 +104,7 @@ final class Bill {
       prices: .constant(run.spec.onDemandPrice(of: type, at: run.spec.sites[site.slot])))
   }
 
-  /// What is billed for an instance of the fleet that is asked for now, to the end of the epoch.
+  /// The billed time of a fleet instance that is requested now, to the end of the epoch.
   func newInstance(_ role: NodeRole, at placement: Placement) -> BilledTime? {
     let (purchase, peers) = (placement.market, fleet.peers(role, in: .first))
     guard let pool = fleet.markets.pool(for: purchase, from: MarketID(placement), peers: peers) else { return nil }
@@ -143,8 +144,8 @@ final class Bill {
     return billedTime(of: life, prices)
   }
 
-  /// What is billed for an instance if it stays (a member to the end of the run, others of the epoch), or goes at a moment; nil when it
-  /// is never launched.
+  /// An instance's billed time if it stays (to the end of the epoch if it is expendable, else of the run) or ends at
+  /// `leaving`; nil if it is never launched.
   func billedTime(of fleetInstance: FleetInstance, leaving: Instant? = nil) -> BilledTime? {
     let instance = fleet.markets.instances[fleetInstance.id.slot]
     let launched: Instant
@@ -171,7 +172,8 @@ final class Bill {
   private func billedTime(of life: InstanceLife, _ prices: PriceSeries, hasEnded: Bool = false) -> BilledTime {
     let rule = run.spec.billingRule(at: life.market.site)
     var time = BilledTime(life, prices: prices, rule: hasEnded ? rule : rule.whileRunning)
-    // The first minute, or hour, has to be paid at its own price, which the run knows; after that the present one counts.
+    // The first minute or hour is charged at its actual price, which the run knows; later time is projected at the
+    // current price.
     time.known = max(run.marketNow, life.launched + .seconds(60))
     return time
   }
@@ -193,7 +195,7 @@ final class Bill {
     return items.map(\.charge.time)
   }
 
-  /// The caveat for a bill that rests on estimated prices.
+  /// The caveat for a bill that is based on estimated prices.
   var remarks: [String] {
     guard run.spec.costs != nil else { return [] }
     let lives = fleet.markets.lives

@@ -3,7 +3,7 @@ import RaftBase
 import RaftCloud
 import RaftExperiment
 
-/// Keeps the budget when prices rise: the most expensive expendable instance is dismissed, as late as possible.
+/// Enforces the budget when prices rise: the most expensive expendable instance is dismissed, as late as possible.
 final class BudgetEnforcer {
   private let run: RunContext
   private let fleet: Fleet
@@ -25,12 +25,12 @@ final class BudgetEnforcer {
     ]
   }
 
-  /// A scheduled check may have been postponed since.
+  /// Does nothing if the check was postponed after it was scheduled.
   func enforceIfDue() {
     if nextCheck <= run.now { enforce() }
   }
 
-  /// Dismisses what cannot be paid for, and schedules the next check.
+  /// Dismisses the instances that the budget cannot cover, and schedules the next check.
   func enforce() {
     guard bill.hasBudget, run.marketNow < run.loadEnd else { return }
     var next = nextPriceChange
@@ -56,7 +56,7 @@ final class BudgetEnforcer {
     instance.lifeCycle.leavesAt != nil && fleet.markets.instances[instance.id.slot].phase.isAlive
   }
 
-  /// The instance that saves most when it goes now, the youngest of equals, and what it saves; nil when none does.
+  /// The instance whose dismissal now saves the most (the newest on a tie), and the saving; nil if none saves anything.
   private func mostExpensive(_ excess: BudgetExcess) -> (instance: FleetInstance, saving: Money)? {
     var best: (instance: FleetInstance, saving: Money)?
     for instance in fleet.live
@@ -71,20 +71,21 @@ final class BudgetEnforcer {
     return best
   }
 
-  /// Until when an instance can stay if it saves more than is needed; nil when it has to go now.
+  /// The latest time to dismiss an instance whose saving exceeds the overrun; nil if it must be dismissed now.
   private func lastMoment(of instance: FleetInstance, _ saving: Money, _ excess: BudgetExcess) -> Instant? {
     // The rest of its instance-hour may cost more or less than what follows.
     let current = fleet.markets.prices(of: instance.id).value(at: fleet.markets.now)
     let rate = max(bill.billedPrice(of: instance), current).nanoUSDPerHour
     let spare = saving.nanoUSD - (excess.cost - excess.cap).nanoUSD
-    // Started hours are paid whenever it goes, and the next epoch is not made cheaper by the end of this one.
+    // Hourly billing charges a started hour in full, and a dismissal late in this epoch does not make the next one
+    // cheaper.
     guard run.spec.costs?.billing == .perSecond, excess.start <= run.marketNow, rate > 0, spare > 0 else { return nil }
-    // It goes a while after it is told, and a second that has begun is paid.
+    // Allow for the grace period after the dismissal, and for rounding up to whole seconds.
     let seconds = Int64(clamping: Int128(spare) * 3_600 / Int128(rate)) - 2 - run.plan.grace.nanoseconds / 1_000_000_000
     return seconds > 0 ? run.marketNow + .seconds(seconds) : nil
   }
 
-  /// When the price of an instance of the fleet changes next.
+  /// The time of the next price change of any live instance.
   private var nextPriceChange: Instant {
     let now = run.marketNow
     return fleet.live.compactMap { fleet.markets.prices(of: $0.id).change(after: now)?.at }.min()

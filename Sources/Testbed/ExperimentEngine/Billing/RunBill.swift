@@ -5,9 +5,9 @@ import RaftExperiment
 import RaftNetworkModel
 import RaftTraces
 
-/// What a run costs in whatever world: every instance's life, the members' disks, and the data between sites.
+/// The cost of a run in any world: instance time, the members' disks, and data transfer.
 package struct RunBill {
-  /// An instance on the bill, and who it was there for.
+  /// An instance on the bill, with its node's name and role.
   package struct Item {
     package var charge: InstanceCharge
     package var name: String
@@ -52,7 +52,7 @@ package struct RunBill {
       cost: charge.cost.nanoUSD, zone: charge.life.market.zone)
   }
 
-  /// Every price that something on the bill was paid by, until the last billed second begins.
+  /// The price history of every pool and purchase option on the bill, up to the start of its last billed second.
   package func prices(_ settings: [MarketSettings]) -> [PriceRow] {
     struct Kind: Hashable {
       var market: MarketID
@@ -81,7 +81,7 @@ package struct RunBill {
             source: source?.rawValue))
       }
     }
-    // Of one moment in the order of the bill.
+    // Rows with equal times keep the order of the bill.
     return rows.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }.map(\.element)
   }
 }

@@ -25,7 +25,7 @@ struct Deployment {
     budget = BudgetEnforcer(run, fleet: fleet, bill: bill)
   }
 
-  /// Brings the markets to the present, and starts a node on each instance that has booted.
+  /// Advances the markets to the current time, and starts a node on each instance that has booted.
   func advanceMarkets() throws {
     try fleet.advanceMarkets { instance in
       if instance.group == groups.nextGroup {

@@ -11,7 +11,7 @@ import RaftVerification
 ///
 /// It advances a ``WorldBackend``, and routes events and scheduled actions to the components that own the state.
 package final class ExperimentRun {
-  /// Makes the backend of a run. It opens the recording last, so that a world that cannot be made leaves no files.
+  /// Creates the backend of a run. It opens the recording last, so that a failure to create the world leaves no files.
   package typealias WorldFactory = (RunPlan, _ openRecording: () throws -> RunRecording) throws -> any WorldBackend
 
   let deployment: Deployment
@@ -120,7 +120,7 @@ package final class ExperimentRun {
       remarks: manifest.remarks)
   }
 
-  /// Why the intervals of a sampled run may not cover the full run.
+  /// Ends a sampled run with an error if it has exceeded `max_simulated`.
   private func checkSimulatedTime() throws {
     guard let limit = plan.spec.maximumSimulated, plan.spec.sampling != nil, isAtPresent,
       traces.clock.simulated(now) - Instant.zero > limit
@@ -137,7 +137,7 @@ package final class ExperimentRun {
       + (policy?.samplingRemarks ?? [])
   }
 
-  /// A sampled run can neither stop nor act before time that it has given a weight to, or that the markets have gone through.
+  /// False while a skip is pending or the markets are ahead of the world. A sampled run can neither stop nor act then.
   private var isAtPresent: Bool { !world.progress.isSkipPending && fleet.markets.now <= now }
 
   private var nextEpochEnd: Instant { min(epochs?.end ?? loadEnd, loadEnd) }
@@ -146,7 +146,7 @@ package final class ExperimentRun {
     for event in try world.collect(through: limit ?? nextEpochEnd) { handle(event) }
   }
 
-  /// `isLast` when nothing more is to be decided.
+  /// With `isLast`, neither the policy nor the budget check runs.
   private func endEpoch(at moment: Instant, isLast: Bool) throws {
     guard let epochs, moment > epochs.start else { return }
     try deployment.advanceMarkets()
@@ -175,7 +175,7 @@ package final class ExperimentRun {
     case .pollGroup(let group): deployment.members.poll(group)
     case .drain(let instance): fleet.drain(instance)
     case .release(let instance): fleet.release(instance)
-    // After the end of the load nothing happens on the markets.
+    // The markets stop at the end of the load.
     case .interrupt(let instance): if now <= loadEnd { fleet.revoke(instance, cause: "fault") }
     case .bringHome(let group): deployment.leadership.bringHome(group)
     case .pinFirstLeader: deployment.leadership.pinFirstLeader()

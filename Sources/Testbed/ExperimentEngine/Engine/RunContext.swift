@@ -3,7 +3,7 @@ import RaftBase
 import RaftExperiment
 import RaftTraces
 
-/// What the engine's components share: the plan, the world, the schedule, and the logs of requests that await an outcome.
+/// The state shared by the engine's components: the plan, the world, the schedule, and the logs of pending requests.
 final class RunContext {
   let plan: RunPlan
   let world: any WorldBackend
@@ -60,7 +60,7 @@ final class RunContext {
   }
 }
 
-/// Who asked for a change, and why.
+/// The component that requested a change, and its reason.
 struct Origin {
   var decidedBy: String
   var reason: String

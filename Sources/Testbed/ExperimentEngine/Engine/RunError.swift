@@ -1,8 +1,7 @@
-/// Why a run cannot begin, or go on.
+/// An error that prevents a run from starting or continuing.
 package struct RunError: Error, Sendable, CustomStringConvertible {
   /// The reason as a sentence.
   package let description: String
 
-  /// Makes a refusal with its reason.
   package init(_ description: String) { self.description = description }
 }

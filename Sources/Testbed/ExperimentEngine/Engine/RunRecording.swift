@@ -3,7 +3,7 @@ import RaftExperiment
 import RaftTraces
 import RaftWorkload
 
-/// Where a world reports what clients did: the run's traces, and the statistics that policies observe.
+/// The sink for a world's client operations. It feeds the run's traces, and the statistics that policies observe.
 package final class RunRecording {
   package let traces: RunTraces
   /// Nil in runs without a policy.
@@ -48,7 +48,7 @@ package final class RunRecording {
   /// Counts a command toward the load of the node that served it.
   package func count(_ command: CommandRecord) { statistics?.record(command) }
 
-  /// Gives a weight to a span of simulated time that begins after all that was recorded.
+  /// Assigns a weight to a span of simulated time, which must begin after everything recorded so far.
   func beginSteadyWindow(_ span: Range<Instant>, weight: Int) {
     traces.recorder.beginSteadyWindow(from: span.lowerBound, to: span.upperBound, weight: weight)
     epochs?.addWindow(span)

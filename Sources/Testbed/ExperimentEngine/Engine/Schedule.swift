@@ -5,19 +5,18 @@ import RaftTraces
 
 /// The engine's pending actions: earliest first by the run's clock, in the order of the spec where times are equal.
 package struct Schedule {
-  /// One thing to do.
   package enum Action {
     /// Injects a fault of the spec.
     case inject(fault: Int)
-    /// A fault that lasts is over.
+    /// Undoes a fault at the end of its duration.
     case undo(FaultID)
     /// The membership procedures of a group take their next step.
     case pollGroup(GroupID)
     /// The grace period of a dismissed node or a removed member is over.
     case release(InstanceID)
-    /// A fault's notice is over.
+    /// The notice period of an injected revocation is over.
     case interrupt(InstanceID)
-    /// A group that is led from elsewhere hands leadership back to its home.
+    /// Transfers a group's leadership back to its home site.
     case bringHome(GroupID)
     /// The transfer to the spec's first leader is retried.
     case pinFirstLeader

@@ -10,11 +10,11 @@ import RaftWorkload
 struct EpochLedger {
   private struct Window {
     let simulated: Range<Instant>
-    /// What it stands for, on the run's clock.
+    /// The span that the window stands for, on the run's clock.
     let span: Range<Instant>
     var tally = ReadWriteTally()
 
-    /// How often it has recurred by an instant.
+    /// How many repetitions of the window have elapsed by an instant.
     func repetitions(until instant: Instant) -> Double {
       let elapsed = min(max(instant, span.lowerBound), span.upperBound) - span.lowerBound
       let length = simulated.upperBound - simulated.lowerBound
@@ -29,7 +29,7 @@ struct EpochLedger {
   private let loadEnd: Instant
   /// How long after its intended start an operation may end.
   private let horizon: TimeSpan
-  /// The epochs that no operation can change any more.
+  /// The epochs whose counts are final.
   private var settled: [EpochRow.Operations] = []
   /// The epochs that wait for the operations of a window, by number.
   private var pending: [Int: ReadWriteTally] = [:]

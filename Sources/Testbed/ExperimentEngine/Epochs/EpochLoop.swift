@@ -9,7 +9,7 @@ import RaftTraces
 final class EpochLoop {
   private let run: RunContext
   private let fleet: Fleet
-  /// The epochs that are over, without what is known only at the end of the run.
+  /// The finished epochs, without the values that are known only at the end of the run.
   private var closed: [(start: Instant, end: Instant, counts: MembershipRow.Counts)] = []
   /// When the current epoch began.
   private(set) var start = Instant.zero

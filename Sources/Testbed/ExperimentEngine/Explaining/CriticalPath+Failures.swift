@@ -78,8 +78,8 @@ extension CriticalPath {
 
   // MARK: Retries
 
-  /// Why a request that only the leader can serve went to another member: there was no leader, or the site's clients avoided it
-  /// after a timeout. Such an attempt is futile whatever else it meets.
+  /// Why a request that only the leader can serve went to another member: there was no leader, or the site's clients
+  /// avoided it after a timeout. Such an attempt fails regardless of any other obstacle.
   func causeOfDetour(_ id: Int, of operation: OperationRecord) -> RootCause? {
     let request = trace.messages[id]
     guard case .node(let server) = request.to, let leader = diagnosis(since: floor).leader, server != leader,

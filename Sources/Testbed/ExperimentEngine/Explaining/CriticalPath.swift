@@ -52,7 +52,7 @@ struct CriticalPath {
   var group = GroupID.first
   /// The spans in which the group had no working leader.
   var leaderless: [Disruption] = []
-  /// How many messages the present chain of causes has.
+  /// The number of messages in the current causal chain.
   var depth = 0
 
   init(_ obstacles: Obstacles, from start: Instant, to end: Instant) {
@@ -105,7 +105,7 @@ struct CriticalPath {
   /// The last time without a leader between `since` and the cursor.
   func election(since: Instant) -> Disruption? { leaderless.last { $0.start < cursor && since < $0.end } }
 
-  /// Has `findCauses` explain a wait at a node that began at `since`. What it leaves open was spent there.
+  /// Calls `findCauses` to explain a wait at a node that began at `since`. Unexplained time is attributed to the node.
   mutating func explainWait(
     _ phase: DelayPart, since: Instant, at node: Party, _ detail: String,
     findCauses: (inout CriticalPath) -> Void = { _ in }
@@ -114,7 +114,7 @@ struct CriticalPath {
     (floor, self.phase) = (max(floor, since), phase)
     if case .node(let id) = node {
       waiter = id
-      // The many round trips and fsyncs that work off a backlog would hide it.
+      // Check for catch-up first: the many round trips and fsyncs that drain a backlog would hide it as the cause.
       if obstacles.turn(of: id, at: floor)?.backlog ?? 0 > 0,
         let cause = diagnosis(since: floor).cause(of: phase, at: id),
         cause.kind == .catchUp
@@ -127,7 +127,7 @@ struct CriticalPath {
     (floor, self.phase, waiter) = outer
   }
 
-  /// Attributes the time from the turn that sent a message to the turn that received it, as far as it came.
+  /// Attributes the time from the turn that sent a message to the turn that received it, or as far as the message got.
   mutating func addTransit(of id: Int) {
     let message = trace.messages[id]
     let (kind, end) = (message.kind.rawValue, cursor)
@@ -200,7 +200,7 @@ struct CriticalPath {
             oldLeader: node))
       case .elected(_, _, let at): spans[last].end = min(spans[last].end, at)
       case .resumed(_, let at):
-        // The same leader goes on, so there was no election.
+        // The same leader continues, so there was no election.
         let part: DelayPart = loss == .pause ? .pause : loss == .partition ? .partition : .crash
         spans[last] = Disruption(
           start: spans[last].start, end: at, part: part, detail: "the leader cannot commit", cause: spans[last].cause)

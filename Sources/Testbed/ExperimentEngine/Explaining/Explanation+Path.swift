@@ -3,10 +3,10 @@ import RaftSimulation
 import RaftTraces
 
 extension Explanation {
-  /// The most messages and fsyncs that are kept besides those of the critical path.
+  /// The maximum number of messages and fsyncs that are kept in addition to those on the critical path.
   static let contextLimit = 20_000
 
-  /// Puts a finished path into the terms of the run: names, and microseconds rounded as in the traces.
+  /// Converts a finished path to the run's names, and to microseconds rounded as in the traces.
   init(_ subject: ReplaySubject, _ path: CriticalPath) {
     let (trace, names) = (path.trace, path.names)
     let (start, end) = (path.cursor, path.steps.first?.end ?? path.cursor)

@@ -75,7 +75,7 @@ package struct Explanation: Sendable {
   package var omittedMessages: Int
   package var syncs: [(node: String, start: Int64, end: Int64)]
   package var marks: [Mark]
-  /// Nil unless a NIC or a link is the cause, or that of a quarter of the time.
+  /// Nil unless a NIC or a link is the main cause, or accounts for at least a quarter of the time.
   package var bottleneck: Bottleneck?
   package var siteOutage: SiteOutage?
 

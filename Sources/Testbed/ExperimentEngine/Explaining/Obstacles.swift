@@ -17,7 +17,7 @@ final class Obstacles {
 
   /// Shorter delays are ordinary service times.
   static let shortest = TimeSpan.milliseconds(5)
-  /// How long an event is taken to have effects: the order of retry timers, and of TCP's recovery.
+  /// How long an event's effects are assumed to last: on the order of retry timers and TCP recovery.
   static let aftermath = TimeSpan.seconds(1)
 
   let trace: SimulationTrace
@@ -152,7 +152,7 @@ final class Obstacles {
     for id in (messagesBySender[.node(sender)] ?? []).reversed() where trace.messages[id].to == .node(receiver) {
       let message = trace.messages[id]
       if let cause = causeOfLoss(message) {
-        // A loss lasts from when the message was due until it is repeated, or else until the path works again.
+        // A loss lasts from when the message was due until it is resent, or else until the path works again.
         let repeated = nextOfKind[message.kind].flatMap { $0 <= nextDelivered + Self.aftermath ? $0 : nil }
         found.append((TraceSpan(message.sent + message.propagation, repeated ?? nextDelivered), cause))
       } else {
@@ -177,13 +177,13 @@ final class Obstacles {
       let due = (message.left ?? message.sent) + message.propagation
       return (crashes.last { $0.at <= due } ?? crashes.first).map(cause)
     case nil:
-      // A crash discards what waits in the NIC and in the connections.
+      // A crash discards the messages queued in the NIC and in the connections.
       return trace.crashes.first { $0.at >= message.sent && [message.from, message.to].contains(.node($0.node)) }
         .map(cause)
     }
   }
 
-  /// The stages in which a message spent long. One that it never completed counts until `limit`.
+  /// The stages in which a message was delayed. A stage that it never completed counts until `limit`.
   func delays(of message: TracedMessage, until limit: Instant) -> [Obstacle] {
     var found: [Obstacle] = []
     func add(_ start: Instant, _ end: Instant, _ cause: @autoclosure () -> RootCause?) {

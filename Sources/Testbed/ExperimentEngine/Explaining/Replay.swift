@@ -9,7 +9,7 @@ import RaftWorkload
 
 /// Simulates a run again, traces the spans around some of its operations and elections, and explains them.
 package final class Replay {
-  /// The most messages and turns in one trace: about 500 MB.
+  /// The maximum number of messages and turns in one trace: about 500 MB.
   static let recordLimit = 2_000_000
 
   private let run: ExperimentRun
@@ -25,10 +25,10 @@ package final class Replay {
     _ spec: ExperimentSpec, of subjects: [ReplaySubject], revocations: [RevocationRow], directory: String
   ) throws {
     let rows = subjects.compactMap { if case .operation(let row) = $0 { row } else { nil } }
-    // The operations ahead of it explain why one was queued.
+    // A queued operation is explained by the operations ahead of it.
     let queueing = rows.filter { $0.started > $0.intended }.compactMap { spec.siteID(of: $0.site) }
     let trace = SimulationTrace(clients: Set(rows.map(\.client)), sites: Set(queueing))
-    // The timeouts of its neighbours explain why one avoided the leader.
+    // An operation that avoided the leader is explained by the timeouts of others at its site.
     trace.optionalSites = Set(rows.filter { $0.attempts > 1 }.compactMap { spec.siteID(of: $0.site) })
     var world: SimulatedWorld?
     run = try ExperimentRun(spec, directory: directory) { plan, openRecording in

@@ -25,7 +25,8 @@ package enum ReplaySubject: Sendable {
     }
   }
 
-  /// How long tracing starts before it and goes on after it: queues fill earlier, and a late reply explains a timeout.
+  /// The extra time that is traced before and after the subject: queues fill earlier, and a late reply explains a
+  /// timeout.
   var margin: TimeSpan {
     guard case .operation(let row) = self else { return .milliseconds(200) }
     return min(max(row.latency * 2, .milliseconds(200)), .seconds(5))
@@ -59,7 +60,7 @@ struct ReplayNames {
     return (name, revocations.contains { $0.node == name && $0.at <= at })
   }
 
-  /// Whether a node had been told of its revocation by then.
+  /// Whether a node had received a revocation notice by then.
   func hasNotice(_ node: NodeID, at time: Instant) -> Bool {
     let (name, at) = (name(of: .node(node), at: time), clock.run(time).inMicroseconds)
     return revocations.contains { $0.node == name && ($0.noticed ?? $0.at) <= at && at <= $0.at }

@@ -41,7 +41,7 @@ struct TraceSpan {
 }
 
 extension Array {
-  /// The number of leading elements that satisfy a condition which no later one does, by binary search.
+  /// The length of the prefix that satisfies a predicate, by binary search. No later element may satisfy it.
   func prefixLength(while holds: (Element) -> Bool) -> Int {
     var (low, high) = (0, count)
     while low < high {

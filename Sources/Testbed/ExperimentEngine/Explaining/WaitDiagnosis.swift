@@ -4,14 +4,14 @@ import RaftSimulation
 
 /// Finds the cause of a wait that no chain of messages explains, among the obstacles of only those nodes that it depended on.
 struct WaitDiagnosis {
-  /// A cause, and for how much of the wait it held.
+  /// A cause, and how much of the wait it covers.
   private typealias Finding = (cause: RootCause, coverage: TimeSpan)
 
   let obstacles: Obstacles
   let group: GroupID
   let span: TraceSpan
 
-  /// Why a node waited in a phase of the protocol; nil if nothing unusual was in its way.
+  /// Why a node waited in a phase of the protocol; nil if there was no unusual obstacle.
   func cause(of phase: DelayPart, at node: NodeID) -> RootCause? {
     guard span.length >= Obstacles.shortest else { return nil }
     let finding: Finding? =
@@ -52,14 +52,15 @@ struct WaitDiagnosis {
       ?? leaseHolders(of: leader) ?? relays(of: leader)
   }
 
-  /// A quorum is as late as the last of its fastest majority, so obstacles of the other voters do not count.
+  /// The slowest voter of the fastest majority determines a quorum's latency, so obstacles of the other voters do not
+  /// count.
   private func quorum(of leader: NodeID, for node: NodeID, needsDisk: Bool) -> Finding? {
     let turns = [span.start, span.end].compactMap { obstacles.turn(of: leader, at: $0) }
     guard let voters = turns.map(\.peers.voters).first(where: { !$0.isEmpty }) else { return nil }
     let findings = voters.map { exchange(node, with: $0, needsDisk: needsDisk) }
     let ranked = findings.sorted { $0?.coverage ?? .zero < $1?.coverage ?? .zero }
     guard let last = ranked[voters.count / 2] else { return nil }
-    // If most voters were obstructed throughout, their order is chance, and what they have in common is the cause.
+    // If most voters were obstructed throughout, their ranking is arbitrary, so use the cause that they share.
     func votes(for finding: Finding) -> Int { findings.count { $0?.cause.kind == finding.cause.kind } }
     return ranked.compactMap { $0 }.last { votes(for: $0) > max(votes(for: last), voters.count / 2) } ?? last
   }

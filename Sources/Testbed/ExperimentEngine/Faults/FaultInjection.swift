@@ -133,7 +133,7 @@ struct FaultInjection: FaultInjector {
     return nodes
   }
 
-  /// Records a fault that lasts, and schedules its end.
+  /// Records a fault with a duration, and schedules its end.
   @discardableResult
   private func begin(_ target: String, _ resolved: String, _ undo: ActiveFault.Undo, _ detail: String? = nil)
     -> ActiveFault

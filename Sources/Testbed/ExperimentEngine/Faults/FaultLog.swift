@@ -58,7 +58,7 @@ struct FaultLog {
     traces.recorder.fault(row)
   }
 
-  /// Records a fault that lasts.
+  /// Records a fault with a duration.
   mutating func begin(_ row: FaultRow, _ undo: ActiveFault.Undo, in traces: RunTraces) -> ActiveFault {
     let begun = ActiveFault(id: traces.recorder.faultBegan(row), undo: undo, injection: due)
     active.append(begun)
@@ -83,7 +83,7 @@ struct FaultLog {
   }
 }
 
-// Faults that ask something of the group.
+// Faults that request a change from the group.
 extension FaultLog {
   /// Ends the faults that await an effect, whatever caused it.
   mutating func seen(_ effect: ActionLog.Effect, at now: Instant, in traces: RunTraces) {

@@ -54,7 +54,7 @@ final class TargetResolver {
     return run.spec.zones(named: siteOrZone).contains { $0.site == run.name(of: pool.site) && $0.zone == pool.zone }
   }
 
-  /// The nodes of a role of the fleet that work and are not about to go.
+  /// The live secretaries or observers that have no revocation notice and satisfy `isFit`.
   private func workers(_ role: NodeRole, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
     deployment.fleet.live.filter { $0.role == role && $0.lifeCycle.noticedAt == nil }.compactMap(\.node)
       .filter { isFit($0, run.status(of: $0)) }
@@ -66,7 +66,7 @@ final class TargetResolver {
     return [eligible[Int(random.next(below: UInt64(eligible.count)))]]
   }
 
-  /// The places on the network that a target stands for, and their names: a site with its clients, or nodes.
+  /// The network locations of a target, and their names: a site with its clients, or nodes.
   func party(_ target: Target) -> (places: [NetworkLocation], names: [String]) {
     if case .site(let name) = target, let site = run.spec.siteID(of: name) { return ([.site(site)], [name]) }
     let nodes = resolveMachines(target, includingFleet: true, where: { _, _ in true })

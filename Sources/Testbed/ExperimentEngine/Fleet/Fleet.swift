@@ -5,7 +5,7 @@ import RaftExperiment
 import RaftPolicies
 import RaftTraces
 
-/// The instances of all nodes, from the request to the end. It owns the markets, and starts and terminates nodes.
+/// The instances of all nodes, from request to termination. It owns the markets, and starts and terminates nodes.
 final class Fleet {
   /// What other components react to.
   enum Event {
@@ -18,7 +18,7 @@ final class Fleet {
     case ended(cause: String?)
   }
 
-  /// Receives each event with its instance; for one that has ended, as it was before.
+  /// Receives each event with its instance. For `ended`, that is the instance's state before it ended.
   var onEvent: (Event, FleetInstance) -> Void = { _, _ in }
   private let run: RunContext
   private var feed: MarketFeed
@@ -28,9 +28,9 @@ final class Fleet {
   /// Those that have not ended, in order. A long run has thousands of others.
   private var liveIDs: [InstanceID] = []
   private var initialCount = 0
-  /// The initial members that were to run on spot instances and found none.
+  /// The initial members that fell back to on-demand instances because there was no spot capacity.
   private var startedOnDemand: [String] = []
-  /// How many secretaries and observers have had each prefix of a name.
+  /// The number of secretaries and observers named so far, by name prefix.
   private var nameCounts: [String: Int] = [:]
 
   init(_ run: RunContext, feed: MarketFeed) {
@@ -56,7 +56,7 @@ final class Fleet {
   /// Whether a node has an instance, and no notice.
   func isStaying(_ node: NodeID) -> Bool { instance(of: node).map { $0.lifeCycle.noticedAt == nil } ?? false }
 
-  /// The instances that a new one without a zone is spread away from: those of its role and group that are staying.
+  /// The staying instances with this role and group. A new instance without a zone is placed away from their zones.
   func peers(_ role: NodeRole, in group: GroupID) -> [InstanceID] {
     live.filter {
       $0.intendedRole == role && $0.group == group && !$0.lifeCycle.isWarned && $0.lifeCycle.leavesAt == nil
@@ -179,7 +179,7 @@ final class Fleet {
     planDrain(of: self[instance.id])
   }
 
-  /// A member has a role.
+  /// Records that a member has joined in a role.
   func join(_ id: InstanceID, as role: NodeRole) { apply(.joined(as: role), to: id) }
 
   func caughtUp(_ node: NodeID, at time: Instant, bytesReceived: Int) {
@@ -187,7 +187,7 @@ final class Fleet {
     apply(.caughtUp(bytesReceived: bytesReceived), to: id, at: time)
   }
 
-  /// Notes the number of nodes in each role, after a change of members.
+  /// Records the number of nodes in each role, after a membership change.
   func recordCounts(at time: Instant) { records.recordCounts(at: time, among: live) }
 
   private func attach(_ node: NodeID, to id: InstanceID, by event: InstanceLifeCycle.Event, at time: Instant? = nil) {
@@ -227,7 +227,7 @@ final class Fleet {
   }
 
   /// Drains a secretary or observer, and releases it after a grace period. A request without a node is withdrawn, and a
-  /// learner is released immediately, since its removal may take any time.
+  /// learner is released immediately, since its removal may take arbitrarily long.
   func dismiss(_ id: InstanceID, _ origin: Origin) {
     guard self[id].lifeCycle.leavesAt == nil else { return }
     instances[id.slot].origin = origin
@@ -238,7 +238,7 @@ final class Fleet {
     run.schedule.add(.release(id), at: end)
   }
 
-  /// Gives an instance back, or withdraws the request for it.
+  /// Releases an instance to its provider, or cancels the request for it.
   func release(_ id: InstanceID, because reason: String = "it was released") {
     if feed.end(id, by: .user, at: run.marketNow) { end(id, cause: nil, reason: "withdrawn: \(reason)") }
   }

@@ -11,7 +11,7 @@ struct FleetInstance {
   let group: GroupID
   let pool: MarketID
   let purchase: Purchase
-  /// Of the request, or of the dismissal once there is one.
+  /// The origin of the request, or of the dismissal once there is one.
   var origin: Origin
   /// The name of its node. A fault that adds a member chooses it in advance.
   var name: String?
@@ -21,7 +21,7 @@ struct FleetInstance {
   var placement: Placement { Placement(pool, purchase) }
   var node: NodeID? { lifeCycle.node }
   var isMember: Bool { requestedRole == .voter || requestedRole == .learner }
-  /// Whether the budget may end it.
+  /// Whether it may be dismissed to meet the budget.
   var isExpendable: Bool { !isMember || intendedRole == .learner && purchase == .spot }
   /// The role that it has, or is about to get.
   var intendedRole: NodeRole { lifeCycle.role ?? requestedRole }

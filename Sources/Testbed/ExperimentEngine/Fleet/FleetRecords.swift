@@ -37,7 +37,7 @@ struct FleetRecords {
     countHistory.append((time, counts))
   }
 
-  /// A secretary or observer came or went. The world records the changes of members.
+  /// Records that a secretary or observer joined or left. The world records the changes of members.
   mutating func recordChange(
     _ change: MembershipChange, of instance: FleetInstance, _ origin: Origin, among live: [FleetInstance]
   ) {

@@ -13,14 +13,14 @@ struct MarketFeed {
 
   var nextEvent: Instant? { upcoming.first?.at ?? markets.nextEvent }
 
-  /// Brings the markets to `now`, and removes their next event if it is due.
+  /// Advances the markets to `now`, and removes their next event if it is due.
   mutating func popEvent(dueAt now: Instant) -> MarketEvent? {
     upcoming += markets.advance(to: now)
     guard let next = upcoming.first, next.at <= now else { return nil }
     return upcoming.removeFirst()
   }
 
-  /// Ends an instance at `now`; false if it has ended before, which an event may still have to report.
+  /// Ends an instance at `now`; false if it has already ended, in which case that event may still be queued.
   mutating func end(_ id: InstanceID, by cause: EndCause, at now: Instant) -> Bool {
     upcoming += markets.advance(to: now)
     return markets.end(id, by: cause)

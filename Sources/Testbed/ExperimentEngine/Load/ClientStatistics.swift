@@ -4,12 +4,13 @@ import RaftExperiment
 import RaftKeyValue
 import RaftWorkload
 
-/// What clients asked and got since the ``LoadMeter`` last read it, without the weights of steady windows.
+/// The clients' requests and outcomes since the ``LoadMeter`` last read them, without the weights of steady windows.
 struct ClientStatistics {
   private let objectives: SLOSpec
   /// By site.
   private(set) var sites: [ReadWriteTally]
-  /// By the clients' site, the reads that each node served: commands, since each step of an operation costs a node as much.
+  /// The reads that each node served, by client site. It counts commands, since each step of an operation is a separate
+  /// cost to the node.
   private var readsServed: [[NodeID: Double]]
 
   init(sites: Int, objectives: SLOSpec) {
@@ -30,7 +31,7 @@ struct ClientStatistics {
     readsServed[command.site.slot][server, default: 0] += Double(command.weight)
   }
 
-  /// A new node has the ID of an earlier one.
+  /// Resets a node's counts when its ID is reused.
   mutating func forget(_ node: NodeID) {
     for site in sites.indices { readsServed[site][node] = nil }
   }

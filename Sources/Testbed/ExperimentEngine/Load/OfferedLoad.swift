@@ -15,7 +15,7 @@ struct Arrivals {
   }
 }
 
-/// What the spec's clients will offer.
+/// The offered load that the spec defines.
 package struct OfferedLoad {
   private struct Step {
     var start: TimeSpan

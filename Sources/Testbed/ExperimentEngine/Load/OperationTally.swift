@@ -6,7 +6,7 @@ import RaftWorkload
 
 /// The outcomes and latencies of some operations. Counts are fractions where a steady window is extrapolated.
 struct OperationTally {
-  /// The histogram counts in this many parts of an operation.
+  /// The histogram's fixed-point scale: counts per operation.
   static let parts = 1_024
 
   /// How many operations were simulated.
@@ -54,7 +54,7 @@ struct OperationTally {
   }
 }
 
-/// Reads and writes, apart.
+/// Separate tallies of reads and writes.
 struct ReadWriteTally {
   var reads = OperationTally()
   var writes = OperationTally()

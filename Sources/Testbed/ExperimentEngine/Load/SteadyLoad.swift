@@ -1,13 +1,14 @@
 import Raft
 import RaftCloud
 
-/// What has been measured of one steady state, from which a policy's observations of skipped time are made.
+/// The measurements of one steady state, from which a policy's observations of skipped time are extrapolated.
 ///
 /// The arrival process is known, so only the outcome and the work *per operation* are estimated (a ratio estimator).
 struct SteadyLoad {
-  /// The standard error that a node's utilisation in an epoch may have.
+  /// The maximum standard error of a node's utilisation in an epoch.
   static let tolerance = 0.01
-  /// The least that a whole epoch is extrapolated from: this many batches, and the simulated operations or else the seconds.
+  /// The minimum sample for extrapolating a whole epoch: this many batches, and either this many simulated operations
+  /// or seconds.
   private static let minimum = (batches: 8, operations: 400.0, seconds: 60.0)
   /// Above this utilisation a node's work follows its capacity, not the arrivals.
   private static let saturation = 0.95
@@ -79,7 +80,7 @@ struct SteadyLoad {
   private func add(
     _ count: Double, _ kind: WritableKeyPath<ReadWriteTally, OperationTally>, at site: Int, to sample: inout LoadSample
   ) {
-    // Operations too rare to have been seen fare like those of another site.
+    // Operations too rare to have been sampled use the outcomes of another site.
     let seen = ([total.sites[site]] + total.sites).lazy.map { $0[keyPath: kind] }.first { $0.offered > 0 }
     let model = seen ?? OperationTally(successes: 1)
     sample.sites[site][keyPath: kind].add(model, times: count / model.offered)

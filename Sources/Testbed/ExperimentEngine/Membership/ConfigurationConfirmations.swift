@@ -1,7 +1,7 @@
 import Raft
 
-/// Follows which configurations a majority of their voters has applied. Until then a change is not done: the group may still
-/// need the old voters to elect a leader.
+/// Tracks which configurations a majority of their voters has applied. Until then a change is not complete: the group
+/// may still need the old voters to elect a leader.
 package struct ConfigurationConfirmations {
   package struct Entry {
     package var configuration: Configuration
@@ -37,7 +37,7 @@ package struct ConfigurationConfirmations {
     return Array(pending[...newest])
   }
 
-  /// A snapshot repeats a configuration under a later index, and reports of real processes may overtake each other.
+  /// A snapshot repeats a configuration under a later index, and reports from real processes may arrive out of order.
   private mutating func addPending(_ entry: Entry) {
     let place = pending.firstIndex { $0.index > entry.index } ?? pending.count
     guard (place == 0 ? confirmed : pending[place - 1]).configuration != entry.configuration else { return }

@@ -59,7 +59,7 @@ final class GroupScaler {
     nextGroup = GroupID(group.rawValue + 1)
   }
 
-  /// The keys have moved.
+  /// Called when the key migration is complete.
   func finished(_ effect: ActionLog.Effect, at time: Instant) {
     isChanging = false
     run.complete(effect, at: time)

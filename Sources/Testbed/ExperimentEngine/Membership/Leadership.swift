@@ -3,13 +3,13 @@ import RaftBase
 import RaftExperiment
 import RaftPolicies
 
-/// Transfers leadership: on request, away from an instance with a notice, and to the site that a group is to be led from.
+/// Transfers leadership: on request, away from an instance with a notice, and to a group's home site.
 final class Leadership {
   private let run: RunContext
   private let fleet: Fleet
-  /// The site that each group of a Multi-Raft run is led from.
+  /// The home (preferred leader site) of each group in a Multi-Raft run.
   private var homes: [GroupID: SiteID] = [:]
-  /// On shared machines: the replica there that is to lead, so that leaders stay spread over the machines.
+  /// On shared machines: the preferred leader at the home site, so that leaders stay spread over the machines.
   private var preferred: [GroupID: NodeID] = [:]
   /// Groups whose leadership is about to be transferred home.
   private var returning: Set<GroupID> = []

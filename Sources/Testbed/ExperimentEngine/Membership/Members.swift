@@ -10,7 +10,7 @@ final class Members {
   private let run: RunContext
   private let fleet: Fleet
   private(set) var changes: MembershipChanges
-  /// The voter whose place each new member is to take, until it has.
+  /// The voter that each new member will replace, until the replacement is complete.
   private(set) var predecessors: [InstanceID: NodeID] = [:]
 
   init(_ run: RunContext, fleet: Fleet) {
@@ -45,7 +45,8 @@ final class Members {
     changes.start(.demote(node), in: group, effect: .isLearner(node), origin)
   }
 
-  /// The removal of a learner is called off if a promotion in flight makes it a voter: it may have replaced another one.
+  /// The removal of a learner is cancelled if a promotion in flight makes it a voter: it may have replaced another
+  /// voter.
   @discardableResult
   func remove(_ node: NodeID, from group: GroupID, _ origin: Origin) -> ActionLog.Effect {
     guard !changes.isRemoving(node) else { return .isNoMember(node) }
@@ -95,7 +96,7 @@ final class Members {
       run.complete(.isNoMember(node), at: time)
       // A procedure would add the node again.
       abandon("it was removed") { $0.goal.joining == node }
-      // Its clients have time to go elsewhere.
+      // The grace period lets its clients move to other servers.
       if let id = fleet.instance(of: node)?.id {
         if run.spec.group.raft.readLeases != nil { run.world.perform(.notice(timeLeft: run.plan.grace), on: node) }
         run.schedule.add(.release(id), at: run.now + run.plan.grace)
@@ -130,7 +131,7 @@ final class Members {
     for task in changes.remove(where: matches) { giveUp(task, reason) }
   }
 
-  /// A new member that did not get its role gives its instance back.
+  /// Fails a task. If it was adding a member that did not get its role, that member's instance is released.
   private func giveUp(_ task: MembershipTask, _ reason: String) {
     run.fail(task.effect, reason)
     guard let node = task.goal.joining, let id = fleet.instance(of: node)?.id else { return }

@@ -58,7 +58,7 @@ struct MembershipChanges {
       let task = tasks[index]
       var view = view
       if indices.contains(where: { $0 != index && tasks[$0].procedure.isChanging }) { view?.isChangePending = true }
-      // A new node must listen before the leader looks for it.
+      // A new node must be listening before the leader connects to it.
       if let node = task.goal.joining, run.status(of: node) == .starting { view = nil }
       switch (tasks[index].procedure.nextStep(view, at: run.now), view?.leader) {
       case (.failed(let failure), _): failures.append((task.effect, failure))

@@ -8,7 +8,7 @@ struct MembershipTask {
   static let timeout = TimeSpan.seconds(30)
 
   let group: GroupID
-  /// What is seen when the change is done.
+  /// The effect that signals completion.
   let effect: ActionLog.Effect
   let origin: Origin
   var procedure: MembershipProcedure

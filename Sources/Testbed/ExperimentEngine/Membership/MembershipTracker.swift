@@ -3,15 +3,15 @@ import RaftTraces
 
 /// Turns configurations, as a majority of their voters confirms them, into membership rows.
 ///
-/// Times are simulated; the rows have them by the run's clock.
+/// Arguments are in simulated time; the rows use the run's clock.
 package struct MembershipTracker {
   /// The newest confirmed configuration.
   package private(set) var current: Configuration
   private var confirmations: ConfigurationConfirmations
   private let group: Int
-  /// Who decided that the group comes, when it was not there from the start.
+  /// The component that added the group, unless it is an initial one.
   private let decidedBy: String
-  /// Who was elected lately, and when: configurations may be heard of after the election that followed them.
+  /// Recent leaders and their election times: a configuration may be reported after the election that followed it.
   private var leaders: [(node: NodeID, since: Instant)] = []
 
   package init(_ configuration: Configuration, group: Int, decidedBy: String = "spec") {
@@ -21,13 +21,13 @@ package struct MembershipTracker {
     self.decidedBy = decidedBy
   }
 
-  /// A leader was elected.
+  /// Records the election of a leader.
   package mutating func elected(_ node: NodeID, at time: Instant) {
     if leaders.count > 7 { leaders.removeFirst() }
     leaders.append((node, time))
   }
 
-  /// Reports the members of a group that came while the run went on.
+  /// Reports the members of a group that was added during the run.
   package func reportAdded(at time: Instant, reason: String, into traces: RunTraces) {
     for node in current.voters { report(.addVoter, node, .follower, at: time, reason: reason, into: traces) }
   }
@@ -81,7 +81,7 @@ package struct MembershipTracker {
     return removed
   }
 
-  /// What a member was at a moment.
+  /// A member's role at a given time.
   private func role(of node: NodeID, in configuration: Configuration, at time: Instant) -> NodeRole {
     if configuration.isLearner(node) { return .learner }
     return leaders.last { $0.since <= time }?.node == node ? .leader : .follower

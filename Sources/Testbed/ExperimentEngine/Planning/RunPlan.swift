@@ -9,7 +9,7 @@ import RaftSimulation
 import RaftTraces
 import RaftWorkload
 
-/// A spec turned into numbers: what a world needs to begin.
+/// A spec resolved to the IDs and numeric parameters that a world needs to start.
 package struct RunPlan {
   package let spec: ExperimentSpec
   package let nodes: [NodePlan]
@@ -104,7 +104,7 @@ package struct RunPlan {
   /// The first node on a node's machine, to which the instance belongs.
   func host(of node: NodeID) -> NodeID { layout?.machine(of: node).replicas[0] ?? node }
 
-  /// The sites that groups are led from, in turn.
+  /// The home sites, which are assigned to groups round-robin.
   package var homes: [SiteID] {
     spec.group.voters.filter { $0.count > 0 && $0.site == spec.group.leader ?? $0.site }.compactMap {
       spec.siteID(of: $0.site)
@@ -117,7 +117,7 @@ package struct RunPlan {
     return nodes.first { $0.origin == .voter && spec.sites[$0.site.slot] == spec.group.leader }
   }
 
-  /// How observers take their feed.
+  /// The observers' feed settings.
   package var observerSettings: ObserverSettings {
     var settings = ObserverSettings()
     settings.feed = spec.fleet.feed
@@ -133,7 +133,7 @@ package struct RunPlan {
   /// The performance of an instance of a type.
   package func machine(of type: InstanceTypeName) -> MachineModel { spec.machine(of: type) }
 
-  /// The servers in the order in which clients of a site ask them: nearest first, then by number.
+  /// The servers in the order in which a site's clients try them: nearest first, then by node ID.
   package func servers(nearest site: SiteID, among nodes: [NodeID], at sites: (NodeID) -> SiteID) -> [NodeID] {
     nodes.sorted { left, right in
       let (first, second) = (delays.roundTrip(site, sites(left)), delays.roundTrip(site, sites(right)))

@@ -3,9 +3,9 @@ import RaftCloud
 import RaftPolicies
 import RaftTraces
 
-/// What policies asked for, and what is still awaited of it.
+/// The actions that policies requested, and the effects that are still pending.
 package struct ActionLog {
-  /// What is seen when an action that takes time is done.
+  /// The observable event that completes an asynchronous action.
   package enum Effect: Hashable {
     /// A node votes.
     case isVoter(NodeID)
@@ -13,39 +13,39 @@ package struct ActionLog {
     case isLearner(NodeID)
     /// The member on an instance has the role that it was requested for.
     case hasJoined(InstanceID)
-    /// A node is out of its group.
+    /// A node has left its group.
     case isNoMember(NodeID)
-    /// A node leads; when it does so later, that is for another reason.
+    /// A node becomes leader by the deadline. A later election is not attributed to the action.
     case leads(NodeID, by: Instant = .distantFuture)
     /// A group has its share of the keys.
     case hasKeys(GroupID)
     /// A group is gone.
     case isRemoved(GroupID)
-    /// The market gave an instance out.
+    /// The market launched an instance.
     case isLaunched(InstanceID)
-    /// An instance is given back, or was taken back.
+    /// An instance was released or revoked.
     case isOver(InstanceID)
 
-    /// Whether seeing another effect at a moment shows that this one has come about.
+    /// Whether observing `seen` at `time` satisfies this effect.
     package func isMet(by seen: Effect, at time: Instant) -> Bool {
       if case .leads(let node, let limit) = self, case .leads(node, _) = seen { return time <= limit }
       return self == seen
     }
   }
 
-  /// In the order in which it was asked for; what has not been seen to be done is of unknown outcome.
+  /// In request order. An action's outcome is unknown until its effect is observed.
   package private(set) var rows: [ActionRow] = []
   private var awaited: [(row: Int, effect: Effect)] = []
   /// By row: what the policy proposed, until it is told the outcome.
   private var proposals: [Int: ProposedAction] = [:]
-  /// The rows that ended since then.
+  /// The rows that ended since the last `drainOutcomes()`.
   private var ended: [Int] = []
   /// Why a file with the policy's observations, replies or standard error is incomplete.
   var recordingProblem: String?
 
   package init() {}
 
-  /// Adds an action; with an effect it is of unknown outcome until that is seen.
+  /// Adds an action. With an `effect`, its outcome is unknown until that is observed.
   package mutating func add(_ row: ActionRow, awaiting effect: Effect?, proposal: ProposedAction? = nil) {
     if let effect { awaited.append((rows.count, effect)) } else { ended.append(rows.count) }
     proposals[rows.count] = proposal
@@ -70,7 +70,7 @@ package struct ActionLog {
     for entry in removeAwaited(where: { $0.isMet(by: effect, at: time) }) { rows[entry].outcome = .done }
   }
 
-  /// An effect will not come about.
+  /// Fails the actions that await an effect.
   package mutating func failed(_ effect: Effect, _ why: String) {
     for entry in removeAwaited(where: { $0 == effect }) {
       rows[entry].outcome = .refused

@@ -2,7 +2,7 @@ import Raft
 import RaftExperiment
 import RaftPolicies
 
-/// What periodic probes of leaders have shown. A class, since real nodes reply later.
+/// Member health, from periodic probes of the leaders. A class, since real nodes reply asynchronously.
 final class HealthMonitor {
   /// The time between two probes, and so the resolution of ``MemberHealth/lastContact``.
   static let interval = TimeSpan.milliseconds(250)
@@ -63,7 +63,7 @@ final class HealthMonitor {
     }
   }
 
-  /// A new node has the ID of an earlier one.
+  /// Resets a node's health when its ID is reused.
   func forget(_ node: NodeID) {
     silentSince[node] = nil
     unhealthy.remove(node)

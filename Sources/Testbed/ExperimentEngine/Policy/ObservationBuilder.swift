@@ -7,7 +7,7 @@ import RaftPolicies
 import RaftTraces
 import RaftWorkload
 
-/// Assembles what a policy is told.
+/// Builds the observations that a policy receives.
 struct ObservationBuilder {
   let deployment: Deployment
   let epoch: Int

@@ -23,7 +23,7 @@ final class PolicyDriver {
   private var transfer = TransferForecast()
   /// Nil unless the run is sampled and the policy is built in.
   private var sensitivity: DecisionSensitivity?
-  /// What the policy decided ahead of a sampled world.
+  /// The decisions that the policy made while running ahead of a sampled world.
   private var deferred: (executor: ActionExecutor, decisions: [Decision])?
   private var run: RunContext { deployment.run }
 
@@ -38,7 +38,7 @@ final class PolicyDriver {
     inbox = PolicyInbox(wakeUps: policy.wakeUps, startsLate: deployment.run.spec.policy.from != nil)
     meter = LoadMeter(deployment.run, fleet: deployment.fleet)
     if run.spec.sampling != nil, case .shipped = run.spec.policy.choice { sensitivity = DecisionSensitivity(policy) }
-    // A replay needs what the command saw and replied, which wrappers change.
+    // A replay needs the command's own observations and replies, which policy wrappers modify.
     policy.external?.observationSink = files.recordObservation
     policy.external?.replySink = files.recordReply
     policy.external?.errorSink = files.recordErrors
@@ -128,7 +128,7 @@ final class PolicyDriver {
     return ["the run ended before the first decision of policy.command"]
   }
 
-  /// Throws if the policy never ran: the results would pass for its own.
+  /// Throws if the policy never ran, since the results would be wrongly attributed to it.
   private func requireStarted() throws(PolicyStartFailure) {
     guard let fault = policy.external?.startFailure else { return }
     if case .notStarted = fault { throw PolicyStartFailure(description: "\(fault)") }

@@ -56,7 +56,7 @@ enum PolicyFactory {
     }
   }
 
-  /// The fleet of the spec, for the policy that keeps it up.
+  /// The spec's fleet, for the static policy to maintain.
   private static func fleetInstances(_ spec: ExperimentSpec, _ market: Purchase) -> [StaticPolicy.Post] {
     [(FleetRole.secretary, spec.fleet.secretaries), (.observer, spec.fleet.observers)].flatMap {
       role, counts in

@@ -1,11 +1,12 @@
 import Raft
 import RaftPolicies
 
-/// The events that a policy has not been told of yet.
+/// The events that have not been delivered to a policy yet.
 struct PolicyInbox {
-  /// The most events, and outcomes, in one observation. The newest are kept.
+  /// The maximum number of events, and of outcomes, in one observation. The newest are kept.
   static let capacity = 256
-  /// A request can be rejected, or ready, in no time. Waking for that without a pause would never let time pass.
+  /// The minimum time from a decision to a wake-up for a rejection or a ready event. These can occur instantly, so
+  /// without it the clock might never advance.
   static let pause = TimeSpan.seconds(1)
 
   let wakeUps: Set<PolicyEvent.Kind>
@@ -24,7 +25,7 @@ struct PolicyInbox {
     if wakeUps.contains(.start), !startsLate { wakeUp = (.start, .zero) }
   }
 
-  /// Queues an event; returns the time of the wake-up if the event has brought that forward.
+  /// Queues an event; returns the wake-up time if the event made it earlier.
   mutating func add(_ event: PolicyEvent) -> Instant? {
     if event.kind == .rejection, let pool = event.placement { rejections[pool] = event.at }
     if events.count == Self.capacity { events.removeFirst() }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// The Python interpreter that started eraft. Its environment may not be activated, so `PATH` does not lead to it.
+/// The Python interpreter that started eraft. Its environment may not be activated, so it may not be on `PATH`.
 package enum PythonInterpreter {
   /// The value of `ERAFT_PYTHON`, which the Python package sets.
   package static var selected: String? {

@@ -19,8 +19,9 @@ extension Deployment {
     }
   }
 
-  /// A member that is replaced just before its revocation is released, and loses its refund. Where that race was close, a full
-  /// run may end it the other way: the result has a standard deviation of half of each refund, in dollars.
+  /// A member that is replaced just before its revocation is released, and loses its refund. Where that race was close,
+  /// a full run may have the opposite outcome, so each such refund adds a standard deviation of half its amount, in
+  /// dollars.
   private var uncertainRefunds: [Double] {
     let margin = run.spec.group.raft.electionTimeout.upperBound
     let readyTimes = fleet.added.filter(\.isMember).compactMap(\.lifeCycle.readyAt)

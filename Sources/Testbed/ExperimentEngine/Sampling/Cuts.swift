@@ -8,7 +8,7 @@ struct Cuts {
   /// Routes that change less often than this, over all links, cut the run. Others are sampled within each window.
   static let routeInterval = TimeSpan.seconds(60)
 
-  /// The length of the steps of a load trace that are no cuts although they differ.
+  /// The step length of a noisy load trace, whose steps differ in rate but do not cause cuts.
   let noiseStep: TimeSpan
   private let epoch: TimeSpan
   private let warmup: Instant

@@ -16,7 +16,7 @@ struct DecisionSensitivity {
   /// `policy` must have value semantics.
   init(_ policy: any MembershipPolicy) { copies = [(policy, -1), (policy, 1)] }
 
-  /// `policy` has just answered `observation` with `proposals`.
+  /// `proposals` are the reply that `policy` has just given to `observation`.
   mutating func compare(_ proposals: [ProposedAction], of policy: any MembershipPolicy, in observation: Observation) {
     let (margin, actions) = (Self.margin(of: observation), proposals.map(\.action))
     var differs = false

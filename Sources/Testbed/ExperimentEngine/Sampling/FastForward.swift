@@ -16,7 +16,7 @@ import RaftWorkload
 /// The weight is fixed before the window begins, so what happens in it cannot bias whether it counts. The lead lets the
 /// window's operations end before the cut, and gives the cut the backlog that clients have in this state.
 struct FastForward {
-  /// What a disturbance may cause, which decides how long its effects may take to show.
+  /// The kind of disturbance, which determines how long its effects may take to appear.
   enum Disturbance {
     /// A node starts or is told to leave, membership or leadership changes, the load changes.
     case planned
@@ -29,15 +29,15 @@ struct FastForward {
   private struct Window {
     var span: Range<Instant>
     var weight: Int
-    /// How much of its skip the schedules have made.
+    /// The part of the skip by which the load and route schedules have already been advanced.
     var skipped = TimeSpan.zero
 
     var length: TimeSpan { span.upperBound - span.lowerBound }
   }
 
-  /// An observer tries a saturated source again after 30 s.
+  /// Covers the 30 s after which an observer retries a saturated source.
   private static let remoteFeedPatience = TimeSpan.seconds(35)
-  /// After a saturated observer, it avoids all observers for 5 minutes.
+  /// Covers the 5 minutes for which an observer avoids all observers as sources after finding a saturated one.
   private static let duplicateFeedPatience = TimeSpan.seconds(305)
 
   var detector = SteadyStateDetector()
@@ -63,10 +63,10 @@ struct FastForward {
     detector.disturb(at: .zero, hold: hold(after: .start), backlog: 0)
   }
 
-  /// Whether a weight has been given whose skip is still to come.
+  /// Whether a window has been assigned a weight and its skip is still pending.
   var isCommitted: Bool { window != nil }
 
-  /// What may have put a full run on another course.
+  /// Caveats: the reasons why a full run might have diverged from this one.
   func remarks(on simulation: borrowing Simulation) -> [String] {
     var doubts: [String] = []
     // The intervals allow for outages that differ by an election timeout.
@@ -89,7 +89,8 @@ struct FastForward {
     usageAtBatchStart = Usage(simulation)
   }
 
-  /// Looks at the system before a step. If it is steady, returns the cuts up to which it could skip, on the run's clock.
+  /// Called before a step. If the system is steady, returns the range of cuts to which it could skip, on the run's
+  /// clock.
   mutating func review(_ simulation: borrowing Simulation) -> ClosedRange<Instant>? {
     if window == nil, cuts.advance(to: simulation.now, simulation.network, clock: clock) {
       disturb(.planned, simulation)
@@ -104,10 +105,10 @@ struct FastForward {
     return earliest <= latest ? earliest...latest : nil
   }
 
-  /// Plans the window that stands for the time up to a cut, if there is room for one.
+  /// Plans the window that stands for the time up to a cut, if that time is long enough.
   mutating func planWindow(at now: Instant, cut: Instant) {
     plannedCut = cut
-    // Borders are whole microseconds, as in the files, and lie after all that is recorded.
+    // Boundaries are whole microseconds, as in the files, and lie after everything recorded so far.
     let start = Instant(nanoseconds: (now.nanoseconds / 1_000 + 2) * 1_000)
     guard let (length, weight) = sizing?.window(for: cut - clock.run(start)) else { return }
     window = Window(span: start..<start + length, weight: weight)
@@ -132,8 +133,8 @@ struct FastForward {
       self.window = nil
       return simulation.skip(skip, like: window.length, done: window.skipped)
     }
-    // Each part of the window sees a random moment of the time that it stands for. Fixed moments of a recorded load would
-    // give every seed the same error.
+    // Each part of the window samples a random offset in the time that it stands for. With a recorded load, fixed
+    // offsets would give every seed the same error.
     var random = RandomSource(seed: plan.spec.seed, stream: UInt64(groupStart.nanoseconds))
     let part = skip / Int64(RandomGroups.count)
     let due = part * Int64(group.index) + .nanoseconds(Int64(random.next(below: UInt64(part.nanoseconds))))
@@ -148,7 +149,7 @@ struct FastForward {
 
   private func hold(after disturbance: Disturbance) -> TimeSpan {
     let raft = plan.spec.group.raft
-    // A holder that has lost its readers slows writes until it releases its lease.
+    // A lease holder that has lost its readers slows writes until it releases its lease.
     let idle = (raft.readLeases?.duration ?? .zero) * (LeaseHolder.idleDurations + 1)
     let planned = max(.seconds(1), raft.heartbeatInterval * 4, plan.longestDelay * 8, idle)
     let timeouts = raft.electionTimeout.upperBound * 2 + plan.spec.clients.attemptTimeout

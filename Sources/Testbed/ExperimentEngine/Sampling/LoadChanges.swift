@@ -30,7 +30,7 @@ struct LoadChanges {
     times = changes.sorted()
   }
 
-  /// The indices at which the rate differs from that at the last such index by more than a share.
+  /// The indices at which the rate differs from that at the last such index by more than the relative `threshold`.
   fileprivate static func moves(in rates: [Double], beyond threshold: Double) -> [Int] {
     var reference = 0.0
     return rates.indices.filter { index in
@@ -45,7 +45,7 @@ struct LoadChanges {
 private struct TraceNoise {
   /// Longer steps are steady states of their own.
   static let longestStep = TimeSpan.seconds(10)
-  /// The level is the median of this many steps on either side, which keeps a jump in its place.
+  /// The level is the median of this many steps on either side, which preserves the position of a jump.
   static let reach = 15
   /// An outlier is this many standard deviations from the level.
   static let outlier = 4.0

@@ -10,7 +10,8 @@ struct LookAhead {
 
   /// The next cut, at most the end of `range`. Nil if it comes before `range`, or the state must be measured for longer first.
   ///
-  /// A policy cannot be asked twice, so a cut is returned whenever it was asked, however early it acts.
+  /// A policy cannot be asked twice for a decision, so once it has been asked a cut is always returned, however early
+  /// it acts.
   func nextCut(in range: ClosedRange<Instant>) throws -> Instant? {
     var cut = nextEvent(before: range.upperBound)
     let span = endsQuietly(at: cut, before: range.upperBound) ? min(range.upperBound, run.schedule.next) : cut
@@ -33,10 +34,10 @@ struct LookAhead {
       && deployment.fleet.nextCut(before: moment + .nanoseconds(1)) > moment
   }
 
-  /// Returns whether the system stays as it is.
+  /// Returns whether the system is unchanged.
   private func endEpoch() throws -> Bool {
     try deployment.advanceMarkets()
-    // Keeping the budget dismisses nodes, which has to wait for the simulation.
+    // Enforcing the budget dismisses nodes, which must wait until the simulation catches up.
     guard deployment.bill.excess() == nil else { return false }
     try epochs.close(at: run.now) {
       deployment.bill.sumFinalCharges()

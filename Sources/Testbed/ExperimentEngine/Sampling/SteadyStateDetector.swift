@@ -8,7 +8,7 @@ import RaftWorkload
 /// and share of failures, and every operation that was in flight when the last batch began has ended. Until then each batch is
 /// half as long as the time since the disturbance, so a queue that keeps growing is never taken for steady.
 struct SteadyStateDetector {
-  /// What is known of a steady state.
+  /// The measured properties of a steady state.
   struct SteadyState {
     /// The longest latency in the last two batches; nil if no operation ended.
     var longestLatency: TimeSpan?
@@ -48,8 +48,9 @@ struct SteadyStateDetector {
 
     /// Whether no queue can be growing too slowly for two batches to differ.
     ///
-    /// At its capacity, a queue is a random walk that ranges over about the root of its arrivals. So either the backlog stayed
-    /// far within that, or the spare capacity exceeds three standard errors. Failures show a queue that has reached its bound.
+    /// At capacity, a queue is a random walk whose range is about the square root of its arrivals. So either the
+    /// backlog stayed well within that range, or the spare capacity exceeds three standard errors. Failures indicate a
+    /// queue that has reached its bound.
     func hasBoundedQueues(_ utilisations: [Double]) -> Bool {
       guard failures == 0, count > 0, let peak = utilisations.max(), peak > 0 else { return true }
       let noise = (weight / Double(utilisations.count { $0 > peak / 2 })).squareRoot()
@@ -70,7 +71,7 @@ struct SteadyStateDetector {
 
   /// Nil during a transient.
   private(set) var steadyState: SteadyState?
-  /// Tells steady states apart; nil during a transient. It outlasts one comparison that fails, as some do by chance.
+  /// Identifies the steady state; nil during a transient. It survives one failed comparison, since some fail by chance.
   private(set) var stateID: Int?
   private var stateCount = 0
   private var disturbedAt = Instant.zero
@@ -81,7 +82,7 @@ struct SteadyStateDetector {
   /// When the current batch is to be closed.
   var batchEnd: Instant { current.start + current.length }
 
-  /// Something changed the system, whose effects may take `hold` to show. `backlog` counts the operations in flight.
+  /// Records a disturbance, whose effects may take `hold` to appear. `backlog` counts the operations in flight.
   mutating func disturb(at now: Instant, hold: TimeSpan, backlog: Int) {
     (disturbedAt, earliestSteady) = (now, max(earliestSteady, now + hold))
     (steadyState, stateID, previous) = (nil, nil, nil)
@@ -105,8 +106,8 @@ struct SteadyStateDetector {
     current.backlogs = (min(current.backlogs.least, backlog), max(current.backlogs.most, backlog))
   }
 
-  /// Closes the current batch. `patience` is how long after the disturbance the state can be steady at the earliest, given
-  /// what it is now; `utilisations` are the shares of their capacity that resources used during the batch.
+  /// Closes the current batch. `patience` is the minimum time from the disturbance until the current state can count as
+  /// steady; `utilisations` are those of the resources during the batch.
   mutating func closeBatch(at now: Instant, backlog: Int, patience: TimeSpan, utilisations: [Double]) {
     let batch = current
     let (isSaturated, wasSteady) = (utilisations.contains { $0 >= Self.heavyLoad }, steadyState != nil)

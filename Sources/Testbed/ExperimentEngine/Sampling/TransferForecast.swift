@@ -11,8 +11,8 @@ struct TransferForecast {
     if state != steady?.id { steady = try state.map { ($0, now, try spent()) } }
   }
 
-  /// Continues what was `spent` until `now` at the rate of the steady state. The result never decreases, although an earlier
-  /// one may have been too high.
+  /// Extrapolates `spent` from `now` to `moment` at the steady state's rate. The result never decreases, even if an
+  /// earlier one was too high.
   mutating func spent(by moment: Instant, given spent: Money, at now: Instant) -> Money {
     var estimate = spent
     if let steady, steady.since < now, now < moment {

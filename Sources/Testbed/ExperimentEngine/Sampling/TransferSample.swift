@@ -5,7 +5,7 @@ import RaftTraces
 
 /// Bytes that a provider may bill.
 struct Transfer {
-  /// By source site times the number of sites, plus destination site.
+  /// Indexed by source site * sites + destination site.
   private(set) var bytes: [Int]
   /// By site.
   private(set) var crossZoneBytes: [Int]
@@ -15,7 +15,7 @@ struct Transfer {
     crossZoneBytes = Array(repeating: 0, count: sites)
   }
 
-  /// All that has been simulated.
+  /// The totals of the simulation so far.
   init(_ simulation: borrowing Simulation, sites: Int) {
     (bytes, crossZoneBytes) = ([], [])
     for site in 0..<sites { crossZoneBytes.append(simulation.crossZoneBytes(at: SiteID(UInt16(site)))) }
@@ -24,7 +24,7 @@ struct Transfer {
     }
   }
 
-  /// Adds `times` what was sent between two readings.
+  /// Adds the bytes sent between two readings, multiplied by `times`.
   mutating func add(from earlier: Transfer, to later: Transfer, times: Int) {
     for pair in bytes.indices { bytes[pair] += (later.bytes[pair] - earlier.bytes[pair]) * times }
     for site in crossZoneBytes.indices {

@@ -7,12 +7,12 @@ import RaftWorkload
 struct WindowSizing {
   /// A window with this many operations estimates their number to 5 %.
   static let operationsPerWindow = 400.0
-  /// The most by which a light load stretches `sampling.window`, which keeps the cost of a run predictable.
+  /// The maximum factor by which a light load stretches `sampling.window`, which keeps the cost of a run predictable.
   static let longestStretch = 10.0
 
   let lead: TimeSpan
   let shortest: TimeSpan
-  /// The least share of a segment that is measured. Equal weights give the smallest error for the effort.
+  /// The minimum share of a segment that is measured. Equal weights give the smallest error for the effort.
   private let share: Double
 
   init(_ state: SteadyStateDetector.SteadyState, _ plan: RunPlan, _ sampling: Sampling, shortestPart: TimeSpan) {

@@ -7,7 +7,7 @@ import RaftTraces
 import RaftVerification
 import RaftWorkload
 
-/// From what the world saw to traces and checks.
+/// Feeds the simulation's observations to the traces and checkers.
 extension SimulatedWorld {
   func collect(through limit: Instant) throws -> [WorldEvent] {
     defer { events.removeAll(keepingCapacity: true) }
@@ -40,7 +40,7 @@ extension SimulatedWorld {
         client: observation.command.client, sequence: observation.command.sequence, at: observation.command.index)
     }
     try recordCommands()
-    // They are looked at where they are: to take them out would copy each.
+    // Read the records in place, to avoid copying each one.
     var seen = Observations()
     swap(&seen, &simulation.observations)
     let router = simulation.router
@@ -57,7 +57,7 @@ extension SimulatedWorld {
     return events
   }
 
-  /// Takes the commands that ended, which need not be in order with anything else.
+  /// Records the completed commands, which need no ordering relative to other records.
   func recordCommands() throws {
     var commands: ContiguousArray<CommandRecord> = []
     swap(&commands, &simulation.observations.commands)
@@ -75,14 +75,14 @@ extension SimulatedWorld {
     if packed.size >= RunTraces.bytesAtOnce { try flushCommands() }
   }
 
-  /// Gives the commands that were packed to the thread that writes and gathers the history.
+  /// Passes the packed commands to the thread that writes and collects the history.
   func flushCommands() throws {
     try traces.addToHistory(packed)
     if plan.spec.record.checks != .none { history.add(packed) }
     packed = PackedCommands(roomFor: packed)
   }
 
-  /// Campaigns and changes of leadership, merged in the order of time; a campaign comes before what it leads to.
+  /// Records campaigns and leadership changes in time order; a campaign precedes its result.
   private func recordLeadershipChanges() {
     var changes = simulation.observations.leadership[...]
     for event in simulation.observations.events {
@@ -104,7 +104,7 @@ extension SimulatedWorld {
     }
   }
 
-  /// A change of the groups was carried through.
+  /// Records the completed addition or removal of a group.
   private func recordGroupChange(_ groupChange: GroupChange) {
     let group: GroupID
     switch groupChange.change {
@@ -118,7 +118,7 @@ extension SimulatedWorld {
 }
 
 extension GroupID {
-  /// The group's place in tables by group.
+  /// The group's index in per-group arrays.
   package var place: Int { Int(rawValue) }
 }
 
@@ -137,7 +137,7 @@ extension ElectionTrigger {
 }
 
 extension Recorder {
-  /// Records what became of a group's leader.
+  /// Records a leadership change in a group.
   package mutating func recordLeadership(_ change: LeadershipChange, group: Int) {
     switch change {
     case .lost(let node, let cause, let at):
@@ -149,14 +149,13 @@ extension Recorder {
 }
 
 extension LeadershipChange {
-  /// The node that leads, or does no longer.
+  /// The node that gained or lost leadership.
   package var node: NodeID {
     switch self {
     case .lost(let node, _, _), .resumed(let node, _), .elected(let node, _, _): node
     }
   }
 
-  /// When it happened.
   package var at: Instant {
     switch self {
     case .lost(_, _, let at), .resumed(_, let at), .elected(_, _, let at): at

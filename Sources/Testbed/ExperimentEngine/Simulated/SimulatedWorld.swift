@@ -10,7 +10,7 @@ import RaftWorkload
 
 /// The backend of simulated runs. The simulation and the recorder use simulated time, and the engine the run's clock.
 final class SimulatedWorld: WorldBackend {
-  /// The most simulated time between two progress reports and checks for an interruption.
+  /// The maximum simulated time between two progress reports and checks for an interruption.
   static let slice = TimeSpan.milliseconds(100)
 
   /// Commands are collected in batches so small that their keys and values are still in the CPU cache.
@@ -19,7 +19,7 @@ final class SimulatedWorld: WorldBackend {
   let plan: RunPlan
   let recording: RunRecording
   var simulation: Simulation
-  /// What the engine has not collected yet.
+  /// The events that the engine has not collected yet.
   var events: [WorldEvent] = []
   /// Gathered on another thread, which keeps the simulation's own data in the CPU cache.
   var history: BackgroundReducer<History, PackedCommands, Never>
@@ -34,9 +34,9 @@ final class SimulatedWorld: WorldBackend {
   var fastForward: FastForward?
   var traffic: TrafficSampler
   var naming: NodeNaming
-  /// What the final check of each released member found.
+  /// The violations found by the final check of each released member.
   var violationsOfReleased: [String] = []
-  /// Why the world cannot go on. It ends the run even if the engine took it for the refusal of one request.
+  /// A fatal error. It ends the run even if the engine treated it as the rejection of a single request.
   var failure: RunError?
 
   /// With a `trace`, the simulation is traced from its first message on.
@@ -151,7 +151,7 @@ final class SimulatedWorld: WorldBackend {
     return found.map { "\(node) (\(names.node(node))): \($0)" }
   }
 
-  /// What the running replicas of a group hold, observers included.
+  /// The state digests of a group's running replicas, observers included.
   private func replicas(of group: GroupID) -> [ReplicaDigest] {
     var replicas: [ReplicaDigest] = []
     for node in simulation.members(of: group) where simulation.status(node) == .running {

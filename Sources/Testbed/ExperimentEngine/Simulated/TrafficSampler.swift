@@ -2,7 +2,7 @@ import Raft
 import RaftSimulation
 import RaftTraces
 
-/// Turns what machines have done into a row for each node and window.
+/// Samples the machines' counters into one row per node and window.
 package struct TrafficSampler {
   /// What a node did in a window, and its state at the end.
   private struct Sample {
@@ -17,7 +17,7 @@ package struct TrafficSampler {
 
   private let windows: WindowPlan
   private var start = Instant.zero
-  /// What each machine had done when the window began.
+  /// Each machine's counters at the start of the window.
   private var before: [NodeID: MachineCounters] = [:]
   /// The nodes that gave up their slots in this window.
   private var departed: [Sample] = []
@@ -54,7 +54,7 @@ package struct TrafficSampler {
       sample.departed = (names.node(node), names.site(of: node))
       departed.append(sample)
     }
-    // Only in the fleet do a slot's counters keep counting.
+    // Only fleet slots keep their counters when they are reused.
     if !simulation.isFleet(node) { before[node] = nil }
   }
 
@@ -82,21 +82,20 @@ package struct TrafficSampler {
 package struct CommittedByGroup {
   private var highest: [GroupID: LogIndex] = [:]
 
-  /// Nothing is committed yet.
   package init() {}
 
   package mutating func recordCommit(_ commit: LogIndex, in group: GroupID = .first) {
     highest[group] = max(highest[group] ?? .zero, commit)
   }
 
-  /// How many entries the state of a member lacks.
+  /// The number of committed entries that a member has not applied.
   package func entriesMissing(after applied: LogIndex, in group: GroupID = .first) -> Int {
     max(0, (highest[group] ?? .zero) - applied)
   }
 }
 
 extension MachineStatus {
-  /// Whether its process is there, at work or not.
+  /// Whether the process exists, running or paused.
   var isUp: Bool { self == .running || self == .paused }
 }
 

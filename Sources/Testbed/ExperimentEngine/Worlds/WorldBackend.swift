@@ -18,7 +18,7 @@ package protocol WorldBackend: AnyObject {
   var progress: WorldProgress { get }
   /// Starts the initial members. `launchFleet` is called before the clock starts.
   func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws
-  /// Lets time pass until `limit` at most. A world that fast-forwards asks `nextCut` when the engine will next change
+  /// Advances time to `limit` at most. A world that fast-forwards asks `nextCut` when the engine will next change
   /// anything, and may then skip past `limit`, but not past that cut.
   func advance(to limit: Instant, nextCut: CutFinder) throws
   /// Records the operations that ended up to `limit`, and returns the events that the engine has not seen.
@@ -32,11 +32,11 @@ package protocol WorldBackend: AnyObject {
 
   // MARK: State
 
-  /// The groups in the order of their numbers, with the newest confirmed configuration of each.
+  /// The groups in ID order, with the newest confirmed configuration of each.
   var groups: [(id: GroupID, configuration: Configuration)] { get }
   func state(of group: GroupID) -> GroupState
   func state(of node: NodeID) -> NodeState
-  /// Without what skipped time would add.
+  /// Excludes the extrapolation for skipped time.
   func counters(of node: NodeID) -> MachineCounters
   /// How many bytes the nodes of one site have sent to another.
   func bytes(from: SiteID, to: SiteID) -> UInt64
@@ -54,7 +54,7 @@ package protocol WorldBackend: AnyObject {
   /// Starts a node with an empty disk.
   func launch(_ request: NodeRequest) throws(RunError) -> NodeID
   func perform(_ operation: NodeOperation, on node: NodeID)
-  /// The answer, if any, is an event.
+  /// The reply, if any, arrives as an event.
   func send(_ command: LeaderCommand, to leader: NodeID)
   /// Asks the members of a group for their status. Exactly one ``WorldEvent/groupViewed(_:_:)`` follows.
   func requestView(of group: GroupID)

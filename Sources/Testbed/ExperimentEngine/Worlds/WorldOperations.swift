@@ -15,14 +15,14 @@ package struct NodeRequest {
   package var name: String?
 }
 
-/// What the engine asks of a group's leader.
+/// A command from the engine to a group's leader.
 package enum LeaderCommand {
   case propose(ConfigurationChange, in: GroupID)
   /// `effect` identifies the request if it is rejected.
   case transferLeadership(to: NodeID, effect: ActionLog.Effect)
 }
 
-/// What the engine does to the network, other than starting a partition or a link fault.
+/// An operation on the network, other than starting a partition or a link fault.
 package enum NetworkOperation {
   case heal(PartitionID)
   case healAll

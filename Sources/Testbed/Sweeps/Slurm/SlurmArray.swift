@@ -38,7 +38,7 @@ package struct SlurmArray: Hashable {
   /// Ends all elements that have not ended.
   package func cancel() throws { _ = try Self.run(cancelCommand) }
 
-  /// One of this user's jobs with a name that has not ended; nil if there is none.
+  /// This user's unfinished job with the given name; nil if there is none.
   static func find(named name: String, on clusters: String?) throws -> SlurmArray? {
     var cluster: String?
     for line in try squeue(["--user=\(getuid())", "--name=\(name)", "--format=%F"], on: clusters) {

@@ -5,7 +5,7 @@ import RaftBase
 package struct SlurmSubmission {
   let plan: SweepPlan
   let directory: String
-  /// The most elements that may run concurrently.
+  /// The maximum number of elements that run concurrently.
   let limit: Int?
   /// The user's options for `sbatch`.
   let options: [String]
@@ -16,7 +16,8 @@ package struct SlurmSubmission {
 
   private var absoluteDirectory: String { URL(fileURLWithPath: directory).path }
   private var unfinished: String { "\(absoluteDirectory)/\(SweepPlan.unfinished)" }
-  /// The ID of the last job. Until that is known, the job's name and clusters, a line each after ``pending``.
+  /// Holds the ID of the last job. Until that is known, it holds ``pending``, the job's name and its clusters, one per
+  /// line.
   private var record: URL { URL(fileURLWithPath: "\(unfinished)/slurm-job") }
   private static let pending = "submitting"
 
@@ -41,12 +42,12 @@ package struct SlurmSubmission {
   private func findOrSubmit() throws -> (array: SlurmArray, elements: Elements?)? {
     guard !incompleteTasks.isEmpty else { return nil }
     try FileManager.default.createDirectory(atPath: unfinished, withIntermediateDirectories: true)
-    // Against a concurrent command. Some cluster file systems have no locks, which must not prevent a sweep.
+    // Locks out concurrent commands. Some cluster file systems have no locks, which must not prevent a sweep.
     let lock = open("\(unfinished)/slurm-lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
     defer { close(lock) }
     flock(lock, LOCK_EX)
     if let array = try queuedArray() { return (array, nil) }
-    // Only now: the array may have completed runs since the first look.
+    // Check again: the array may have completed runs since the first check.
     let tasks = incompleteTasks
     guard !tasks.isEmpty else { return nil }
     var count = min(tasks.count, mostElements)
@@ -100,12 +101,13 @@ package struct SlurmSubmission {
     return array
   }
 
-  /// At most `count` ranges with equally many of the tasks. The tasks between those are complete, and an element skips them.
+  /// Splits the tasks evenly into at most `count` ranges. Other tasks inside a range are complete, and its element
+  /// skips them.
   static func divide(_ tasks: [Int], among count: Int) -> Elements {
     (0..<count).map { tasks[$0 * tasks.count / count]...tasks[($0 + 1) * tasks.count / count - 1] }
   }
 
-  /// What each element of the array does.
+  /// The batch script that each array element runs.
   static func script(program: String, directory: String, elements: Elements) -> String {
     """
     #!/bin/sh
@@ -116,7 +118,7 @@ package struct SlurmSubmission {
     """
   }
 
-  /// The most elements of an array, by `MaxArraySize` and `max_array_tasks`.
+  /// The maximum array size, from `MaxArraySize` and `max_array_tasks`.
   private var mostElements: Int {
     let settings = (try? SlurmArray.run(["scontrol"] + SlurmArray.option(for: clusters) + ["show", "config"])) ?? ""
     // The highest index is one less than the size, whose default is 1001.
