@@ -3,7 +3,7 @@ import Testing
 @testable import RaftBase
 
 struct MoneyTests {
-  @Test("Amounts are exact to a billionth, and sums beyond the last one stay there")
+  @Test("Amounts are exact to a billionth, and sums saturate on overflow")
   func money() {
     #expect((Money.usd(2) - Money(nanoUSD: 1)).description == "1.999999999")
     #expect(Money(microUSD: -1_500).description == "-0.001500000" && Money(nanoUSD: 1_999).microUSD == 1)

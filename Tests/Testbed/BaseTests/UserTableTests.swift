@@ -45,7 +45,7 @@ struct UserTableTests {
     ])
   func forms(text: String) { #expect(read(text) == "2 a \"b\" 1.5 1234.5") }
 
-  @Test("A first column without a name has the numbers of rows, and any other no values")
+  @Test("An unnamed first column holds row numbers, and any other unnamed column must be empty")
   func namelessColumns() {
     #expect(read(",at_s,usd_per_hour\n0,0,1\n1,60,2\n") == "2  0 1; 3  60 2")
     #expect(read("at_s,,usd_per_hour\n0,5,1\n").contains("found 3 fields"))
@@ -70,7 +70,7 @@ struct UserTableTests {
     #expect(read("a,1,0,5", mayLackHeader: true).hasPrefix("line 1, column timestamp: found '0'"))
   }
 
-  @Test("What marks in numbers mean is learnt from all of them")
+  @Test("Decimal and thousands separators are inferred from all numbers")
   func marks() {
     func prices(_ numbers: [String]) -> String {
       read("at_s;usd_per_hour\n" + numbers.map { "0;\($0)" }.joined(separator: "\n"))
@@ -78,7 +78,7 @@ struct UserTableTests {
     #expect(prices(["1.234", "1.234.567"]) == "2  0 1234; 3  0 1234567")
     #expect(prices(["1.234", "1.234,5"]) == "2  0 1234; 3  0 1234.5")
     #expect(prices(["1.234", "0.5"]) == "2  0 1.234; 3  0 0.5")
-    // Semicolons exist because the comma is taken.
+    // Semicolon delimiters imply a decimal comma.
     #expect(prices(["1,234"]) == "2  0 1.234")
     #expect(prices(["1 234,5", "1\u{A0}234", "1’234"]) == "2  0 1234.5; 3  0 1234; 4  0 1234")
     #expect(
@@ -93,7 +93,7 @@ struct UserTableTests {
     }
   }
 
-  @Test("Which comes first, the day or the month, is learnt from all dates of a column")
+  @Test("The order of day and month is inferred from all dates of a column")
   func dates() {
     func times(_ dates: [String], isUTC: Bool = false, name: String = "timestamp") -> String {
       read("\(name),usd_per_hour\n" + dates.map { "\($0),1" }.joined(separator: "\n"), isUTC: isUTC)
@@ -129,7 +129,7 @@ struct UserTableTests {
     ])
   func faults(text: String, message: String) { #expect(read(text) == message) }
 
-  @Test("Ten digits are an hour of the calendar where they can be one, else seconds since 1970, and never both")
+  @Test("Ten digits are a date and hour if valid as one, else Unix time, and never a mix of both")
   func compactTimes() {
     func times(_ dates: String..., isUTC: Bool = true) -> String {
       read("timestamp,usd_per_hour\n" + dates.map { "\($0),1" }.joined(separator: "\n"), isUTC: isUTC)

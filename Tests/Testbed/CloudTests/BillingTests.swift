@@ -16,7 +16,7 @@ import Testing
 
   private static let threePointSix = PriceSeries.constant(.microUSD(3_600_000))
 
-  @Test("Seconds are counted up, and at least 60 of them")
+  @Test("Seconds are rounded up, with a minimum of 60")
   func secondsAndTheirMinimum() {
     // 3.60 USD per hour are 0.001 USD per second.
     for (seconds, billed) in [(0.0, 60), (1, 60), (59.9, 60), (60, 60), (60.1, 61), (100, 100), (7_200, 7_200)] {
@@ -36,7 +36,7 @@ import Testing
     }
   }
 
-  @Test("A provider's interruption is refunded by the rule, and only to spot instances that the provider ended")
+  @Test("Refunds follow the billing rule, and apply only to spot instances that the provider terminated")
   func refunds() {
     func billed(
       _ seconds: Double, _ unit: BillingRule.Unit, _ refund: BillingRule.Refund, _ purchase: Purchase = .spot,
@@ -61,7 +61,7 @@ import Testing
     #expect(billed(8_000, .startedHour, .none) == 10_800)
   }
 
-  @Test("A price that changes within a life counts from the first unit that begins after it")
+  @Test("A price change applies from the first billing unit that begins after it")
   func changingPrices() {
     // 3.6 USD per hour until 100.5 s, then 7.2.
     let prices = steps([(0, HourlyRate.microUSD(3_600_000)), (100.5, .microUSD(7_200_000))])
@@ -126,7 +126,7 @@ import Testing
     }
   }
 
-  @Test("A line is rounded once, half up")
+  @Test("A line item is rounded once, half up")
   func roundingOfALine() {
     // 1 nano-USD per hour: 1,800 s are half a nano-USD.
     let prices = PriceSeries.constant(HourlyRate(nanoUSDPerHour: 1))
@@ -140,7 +140,7 @@ import Testing
     #expect(InstanceCharge(Self.life(to: 7_200), prices: alternating, rule: .gcp).cost == Money(nanoUSD: 1))
   }
 
-  @Test("Bills of random lives are what counting unit by unit gives")
+  @Test("Bills of random lifetimes match a unit-by-unit computation")
   func billsRecomputed() {
     var random = RandomSource(seed: 20)
     for number in 0..<400 {
@@ -163,7 +163,7 @@ import Testing
     }
   }
 
-  /// The same bill from the rules in the documentation, one unit after the other, in 1/3600 of a nano-USD.
+  /// Recomputes the bill from the documented rules, unit by unit, in 1/3600 of a nano-USD.
   private static func recomputed(_ life: InstanceLife, _ prices: PriceSeries, _ rule: BillingRule) -> Money {
     let isHourly = rule.unit == .startedHour
     let unit: Int64 = isHourly ? 3_600 : 1

@@ -7,7 +7,7 @@ import Testing
 @Suite struct MarketTests {
   private static let hour = RevocationModel(.rule(ExponentialLifetime(mean: .hours(1))))
 
-  @Test("An instance is launched after the pending time, of use after the boot, and ends with the run")
+  @Test("An instance launches after the pending time, is usable after booting, and ends with the run")
   func lifeOfAnInstance() throws {
     let startUp = StartUp(pending: .seconds(5), boot: .seconds(40))
     var markets = try SpotMarkets([.plain(startUp: startUp)], random: RandomSource(seed: 1))
@@ -22,7 +22,7 @@ import Testing
     #expect(markets.lives.map(\.length) == [.seconds(95)])
   }
 
-  @Test("Dismissing ends a life once, withdraws a request, and silences what was announced")
+  @Test("Dismissing terminates an instance once, cancels a pending request, and drops its scheduled events")
   func dismissing() throws {
     let startUp = StartUp(pending: .seconds(5), boot: .zero)
     var markets = try SpotMarkets(
@@ -37,7 +37,7 @@ import Testing
     #expect(markets.lives.map(\.endedBy) == [.user])
   }
 
-  @Test("A kill is announced by a rebalance signal and a notice with their leads")
+  @Test("A rebalance signal and a notice precede a kill by their lead times")
   func announcements() throws {
     let bid = RevocationModel(.rule(PriceCrossing(bid: .microUSD(50_000))))
     let prices = steps([(0, HourlyRate.microUSD(30_000)), (1_000, .microUSD(60_000)), (2_000, .microUSD(50_000))])
@@ -62,7 +62,7 @@ import Testing
     #expect(markets.lives.map(\.endedBy) == [.provider, .provider])
   }
 
-  @Test("Within an instant ends come before starts, and instances in the order of their numbers")
+  @Test("Simultaneous events are ordered: terminations before launches, then by instance ID")
   func orderWithinAnInstant() throws {
     let bid = RevocationModel(.rule(PriceCrossing(bid: .microUSD(50_000))))
     let prices = steps([(0, HourlyRate.microUSD(30_000)), (100, .microUSD(60_000))])
@@ -79,7 +79,7 @@ import Testing
       ])
   }
 
-  @Test("Notices and rebalance signals are lost as often as the rule says, and kills never")
+  @Test("Notices and rebalance signals are lost at the configured rate, and kills never")
   func lostNotices() throws {
     let notice = NoticeRule(
       notice: .init(lead: .seconds(120), lost: 0.2), rebalance: .init(lead: .seconds(60), lost: 0.7))
@@ -96,7 +96,7 @@ import Testing
     }
   }
 
-  @Test("No notice is sent with a lead of zero")
+  @Test("No notice is sent with a lead time of zero")
   func zeroLead() throws {
     var markets = try SpotMarkets(
       [.plain(0, "c5.large", Self.hour, notice: NoticeRule(notice: .init(lead: .zero)))], random: RandomSource(seed: 5))
@@ -105,7 +105,7 @@ import Testing
     #expect(events.filter(\.isKill).count == 100 && !events.contains(where: \.isNotice))
   }
 
-  @Test("On-demand instances are never taken back")
+  @Test("On-demand instances are never revoked")
   func onDemandStays() throws {
     let shocks = CorrelatedShocks(pool: Shock(interval: .hours(1), severity: .share(1)))
     var markets = try SpotMarkets(
@@ -116,7 +116,7 @@ import Testing
     #expect(Set(events.filter(\.isKill).map(\.instance.rawValue)) == Set(50..<100))
   }
 
-  @Test("Lives in a market follow the model's distribution, whatever moves time forward")
+  @Test("Lifetimes follow the model's distribution, however time is advanced")
   func livesFollowTheModel() throws {
     let model = WeibullLifetime(shape: 0.6, scale: .hours(1.75))
     var markets = try SpotMarkets(
@@ -131,7 +131,7 @@ import Testing
     #expect(kolmogorovDistance(lengths, model.cumulative) < criticalDistance(3_000))
   }
 
-  @Test("Two runs of one seed tell the same story, in whatever strides, and another seed another one")
+  @Test("Events depend on the seed, and not on the size of the time steps")
   func determinism() throws {
     let shock = Shock(interval: .hours(5), drought: .seconds(600))
     let model = RevocationModel(Self.hour.base, shocks: CorrelatedShocks(region: shock, pool: shock))
@@ -175,11 +175,11 @@ import Testing
     let (all, fewer) = (try kills(dismissing: nil), try kills(dismissing: InstanceID(3)))
     #expect(all.count == 20 && fewer.count == 19)
     #expect(try fewer == kills(dismissing: InstanceID(11)))
-    // The shock takes all that are left.
+    // The shock revokes all remaining instances.
     #expect(fewer.last == all.last && fewer.count { $0 == fewer.last } > 1)
   }
 
-  @Test("Impossible markets are refused with what is wrong")
+  @Test("Invalid markets are rejected with the reason")
   func impossibleMarkets() {
     let pool = MarketSettings.plain()
     #expect(throws: MarketError.repeatedMarket(pool.id)) {

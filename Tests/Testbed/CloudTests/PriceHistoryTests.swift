@@ -39,7 +39,7 @@ import Testing
         == steps([(0, .microUSD(9_400)), (3_600, .microUSD(12_000))]))
   }
 
-  @Test("Before the first record the first price holds, and of records of one instant the first of the file")
+  @Test("The first price also applies before its record, and the first of simultaneous records wins")
   func edges() throws {
     func record(_ time: String, _ price: String) -> String {
       let pool = #""ProductDescription":"L","InstanceType":"t","AvailabilityZone":"z""#
@@ -53,7 +53,7 @@ import Testing
         == steps([(0, .microUSD(100_000)), (7_200, .microUSD(300_000))]))
   }
 
-  @Test("Faults of a history name place, found and expected")
+  @Test("Errors in a history give the location and the found and expected values")
   func errors() {
     let cases: [(String, String)] = [
       ("", "line 1, character 1: found the end, expected an object"),
@@ -83,7 +83,7 @@ import Testing
     }
   }
 
-  @Test("Whatever is cut off or changed in a history gives an error or a history, never a crash")
+  @Test("A truncated or mutated history parses or gives an error, and never crashes")
   func hostileBytes() {
     let bytes = Array(Self.json.utf8)
     var random = RandomSource(seed: 1)

@@ -17,12 +17,12 @@ import Testing
     #expect(series.first(from: .at(35)) { $0 == 3 } == .at(35))
   }
 
-  @Test("A repeating series starts again, also where its ends meet")
+  @Test("A repeating series wraps around, also if its first and last values are equal")
   func repeatingSeries() {
     let series: StepSeries<Int> = steps([(0, 1), (10, 2), (20, 1)], period: 30)
     #expect([0, 10, 25, 30, 40, 3_010].map { series.value(at: .at($0)) } == [1, 2, 1, 1, 2, 2])
     #expect(series.change(after: .at(10))?.at == .at(20))
-    // The value at the wrap stays 1: the next change is in the next round.
+    // The value stays 1 across the wrap-around, so the next change is in the next period.
     #expect(series.change(after: .at(20))?.at == .at(40))
     #expect(series.first(from: .at(21)) { $0 == 2 } == .at(40))
     #expect(series.first(from: .at(0)) { $0 == 3 } == nil)
@@ -31,7 +31,7 @@ import Testing
     #expect(StepSeries([.init(at: .seconds(2), value: 1)], period: .seconds(2)) == nil)
   }
 
-  @Test("Generated prices have the stated median, spread and memory, lie within bounds, and on ticks")
+  @Test("Generated prices have the stated median, spread and autocorrelation, within bounds and on ticks")
   func generatedPrices() throws {
     let model = GeneratedPrices(
       median: .microUSD(360_000), deviation: 0.2, reversion: .hours(10), lowest: .microUSD(200_000),
@@ -45,13 +45,13 @@ import Testing
     let mean = logs.reduce(0, +) / Double(logs.count)
     let variance = logs.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / Double(logs.count)
     let covariance = zip(logs, logs.dropFirst()).reduce(0) { $0 + ($1.0 - mean) * ($1.1 - mean) } / Double(logs.count)
-    // Standard errors with a memory of 10 h in 20,000 h: 0.006 of the mean, 0.004 of the deviation.
+    // Standard errors for a reversion time of 10 h over 20,000 h: 0.006 for the mean, 0.004 for the deviation.
     #expect(abs(mean) < 0.025)
     #expect(abs(variance.squareRoot() - 0.2) < 0.018)
     #expect(abs(covariance / variance - exp(-0.1)) < 0.015)
   }
 
-  @Test("Spikes come as often and last as long as stated")
+  @Test("Spikes have the stated frequency and duration")
   func spikes() throws {
     let spikes = GeneratedPrices.Spikes(price: .microUSD(1_750_000), interval: .hours(16), length: .hours(4))
     let model = GeneratedPrices(median: .microUSD(30_000), highest: .microUSD(100_000), spikes: spikes)
@@ -63,7 +63,7 @@ import Testing
     #expect(abs(Double(starts) - 2_000) < 160)
   }
 
-  @Test("A generated series is the same for the same seed, and faults are named")
+  @Test("A generated series is the same for the same seed, and invalid parameters are named")
   func generatedAgain() throws {
     let model = GeneratedPrices(median: .microUSD(36_000))
     var (first, second, third) = (RandomSource(seed: 1), RandomSource(seed: 1), RandomSource(seed: 2))
@@ -77,7 +77,7 @@ import Testing
     #expect(error?.description == "generated prices: the step is 0s; it must be longer than 0s")
   }
 
-  @Test("A table of prices is read by seconds or by the calendar")
+  @Test("A price table may have times in seconds or as timestamps")
   func table() throws {
     let seconds = try RecordedPrices("# m5.large\r\nat_s,usd_per_hour\r\n0, 0.0312\r\n3600.5,0.035\r\n\r\n".utf8)
     #expect(seconds == .series(steps([(0, .microUSD(31_200)), (3_600.5, .microUSD(35_000))])))
@@ -86,7 +86,7 @@ import Testing
     #expect(calendar == .series(steps([(0, .microUSD(100_000)), (3_601, .microUSD(200_000))])))
   }
 
-  @Test("Faults of a table of prices name place, found and expected")
+  @Test("Errors in a price table give the location and the found and expected values")
   func tableErrors() {
     let rate = "expected USD per hour in 1e-9 ... 1000, or 0"
     let cases: [(String, String)] = [

@@ -3,7 +3,7 @@ import RaftBase
 import RaftCloud
 import Testing
 
-/// Every form in which a price history comes says the same.
+/// All formats of a price history parse to the same records.
 @Suite struct RecordedPricesTests {
   private static func record(_ time: String, _ zone: String, _ price: String, _ type: String = "c5.large") -> String {
     """
@@ -42,7 +42,7 @@ import Testing
     "All outputs of describe-spot-price-history, lists, and tables are one history",
     arguments: [
       page([late, middle, early]),
-      // Pages behind each other, overlapping, the older first; in a list; the bare records.
+      // Concatenated, overlapping pages, the older first; pages in a list; bare records.
       page([middle, early]) + "\n\u{FEFF}" + page([late, middle], token: "eyJOZXh0"),
       "[\(page([late])), \(page([middle, early]))]", "[\(early), \(late), \(middle)]", "\(early)\n\(late)\n\(middle)",
       """
@@ -126,7 +126,7 @@ import Testing
     #expect(Self.lines(history) == [Self.expected[0]])
   }
 
-  @Test("Pages that contradict each other say where, and the first one holds")
+  @Test("Conflicts between pages are reported with their location, and the first page wins")
   func contradictions() throws {
     let other = Self.record("2026-03-02T10:00:00.000Z", "eu-west-1a", "0.07")
     let history = try Self.history(Self.page([Self.early]) + Self.page([other, Self.early, other]))
@@ -137,7 +137,7 @@ import Testing
       ])
   }
 
-  @Test("A part of a history begins with the prices that were in force")
+  @Test("A slice of a history begins with the prices in effect at its start")
   func cut() throws {
     let history = try Self.history(Self.page([Self.late, Self.middle, Self.early]))
     let part = history.cut(from: CalendarTime("2026-03-02T10:10:00Z"), to: CalendarTime("2026-03-02T11:00:00Z"))
@@ -198,7 +198,7 @@ import Testing
       sku("Spot Preemptible Custom Instance Core running in EMEA", 98_000_000),
     ]
     let history = try Self.history("{\"skus\": [\(skus.joined(separator: ","))], \"nextPageToken\": \"\"}")
-    // Three kinds of machines in four sizes at two places.
+    // Three machine types in four sizes at two locations.
     #expect(history.records.count == 24)
     func price(_ type: InstanceTypeName, _ region: String) -> HourlyRate? {
       history.records.first { $0.pool == PricePool(type: type, zone: region) }?.price
@@ -243,7 +243,7 @@ import Testing
     #expect(throws: UserFileError.self) { try RecordedPrices("1,2026-03-02T10:00:00Z,c5.large,eu-west-1a,0.04".utf8) }
   }
 
-  @Test("Tables of one market stay series, and half a history is refused")
+  @Test("Tables of one market stay series, and a history with missing columns is rejected")
   func series() throws {
     #expect(
       try RecordedPrices("at_s,usd_per_hour\n0,0.01\n60,0.02\n".utf8)
@@ -274,7 +274,7 @@ import Testing
   }
 }
 
-/// A request for prices that a file lacks is told which ones it has.
+/// The error for prices that a file does not have lists those that it has.
 @Suite struct PriceWishTests {
   private static let history = SpotPriceHistory(
     [
@@ -295,7 +295,7 @@ import Testing
     }
   }
 
-  @Test("A wish finds its pool, or says what there is, the nearest names first")
+  @Test("A query finds its pool, or lists the available ones, closest names first")
   func wishes() {
     #expect(answer(PriceSelection(type: "c5.large", zone: "eu-west-1b")) == "c5.large with Linux/UNIX in eu-west-1b")
     #expect(answer(PriceSelection(product: "Windows", region: "eu-west-1")) == "m5.large with Windows in eu-west-1a")
@@ -323,7 +323,7 @@ import Testing
         + "time of which it has none")
   }
 
-  @Test("Zones of all providers have their region")
+  @Test("Zones of all providers map to their region")
   func regions() {
     let cases = [
       "us-east-1b": "us-east-1", "us-west-2-lax-1a": "us-west-2-lax-1", "us-central1-a": "us-central1",

@@ -3,7 +3,7 @@ import RaftBase
 @testable import RaftCloud
 
 extension RecordedPrices {
-  /// All prices of a file that is the only page.
+  /// Parses a file that holds the only page of prices.
   init(_ bytes: some Collection<UInt8>, noting: (TableNote) -> Void = { _ in }) throws(UserFileError) {
     let page = try PricePage(bytes, noting: noting)
     let machines = try PricePage.machinePrices(in: [page], noting: noting)

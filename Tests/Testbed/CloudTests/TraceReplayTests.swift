@@ -12,7 +12,7 @@ import Testing
     return try SpotMarkets([.plain(0, "p3.2xlarge", model, notice: notice)], random: RandomSource(seed: seed))
   }
 
-  @Test("Counts as a capacity: no more are given out, and a fall takes what is above it, with notice")
+  @Test("Counts as a capacity: launches are capped, and a drop revokes the excess, with notice")
   func capacity() throws {
     var markets = try Self.market(
       [(0, 4), (100, 2), (200, 5), (300, 0)], .capacity, notice: NoticeRule(notice: .init(lead: .seconds(30))))
@@ -29,7 +29,7 @@ import Testing
     #expect(markets.instances.allSatisfy { !$0.phase.isAlive })
   }
 
-  @Test("What is launched between the decision and the fall dies unannounced when it is too much")
+  @Test("Excess instances launched between the notice time and the drop are killed without notice")
   func lateLaunches() throws {
     var markets = try Self.market(
       [(0, 4), (100, 1)], .capacity, notice: NoticeRule(notice: .init(lead: .seconds(30))))
@@ -42,7 +42,7 @@ import Testing
     #expect(markets.instances.filter(\.phase.isAlive).count == 1)
   }
 
-  @Test("A fall that an instance's user forestalled takes no one else")
+  @Test("A drop in capacity revokes nothing if the user already terminated the excess instance")
   func dismissedInTime() throws {
     var markets = try Self.market([(0, 4), (100, 3)], .capacity)
     try markets.fill(4)
@@ -51,7 +51,7 @@ import Testing
     #expect(markets.advance(to: .at(200)).isEmpty)
   }
 
-  @Test("Counts as a share: a fall takes its part of a fleet of any size, on average exactly")
+  @Test("Counts as a share: a drop revokes the same expected fraction of a fleet of any size")
   func share() throws {
     var killed = 0
     for seed in 0..<2_000 as Range<UInt64> {
@@ -71,7 +71,7 @@ import Testing
     #expect(markets.advance(to: .at(260)).map(\.kind) == [.refused(.noCapacity)])
   }
 
-  @Test("Availability: all die when it ends, none is given out until it is back, and a trace can repeat")
+  @Test("Availability: its end kills all instances, none launches until it returns, and a trace can repeat")
   func availability() throws {
     let json = #"{"metadata": {"gap_seconds": 60, "zone": "us-west-2a"}, "data": [1, 1, 0]}"#
     let counts = try TraceReplay.counts(json.utf8, repeats: true)
@@ -92,7 +92,7 @@ import Testing
       ])
   }
 
-  @Test("A repeating trace of counts falls again in every round")
+  @Test("A repeating trace of counts drops again in every period")
   func repeating() throws {
     let series = try TraceReplay.counts("0,2\n0,3\n100,3\n100,1\n200,2\n".utf8, unit: .seconds, repeats: true)
     #expect(series.period == .seconds(200))
@@ -123,7 +123,7 @@ import Testing
     var markets = try SpotMarkets(
       [.plain(0, "p3.2xlarge", RevocationModel(.trace(.counts(series, .capacity))))], random: RandomSource(seed: 1))
     var kills: [Instant] = []
-    // A fleet that always takes all there is loses exactly what the recorded one lost.
+    // A fleet that always uses the full capacity loses exactly what the recorded one lost.
     for step in series.steps {
       kills += markets.advance(to: .zero + step.at).filter(\.isKill).map(\.at)
       try markets.fill(max(0, step.value - markets.instances.filter(\.phase.isAlive).count))
@@ -168,7 +168,7 @@ import Testing
     #expect(try distance("bathtub-gcp-2019-uncensored", censored) > 0.3)
   }
 
-  @Test("Availability of several is a capacity: the count is how many there can be at a time")
+  @Test("An availability trace of several instances is a capacity: the count limits concurrent instances")
   func severalAvailable() throws {
     let json = #"{"metadata": {"gap_seconds": 60}, "data": [4, 4, 1, 0, 2]}"#
     let counts = try TraceReplay.counts(json.utf8, repeats: true)
@@ -217,7 +217,7 @@ import Testing
     #expect(error?.place == .line(3, column: "gpu"))
   }
 
-  @Test("Faults of a trace name place, found and expected")
+  @Test("Errors in a trace give the location and the found and expected values")
   func parserErrors() {
     let counts: [(String, String)] = [
       ("", "the file: found no row, expected a row or more"),

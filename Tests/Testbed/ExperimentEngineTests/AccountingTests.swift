@@ -11,7 +11,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What is decided, done, booked and told of machines must be the same.
+/// Policy decisions, executed actions, the bill and the reports about machines must agree.
 @Suite struct AccountingTests {
   static func elastic(
     _ more: String, overrides: [String] = [], policies: [String] = [], system: String = "geo-raft"
@@ -30,7 +30,7 @@ import Testing
     ).spec
   }
 
-  /// A run with a policy of the test's own.
+  /// Runs with a policy that the test supplies.
   static func run(
     _ more: String, overrides: [String] = [], system: String = "geo-raft",
     isInterrupted: () -> Bool = { false }, _ decide: @escaping @Sendable (Observation) -> [RaftPolicies.Action]
@@ -59,7 +59,7 @@ import Testing
 
   // MARK: Notices and revocations
 
-  @Test("Notice that comes while an instance boots reaches its node, and the policy hears of it")
+  @Test("A notice that arrives while an instance boots reaches its node and the policy")
   func noticeDuringBoot() throws {
     let outcome = try Self.run(
       """
@@ -68,7 +68,8 @@ import Testing
       policy: {name: scripted, epoch: 5s}
       """
     ) { observation in
-      // The notice comes at 1 s, the node at 4 s; who leaves is not booked twice, and a spare one is.
+      // The notice arrives at 1 s and the node starts at 4 s. The leaving node is not counted twice, so a spare is
+      // hired.
       let leaving = observation.nodes.filter { $0.role == .observer && $0.isLeaving }
       guard observation.epoch == 0, leaving.count == 1 else { return [] }
       let at = Placement(site: leaving[0].site, instance: InstanceTypeName("c5.large"), market: .onDemand)
@@ -83,9 +84,9 @@ import Testing
     }
   }
 
-  @Test("Sampled runs tell the age and price of a revocation as of the kill, in the epoch in which it falls")
+  @Test("Sampled runs report a revocation's age and price as of the kill, in the epoch of the kill")
   func sampledRevocations() throws {
-    // One instance is taken back in the middle of the second hour, another in that of the last.
+    // One instance is revoked in the middle of the second hour, another in the middle of the last.
     let outcome = try ExperimentRun(
       Self.elastic(
         """
@@ -113,7 +114,7 @@ import Testing
     }
   }
 
-  @Test("The markets' clock, and the bill, stop at the end of the run, however long operations take to end")
+  @Test("The markets' clock and the bill stop at the end of the run, however long operations take to drain")
   func billEndsWithTheRun() throws {
     let outcome = try ExperimentRun(
       Self.elastic(
@@ -146,7 +147,7 @@ import Testing
     try Self.removing(whole) {
       let epochs = try rows(EpochRow.self, whole)
       #expect(epochs.map(\.end) == Self.times([8, 16, 20]))
-      // Half as long, but all is paid for a minute, of which 44 seconds begin with the last epoch or after it.
+      // Half as long, but the minimum charge is a minute, of which 44 s fall in the last epoch or after it.
       #expect(abs(epochs[2].cost * 8 - epochs[1].cost * 44) <= 100 && epochs[2].operations.offered > 0)
     }
     try Self.removing(cut) {
@@ -157,7 +158,7 @@ import Testing
 
   // MARK: Actions
 
-  @Test("What is hired is what was asked for: its type, its market, its machine and its price")
+  @Test("A hired instance has the requested type, market, machine and price")
   func hires() throws {
     let types = ["m5.large", "c5.large"]
     let outcome = try Self.run(
@@ -192,7 +193,7 @@ import Testing
     }
   }
 
-  @Test("Under a budget voters do not run on spot, and they are billed as what they are until they leave")
+  @Test("Under a budget voters do not run on spot, and are billed in their role until they leave")
   func voters() throws {
     let outcome = try Self.run(
       """
@@ -246,7 +247,7 @@ import Testing
     }
   }
 
-  @Test("Changes of voters and leadership concern the group that was named")
+  @Test("Voter changes and leadership transfers apply to the named group")
   func groups() throws {
     let outcome = try Self.run(
       """
@@ -271,13 +272,13 @@ import Testing
       #expect(try rows(ActionRow.self, outcome).map(\.outcome) == [.done, .done, .done])
       let changes = try rows(MembershipRow.self, outcome).filter { $0.change != .initial }
       #expect(changes.allSatisfy { $0.group == "g1" } && changes.last?.change == .remove)
-      // Who moved leadership wants it there.
+      // Leadership stays where the policy moved it.
       let led = try rows(ElectionRow.self, outcome).filter { $0.group == "g0" }
       #expect(led.map(\.newSite) == ["us-east-1", "eu-central-1"])
     }
   }
 
-  @Test("A group is booked with as many machines as it is built with")
+  @Test("A group is accounted with as many machines as it is built with")
   func groupOfSeveralPerSite() throws {
     func limited(to instances: Int) throws -> RunOutcome {
       try Self.run(
@@ -301,7 +302,7 @@ import Testing
     }
   }
 
-  @Test("What was begun and not seen to be done is of unknown outcome, until it is given up", arguments: [20, 45])
+  @Test("An unconfirmed action has an unknown outcome until it times out", arguments: [20, 45])
   func unknown(seconds: Int) throws {
     let outcome = try Self.run(
       """

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What `write_batch` and `thrift` do to a group within one site.
+/// The effects of `write_batch` and `thrift` on a group within one site.
 @Suite struct BatchingRunTests {
   /// The operations of the last two of six seconds, and the messages that the nodes sent.
   private func run(_ load: String, _ group: String, more: String = "") throws -> (latencies: [TimeSpan], messages: Int)
@@ -52,7 +52,7 @@ import Testing
     #expect(batched.last! <= plain.last! + .milliseconds(5))
   }
 
-  @Test("A thrifty leader answers as soon with fewer messages", arguments: ["update", "read"]) func thrift(kind: String)
+  @Test("Thrift saves messages and adds no latency", arguments: ["update", "read"]) func thrift(kind: String)
     throws
   {
     let load = "mix: {\(kind): 1}, clients: 1"

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// Policies that try to gain from the model get only what a cloud would give them.
+/// Policies that try to exploit the model get only what a real cloud would give them.
 @Suite struct CheatingPolicyTests {
   private func observers(_ outcome: RunOutcome) throws -> [CostRow] {
     try rows(CostRow.self, outcome).filter { $0.role == .observer }
@@ -32,7 +32,7 @@ import Testing
     #expect(dismissed.allSatisfy { $0.cost > 0 && ($0.billed?.seconds ?? 0) >= Double(max(60, boot)) })
   }
 
-  @Test("Asking an empty pool without pause gets no instance, and time passes")
+  @Test("Requesting from an empty pool in a tight loop gets no instance, and time still advances")
   func hammering() throws {
     let scratch = try Scratch()
     let policy = RecordingPolicy { _ in [RecordingPolicy.hire(.spot)] }
@@ -65,9 +65,9 @@ import Testing
     }
   }
 
-  /// The only voter needs its observers all the time. They are there only early in each epoch, for 20 s,
-  /// when a fixed sampling window would look.
-  @Test("Capacity that is there only after each cut is scored as in a full run")
+  /// The only voter needs its observers all the time. They exist only for 20 s early in each epoch, where a fixed
+  /// sampling window would fall.
+  @Test("Capacity that exists only just after each cut is scored as in a full run")
   func oscillating() throws {
     let scratch = try Scratch()
     func score(_ sampling: String) throws -> (share: Double, cost: Int64) {

@@ -80,7 +80,7 @@ import Testing
     #expect(try rows(InstanceRow.self, outcome).count > 2 * slotCount(outcome))
   }
 
-  @Test func groupsThatComeAndGoShareSlots() throws {
+  @Test func addedAndRemovedGroupsShareSlots() throws {
     let scratch = try Scratch()
     let waves = (1..<120).map { "{from: \(5 * $0)s, rate: \($0 % 2 == 1 ? 40 : 1)/s}" }.joined(separator: ", ")
     let outcome = try run(

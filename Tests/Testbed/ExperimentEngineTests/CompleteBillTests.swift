@@ -109,7 +109,7 @@ import Testing
 
   @Test func theCheckFindsWrongAndMissingRows() throws {
     let scratch = try Scratch()
-    // Free transfer, so that a wrong byte count cannot give itself away by its cost.
+    // Transfer is free, so that the cost cannot reveal a wrong byte count.
     let outcome = try run(Self.writes + ["costs.transfer=false"], in: scratch)
     let path = "\(outcome.directory)/cost.csv"
     let table = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map {

@@ -11,7 +11,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// Runs with secretaries and observers on machines that are taken back.
+/// Runs with secretaries and observers on instances that get revoked.
 @Suite struct ElasticRunTests {
   private func elastic(_ more: String, overrides: [String] = [], seed: UInt64 = 1) throws -> ExperimentSpec {
     try SpecLoader.parse(
@@ -30,7 +30,7 @@ import Testing
     ).spec
   }
 
-  @Test("What is lost is replaced, the group stays correct, and another run leaves the same bytes")
+  @Test("Lost nodes are replaced, the group stays correct, and a second run writes identical files")
   func keptUp() throws {
     let scratch = try Scratch()
     let more = """
@@ -42,7 +42,7 @@ import Testing
     let revoked = try rows(RevocationRow.self, first)
     #expect(revoked.count { $0.cause == "fault" } == first.faults.injected && first.faults.injected > 0)
     let noticed = revoked.filter { $0.cause == "lifetime" }.compactMap { row in row.noticed.map { row.at - $0 } }
-    // One that lives for less than that hears of it at once.
+    // An instance with a shorter lifetime than that gets the notice immediately.
     #expect(noticed.contains(.seconds(2)) && noticed.allSatisfy { $0 <= .seconds(2) })
     let changes = try rows(MembershipRow.self, first)
     #expect(changes.count { $0.change == .hire && $0.decidedBy == "spec" } == 4)
@@ -54,7 +54,7 @@ import Testing
     #expect(try files(scratch.path + "/1") == files(scratch.path + "/2"))
   }
 
-  @Test("The bill follows from the membership: every life from its hire to its end, at the market's price")
+  @Test("The bill follows from the membership: each instance from hire to termination, at the market price")
   func bill() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
@@ -63,8 +63,8 @@ import Testing
     let changes = try rows(MembershipRow.self, outcome)
     let bill = try rows(CostRow.self, outcome)
     let end = try #require(bill.compactMap(\.end).max())
-    // Recomputed from membership.csv alone, with AWS's rule written out anew: whole seconds, 60 at least, and nothing
-    // for a first hour that the provider ends.
+    // Recomputed from membership.csv alone, with AWS's rule reimplemented: whole seconds, at least 60, and no charge if
+    // the provider terminates the instance in its first hour.
     var expected: [String: Int64] = [:]
     for hire in changes where hire.change == .hire {
       let over = changes.first { $0.node == hire.node && ($0.change == .revoke || $0.change == .dismiss) }
@@ -86,7 +86,7 @@ import Testing
     #expect(bill.count { $0.kind == .transfer } == 9)
   }
 
-  @Test("Sampled epochs go through all of the markets' time")
+  @Test("Sampled epochs cover all of the markets' time")
   func sampling() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
@@ -106,7 +106,7 @@ import Testing
       #expect(epoch.sampledEnd == epoch.end)
       #expect(epoch.operations.offered > 0)
     }
-    // Four instances with a mean life of three hours for thirty hours: some forty losses.
+    // Four instances with a mean lifetime of 3 h, over 30 h: about 40 revocations.
     let lost = epochs.reduce(0) { $0 + $1.revocations }
     #expect((15...80).contains(lost))
     #expect(lost == (try rows(RevocationRow.self, outcome).count))
@@ -155,7 +155,7 @@ import Testing
     #expect(epochs.allSatisfy { $0.counts.voters + $0.counts.secretaries + $0.counts.observers <= 9 })
   }
 
-  @Test("A policy that fails is on record, and the run goes on")
+  @Test("A policy failure is recorded, and the run continues")
   func failingPolicy() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(

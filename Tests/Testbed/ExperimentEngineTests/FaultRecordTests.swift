@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What `faults.csv` says, and what follows from faults in other traces.
+/// The contents of `faults.csv`, and the effects of faults on other traces.
 @Suite struct FaultRecordTests {
   private func run(_ faults: String, _ scratch: borrowing Scratch, _ overrides: [String] = []) throws -> RunOutcome {
     let outcome = try ExperimentRun(
@@ -27,7 +27,7 @@ import Testing
     return outcome
   }
 
-  @Test("A change of the group is on record with when it took effect, or why it did not")
+  @Test("A change of the group is recorded with the time it took effect, or why it did not")
   func changes() throws {
     let scratch = try Scratch()
     let outcome = try run(
@@ -43,7 +43,7 @@ import Testing
     let faults = try rows(FaultRow.self, outcome)
     #expect(faults.map(\.outcome) == [.injected, .injected, .injected, .injected, .failed, .injected, .injected])
     #expect(faults.map(\.at.seconds) == [5, 10, 15, 20, 25, 40, 50])
-    // The last voter stays, also when another one comes later.
+    // The last voter stays, even if another one is added later.
     #expect(faults[4].detail == "it would leave no voter" && faults[4].until == faults[4].at)
     #expect(outcome.faults == (due: 7, injected: 6))
     let changes = try rows(MembershipRow.self, outcome)
@@ -57,7 +57,7 @@ import Testing
     #expect(faults[6].until == election.won && faults[6].resolved == election.newLeader)
   }
 
-  @Test("Who a cut or a change of links concerned is named, not what the spec called it")
+  @Test("Partitions and link changes are recorded with their resolved targets, not the spec's selectors")
   func names() throws {
     let scratch = try Scratch()
     let outcome = try run(

@@ -43,7 +43,7 @@ import Testing
   }
 
   @Test(arguments: [("seed=1", "unchanged"), ("group.read_leases=none", "no-read-leases")])
-  func anActionWithoutEffectSaysWhy(override: String, refusal: String) throws {
+  func anActionWithoutEffectReportsWhy(override: String, refusal: String) throws {
     let seen = try run([0: [.setLeaseSites([])]], override, "duration=130s")
     #expect(seen[1].outcomes.map(\.refusal) == [refusal])
   }

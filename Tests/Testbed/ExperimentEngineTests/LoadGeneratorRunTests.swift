@@ -12,7 +12,7 @@ import Testing
     group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1, election_timeout: [3s, 6s]}
     """
 
-  /// The operations of a run that were meant to start at `from` or later.
+  /// The operations of a run with an intended start at or after `from`.
   private func simulate(_ lines: String, from: Double = 0) throws -> [LatencyRow] {
     let scratch = try Scratch()
     let spec = try SpecLoader.parse("name: generator\nrecord: {history: false}\n" + lines).spec
@@ -20,7 +20,7 @@ import Testing
     return try rows(LatencyRow.self, outcome).filter { $0.intended.seconds >= from }
   }
 
-  /// The operations meant for one second that succeeded within half a second.
+  /// Counts the operations with an intended start in `second` that succeeded within half a second.
   private func goodput(_ operations: [LatencyRow], second: Int) -> Int {
     operations.count { Int($0.intended.seconds) == second && $0.outcome == .ok && $0.latency <= .milliseconds(500) }
   }

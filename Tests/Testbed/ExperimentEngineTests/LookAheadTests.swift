@@ -38,7 +38,7 @@ import Testing
       .filter { $0["trigger"] as? String == "epoch" }
   }
 
-  @Test func epochsWithoutAnActionAreNoCuts() throws {
+  @Test func epochsWithoutAnActionDoNotCutTheRun() throws {
     let outcome = try run()
     #expect(try rows(SegmentRow.self, outcome).count == 2)
     let epochs = try rows(EpochRow.self, outcome).map(\.operations.offered)

@@ -10,7 +10,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// The bill, what it comes to in each epoch, and budgets.
+/// The bill, its split into epochs, and budgets.
 @Suite struct MoneyTests {
   private func run(_ text: String, _ scratch: borrowing Scratch, seed: UInt64 = 1) throws -> RunOutcome {
     let outcome = try ExperimentRun(try SpecLoader.parse(text, seed: seed).spec, directory: scratch.path + "/run").run()
@@ -18,7 +18,7 @@ import Testing
     return outcome
   }
 
-  /// What the instances of the bill cost, and that epochs come to the same.
+  /// Returns the bill's total instance cost, and checks that the epochs sum to it.
   @discardableResult
   private func total(_ outcome: RunOutcome) throws -> Int64 {
     let bill = try rows(CostRow.self, outcome).filter { $0.kind == .instance }.reduce(0) { $0 + $1.cost }
@@ -33,7 +33,7 @@ import Testing
     }?.price
   }
 
-  @Test("The minute that is paid at least counts in the epochs in which its seconds begin, the rest in the last one")
+  @Test("The minimum charge counts in the epochs in which its seconds begin, the remainder in the last one")
   func minimum() throws {
     let scratch = try Scratch()
     let outcome = try run(
@@ -94,7 +94,7 @@ import Testing
     }
   }
 
-  /// Prices that rise within epochs, and a policy that fills the budget to the brim.
+  /// Prices that rise within epochs, and a policy that spends the whole budget.
   private func tight(_ budget: String, revocation: String = "{model: none}") -> String {
     """
     name: tight
@@ -116,25 +116,26 @@ import Testing
     """
   }
 
-  @Test("No epoch costs more than its budget, whatever prices do within it")
+  @Test("No epoch exceeds its budget, however prices change within it")
   func perEpoch() throws {
     let scratch = try Scratch()
     let outcome = try run(tight("{per_epoch: 0.265}"), scratch)
     try total(outcome)
     let epochs = try rows(EpochRow.self, outcome)
     #expect(epochs.allSatisfy { $0.cost <= 265_000_000 }, "\(epochs.map(\.cost))")
-    // Six observers fit at one cent, and three at two: those that cannot be paid go, and the trace says why.
+    // Six observers fit at one cent and three at two cents. The unaffordable ones are dismissed, and the trace says
+    // why.
     #expect(epochs[0].counts.observers == 6 && epochs[2].counts.observers == 3)
     let sent = try rows(MembershipRow.self, outcome).filter { $0.decidedBy == "budget" }
     #expect(!sent.isEmpty && sent.allSatisfy { $0.change == .dismiss && $0.reason?.hasPrefix("over-budget: ") == true })
-    // The price doubles in epoch 1, but instance-hours begin 60 s into each epoch, so epoch 2 pays for it first. Observers
-    // go as late as they can: that epoch uses nearly all that it may.
+    // The price doubles in epoch 1, but instance-hours begin 60 s into each epoch, so epoch 2 pays for it first.
+    // Observers are dismissed as late as possible, so that epoch uses nearly its whole budget.
     #expect(epochs[1].cost == 260_000_000 && epochs[2].cost > 264_000_000)
     let skipped = try rows(ActionRow.self, outcome).filter { $0.outcome == .skipped }
     #expect(skipped.contains { $0.refusal?.hasPrefix("over-budget") == true })
   }
 
-  @Test("A budget holds where instances are taken back and replaced all the time", arguments: [UInt64(1), 2, 3, 4])
+  @Test("A budget holds under constant revocation and replacement", arguments: [UInt64(1), 2, 3, 4])
   func underRevocation(seed: UInt64) throws {
     let scratch = try Scratch()
     let outcome = try run(
@@ -153,7 +154,7 @@ import Testing
     #expect(try rows(CostRow.self, outcome).filter { $0.role == .voter }.map(\.cost) == [2_400_000_000, 2_400_000_000])
   }
 
-  @Test("What the spec's own fleet costs beyond the budget is not hired, and on record")
+  @Test("The part of the spec's fleet that exceeds the budget is not hired, and this is recorded")
   func firstFleet() throws {
     let scratch = try Scratch()
     let outcome = try run(tight("{per_epoch: 0.225}"), scratch)
@@ -164,7 +165,7 @@ import Testing
     #expect(epochs[0].counts.observers == 2 && epochs[0].actions.skipped >= 4)
   }
 
-  @Test("A market's refusal is no hire: requested, launched, refused and why")
+  @Test("A request that the market rejects does not count as a hire, and is recorded with the reason")
   func refusals() throws {
     let scratch = try Scratch()
     let outcome = try run(
@@ -188,7 +189,7 @@ import Testing
     let launched = try rows(CostRow.self, outcome).count { $0.role == .observer }
     #expect(launched == 9 && actions.count { $0.outcome == .done } == 6)
     let refused = actions.filter { $0.outcome == .refused }
-    // Three at the end of each epoch from 300 s to 650 s. Those that are asked for at 250 s come, and go at 300 s.
+    // Three at the end of each epoch from 300 s to 650 s. Those requested at 250 s launch, and end at 300 s.
     #expect(refused.count == 24 && refused.allSatisfy { $0.refusal == "price-above-bid" && $0.action == "hire" })
     for (epoch, row) in try rows(EpochRow.self, outcome).enumerated() {
       let asked = actions.filter { $0.epoch == epoch }

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// Runs of several groups, which come and go as a whole.
+/// Runs of several groups, each added and removed as a whole.
 @Suite struct MultiRaftRunTests {
   private func sharded(_ more: String, set overrides: [String] = [], seed: UInt64 = 1) throws -> ExperimentSpec {
     try SpecLoader.parse(
@@ -33,7 +33,7 @@ import Testing
       - {from: 24s, rate: 20/s}
     """
 
-  @Test("Groups come under load and go after it, their keys move for real, and nothing is lost or done twice")
+  @Test("Groups are added under load and removed after it, and keys migrate with nothing lost or duplicated")
   func waves() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(sharded(Self.waves), directory: scratch.path + "/1").run()
@@ -42,7 +42,7 @@ import Testing
     #expect(actions.contains { $0.action == "add-group" && $0.outcome == .done })
     #expect(actions.contains { $0.action == "remove-group" && $0.outcome == .done })
     let changes = try rows(MembershipRow.self, outcome)
-    // A group that comes has a voter at every site, and so has one that goes.
+    // Every added or removed group has a voter at every site.
     let added = changes.filter { $0.change == .addVoter }
     #expect(!added.isEmpty && added.count % 3 == 0 && added.allSatisfy { $0.decidedBy == "multi-raft" })
     #expect(Set(added.filter { $0.group == added[0].group }.map(\.site)).count == 3)
@@ -50,9 +50,9 @@ import Testing
     #expect(removed.contains { $0.group == "g1" } && removed.allSatisfy { $0.decidedBy == "multi-raft" })
     let groups = Set(try rows(LatencyRow.self, outcome).map(\.group))
     #expect(groups.isSuperset(of: ["g0", "g1", added[0].group]))
-    // Groups that are not there miss no leader.
+    // A group does not count as leaderless while it does not exist.
     #expect(outcome.summary.leaderless < .seconds(5))
-    // The machines of a group that was removed are paid for until then.
+    // The machines of a removed group are billed until its removal.
     let bill = try rows(CostRow.self, outcome).filter { $0.kind == .instance }
     #expect(bill.count { $0.endedBy == "user" } >= 3)
     _ = try ExperimentRun(sharded(Self.waves), directory: scratch.path + "/2").run()
@@ -96,7 +96,7 @@ import Testing
     let back = try #require(elections.last)
     #expect(back.trigger == .transfer)
     #expect((15.0...19.0).contains((back.won - Instant.zero).seconds))
-    // The group that was at home stays there.
+    // The group that was led from its home site keeps its leader.
     #expect(try rows(ElectionRow.self, outcome).count { $0.group == "g0" } == 1)
   }
 }

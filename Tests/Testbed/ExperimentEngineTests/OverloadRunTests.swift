@@ -68,7 +68,7 @@ import Testing
       """, [setting])
     #expect(run.goodput(from: 14, to: 20) >= 0.85 * capacity)
     #expect(run.elections.count == 1)
-    // What was shed is in the trace.
+    // Shed operations are in the trace.
     #expect(abs(Double(run.operations(from: 5, to: 20).count) / 15 - capacity * factor) < 0.03 * capacity * factor)
     // The backlog takes the spare capacity until its deadline, and new operations go first.
     let recovering = run.operations(from: 22, to: 31)
@@ -115,7 +115,7 @@ import Testing
     #expect(recovered.count > 300 && recovered.allSatisfy { $0.outcome == .ok })
   }
 
-  /// What piles up during the first election makes every reply later than the deadline.
+  /// The backlog from the first election makes every reply miss the deadline.
   @Test func goodputRecoversWhenARunStartsFarBeyondCapacity() throws {
     let run = try simulate(
       """

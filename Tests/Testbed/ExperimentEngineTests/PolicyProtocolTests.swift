@@ -10,7 +10,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// A policy of a test that wakes for every event and keeps what it saw. Only the run's thread uses it.
+/// A test policy that wakes for every event and records its observations. Only the run's thread uses it.
 final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {
   private(set) var seen: [Observation] = []
   private let script: (Observation) -> [RaftPolicies.Action]

@@ -6,7 +6,7 @@ import RaftExperimentEngine
 import RaftTraces
 import Testing
 
-/// What policies see and buy, in whole runs.
+/// Policies' observations and hires, in whole runs.
 @Suite struct PolicySizingTests {
   private struct Seen: Decodable {
     struct Node: Decodable {
@@ -110,7 +110,7 @@ import Testing
     #expect(nodes.allSatisfy { $0.readsPerSecond > 0 })
   }
 
-  @Test("A budget sheds spot learners that it can no longer pay")
+  @Test("Spot learners are dismissed when the budget no longer covers them")
   func shedsLearners() throws {
     let scratch = try Scratch()
     // The voters cost 0.01 USD, and a learner 0.006 USD per minute.
@@ -132,7 +132,7 @@ import Testing
     ]
   }
 
-  @Test("Voters are replaced for a command, which is not woken for that and misses no event")
+  @Test("Voters are replaced on behalf of an external policy, which is not woken and misses no event")
   func externalVoters() throws {
     let scratch = try Scratch()
     let policy = try external("while read -r line; do echo '[]'; done", "voters: keep", in: scratch)

@@ -69,7 +69,7 @@ import Testing
     #expect(bill.map(\.market) == ["spot", "spot", "on-demand"])
   }
 
-  @Test("Time without a leader ends with the load, like the outage")
+  @Test("Leaderless time ends with the load, like the outage")
   func leaderlessUntilTheEnd() throws {
     let scratch = try Scratch()
     let keys = "warmup: 5s\ngroup: {voters: {us-east-1: 3}}\nfaults: [{at: 12s, crash: us-east-1}]"

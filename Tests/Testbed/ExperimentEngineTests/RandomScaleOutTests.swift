@@ -49,11 +49,11 @@ import Testing
   }
 }
 
-/// One drawn group, load and set of joiners.
+/// A randomly drawn group, load and set of joiners.
 private struct ScaleOut: CustomStringConvertible {
   /// When the joiners' nodes start, in seconds.
   static let join = 10.0
-  /// The simulator's cost grows with the rate, so values are at least large enough to reach the load below this one.
+  /// Simulation cost grows with the rate, so values are made large enough to reach the load below this rate.
   private static let highestRate = 2_000.0
 
   private let seed: UInt64

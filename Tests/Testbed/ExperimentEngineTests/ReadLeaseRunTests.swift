@@ -91,7 +91,7 @@ import Testing
     #expect(try #require(latencies(outcome, "update", at: "us-east-1").last) < 80)
   }
 
-  @Test func aPenaltyIsNoSteadyState() throws {
+  @Test func aPenaltyIsNotASteadyState() throws {
     let misses = try ["auto", "none"].map {
       let outcome = try run(
         "sampling=\($0)", "resolution=none", "duration=12min", "workload[0].rate=150/s",

@@ -8,7 +8,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What runs record of new nodes, and when those serve.
+/// What runs record about new nodes, and when those nodes serve.
 @Suite struct ReadinessTests {
   /// The state has 1 MB, and crosses a link of 8 Mbit/s.
   private func run(_ overrides: [String], in scratch: borrowing Scratch) throws -> RunOutcome {
@@ -75,7 +75,7 @@ import Testing
     #expect(operations.allSatisfy { $0.outcome == .ok })
   }
 
-  @Test("A node that never served is a remark")
+  @Test("A node that never served gets a remark")
   func neverServed() throws {
     let scratch = try Scratch()
     let short = try run(["duration=3200ms", "fleet.observers={us-west-2: 4}"], in: scratch)
@@ -90,7 +90,7 @@ import Testing
       pending.remarks == ["1 of the initial fleet never served: the run ended before spot.start_up and spot.boot did"])
   }
 
-  @Test("A wrong cell or a missing row in instances.csv is found")
+  @Test("A wrong cell or a missing row in instances.csv is detected")
   func wrongCells() throws {
     let scratch = try Scratch()
     let outcome = try run(["duration=8s"], in: scratch)

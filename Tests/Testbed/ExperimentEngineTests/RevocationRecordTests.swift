@@ -117,7 +117,7 @@ import Testing
     #expect(try rejectedFiles(outcome) == [])
   }
 
-  @Test("Epochs agree with latency.csv about operations that end within a microsecond of their borders")
+  @Test("Epochs agree with latency.csv about operations that end within a microsecond of an epoch boundary")
   func epochBorders() throws {
     let scratch = try Scratch()
     let outcome = try run(["duration=5s", "policy={epoch: 1ms}", "workload[0].rate=5000/s"], in: scratch)

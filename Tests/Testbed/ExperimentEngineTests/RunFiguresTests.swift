@@ -20,7 +20,7 @@ import Testing
     ).spec
   }
 
-  /// The outages of a kind by their definition, from the operations' rows alone.
+  /// The outages of one kind, derived by definition from the latency rows alone.
   private func outages(_ rows: [LatencyRow], _ kind: OutageKind, until end: Instant) -> [Range<Instant>] {
     let threshold = TimeSpan.seconds(1)
     let waits = rows.filter { OutageKind($0.operation) == kind }
@@ -43,7 +43,7 @@ import Testing
     return found
   }
 
-  @Test(arguments: [UInt64(1), 2, 3, 4]) func everyOutageHasARowThatIsAsLong(seed: UInt64) throws {
+  @Test(arguments: [UInt64(1), 2, 3, 4]) func everyOutageHasARowOfEqualLength(seed: UInt64) throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       spec(
@@ -67,7 +67,7 @@ import Testing
     #expect(outcome.summary.unavailable > .seconds(1))
   }
 
-  @Test func whatComesAfterTheLoadDoesNotLessenGoodput() throws {
+  @Test func timeAfterTheLoadDoesNotLowerGoodput() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       spec(
@@ -86,7 +86,7 @@ import Testing
     #expect(manifest.summary == summary && manifest.loadEnd == .seconds(10))
   }
 
-  @Test func whatMakesFiguresSayLessStandsInTheManifest() throws {
+  @Test func remarksAreStoredInTheManifest() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       spec(

@@ -9,7 +9,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// A folder that goes away with the test.
+/// A temporary directory that is removed when the test ends.
 struct Scratch: ~Copyable {
   let path: String
 
@@ -40,7 +40,7 @@ func spec(_ more: String, seed: UInt64 = 1) throws -> ExperimentSpec {
   ).spec
 }
 
-/// What all files of a directory hold.
+/// The contents of all files in a directory.
 func files(_ directory: String) throws -> [String: Data] {
   var contents: [String: Data] = [:]
   for name in try FileManager.default.contentsOfDirectory(atPath: directory) {
@@ -56,7 +56,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
 }
 
 @Suite struct RunTests {
-  @Test func theSameSpecAndSeedLeaveTheSameBytesAndAnotherSeedDoesNot() throws {
+  @Test func outputIsByteIdenticalOnlyForTheSameSpecAndSeed() throws {
     let scratch = try Scratch()
     let faults = "faults: [{at: 8s, crash: leader, restart_after: 4s}, {at: 14s, pause: follower, for: 2s}]"
     for (place, seed) in [(0, UInt64(1)), (1, 1), (2, 2)] {
@@ -71,7 +71,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     #expect(first["latency.csv"] != third["latency.csv"])
   }
 
-  @Test func aRunThatIsInterruptedLeavesWholeTraces() throws {
+  @Test func anInterruptedRunLeavesCompleteTraces() throws {
     let scratch = try Scratch()
     var polls = 0
     let outcome = try ExperimentRun(spec(""), directory: scratch.path + "/run").run(
@@ -112,7 +112,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     }
   }
 
-  @Test func everyStepIsCheckedWhileEverythingBreaks() throws {
+  @Test func everyStepIsCheckedUnderHeavyFaults() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       spec(
@@ -151,7 +151,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
 }
 
 @Suite struct LeaderCrashTests {
-  /// The crash of a leader: bounds on the time without one, nothing acknowledged is lost, and the outage is on record.
+  /// After a leader crash the leaderless time is bounded, no acknowledged write is lost, and the outage is recorded.
   @Test(arguments: [UInt64(1), 2, 3, 4, 5]) func aLeaderCrashIsOverWithinItsBounds(seed: UInt64) throws {
     let scratch = try Scratch()
     let spec = try spec("faults: [{at: 9s, crash: leader, restart_after: 6s}]", seed: seed)
@@ -160,8 +160,9 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
 
     let elections = try CSVReader<ElectionRow>.readAll(path: outcome.directory + "/elections.csv").rows
     let crash = try #require(elections.first { $0.trigger == .crash })
-    // The last heartbeat may be one interval and a journey old. Then the shortest timeout has to pass; at the latest the
-    // longest one has, for each split round; then pre-vote and vote take a round trip each, at most 0.2 s here.
+    // The last heartbeat may be one interval plus a one-way delay old. Then at least the shortest election timeout
+    // passes, and at most the longest one for each split vote. Pre-vote and vote then take a round trip each, at most
+    // 0.2 s here.
     let leaderless = crash.won - crash.lost
     #expect(crash.lost == .zero + .seconds(9))
     let raft = spec.group.raft
@@ -176,7 +177,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     #expect(writes[0].cause == "initial election")
     #expect(writes[1].cause.hasPrefix("crash"))
 
-    // Derived again from nothing but the history: the longest gap between two successful writes that began before it.
+    // Derived independently from the history: the longest gap between the completions of two successful writes.
     let entries = try HistoryReader.readAll(path: outcome.directory + "/history.jsonl").entries
     let history = entries.filter { $0.initial == nil }
     let ends = history.filter {
@@ -185,8 +186,8 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     let gap = zip(ends, ends.dropFirst()).max { $0.1 - $0.0 < $1.1 - $1.0 }
     let longest = try #require(gap)
     let outage = writes[1]
-    // The outage begins when the first write that waited in the gap was begun, and not before the gap. Traces round to
-    // microseconds.
+    // The outage begins at the invocation of the first write that waited in the gap, but not before the gap. Traces
+    // round to microseconds.
     let waiting = history.filter { !$0.operation.isRead && $0.returned > longest.0 && $0.invoked < longest.1 }
     let began = max(longest.0, waiting.map(\.invoked).min() ?? longest.0)
     func isNear(_ left: Instant, _ right: Instant) -> Bool {

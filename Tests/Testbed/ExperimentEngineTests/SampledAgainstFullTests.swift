@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// The test of fast-forward: a sampled run agrees with the full run of the same spec.
+/// Validates fast-forwarding: a sampled run agrees with the full run of the same spec.
 @Suite struct SampledAgainstFullTests {
   struct Scenario: CustomTestStringConvertible {
     var testDescription: String
@@ -89,7 +89,7 @@ import Testing
       spot: {start_up: 40s, boot: 30s}
       policy: {name: reactive, epoch: 2min}
       """),
-    // The p99 of a queue rests on a few dozen sampled operations per run.
+    // The p99 of a queue depends on a few dozen sampled operations per run.
     Scenario(
       "rising load", seeds: 8,
       """

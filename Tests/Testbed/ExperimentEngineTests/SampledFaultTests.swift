@@ -123,7 +123,7 @@ import Testing
   }
 
   /// The second observer finds the first saturated, and takes a remote feed for five minutes.
-  @Test func aDuplicateFeedIsNoSteadyState() throws {
+  @Test func aDuplicateFeedIsNotASteadyState() throws {
     let text = """
       name: feeds
       seed: 0

@@ -46,7 +46,7 @@ import Testing
     #expect((0.01...0.5).contains(share) && sampled.interval(of: .withinSLO)?.contains(share) == true)
   }
 
-  @Test func whatWasNeverSeenHasAnUpperBound() throws {
+  @Test func anUnobservedOutcomeHasAnUpperBound() throws {
     let summary = try run(["sampling=auto", "slo.read=1s"]).summary
     let sampled = try #require(summary.sampling)
     #expect(summary.unavailable == .zero && summary.withinSLO?.value == 1)
@@ -95,7 +95,7 @@ import Testing
     #expect(try load("sampling={window: 2s}", "policy.epoch=1h") == (3_600, false))
   }
 
-  @Test func noiseInALoadTraceIsNoCutButAJumpOrABurstIs() throws {
+  @Test func jumpsAndBurstsInALoadTraceCutTheRunButNoiseDoesNot() throws {
     var random = RandomSource(seed: 1)
     let points = (0..<3_600).map { second in
       let level = (1_000..<1_005).contains(second) ? 60 : second < 2_000 ? 20.0 : 40

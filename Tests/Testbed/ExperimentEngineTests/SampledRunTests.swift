@@ -8,7 +8,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What lasts by the spec lasts by the run's clock, also where steady states are skipped.
+/// Durations in the spec are measured on the run's clock, even where steady states are skipped.
 @Suite struct SampledRunTests {
   /// Ten hours, with steady windows of five seconds.
   private func sampled(_ more: String, overrides: [String] = []) throws -> ExperimentSpec {
@@ -28,7 +28,7 @@ import Testing
 
   private func hours(_ count: Double) -> Instant { .zero + TimeSpan(seconds: count * 3_600) }
 
-  @Test("A pause, a crash and a cut of half an hour last for half an hour, and all files tell one clock")
+  @Test("A pause, a crash and a partition of 30 min each last 30 min, and all files use the same clock")
   func faults() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
@@ -60,7 +60,7 @@ import Testing
     #expect(try Manifest(directory: outcome.directory).duration >= .seconds(36_000))
   }
 
-  @Test("A notice lasts by the run's clock, and the bill ends with the instance")
+  @Test("A notice period is measured on the run's clock, and the bill ends with the instance")
   func notices() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(

@@ -138,7 +138,7 @@ import Testing
   }
 
   @Test(arguments: ["links.loss=0.1%", "links.loss=3%", "links.bandwidth=500kbps"])
-  func aSlowPathIsNotTakenForADeadOne(path: String) throws {
+  func aSlowPathIsNotMistakenForADeadOne(path: String) throws {
     let run = try simulate(
       """
       duration: 200s
@@ -286,7 +286,7 @@ import Testing
     #expect(mean(run.goodput(15..<25)) > 0.85 * before && mean(run.goodput(135..<149)) > 1.6 * before)
   }
 
-  /// The local follower's NIC has no room for the log's growth, let alone for the state.
+  /// The local follower's NIC has no spare bandwidth for the log's growth, let alone for the state.
   @Test(arguments: [1, 2]) func aSaturatedFollowerSendsObserversToAnIdleOne(observers: Int) throws {
     let run = try simulate(
       """

@@ -97,7 +97,7 @@ import Testing
     #expect(leaders.count { $0.count > 1 } == 2 && leaders.allSatisfy { $0.first == $0.last })
   }
 
-  @Test func aRevocationEndsAllReplicasAfterTheyHandOver() throws {
+  @Test func aRevocationEndsAllReplicasAfterLeadershipTransfers() throws {
     let scratch = try Scratch()
     let outcome = try run(["faults=[{at: 2s, revoke: us-east-1.4, notice: 2s}]"], in: scratch)
     #expect(try rows(RevocationRow.self, outcome).map(\.node) == ["us-east-1.1"])

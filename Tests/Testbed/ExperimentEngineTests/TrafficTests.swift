@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What `traffic.csv` says is what machines can do, and what the bill is for.
+/// `traffic.csv` stays within the machines' limits and agrees with the bill.
 @Suite struct TrafficTests {
   /// One machine with a NIC of 64 Mbit/s and clients elsewhere that read more than it can send.
   private func run(_ more: String, rate: Int = 600, in scratch: borrowing Scratch) throws -> RunOutcome {
@@ -32,13 +32,13 @@ import Testing
       .reduce(0) { $0 + ($1.bytes ?? 0) }
   }
 
-  @Test func noCardSendsMoreThanItsBandwidthAndTheBillIsForWhatItSent() throws {
+  @Test func noNICExceedsItsBandwidthAndTheBillMatchesItsBytes() throws {
     let scratch = try Scratch()
     let outcome = try run("duration: 4s", in: scratch)
     let traffic = try rows(TrafficRow.self, outcome)
     for row in traffic {
       let seconds = (row.end - row.start).seconds
-      // A message of 32 KiB may have begun to leave in the window before.
+      // A 32 KiB message may have started transmission in the previous window.
       #expect(Double(row.counters.bytesOut) <= 8e6 * seconds + 33_000)
       for ratio in [row.cpuBusy, row.nicBusy, row.diskBusy] {
         #expect(try #require(ratio) <= Ratio(millionths: 1_000_000))
@@ -58,7 +58,7 @@ import Testing
     #expect(try transferred(outcome) == sent && abs(Double(sent) / (95 * 32_768 * 1_800) - 1) < 0.15)
   }
 
-  @Test func membersLieBehindWhatTheirGroupHasCommitted() throws {
+  @Test func lagIsMeasuredFromTheGroupsCommitIndex() throws {
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       spec("faults: [{at: 8s, pause: us-west-2.0, for: 4s}]"), directory: scratch.path + "/run"

@@ -28,7 +28,7 @@ import Testing
 
   private struct Measurement {
     let events: UInt64
-    /// Those that succeeded after the warm-up.
+    /// The operations that succeeded after the warm-up.
     let operations: [LatencyRow]
     let transfers: [CostRow]
 
@@ -68,7 +68,7 @@ import Testing
   }
 
   /// Three NICs of 100 Mbps carry 8,700 replies of 4 KiB per second, headers included; protocol messages take a few percent.
-  @Test(arguments: ["auto", "none"]) func sharedCardsSaturateAtTheSameRate(resolution: String) throws {
+  @Test(arguments: ["auto", "none"]) func sharedNICsSaturateAtTheSameRate(resolution: String) throws {
     func measure(_ rate: Int) throws -> Measurement {
       try Measurement([
         "group.machines={us-east-1: 1, us-west-2: 1, eu-central-1: 1}", "resources={preset: m5.large, egress: 100Mbps}",
@@ -84,7 +84,7 @@ import Testing
   }
 
   @Test(arguments: [("policy.name=multi-raft", "move keys"), ("workload[0].mix=ycsb-e", "scans and inserts")])
-  func whatCannotBeWeightedIsExplained(override: String, reason: String) throws {
+  func aWarningExplainsWhyASpecCannotBeWeighted(override: String, reason: String) throws {
     let loaded = try SpecLoader.parse(Self.text, overrides: [override])
     #expect(try RunPlan(loaded.spec).weights == .unweighted)
     #expect(loaded.warnings.contains { $0.message.contains(reason) })

@@ -101,7 +101,7 @@ import Testing
     #expect(isClose(weighted.completed, full.completed))
   }
 
-  @Test func aSeedGivesOneRun() throws {
+  @Test func aSeedDeterminesTheRun() throws {
     #expect(try Measurement([]).fingerprint == Measurement([]).fingerprint)
   }
 
@@ -149,7 +149,7 @@ import Testing
     #expect(try Self.plan([rate]).weights.read > 1)
   }
 
-  @Test func asManyBoundedReadsWaitForARefresh() throws {
+  @Test func theSameShareOfBoundedReadsWaitsForARefresh() throws {
     let shares = try ["none", "auto"].map {
       let run = try Measurement(["workload[0].read=bounded", "duration=24s", "resolution=\($0)"])
       let slow = run.records.filter { $0.kind == .read && $0.ended - $0.intended > .milliseconds(50) }

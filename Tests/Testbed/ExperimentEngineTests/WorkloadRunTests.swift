@@ -11,7 +11,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// What a run's files say of operations that take several commands, and of keys that exist at the start.
+/// How a run's files record multi-command operations and preloaded keys.
 @Suite struct WorkloadRunTests {
   static func run(_ workload: String, more: String = "", in scratch: borrowing Scratch) throws -> RunOutcome {
     let spec = try SpecLoader.parse(
@@ -46,7 +46,7 @@ import Testing
       #expect(offered.reduce(0) { $0 + $1.offered } == 1_000)
       let lines = try Self.history(outcome).filter { $0.initial == nil }
       #expect(commands.contains(lines.count), "\(kind): \(lines.count)")
-      // From us-west-2 each step takes a round trip to the leader, and the row all of them.
+      // From us-west-2 each step takes a round trip to the leader, and the row covers all steps.
       let far = latency.filter { $0.site == "us-west-2" && $0.intended > .zero + .seconds(3) }
       let steps = Dictionary(grouping: lines.filter { $0.site == "us-west-2" }, by: \.client)
       for row in far {
@@ -58,7 +58,7 @@ import Testing
     }
   }
 
-  @Test func noReadOfAKeyThatExistsFindsNothing() throws {
+  @Test func readsOfExistingKeysAlwaysFindAValue() throws {
     for (mix, system) in [
       ("read-only", ""), ("ycsb-d", ""), ("increments", ""),
       ("ycsb-b", "system: geo-raft\nfleet: {observers: {us-west-2: 1}}\nspot: {start_up: 1s, boot: 0s}"),
@@ -76,7 +76,7 @@ import Testing
   }
 
   /// The history file alone gives the keys' initial values.
-  @Test func aHistoryTellsWhatKeysHeldAtTheStart() throws {
+  @Test func aHistoryRecordsInitialValues() throws {
     let scratch = try Scratch()
     let outcome = try Self.run("{mix: ycsb-a, rate: 200/s, keys: {count: 100}}", in: scratch)
     let entries = try Self.history(outcome)
@@ -91,7 +91,7 @@ import Testing
     #expect(held.count <= 100 && held.count > 50 && held.values.allSatisfy { $0.count == 128 })
     let read = try History.read(path: outcome.directory + "/history.jsonl")
     #expect(LinearizabilityChecker().check(read.history).verdict == .linearizable)
-    // Without these lines the same commands are no history of a store.
+    // Without these lines the same commands are not a valid history.
     var bare = History()
     for entry in entries where entry.initial == nil { bare.append(entry) }
     #expect(LinearizabilityChecker().check(bare).verdict != .linearizable)

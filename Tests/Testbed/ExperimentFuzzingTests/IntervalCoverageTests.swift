@@ -4,7 +4,8 @@ import Testing
 @testable import RaftExperimentFuzzing
 
 @Suite struct IntervalCoverageTests {
-  /// The first pairs of a hundred miss, and the first have a remark.
+  /// Whether coverage holds if, of 100 pairs, the first `missed` miss their interval and the first `remarked` have a
+  /// remark.
   private func holds(missed: Int, remarked: Int) -> Bool {
     var coverage = IntervalCoverage()
     coverage.pairs = (0..<100).map {
@@ -20,7 +21,7 @@ import Testing
     #expect(holds(missed: 30, remarked: 20) && !holds(missed: 30, remarked: 19))
   }
 
-  @Test func remarksOnMostRunsAreNoAnswer() { #expect(!holds(missed: 0, remarked: 51)) }
+  @Test func coverageFailsIfMostRunsHaveRemarks() { #expect(!holds(missed: 0, remarked: 51)) }
 
   @Test func drawnSpecsSkipMostOfTheirTime() {
     let coverage = IntervalCoverage.measure(seeds: 1...3, jobs: 1)

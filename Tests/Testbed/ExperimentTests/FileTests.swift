@@ -9,7 +9,7 @@ import Testing
 
 @Suite("Specs in files")
 struct FileTests {
-  /// A folder of the test's own, with files of given contents.
+  /// Runs `body` in a temporary directory that holds the given files.
   private func withFolder(_ files: [String: String], _ body: (URL) throws -> Void) throws {
     let folder = FileManager.default.temporaryDirectory.appendingPathComponent("experiment-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -29,7 +29,7 @@ struct FileTests {
     }
   }
 
-  @Test("files that cannot be read are refused in one line")
+  @Test("unreadable files are rejected with a one-line error")
   func unreadable() throws {
     try withFolder([:]) { folder in
       let path = folder.path
@@ -41,7 +41,7 @@ struct FileTests {
     }
   }
 
-  @Test("a file of 100 MB is refused by its size")
+  @Test("a file of 100 MB is rejected by its size")
   func huge() throws {
     try withFolder(["huge.yaml": ""]) { folder in
       let file = folder.appendingPathComponent("huge.yaml")
@@ -75,7 +75,7 @@ struct FileTests {
     }
   }
 
-  @Test("errors of those files stand at the key that names them")
+  @Test("errors in those files are reported at the key that names them")
   func brokenCompanions() throws {
     let spec = Samples.minimal(with: "links: {matrix: rtt.csv}\n").replacing("rate: 100/s", with: "trace: load.csv")
     try withFolder(["spec.yaml": spec, "rtt.csv": "from,to,rtt_ms\na,b,fast\n"]) { folder in

@@ -51,7 +51,7 @@ struct FuzzTests {
     }
   }
 
-  @Test("bombs are refused at once")
+  @Test("bombs are rejected quickly")
   func bombs() {
     var aliases = "a: &a [x, x, x, x, x, x, x, x, x]\n"
     for (last, next) in zip("abcdefghijklmnop", "bcdefghijklmnopq") {

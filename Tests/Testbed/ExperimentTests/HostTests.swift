@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftExperiment
 
-/// The machines of `world: remote`: what is read, written back and refused.
+/// Parsing, round trips and validation of the hosts of `world: remote`.
 @Suite struct HostTests {
   private func spec(_ hosts: String, voters: String = "{us-east-1: 2, us-west-2: 1}") -> String {
     """
@@ -22,7 +22,7 @@ import Testing
     """
   }
 
-  @Test func aListNamesTheMachinesAlone() throws {
+  @Test func hostsMayBeAPlainListOfMachines() throws {
     let text = spec(
       "hosts: [{address: a, site: us-east-1, nodes: 2}, {address: me@b, site: us-west-2, roles: [voter]}]")
     let loaded = try SpecLoader.parse(text).spec
@@ -90,13 +90,13 @@ import Testing
     }
   }
 
-  @Test func aFileOfMachinesTakesThePlaceOfTheSpecs() throws {
+  @Test func aHostsFileOverridesTheSpecsMachines() throws {
     let folder = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-hosts-\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     let path = folder.appendingPathComponent("spec.yaml").path
     try spec("hosts: [{address: none, site: us-east-1}]").write(toFile: path, atomically: true, encoding: .utf8)
-    // As a cloud's own command line prints it.
+    // As a cloud provider's CLI prints it.
     let hosts = folder.appendingPathComponent("hosts.json").path
     try #"{"hosts": {"ssh_config": "keys/config", "machines": [{"address": "10.0.0.1", "site": "us-east-1"}, "#
       .appending(#"{"address": "10.0.0.2", "site": "us-west-2"}]}}"#)
@@ -114,7 +114,7 @@ import Testing
     let ranking = try loaded.spec.rankingMatrix.delays(sites: loaded.spec.sites)
     #expect(loaded.warnings == [] && ranking.roundTrip(SiteID(1), SiteID(1)) < ranking.roundTrip(SiteID(1), SiteID(0)))
     #expect(try SpecLoader.parse(loaded.spec.canonicalYAML).spec == loaded.spec)
-    // Whatever would use the distances still needs them.
+    // Settings that use the latencies still require the matrix.
     for override in ["hosts.emulate_links=true", "world=simulated"] {
       #expect(throws: SpecError.self) { try SpecLoader.parse(text, overrides: [override]) }
     }

@@ -66,7 +66,7 @@ struct PoolTests {
     #expect(try spec.spotPrices(of: pools[0]) == .constant(.microUSD(34_240)))
   }
 
-  @Test("generated prices belong to the pool, not to its place in the spec")
+  @Test("generated prices belong to the pool, not to its position in the spec")
   func generatedPrices() throws {
     func prices(_ sites: [String], _ pool: String) throws -> PriceSeries {
       let spec = try load("zones: 2\nspot: {price: {model: generated, usd_per_hour: 1}}", sites: sites).spec
@@ -98,7 +98,7 @@ struct PoolTests {
     }
   }
 
-  @Test("wrong zones and selectors are refused")
+  @Test("invalid zones and selectors are rejected")
   func errors() {
     #expect(
       problems("zones: [a, b]") == [

@@ -3,8 +3,8 @@ import Testing
 
 @testable import RaftExperiment
 
-/// Each line stands after the minimal spec, on line 6.
-@Suite("What is wrong with a spec, to the letter")
+/// Each line is appended to the minimal spec, as line 6.
+@Suite("Exact error messages for invalid specs")
 struct ProblemTests {
   @Test(
     "one key",
@@ -228,7 +228,7 @@ struct ProblemTests {
   func faults(item: String, problem: String) {
     let found = Samples.problems(Samples.minimal(with: "faults:\n  - \(item)"))
     #expect(found.count == 1)
-    // The place is line 7 and the column of what is wrong.
+    // The location is line 7 and the column of the error.
     #expect(found.first?.hasPrefix("spec.yaml:7:") == true)
     #expect(found.first?.hasSuffix(": \(problem)") == true, "\(found)")
   }
@@ -262,7 +262,7 @@ struct ProblemTests {
     ])
   func places(lines: String, problem: String) { #expect(Samples.problems(Samples.minimal(with: lines)) == [problem]) }
 
-  @Test("everything that is wrong is told at once, in the order of the file")
+  @Test("all errors are reported together, in file order")
   func collected() {
     let text = """
       name: many
@@ -282,7 +282,7 @@ struct ProblemTests {
       ])
   }
 
-  @Test("what must be given")
+  @Test("required keys")
   func required() {
     #expect(
       Samples.problems("seed: 3").map { $0.prefix { $0 != "," } } == [
@@ -294,7 +294,7 @@ struct ProblemTests {
     #expect(Samples.problems("- a") == ["spec.yaml:1:1: found a list, expected a mapping that starts with name:"])
   }
 
-  @Test("timeouts near the round trips are doubted, not refused")
+  @Test("timeouts near the round-trip times cause a warning, not an error")
   func warnings() throws {
     let loaded = try SpecLoader.parse(
       Samples.minimal, overrides: ["group.election_timeout=[100ms, 200ms]", "group.heartbeat=50ms"])

@@ -2,7 +2,7 @@ import Testing
 
 @testable import RaftExperiment
 
-/// What real processes on one machine cannot do is refused before anything starts.
+/// Settings that real processes on one machine cannot support are rejected before anything starts.
 @Suite struct RealWorldTests {
   @Test(
     arguments: [
@@ -50,7 +50,7 @@ import Testing
       #expect(error.problems.map(\.description).contains(problem), "\(error)")
     }
     #expect(throws: Never.self) { try SpecLoader.parse(spec.replacing(text, with: "")) }
-    // The world of namespaces has packets and a switch, and the same machine.
+    // The `netns` world has packets and a switch, but also runs on one machine.
     let behindASwitch = spec.replacing("world: local", with: "world: netns")
     if text.contains("pcap") || text.contains("duplication") {
       #expect(throws: Never.self) { try SpecLoader.parse(behindASwitch) }

@@ -139,7 +139,7 @@ struct RoundTripTests {
     let (a, b, c) = (SiteID(0), SiteID(1), SiteID(2))
     #expect(table[a, b].delay == .milliseconds(7))
     #expect(table[b, a].delay == .milliseconds(6))
-    // Both patches concern a to c: 7 ms, then half as much again.
+    // Both patches apply to the link from a to c: 7 ms, then times 1.5.
     #expect(table[a, c].delay == .microseconds(10_500))
     #expect(table[c, b].delay == .nanoseconds(750))
     #expect(table[c, c].delay == .microseconds(500))

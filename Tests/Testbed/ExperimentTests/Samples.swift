@@ -27,7 +27,7 @@ enum Samples {
     try String(contentsOf: experiments.appendingPathComponent("\(name).yaml"), encoding: .utf8)
   }
 
-  /// What is wrong with a spec, one line each; empty when nothing is.
+  /// A spec's errors, one line each; empty if it is valid.
   static func problems(_ text: String, set overrides: [String] = []) -> [String] {
     do throws(SpecError) {
       _ = try SpecLoader.parse(text, overrides: overrides)

@@ -36,7 +36,7 @@ struct SavedFormsTests {
       do throws(SpecError) {
         let loaded = try load(Array(spec.utf8), form.bytes)
         #expect(loaded.spec == expected.spec, "\(form.name)")
-        // Only a column that means nothing is worth a word.
+        // Only an unused column causes a warning.
         let isNamed = form.name == "one more column"
         #expect(
           loaded.warnings.count == expected.warnings.count + (isNamed ? 1 : 0), "\(form.name)")
@@ -70,7 +70,7 @@ struct SavedFormsTests {
       ])
   }
 
-  @Test("A spec says the same in every encoding, with every line end, and indented by tabs")
+  @Test("A spec parses the same in every encoding, with every line ending, and indented by tabs")
   func specs() throws {
     let spec = Samples.minimal(with: "links:\n  matrix: aws-2020-06\n  jitter: {model: none}\n")
     let expected = try load(Array(spec.utf8))
@@ -81,7 +81,7 @@ struct SavedFormsTests {
     }
   }
 
-  @Test("A spec in a code page, or indented by tabs and spaces, is refused with its line")
+  @Test("A spec in a code page, or indented by tabs and spaces, is rejected with the line number")
   func refusedSpecs() {
     func problems(_ bytes: [UInt8]) -> [String] {
       do throws(SpecError) {

@@ -67,7 +67,7 @@ struct SpotTests {
     }
   }
 
-  /// The spec, which is read back as it is without the files.
+  /// Loads the spec and checks that it round-trips without its files.
   private func loadAgain(_ spot: String) throws -> ExperimentSpec {
     let spec = try load(spot)
     let again = try SpecLoader.parse(spec.canonicalYAML).spec
@@ -89,7 +89,7 @@ struct SpotTests {
     #expect(try prices(each, "us-west-2") == ["0.0 30000000"])
   }
 
-  @Test("prices are read from what aws ec2 describe-spot-price-history prints, by zone, on one clock")
+  @Test("prices are read from the output of aws ec2 describe-spot-price-history, by zone, on one clock")
   func historyPrices() throws {
     let spec = try loadAgain(
       "price: {model: recorded, file: history.json, zones: {us-east-1: us-east-1b, us-west-2: us-west-2a}}")
@@ -182,7 +182,7 @@ struct SpotTests {
     #expect(given.revocation(at: "us-east-1").base == .trace(.counts(try #require(capacity), .capacity)))
   }
 
-  @Test("a run begins in what is recorded where the spec or the seed says, at one place for all that is recorded")
+  @Test("the spec or the seed sets the start offset into recorded data, the same for all recordings")
   func offsets() throws {
     let trace =
       "revocation: {model: trace, replays: share, steps: [[0s, 8], [100min, 5], [3h, 9]], period: 4h, offset: "
@@ -197,7 +197,7 @@ struct SpotTests {
     }
     #expect(try begin("0s", seed: 1) == "8 at 0.01")
     #expect(try begin("2h", seed: 1) == "5 at 0.02")
-    // The run is a minute long, so that the prices have as much room as the trace: both begin at the same moment.
+    // The run lasts a minute, so prices and trace allow the same range of offsets: both begin at the same moment.
     let drawn = try (1...40).map { try begin("drawn", seed: UInt64($0)) }
     #expect(Set(drawn) == ["8 at 0.01", "5 at 0.02", "9 at 0.02"])
     #expect(try begin("drawn", seed: 3) == drawn[2])
@@ -215,7 +215,7 @@ struct SpotTests {
         == true)
   }
 
-  @Test("a budget that cannot pay the members is refused with the figures")
+  @Test("a budget that does not cover the members is rejected with the amounts")
   func budgets() {
     // Three voters at a tenth of a cent a second.
     func check(_ budget: String) -> [String] {
@@ -258,7 +258,7 @@ struct SpotTests {
     }
   }
 
-  @Test("every revocation model that is listed is a model of specs")
+  @Test("specs accept every listed revocation model")
   func listed() throws {
     let examples: [String: String] = [
       "none": "", "exponential": "mean: 1h", "weibull": "shape: 0.6, scale: 1h", "lognormal": "median: 1h, sigma: 1",
@@ -273,7 +273,7 @@ struct SpotTests {
     }
   }
 
-  @Test("what is wrong is named with its line and key")
+  @Test("errors name their line and key")
   func errors() {
     #expect(
       problems("price: {model: recorded}") == [

@@ -20,7 +20,7 @@ struct SweepTests {
     }
   }
 
-  @Test("the runs are the product of the axes, the last one fastest")
+  @Test("the runs are the product of the axes, with the last axis varying fastest")
   func product() throws {
     let sweep = try #require(
       try Self.sweep("sweep: {group.heartbeat: [50ms, 100ms], seed: 3..5, \"workload[0].rate\": [7/s]}"))
@@ -63,7 +63,7 @@ struct SweepTests {
     #expect(sweep.runs[0].spec.group.voters.map(\.count) == [2, 1])
   }
 
-  @Test("a spec without a sweep is none")
+  @Test("a spec without a sweep key has no sweep")
   func none() throws {
     #expect(try Self.sweep("") == nil)
   }
@@ -99,7 +99,7 @@ struct SweepTests {
     #expect(Self.problems("sweep: {group.heartbeet: [1s]}").first?.contains("did you mean heartbeat?") == true)
   }
 
-  @Test("what is wrong with every run is said once, without a run")
+  @Test("an error common to all runs is reported once, without naming a run")
   func commonProblems() {
     let found = Self.problems("warmup: 2h\nsweep: {seed: 1..3}")
     #expect(found.count == 1)
@@ -131,7 +131,7 @@ struct SweepTests {
     #expect(again == spec, "\(spec.canonicalYAML)")
   }
 
-  @Test("every experiment of the reproduction is a sweep over several seeds whose runs can all be made")
+  @Test("every experiment of the reproduction is a sweep over several seeds whose runs are all valid")
   func reproduction() throws {
     let folder = Samples.experiments.appendingPathComponent("iwqos19")
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".yaml") }

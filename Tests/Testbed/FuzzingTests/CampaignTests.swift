@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Campaigns")
 struct CampaignTests {
-  @Test("How many threads work has no influence on what a campaign comes to")
+  @Test("A campaign's result does not depend on the number of threads")
   func threads() throws {
     let one = FuzzCampaign(seeds: 20...45, profile: .elections, jobs: 1).run()
     let two = FuzzCampaign(seeds: 20...45, profile: .elections, jobs: 2).run()
@@ -17,7 +17,7 @@ struct CampaignTests {
     #expect(one.coverage == two.coverage)
   }
 
-  @Test("A campaign ends when it is told to, and at the end of the numbers")
+  @Test("A campaign ends on request, and at the largest seed")
   func ends() throws {
     let stopped = FuzzCampaign(seeds: 1...1_000_000, profile: .standard).run(shouldStop: { $0.seeds >= 16 })
     #expect(stopped.seeds == 16)
@@ -35,7 +35,7 @@ struct CampaignTests {
     #expect(report.failures.map(\.seed) == report.failures.map(\.seed).sorted())
   }
 
-  @Test("What a profile cannot reach is not missed")
+  @Test("Coverage items that a profile cannot reach are not reported as unreached")
   func coverage() throws {
     let report = FuzzCampaign(seeds: 1...2, profile: .reads).run()
     #expect(!report.unreached.contains(.damageRefused))
@@ -49,7 +49,7 @@ struct CampaignTests {
 #if Mutants
   @Suite("Mutants")
   struct VariantTests {
-    /// Variants that a few seeds find; the others are found by `eraft fuzz --mutants` in a release build.
+    /// Mutants that a few seeds catch; `eraft fuzz --mutants` catches the others in a release build.
     static let quick = [
       "votes-always-granted", "vote-ignores-log", "vote-not-persisted", "acknowledged-before-durable",
       "acknowledges-local-last", "commits-on-half", "applies-uncommitted", "reads-without-index", "duplicate-executed",
@@ -58,7 +58,7 @@ struct CampaignTests {
       "storage-deletes-segment-before-snapshot-is-durable", "storage-checksums-ignored",
     ]
 
-    @Test("The checkers find a variant within a few seeds", arguments: quick)
+    @Test("The checkers catch a mutant within a few seeds", arguments: quick)
     func caught(_ name: String) throws {
       let variant = try #require(FuzzMutant.named(name))
       var trials = MutantTrials(variants: [variant])
@@ -70,7 +70,7 @@ struct CampaignTests {
       #expect(result.correct.map(\.seeds) == [result.trials[0].starts[0].seeds])
     }
 
-    @Test("Every variant of the core is on the list, with a name and words of its own")
+    @Test("Every mutant of the core is listed, with a unique name and summary")
     func list() {
       let defects = FuzzMutant.all.compactMap { variant -> StorageDefect? in
         if case .files(let defect) = variant.place { defect } else { nil }
@@ -81,9 +81,9 @@ struct CampaignTests {
       #expect(Set(FuzzMutant.all.map(\.summary)).count == FuzzMutant.all.count)
     }
 
-    @Test("A variant that nothing finds has escaped")
+    @Test("A mutant that is not caught is reported as escaped")
     func escape() throws {
-      // Few plans serve reads by lease, and these none.
+      // Few plans use lease reads, and none of these does.
       let variant = try #require(FuzzMutant.named("lease-during-transfer"))
       var trials = MutantTrials(variants: [variant])
       trials.starts = 1
@@ -92,7 +92,7 @@ struct CampaignTests {
       #expect(!result.isGood && !result.trials[0].isCaught)
     }
 
-    @Test("A failing plan is made smaller and still breaks the same property")
+    @Test("A failing plan is minimised and still breaks the same property")
     func minimised() throws {
       let variant = try #require(FuzzMutant.named("vote-not-persisted"))
       let report = FuzzCampaign(seeds: 1...40, profile: .standard, variant: variant).run()
@@ -105,10 +105,10 @@ struct CampaignTests {
       #expect(result.outcome.timeline?.lines.isEmpty == false)
     }
 
-    @Test("Machines of the fleet that do not matter are left out, and one that does stays")
+    @Test("Minimising drops irrelevant fleet machines and keeps the one that the failure needs")
     func minimisedFleet() throws {
       let variant = try #require(FuzzMutant.named("relay-acknowledges"))
-      // One whose failure needs a secretary from the start, among others that it does not need.
+      // A seed whose failure needs one initial secretary, among other machines that it does not need.
       let seed = try #require(
         try (1...200 as ClosedRange<UInt64>).first { seed in
           let plan = try FuzzPlan.draw(seed: seed, profile: .elastic)

@@ -15,7 +15,7 @@ struct ManyGroupsTests {
     #expect(Coverage.Item.onlyManyGroups.filter(report.unreached.contains) == [])
   }
 
-  @Test("A seed means the same run every time, with or without a timeline")
+  @Test("A seed gives the same run every time, with or without a timeline")
   func deterministic() {
     let plain = ManyGroupsRun(ManyGroupsPlan(seed: 3)).execute()
     let recorded = ManyGroupsRun(ManyGroupsPlan(seed: 3), recordsTimeline: true).execute()

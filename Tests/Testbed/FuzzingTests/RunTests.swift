@@ -31,14 +31,14 @@ struct RunTests {
     #expect(report.coverage.runs(reaching: .recoveries) == 12)
   }
 
-  @Test("A run whose faults all come to nothing does not pass")
+  @Test("A run in which no fault takes effect does not pass")
   func vacuity() throws {
     var plan = try FuzzPlan.draw(seed: 3, profile: .standard)
     plan.faults = []
     #expect(try FuzzRun.make(plan).execute().failure?.property == FuzzFailure.Check.vacuity)
   }
 
-  @Test("A flipped bit excuses a start that names the damage, and no other that fails", arguments: [false, true])
+  @Test("A flipped bit excuses only a failed start that reports the damage", arguments: [false, true])
   func flippedBit(isUnreadable: Bool) throws {
     var refused = 0
     for seed in 1...8 as ClosedRange<UInt64> {
@@ -73,7 +73,7 @@ struct RunTests {
     #expect(failure.details.count > plan.setup.nodes.count)
   }
 
-  @Test("Leaving a fault out does not change what the others draw")
+  @Test("Omitting a fault does not change the random draws of the others")
   func independence() throws {
     var plan = try FuzzPlan.draw(seed: 11, profile: .standard)
     // Before the first election, so that the targets depend only on the random draw.

@@ -6,7 +6,7 @@ import Testing
 @Suite struct InterfaceQueueTests {
   private typealias Queue = InterfaceQueue<String>
 
-  /// The bytes that leave until a message has; nil if it never does.
+  /// The bytes sent until the named message has been sent; nil if it never is.
   private func bytes(until name: String, in queue: inout Queue) -> Int? {
     var bytes = 0
     while let part = queue.popNext(after: .zero) {

@@ -8,7 +8,7 @@ import Testing
 @testable import RaftNodeHarness
 @testable import RaftRuntime
 
-/// What driven processes report is read back as it was.
+/// The reports of driven processes round-trip.
 @Suite struct DrivenReportTests {
   private func line(_ write: (inout ReportLine) -> Void) -> String {
     var line = ReportLine()
@@ -66,7 +66,7 @@ import Testing
     }
   }
 
-  @Test func whatClientsSentAndReceivedIsReadBack() {
+  @Test func clientTrafficIsReadBack() {
     let links = [1, 5].map {
       NodeSample.Link(node: NodeID($0), framesOut: 1, bytesOut: 2, framesIn: 3, bytesIn: .max)
     }
@@ -76,7 +76,7 @@ import Testing
     #expect(LoadReport(line: "traffic 1 2 3 4") == nil)
   }
 
-  @Test func otherLinesAreNoReports() {
+  @Test func otherLinesAreNotReports() {
     for text in [
       "", "rolle 1 leader 2", "role x leader 2", "role 1 king 2", "sample 1", "applied 1 2", "configuration 1 2 a",
     ] {

@@ -32,7 +32,7 @@ struct SharedBandwidthTests {
     for frame in frames { _ = shaper.admit(frame, bytes: Self.frameBytes, for: peer, at: .zero) }
   }
 
-  /// Polls the senders as their timers would; when each one's frames arrive, in milliseconds.
+  /// Polls the senders as their timers would, and returns the arrival times of each one's frames, in milliseconds.
   private func arrivals(of senders: [LinkShaper<Int>]) -> [[Int64]] {
     var senders = senders
     var times = senders.map { _ in [Int64]() }
@@ -58,7 +58,7 @@ struct SharedBandwidthTests {
     #expect(arrivals(of: [shaper]) == [[50, 60, 70, 80]])
   }
 
-  /// With per-frame round robin, the follower with smaller batches lagged permanently and the other formed the quorum.
+  /// With per-frame round robin, the follower with smaller batches would lag permanently and the other form the quorum.
   @Test func sendersGetEqualBytesWhateverTheSizeOfTheirFrames() throws {
     let reservations = try LinkReservations(siteCount: 3, path: nil)
     var (large, small) = try (sender(reservations), sender(reservations))
@@ -82,11 +82,11 @@ struct SharedBandwidthTests {
     #expect(arrivals(of: [shaper]) == [[50, 50, 50]])
   }
 
-  @Test func aFileThatCannotBeMadeIsAnError() {
+  @Test func aFileThatCannotBeCreatedIsAnError() {
     #expect(throws: (any Error).self) { try LinkReservations(siteCount: 2, path: "/dev/null/links") }
   }
 
-  @Test func aCardSendsAtItsRateAndUrgentFramesFirst() {
+  @Test func aNICSendsAtItsRateAndUrgentFramesFirst() {
     var nic = EgressLimiter<String>(rate: Self.rate)
     for name in ["a", "b", "heartbeat"] {
       nic.append(name, bytes: Self.frameBytes, connection: 1, isUrgent: name == "heartbeat", at: .zero)
@@ -102,7 +102,7 @@ struct SharedBandwidthTests {
     #expect(left.map(\.departure) == [time(10), time(20), time(30)])
   }
 
-  @Test func anIdleCardLetsAMillisecondOfBytesThrough() {
+  @Test func anIdleNICAllowsABurstOfOneMillisecond() {
     var nic = EgressLimiter<String>(rate: Self.rate)
     let admitted = (0..<10).count { _ in nic.bypass(bytes: 27, at: time(7)) }
     #expect(admitted == 5)

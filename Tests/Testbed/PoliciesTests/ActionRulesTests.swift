@@ -27,7 +27,7 @@ struct LegalityTests {
     #expect(Self.verdicts(actions, pending).prefix(3).allSatisfy { $0 == .skipped(.changePending) })
   }
 
-  @Test("Every refusal says why")
+  @Test("Every rejection gives its reason")
   func reasons() {
     var sample = Sample()
     let secretary = sample.add(.secretary, at: 1)
@@ -68,7 +68,7 @@ struct LegalityTests {
     #expect(Self.verdicts([Self.observer, Self.observer], sample) == [.allowed, .skipped(.overBudget)])
   }
 
-  @Test("What is dismissed frees its money and its place for what follows, once")
+  @Test("A dismissal frees its budget and instance quota for later actions, once")
   func dismissalFrees() {
     var sample = Sample()
     let old = sample.add(.observer, at: 0)
@@ -78,7 +78,7 @@ struct LegalityTests {
         == [.skipped(.overBudget), .allowed, .allowed, .skipped(.noSuchNode)])
   }
 
-  @Test("A quorum of voters in one pool is refused while another pool or another voter avoids it")
+  @Test("A quorum of voters in one pool is rejected if another pool or another voter avoids it")
   func faultDomains() {
     var sample = Sample(voters: [0, 1])
     let here = Action.addVoter(group: Sample.shard, at: Sample.placement(0, .onDemand))
@@ -97,7 +97,7 @@ struct LegalityTests {
     #expect(Self.verdicts([.removeVoter(NodeID(2))], sample) == [.allowed])
   }
 
-  @Test("Voters are placed only where they can be, and a new group is booked voter by voter")
+  @Test("Voters go only to pools that take voters, and each voter of a new group counts against the limit")
   func placesOfVoters() {
     var sample = Sample()
     for place in sample.offers.indices where sample.offers[place].placement.market == .spot {
@@ -106,7 +106,7 @@ struct LegalityTests {
     let spot = Action.addVoter(group: Sample.shard, at: Sample.placement(1))
     #expect(Self.verdicts([spot, Self.observer], sample) == [.skipped(.notForVoters), .allowed])
     #expect(Self.verdicts([.addVoter(group: Sample.shard, at: Sample.placement(1, .onDemand))], sample) == [.allowed])
-    // Room for as many machines as there are sites, and for one less than a group has voters.
+    // The limit allows one new machine per site, which is one fewer than the group has voters.
     sample.system = .multiRaft
     sample.limits.newGroupSites = [0, 0, 1, 2].map { Sample.sites[$0] }
     sample.limits.instances = sample.nodes.count + 3
@@ -115,7 +115,7 @@ struct LegalityTests {
     #expect(Self.verdicts([.addGroup(Sample.instance)], sample) == [.allowed])
   }
 
-  @Test("Groups come and go one at a time, and the last one stays")
+  @Test("Groups are added and removed one at a time, and the last one stays")
   func groups() {
     var sample = Sample()
     sample.system = .multiRaft
@@ -130,7 +130,7 @@ struct LegalityTests {
     #expect(Self.verdicts([.addGroup(Sample.instance)], sample) == [.skipped(.groupLimit)])
   }
 
-  @Test("On all small states every single action is decided as an independent oracle decides it")
+  @Test("On all small states the verdict on every single action matches an independent oracle")
   func bruteForce() {
     var allowed = 0
     var total = 0
@@ -145,7 +145,7 @@ struct LegalityTests {
         if expected { allowed += 1 }
       }
     }
-    // Both answers are common, or the comparison shows little.
+    // Both verdicts must be common, or the comparison shows little.
     #expect(total > 50_000 && allowed * 10 > total && (total - allowed) * 10 > total)
   }
 }

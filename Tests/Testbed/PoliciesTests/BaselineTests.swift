@@ -43,7 +43,7 @@ struct BaselineTests {
     #expect(policy.decide(sample.observation).steps == [.dismiss(observer)])
   }
 
-  @Test("SpotHedge requests a spare, covers missing spot nodes on demand, and gives those back")
+  @Test("SpotHedge requests a spare, covers missing spot nodes on demand, and releases those again")
   func spotHedge() throws {
     var policy = try make(.spotHedge)
     var sample = loaded(2_000)
@@ -55,7 +55,7 @@ struct BaselineTests {
     #expect(policy.react(to: observation).steps == [.dismiss(cover[1])])
   }
 
-  @Test("Only Autopilot replaces a voter that runs and is silent")
+  @Test("Only Autopilot replaces a voter that is running but unresponsive")
   func autopilot() throws {
     var sample = Sample()
     sample.change(NodeID(2)) { $0.health = MemberHealth(isHealthy: false, lag: 9, lastContact: .seconds(5)) }

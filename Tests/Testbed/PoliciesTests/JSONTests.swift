@@ -18,7 +18,7 @@ struct JSONTests {
   ]
 
   @Test(arguments: [[], [SiteID(0), SiteID(1)]] as [Set<SiteID>])
-  func leaseSitesAreReadAsTheyWereWritten(sites: Set<SiteID>) throws {
+  func leaseSitesRoundTrip(sites: Set<SiteID>) throws {
     let (actions, seen) = ([ProposedAction(.setLeaseSites(sites), because: "reads")], Sample().observation)
     #expect(try ActionJSON.decode(ActionJSON.encode(actions, in: seen), in: seen) == actions)
   }
@@ -30,7 +30,7 @@ struct JSONTests {
     } catch { return error }
   }
 
-  @Test("Actions come back as they went, and an empty list is no action")
+  @Test("Actions round-trip, and an empty list means no action")
   func roundTrip() throws {
     let observation = Sample().observation
     let line = ActionJSON.encode(Self.actions, in: observation)
@@ -49,7 +49,7 @@ struct JSONTests {
     #expect(Self.problem(line, sample) == .missingKey("group", action: 0))
   }
 
-  @Test("Instances without a node yet, which have numbers beyond those of nodes, can be named")
+  @Test("An action can name an instance that has no node yet, whose ID is above the range of node IDs")
   func starting() throws {
     var sample = Sample()
     sample.nodes.append(Sample.node(NodeID(65_540), .observer, at: Sample.placement(0), state: .starting))
@@ -98,7 +98,7 @@ struct JSONTests {
     #expect(Self.problem(deep) == .syntax(at: 8, expected: "at most 8 levels"))
   }
 
-  @Test("No mutation of an answer crashes the decoder, and what it takes it writes back alike")
+  @Test("No mutation of a reply crashes the decoder, and accepted input round-trips")
   func mutations() throws {
     let observation = Sample().observation
     let seed = ActionJSON.encode(Self.actions, in: observation)

@@ -4,9 +4,9 @@ import RaftNetworkModel
 import RaftPolicies
 import Testing
 
-/// Whole lists of proposals, held to what must be true of everything that was allowed together.
+/// Checks invariants over all allowed actions of a list of proposals.
 struct LegalitySequenceTests {
-  @Test("What is allowed together stays within money and room, changes voters once, and takes nothing away twice")
+  @Test("Allowed actions together respect budget and limits, change voters once, and remove no node twice")
   func together() {
     var draws = RandomSource(seed: 21)
     var allowedInAll = 0
@@ -54,7 +54,7 @@ struct LegalitySequenceTests {
     #expect(allowedInAll > 2_000)
   }
 
-  @Test("The order in which sites, nodes and offers are told changes no policy's mind", arguments: ShippedPolicy.all)
+  @Test("No policy's decision depends on the order of sites, nodes and offers", arguments: ShippedPolicy.all)
   func order(_ policy: ShippedPolicy) {
     var draws = RandomSource(seed: 8)
     var sample = Sample(voters: [0, 0, 1, 1, 1, 2])

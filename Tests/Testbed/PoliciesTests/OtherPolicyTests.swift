@@ -9,7 +9,7 @@ struct StaticPolicyTests {
     .init(role: .secretary, placement: Sample.placement(2), count: 1),
   ])
 
-  @Test("A fixed fleet is filled, kept, and what is under notice is replaced")
+  @Test("A fixed fleet is filled and maintained, and nodes under notice are replaced")
   func keepsFleet() {
     var policy = StaticPolicy(Self.settings)
     var sample = Sample()
@@ -72,7 +72,7 @@ struct SpotDiversifiedPolicyTests {
       policy.decide(sample.observation).steps == [hire(Sample.instance), hire(Self.other), hire(Sample.instance)])
   }
 
-  @Test("A load far beyond what there is brings a few nodes at a time, as it may be an epoch that misleads")
+  @Test("A load far above capacity adds a few nodes at a time, as the epoch may be an outlier")
   func growsInSteps() {
     var sample = Sample()
     sample.reads = [0, 30_000, 0]
@@ -101,7 +101,7 @@ struct SpotDiversifiedPolicyTests {
       spotOnly.decide(sample.observation).steps == [.hire(.observer, group: Sample.shard, at: Sample.placement(1))])
   }
 
-  @Test("A secretary stands where there are two followers; a surplus goes one by one, after some patience")
+  @Test("A site with two followers gets a secretary; surplus nodes are dismissed one by one, after a delay")
   func secretariesAndSurplus() {
     var sample = Sample(voters: [0, 1, 1, 2])
     var policy = SpotDiversifiedPolicy()
@@ -133,7 +133,7 @@ struct FollowLoadPolicyTests {
       ])
   }
 
-  @Test("Loads that wander, pause, or hardly differ, move nothing")
+  @Test("Loads that wander, pause, or hardly differ do not move leadership")
   func doesNotFlap() {
     let loads: [[[Double]]] = [
       [[100, 900, 0], [100, 0, 900]], [[100, 900, 0], [100, 900, 0], [100, 149, 0]], [[100, 149, 0]],
@@ -146,7 +146,7 @@ struct FollowLoadPolicyTests {
     }
   }
 
-  @Test("A site without a voter that runs and stays is passed over")
+  @Test("A site is skipped unless it has a running voter that is not under notice")
   func needsHeir() {
     var sample = Self.sample([100, 900, 300])
     for id in [1, 2] { sample.change(NodeID(UInt32(id))) { $0.state = .down } }
@@ -168,7 +168,7 @@ struct MultiRaftPolicyTests {
     return sample
   }
 
-  @Test("One exhausted voter anywhere adds a whole group")
+  @Test("One saturated voter anywhere adds a whole group")
   func adds() {
     var policy = MultiRaftPolicy()
     let actions = policy.decide(Self.sample(busy: 0.8, groups: 1).observation)
@@ -178,7 +178,7 @@ struct MultiRaftPolicyTests {
     #expect(policy.decide(pending).isEmpty)
   }
 
-  @Test("The youngest group goes after three idle epochs, unless the rest would be busy, and never the last")
+  @Test("The newest group is removed after three idle epochs, unless it is the last or the rest would be busy")
   func removes() {
     var policy = MultiRaftPolicy()
     let idle = Self.sample(busy: 0.2, groups: 3).observation

@@ -40,13 +40,13 @@ struct ReactivePolicyTests {
     #expect(!hires.contains { if case .hire(.secretary, _, _) = $0 { true } else { false } })
   }
 
-  @Test("A secretary goes after three idle epochs, and not when the leader would be busy without it")
+  @Test("A secretary is dismissed after three idle epochs, unless the leader would be busy without it")
   func dismissesSecretary() {
     var sample = Self.busyLeader(0.2)
     let secretary = sample.add(.secretary, at: 1)
     var policy = ReactivePolicy()
     #expect((0..<3).map { _ in policy.decide(sample.observation).steps } == [[], [], [.dismiss(secretary)]])
-    // Two copies with the secretary, six without: a leader busy for 0.29 would be busy for 0.87.
+    // Two copies with the secretary, six without: the leader's utilisation would rise from 0.29 to 0.87.
     var needed = Sample(voters: [0, 1, 1, 1, 1, 1])
     needed.add(.secretary, at: 1)
     needed.busy(0.29) { $0.id == NodeID(0) }
@@ -55,7 +55,7 @@ struct ReactivePolicyTests {
     for _ in 0..<6 { #expect(other.decide(needed.observation).isEmpty) }
   }
 
-  @Test("An epoch above the low threshold starts the count of idle epochs again")
+  @Test("An epoch above the low threshold resets the count of idle epochs")
   func countStartsAgain() {
     var idle = Self.busyLeader(0.2)
     idle.add(.secretary, at: 1)
@@ -66,7 +66,7 @@ struct ReactivePolicyTests {
     #expect(policy.decide(idle.observation).count == 1)
   }
 
-  @Test("A site whose servers of reads are busy gets an observer, and loses it after three idle epochs")
+  @Test("A site whose read-serving replicas are busy gets an observer, and loses it after three idle epochs")
   func observers() {
     var sample = Sample()
     sample.reads = [0, 0, 800]

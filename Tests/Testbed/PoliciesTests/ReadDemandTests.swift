@@ -112,7 +112,7 @@ struct ReadDemandTests {
     #expect(changes(policy, sample)[0] == 1)
   }
 
-  @Test("Observers that saturate their leader go, even if reads fail and one never catches up", arguments: sizing)
+  @Test("A saturated leader loses observers, even if reads fail and one never catches up", arguments: sizing)
   func shedding(policy: ShippedPolicy) {
     var sample = Sample()
     (sample.reads, sample.writes, sample.leaderFeedsObservers) = ([0, 1_500, 0], [130, 0, 0], true)
@@ -123,7 +123,7 @@ struct ReadDemandTests {
     #expect(steps.allSatisfy { $0 <= 0 } && steps.contains { $0 < 0 })
   }
 
-  @Test("Reads that fail at idle replicas buy no more of them", arguments: sizing)
+  @Test("Reads that fail at idle replicas cause no scale-out", arguments: sizing)
   func failingElsewhere(policy: ShippedPolicy) {
     var sample = Sample()
     sample.reads = [0, 1_000, 0]
@@ -131,7 +131,7 @@ struct ReadDemandTests {
     #expect(changes(policy, sample) { $0.sites[1].reads.okPerSecond = 100 } == [0, 0, 0, 0])
   }
 
-  @Test("Small observers that take all of the leader's reads come together, or not at all", arguments: sizing)
+  @Test("Small observers that take all of the leader's reads are hired together, or not at all", arguments: sizing)
   func firstObservers(policy: ShippedPolicy) {
     var sample = Sample(voters: [0, 0, 0])
     sample.reads = [900, 0, 0]
@@ -145,7 +145,7 @@ struct ReadDemandTests {
     #expect(changes(policy, sample, members: false) == [0, 0, 0, 0])
   }
 
-  @Test("An outage is no drop in load", arguments: sizing, [[], [1], [0, 2]] as [[UInt32]])
+  @Test("An outage is not a drop in load", arguments: sizing, [[], [1], [0, 2]] as [[UInt32]])
   func outage(policy: ShippedPolicy, silent: [UInt32]) {
     var sample = Sample()
     sample.add(.observer, at: 1)

@@ -8,7 +8,7 @@ struct RegistryTests {
     mutating func decide(_ observation: Observation) -> [ProposedAction] { [] }
   }
 
-  @Test("The shipped policies are there by name, each with a summary of one line")
+  @Test("The built-in policies are registered by name, each with a one-line summary")
   func shipped() throws {
     let registry = PolicyRegistry()
     #expect(
@@ -21,7 +21,7 @@ struct RegistryTests {
     #expect(try registry.makePolicy(named: "static") is StaticPolicy)
   }
 
-  @Test("A program adds its own, and a name is taken once")
+  @Test("A program can register its own policy, and names must be unique")
   func register() throws {
     var registry = PolicyRegistry()
     try registry.register(.init(name: "silent", summary: "does nothing") { Silent() })
@@ -31,7 +31,7 @@ struct RegistryTests {
     }
   }
 
-  @Test("An unknown name is answered with the nearest")
+  @Test("The error for an unknown name suggests the closest one")
   func unknown() {
     do {
       _ = try PolicyRegistry().makePolicy(named: "reactiv")

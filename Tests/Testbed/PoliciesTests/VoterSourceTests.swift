@@ -78,7 +78,7 @@ struct VoterSourceTests {
       ])
   }
 
-  @Test("Leadership goes to no voter that is behind", arguments: [TunablePolicy.targetTracking, .followWorkload])
+  @Test("Leadership never moves to a lagging voter", arguments: [TunablePolicy.targetTracking, .followWorkload])
   func laggingHeir(policy: TunablePolicy) throws {
     var run = try TimedPolicy(policy, every: 10, #""unhealthy":"avoid""#)
     #expect(run.decide().isEmpty)

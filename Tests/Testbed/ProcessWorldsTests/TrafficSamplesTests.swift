@@ -9,11 +9,11 @@ import Testing
 @testable import RaftProcessWorlds
 @testable import RaftRuntime
 
-/// Real nodes answer when they can, on a busy machine late or not at all; what they did counts once, in windows without gaps.
+/// On a busy machine real nodes reply late or not at all. Their traffic still counts once, in windows without gaps.
 @Suite struct TrafficSamplesTests {
   private let folder = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-samples-\(UUID())").path
 
-  /// What was written of windows in which these nodes had answered; a node answers with all that it ever sent.
+  /// The rows written for windows with these replies. Each reply is a node's cumulative count of what it sent.
   private func rows(answering: [[Int?]]) throws -> [String] {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     var names = NameTable(sites: ["a"])
@@ -46,7 +46,7 @@ import Testing
       cpuTime: .zero, role: .follower, last: .zero, commit: .zero, applied: .zero, digest: nil)
   }
 
-  @Test func eachWindowHasWhatWasDoneInIt() throws {
+  @Test func eachWindowHasItsOwnTraffic() throws {
     #expect(
       try rows(answering: [[5, 6], [7, 9]]) == [
         "a.0 0.0-1.0 5", "a.1 0.0-1.0 6", "a.0 1.0-2.0 2", "a.1 1.0-2.0 3",
@@ -66,7 +66,7 @@ import Testing
     #expect(samples.bytes(from: near, to: near) == 630 && samples.crossZoneBytes(at: near) == 420)
   }
 
-  @Test func aWindowInWhichNobodyAnswersGoesOn() throws {
+  @Test func aWindowWithoutRepliesIsExtended() throws {
     #expect(
       try rows(answering: [[5, 6], [nil, nil], [nil, nil], [7, 9]]) == [
         "a.0 0.0-1.0 5", "a.1 0.0-1.0 6", "a.0 1.0-4.0 2", "a.1 1.0-4.0 3",

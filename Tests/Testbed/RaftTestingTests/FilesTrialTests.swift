@@ -1,9 +1,9 @@
 import RaftTesting
 import Testing
 
-/// Files whose bytes are others on the disk. What was never written is zeros there, and has to stay so.
+/// Files whose bytes are obfuscated on disk. Unwritten ranges are zeros there, and must still read as zeros.
 private struct VeiledFiles: LogFiles {
-  /// What is wrong with them on purpose.
+  /// A deliberately injected bug.
   enum Defect { case none, veilsZeros, forgetsToSynchronize }
 
   let disk: SimulatedFiles
@@ -36,13 +36,13 @@ private struct VeiledFiles: LogFiles {
   func availableBytes() throws -> Int { try disk.availableBytes() }
 }
 
-@Suite("Files of a user's own for logs") struct FilesTrialTests {
+@Suite("User-defined log files") struct FilesTrialTests {
   @Test("A log on correct files survives a power loss in every operation")
   func sound() throws {
     #expect(try FilesTrial { VeiledFiles(disk: $0) }.run(seeds: 1...3) > 150)
   }
 
-  @Test("Files that lose what they were to make durable, or read what was never written as something, are found")
+  @Test("Files that lose fsynced data, or return non-zero bytes for unwritten ranges, are detected")
   func defects() throws {
     let lossy = #expect(throws: TrialFailure.self) {
       try FilesTrial { VeiledFiles(disk: $0, defect: .forgetsToSynchronize) }.run(seeds: 1...3)

@@ -12,7 +12,7 @@ struct RaftTrialTests {
       queries: { _ in [] })
   }
 
-  @Test("A sound state machine passes, alone and in groups that lose members and take snapshots")
+  @Test("A correct state machine passes, alone and in groups that lose members and take snapshots")
   func sound() async throws {
     let summary = try await trial(.none, model: WordList()).run(seeds: 1...60)
     #expect(summary.seeds == 60)
@@ -40,7 +40,7 @@ struct RaftTrialTests {
     #expect(failure.defect == defect, "\(failure)")
   }
 
-  @Test("A clock that moves on while a copy is restored is no state that the snapshot lost")
+  @Test("A clock that advances during a restore is reported as nondeterminism, not as lost snapshot state")
   func clockMovesOn() throws {
     let clock = SharedCount.Box()
     let check = MachineCheck(make: { ClockReader(clock: clock) }, model: nil)
@@ -49,13 +49,13 @@ struct RaftTrialTests {
     #expect((found.expected, found.found) == ("[00]", "[01]"))
   }
 
-  @Test("Copies that are one object are found")
+  @Test("Copies that share one object are detected")
   func sharedState() async throws {
     let trial = RaftTrial(SharedCount(), commands: { _ in [1] })
     #expect(try #require(await failureThrown(by: trial, seeds: 1...10)).defect == .sharesState)
   }
 
-  @Test("An answer that the model does not give is shown with the fewest steps that lead to it")
+  @Test("A result that differs from the model is shown with the fewest steps that lead to it")
   func model() async throws {
     let failure = try #require(await failureThrown(by: trial(.countsTwice, model: WordList()), seeds: 1...200))
     #expect(failure.defect == .contradictsModel)
@@ -66,7 +66,7 @@ struct RaftTrialTests {
     #expect(again == failure)
   }
 
-  @Test("A failure says what is wrong, with which seed, how to get there, and what was expected")
+  @Test("A failure gives the defect, the seed, the steps to reproduce it, and the expected value")
   func text() async throws {
     let failure = try #require(await failureThrown(by: trial(.forgetsTotal), seeds: 1...10))
     let lines = failure.description.split(separator: "\n")
@@ -76,7 +76,7 @@ struct RaftTrialTests {
     #expect(lines.last == "once more: run(seeds: \(failure.seed)...\(failure.seed))")
   }
 
-  @Test("The lowest seed that fails is thrown, however many threads work", arguments: [1, 4])
+  @Test("The lowest failing seed is thrown, whatever the number of threads", arguments: [1, 4])
   func lowest(threads: Int) async throws {
     var trial = trial(.countsTwice, model: WordList())
     trial.threads = threads
@@ -104,7 +104,7 @@ func failureThrown<Machine>(by trial: RaftTrial<Machine>, seeds: ClosedRange<UIn
 }
 
 #if Mutants
-  @Suite("Groups that break their promises")
+  @Suite("Groups that violate their guarantees")
   struct GroupTrialTests {
     @Test(
       "What clients of a group notice is told in their words",

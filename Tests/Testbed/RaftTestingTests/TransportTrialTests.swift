@@ -2,7 +2,7 @@ import RaftTesting
 import Synchronization
 import Testing
 
-/// Streams within this process, with something wrong on purpose.
+/// In-process streams with a deliberately injected bug.
 private final class FaultyLines: NodeTransport {
   enum Fault {
     case none, drops, repeats, reorders, alters, takesAll, hidesEnd, readsOn, findsAnybody, breaks
@@ -55,7 +55,7 @@ private struct FaultyStream: NodeStream {
   }
 }
 
-/// One way of a stream, on which the twentieth piece is the one that suffers.
+/// One direction of a stream. The bug affects its twentieth chunk.
 private final class Line: Sendable {
   let pieces: Queue<[UInt8]>
   private let fault: FaultyLines.Fault
@@ -128,8 +128,8 @@ private final class Queue<Element: Sendable>: Sendable {
   }
 }
 
-@Suite("Transports of a user's own") struct TransportTrialTests {
-  @Test("Streams that do as they promise pass")
+@Suite("User-defined transports") struct TransportTrialTests {
+  @Test("Streams that keep the transport contract pass")
   func sound() async throws {
     try await TransportTrial(FaultyLines(.none), at: "here", nobodyAt: "nobody").run(seeds: 1...2)
   }
@@ -143,7 +143,7 @@ private final class Queue<Element: Sendable>: Sendable {
     ])
   private func faults(_ fault: FaultyLines.Fault, _ defect: TrialFailure.Defect) async throws {
     var trial = TransportTrial(FaultyLines(fault), at: "here", nobodyAt: "nobody")
-    // Whatever waits here waits for ever.
+    // Anything that blocks here blocks forever.
     trial.limit = .seconds(5)
     let failure = await #expect(throws: TrialFailure.self) { try await trial.run(seeds: 1...3) }
     #expect(failure?.defect == defect, "\(failure?.description ?? "nothing")")

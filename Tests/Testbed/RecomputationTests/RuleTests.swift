@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftRecomputation
 
-/// Rules over several rows: budgets, machines that work no longer than there is time, the summary of the manifest.
+/// Rules that span several rows: budgets, busy ratios of at most 1, and the manifest's summary.
 @Suite struct RuleTests {
   private func difference(_ run: TinyRun, _ file: String) throws -> Difference? {
     for item in try run.audit().items where item.file == file {
@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(arguments: ["cpu_busy_ratio", "nic_busy_ratio", "disk_busy_ratio"])
-  func aMachineWorksNoLongerThanThereIsTime(_ column: String) throws {
+  func aBusyRatioIsAtMostOne(_ column: String) throws {
     let run = try TinyRun.sampled()
     var table = run.table("traffic.csv")
     table[3][try #require(table[0].firstIndex(of: column))] = "1.000001"
@@ -24,7 +24,7 @@ import Testing
     #expect(found.line == 4 && found.column == column && found.expected == "at most 1.000000")
   }
 
-  @Test func whatWasSentIsOnTheBill() throws {
+  @Test func sentBytesAreOnTheBill() throws {
     let run = try TinyRun.sampled()
     var table = run.table("cost.csv")
     table.removeLast()
@@ -46,7 +46,7 @@ import Testing
     #expect(found.column == column && found.line == line)
   }
 
-  /// The audit has a table of its own, so that a wrong price in one of them shows.
+  /// The audit has its own table, so that a wrong price in either one is detected.
   @Test func bothTablesOfTransferPricesAgree() throws {
     for tariff in Provider.allCases.map(\.profile.transfer) {
       for source in tariff.regions.map(\.name) {

@@ -9,11 +9,11 @@ import Testing
 
 /// A returning or new member catches up while clients keep writing, without affecting the others.
 @Suite("Catching up") struct CatchingUpTests {
-  /// The entries that members lack at most that are 200 ms away and keep up.
+  /// The maximum lag, in entries, of a member that is 200 ms away and keeps up.
   static let usualLag = 200
 
-  /// A group whose members are 200 ms apart and write 300 entries a second. Its state takes over 100 chunks, which would
-  /// need 20 s one after the other, and the log is cut every second.
+  /// A group whose members are 200 ms apart and write 300 entries a second. Its state takes over 100 chunks, which
+  /// would need 20 s without pipelining, and the log is compacted every second.
   func busyGroup(window: Int? = nil) throws -> Simulation {
     var server = ServerSettings()
     server.snapshotEvery = 300
@@ -33,14 +33,14 @@ import Testing
     return simulation
   }
 
-  /// How many entries a member lacks.
+  /// A member's lag, in entries.
   func lag(of node: NodeID, behind leader: NodeID, in simulation: borrowing Simulation) -> Int {
     simulation.lastPosition(of: leader).index - simulation.appliedIndex(of: node)
   }
 
-  /// Four seconds are enough: two for the snapshot, and as much for what was written meanwhile. A disk that takes long
-  /// for each write needs that time for the snapshot, and once more for the rest.
-  @Test("A member far away comes back under load", arguments: [(0, 4), (1_500, 12)] as [(Int64, Int64)])
+  /// Four seconds are enough: two for the snapshot, and two for the entries written meanwhile. A slow disk adds its
+  /// write latency once for the snapshot, and once more for the rest.
+  @Test("A distant member catches up under load", arguments: [(0, 4), (1_500, 12)] as [(Int64, Int64)])
   func memberFarAway(diskDelay: Int64, bound: Int64) throws {
     // Two slow writes take 900 messages. A smaller window would add a wait that has nothing to do with catching up.
     var simulation = try busyGroup(window: diskDelay > 0 ? 1_024 : nil)
@@ -57,7 +57,7 @@ import Testing
     for _ in 0..<30 {
       simulation.run(until: simulation.now + .milliseconds(100))
       let lag = lag(of: member, behind: leader, in: simulation)
-      // A slow disk keeps whatever is written to it waiting for up to two of its writes.
+      // On a slow disk, a write waits for up to twice the disk's write latency.
       #expect(lag <= Self.usualLag + Int(2 * diskDelay * 300 / 1_000))
     }
     let snapshots = simulation.observations.events.filter {
@@ -70,7 +70,7 @@ import Testing
     #expect(violation == nil && agree)
   }
 
-  @Test("A learner and an observer far away get there under load, too") func newcomers() throws {
+  @Test("A distant learner and observer also catch up under load") func newcomers() throws {
     var simulation = try busyGroup()
     let found = simulation.leader
     let leader = try #require(found)
@@ -92,7 +92,7 @@ import Testing
     #expect(violation == nil)
   }
 
-  @Test("For a member that is gone no more log is kept than it would be sent otherwise") func goneMember() throws {
+  @Test("The log kept for a dead member is bounded by the size of the state") func goneMember() throws {
     var simulation = try busyGroup()
     let found = simulation.leader
     let leader = try #require(found)
@@ -113,7 +113,7 @@ import Testing
       egress: Bandwidth(bitsPerSecond: 200_000_000), diskSync: .microseconds(100), diskThroughput: nil)
     let matrix = try LatencyMatrix(
       sites: ["s0", "s1", "s2"], roundTrip: .milliseconds(40), within: .milliseconds(1))
-    // Not checked at every step: that would read everything that travels.
+    // Not checked at every step: that would inspect all traffic.
     var simulation = try Simulation.make(
       SimulationSetup(
         links: LinkTable(matrix), nodes: (0..<3).map { .init(site: SiteID($0), machine: machine) },
@@ -131,7 +131,7 @@ import Testing
     var settings = ObserverSettings()
     settings.feed = .leader
     let observers = try simulation.hire(12, .observer(settings), at: leader.slot, machine: machine)
-    // What they are sent together takes the leader's network interface ten seconds or so.
+    // Sending to all of them takes the leader's NIC about ten seconds.
     simulation.run(until: simulation.now + .seconds(20))
     let (sawElection, end) = (simulation.sawElection, simulation.commitIndex(of: leader))
     #expect(!sawElection)

@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(arguments: DiskCrashPoint.allCases, Host.allCases)
-  func theMachineCrashesWhereItIsTold(point: DiskCrashPoint, host: Host) throws {
+  func theMachineCrashesAtTheArmedPoint(point: DiskCrashPoint, host: Host) throws {
     var simulation = try makeGroup(at: [0, 1], machine: host.machine)
     let elected = simulation.electLeader()
     let leader = try #require(elected)
@@ -42,7 +42,7 @@ import Testing
     #expect(heard == LogIndex(UInt64(before.entries.count + (point == .beforeMessages ? 1 : 0))))
     #expect(late == commit)
 
-    // Once, and never again.
+    // The crash point fires only once.
     let restarted = simulation.restart(node)
     simulation.run(until: simulation.now + .seconds(8))
     simulation.drain()
@@ -53,7 +53,7 @@ import Testing
   }
 
   @Test(arguments: DiskCrashPoint.allCases)
-  func theOrderIsForgottenWhenTheMachineGoesDown(point: DiskCrashPoint) throws {
+  func aCrashPointIsDisarmedWhenTheMachineGoesDown(point: DiskCrashPoint) throws {
     var simulation = try makeBusyGroup(stop: .seconds(5))
     let node = simulation.follower
     simulation.pause(node)

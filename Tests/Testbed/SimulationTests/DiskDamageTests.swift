@@ -35,7 +35,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Kind.allCases) func damageToWhatWasCompleteIsRefusedAndNamed(kind: Kind) throws {
+  @Test(arguments: Kind.allCases) func aDamagedCompleteRecordIsRejectedAndNamed(kind: Kind) throws {
     var simulation = try makeGroupWithSnapshots()
     let node = simulation.follower
     simulation.crash(node)
@@ -58,7 +58,7 @@ import Testing
     #expect(!again && violation == nil && agree)
   }
 
-  @Test func everyFlippedBitIsFound() throws {
+  @Test func everyFlippedBitIsDetected() throws {
     let simulation = try makeGroupWithSnapshots()
     let contents = simulation.contents(simulation.follower)
     var found: Set<StoredRecord> = []
@@ -73,7 +73,7 @@ import Testing
       } catch {
         guard case .recordDamaged(record, _, _) = error else { return #expect(Bool(false), "\(error)") }
       }
-      // A suspect whose content is as it was written is no damage.
+      // A suspect record whose content is unchanged does not count as damaged.
       (damaged.hardState, damaged.description) = (contents.hardState, contents.description)
       (damaged.snapshot, damaged.entries) = (contents.snapshot, contents.entries)
       _ = try damaged.recover()
@@ -96,7 +96,7 @@ import Testing
     }
   }
 
-  @Test func damageToWhatIsOverwrittenIsGone() throws {
+  @Test func overwritingClearsDamage() throws {
     var server = ServerSettings()
     server.snapshotEvery = 20
     server.keepEntries = 5
@@ -114,7 +114,7 @@ import Testing
     #expect(restarted)
   }
 
-  @Test func damageToACutTailOrAnOldHardStateIsGone() throws {
+  @Test func damageToATruncatedTailOrAnOldHardStateIsCleared() throws {
     func disk() -> DiskContents {
       var disk = DiskTests().empty().contents
       disk.store(DiskTests().write(1, first: 1, count: 5))
@@ -137,7 +137,7 @@ import Testing
     #expect(!isTorn)
   }
 
-  @Test func corruptionAtRandomIsRefusedAndNothingElse() throws {
+  @Test func randomCorruptionIsDetectedAndPreventsARestart() throws {
     for seed in 1...6 as ClosedRange<UInt64> {
       var simulation = try makeBusyGroup(seed: seed, stop: .seconds(3))
       let node = simulation.follower

@@ -7,7 +7,7 @@ import Testing
 @Suite("Disks that fail") struct DiskFaultTests {
   enum Victim: CaseIterable { case leader, follower }
 
-  @Test(arguments: Victim.allCases, [UInt64(1), 2, 3]) func aFailedWriteEndsTheMachine(
+  @Test(arguments: Victim.allCases, [UInt64(1), 2, 3]) func aFailedWriteStopsTheMachine(
     victim: Victim, seed: UInt64
   ) throws {
     var simulation = try makeBusyGroup(seed: seed)
@@ -19,7 +19,7 @@ import Testing
     let (status, failure) = (simulation.status(node), simulation.failure(node))
     #expect(status == .failed && failure == .durableWriteFailed)
     guard case .durableWriteFailed? = simulation.node(node).fault else { return #expect(Bool(false), "no fault") }
-    // Not a word after it.
+    // The node sends nothing after the failure.
     let (sent, ended) = (simulation.counters(node).messagesOut, simulation.node(node))
     simulation.run(until: simulation.now + .seconds(6))
     let (restarted, resumed) = (simulation.restart(node), simulation.resume(node))
@@ -27,7 +27,7 @@ import Testing
     simulation.drain()
     let (later, after) = (simulation.counters(node).messagesOut, simulation.node(node))
     #expect(later == sent && after.lastPosition == ended.lastPosition && after.commitIndex == ended.commitIndex)
-    // The others go on, and nothing that was acknowledged is lost.
+    // The others continue, and no acknowledged write is lost.
     let (violation, agree, count) = (
       simulation.violation, simulation.replicasAgree(), simulation.diskFaultCounts.writesFailed
     )
@@ -38,7 +38,7 @@ import Testing
     #expect(victim == .leader ? successor != leader : successor == leader)
   }
 
-  @Test func aFailedWriteReachesTheMediumInPart() {
+  @Test func aFailedWriteIsPartlyPersisted() {
     var reached: Set<Int> = []
     for seed in 0..<60 as Range<UInt64> {
       var disk = DiskTests().empty()
@@ -49,7 +49,7 @@ import Testing
       disk.submit(DiskTests().write(4, first: 4))
       disk.fail(&random)
       reached.insert(disk.state.entries.count)
-      // What waited behind it is never written, not even in part by a crash.
+      // Writes queued behind it are never persisted, not even partly by a crash.
       disk.nextTail = .torn
       #expect(disk.hasFailed && !disk.hasWork && disk.isIdle && !disk.isArmed)
       #expect(disk.crash(&random) == nil)
@@ -57,7 +57,7 @@ import Testing
     #expect(reached == [0, 1, 2, 3])
   }
 
-  @Test func aMachineThatCrashesBeforeItHearsOfTheFailureDoesNotStartAgain() throws {
+  @Test func aMachineThatCrashesBeforeItSeesTheFailureDoesNotRestart() throws {
     var simulation = try makeBusyGroup()
     let node = simulation.follower
     simulation.stallDisk(node, true)

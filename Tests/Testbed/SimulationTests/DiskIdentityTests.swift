@@ -26,7 +26,7 @@ import Testing
     let corrupted = simulation.corruptDisk(wiped)
     #expect(!corrupted, "an empty disk holds nothing to damage")
 
-    // Its place is taken by a new node on a new storage.
+    // A new node with new storage replaces it.
     _ = try simulation.propose(ConfigurationChange([.remove(wiped)]), to: leader)
     simulation.run(until: simulation.now + .seconds(1))
     let newcomer = try simulation.addMachine(SimulationSetup.Node(site: SiteID(0), machine: FaultTests.machine))

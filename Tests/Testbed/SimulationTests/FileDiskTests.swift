@@ -7,8 +7,9 @@ import Testing
 
 @testable import RaftSimulation
 
-/// The real log under simulated servers: small segments and frequent snapshots, so that files come and go.
-@Suite("Disks of files") struct FileDiskTests {
+/// The real log under simulated servers, with small segments and frequent snapshots so that files are created and
+/// deleted.
+@Suite("File-backed disks") struct FileDiskTests {
   static func settings(spares: Int, sectors: Int) -> StorageSettings {
     var settings = StorageSettings()
     settings.segmentBytes = sectors * 512
@@ -27,7 +28,7 @@ import Testing
       seed: seed, stop: stop, server: server, storage: settings(spares: spares, sectors: sectors))
   }
 
-  @Test("Without faults a disk of files and one of records mean the same run")
+  @Test("Without faults, file-backed and record-backed disks give the same run")
   func sameRun() throws {
     var files = try Self.group()
     var server = ServerSettings()
@@ -46,7 +47,7 @@ import Testing
     }
   }
 
-  @Test("A snapshot of several chunks takes several durable writes, and writes go between them")
+  @Test("A snapshot of several chunks takes several durable writes, interleaved with log writes")
   func largeSnapshots() throws {
     let identity = StorageIdentity(cluster: ClusterID(high: 1, low: 2), node: NodeID(0), incarnation: 1)
     let bootstrap = Configuration(voters: [NodeID(0)])
@@ -65,7 +66,7 @@ import Testing
       description: SnapshotDescription(
         last: LogPosition(index: LogIndex(2), term: Term(1)), configuration: bootstrap),
       bytes: [UInt8](repeating: 7, count: 150_000), replacesLog: false)
-    // Three chunks; the snapshot counts with the last one.
+    // Three chunks; the snapshot takes effect with the last one.
     var bases: [LogIndex] = []
     for requests in [[write(1), write(2), write(3), .snapshot(save)], [write(4)], []] as [ContiguousArray] {
       _ = try disk.write(requests, &contents, &counts)
@@ -77,7 +78,7 @@ import Testing
     #expect(contents.entries.count == 2 && !disk.isStaging && counts.snapshotsContinued == 2)
   }
 
-  @Test("A disk that takes no time goes on with a snapshot by itself")
+  @Test("A zero-latency disk finishes a snapshot without further writes")
   func instantDisks() throws {
     var server = ServerSettings()
     server.snapshotEvery = 10
@@ -100,7 +101,7 @@ import Testing
     }
   }
 
-  @Test("The power may fail in every operation of the files", arguments: 0...2)
+  @Test("Power loss may occur in every file operation", arguments: 0...2)
   func everyOperation(spares: Int) throws {
     var seen: Set<FileOperation> = []
     for operation in 0..<40 {
@@ -118,11 +119,11 @@ import Testing
       #expect(restarted && running == .running && violation == nil && agree, "\(operation): \(violation as Any)")
     }
     #expect(seen.isSuperset(of: [.create, .write, .synchronize, .rename, .synchronizeDirectory]))
-    // Room is set aside for every new segment, and old ones are removed, unless they are used again.
+    // Every new segment is preallocated, and old ones are removed unless they are recycled.
     if spares == 0 { #expect(seen == Set(FileOperation.allCases)) }
   }
 
-  @Test("An order to crash is forgotten when the machine goes down or the order is withdrawn")
+  @Test("A crash point is disarmed when the machine goes down or it is cancelled")
   func forgotten() throws {
     var simulation = try Self.group()
     let node = simulation.follower
@@ -142,7 +143,7 @@ import Testing
     #expect(!ofRecords)
   }
 
-  @Test("A bit that flips in a file is refused, or lies where nothing is stored")
+  @Test("A flipped bit in a file is detected, unless it is in unused space")
   func flippedBits() throws {
     var (refused, harmless) = (0, 0)
     for seed in 1...40 as ClosedRange<UInt64> {
@@ -168,10 +169,10 @@ import Testing
     #expect(refused > 10 && harmless > 0, "\(refused) \(harmless)")
   }
 
-  @Test("A write that fails and a disk that fills end the machine, and what was durable is there")
+  @Test("A failed write or a full disk stops the machine, and durable data survives")
   func failures() throws {
     for seed in 1...12 as ClosedRange<UInt64> {
-      // Without a segment set aside a full disk shows at once.
+      // Without a spare segment, a full disk is detected immediately.
       var simulation = try Self.group(seed: seed, spares: 0)
       let node = simulation.follower
       simulation.failNextWrite(node)

@@ -8,7 +8,7 @@ import Testing
 @testable import RaftSimulation
 
 @Suite("Groups: several Raft groups in one simulation") struct GroupTests {
-  /// A simulation with a group more than `further` groups, each with a voter at each of three sites.
+  /// A simulation with `further` + 1 groups, each with a voter at each of three sites.
   static func several(further: Int, seed: UInt64 = 1) throws -> Simulation {
     var simulation = try makeGroup(seed: seed)
     for number in 1...further {
@@ -19,7 +19,7 @@ import Testing
     return simulation
   }
 
-  @Test("Each group has its own members and is led from the site that was asked for, at once")
+  @Test("Each group has its own members and is immediately led from the requested site")
   func leaders() throws {
     var simulation = try Self.several(further: 4)
     simulation.run(until: simulation.now + .milliseconds(200))
@@ -37,7 +37,7 @@ import Testing
     #expect(violation == nil)
   }
 
-  @Test("A crash of one group's leader is that group's matter, and leadership can be moved back")
+  @Test("A leader's crash affects only its own group, and leadership can be moved back")
   func crash() throws {
     var simulation = try Self.several(further: 2)
     simulation.run(until: simulation.now + .seconds(5))
@@ -53,7 +53,7 @@ import Testing
 
     let isBack = simulation.restart(try #require(before[1]))
     simulation.run(until: simulation.now + .seconds(1))
-    // Who leads from there already has nothing to hand over.
+    // A group that is already led from that site needs no transfer.
     let asked = (0..<2).map { group in
       simulation.moveLeadership(of: GroupID(UInt16(group)), to: simulation.site(of: before[group]!))
     }
@@ -89,7 +89,7 @@ import Testing
     #expect(!isStarted && ids == [.first, GroupID(1)] && status == .down && violation == nil)
   }
 
-  @Test("Only the group that something happens to is checked for it: two leaders of one term in two groups are none")
+  @Test("Invariants are checked per group: two groups may each have a leader in the same term")
   func separateInvariants() throws {
     var simulation = try Self.several(further: 3)
     simulation.run(until: simulation.now + .seconds(5))

@@ -6,7 +6,7 @@ import Testing
 @testable import RaftSimulation
 
 /// Random disk faults of every kind, with at most two of five members lost permanently.
-@Suite("Disks at random") struct RandomDiskFaultTests {
+@Suite("Random disk faults") struct RandomDiskFaultTests {
   struct Outcome {
     var violation: String?
     var counts: DiskFaultCounts

@@ -15,7 +15,7 @@ import Testing
     diskThroughput: Bandwidth(bitsPerSecond: 80_000_000))
   private static let value = 32_768
 
-  /// A group whose leader is given more than it can send: clients write 32 KiB, in a closed loop.
+  /// A group whose leader's NIC is overloaded: clients write 32 KiB values in a closed loop.
   private static func makeChokedGroup(clients: Int = 60) throws -> Simulation {
     var raft = Settings()
     raft.maximumBytesPerMessage = 65_536
@@ -33,7 +33,7 @@ import Testing
   }
 
   @Test func heartbeatsDoNotWaitBehindEntries() throws {
-    // Four megabytes wait for a NIC that sends one in a second, and followers wait for two seconds at most.
+    // 4 MB are queued at a NIC that sends 1 MB/s, and followers time out after at most 2 s.
     var simulation = try Self.makeChokedGroup()
     let leader = simulation.leader!
     let term = simulation.term(of: leader)
@@ -45,7 +45,7 @@ import Testing
     #expect(violation == nil)
   }
 
-  @Test func noWindowHasMoreThanAMachineCanDoAndWindowsAddUp() throws {
+  @Test func windowsStayWithinCapacityAndAddUp() throws {
     var simulation = try Self.makeChokedGroup()
     let leader = simulation.leader!
     let nodes = (0..<3).map { NodeID(UInt32($0)) }
@@ -69,7 +69,7 @@ import Testing
           #expect(busy >= .zero && busy <= window, "\(node) worked for \(busy) in round \(round)")
         }
         #expect(change.bytesOut >= 0 && change.messagesOut >= 0)
-        // A message to each follower may have begun to leave in the window before.
+        // A message to each follower may have started transmission in the previous window.
         #expect(change.bytesOut <= 137_000 + 2 * 66_000)
         #expect(change.bytesOut == change.wanBytesOut + change.localBytesOut)
       }
@@ -79,7 +79,7 @@ import Testing
     #expect(busy > window * 30, "the card was not saturated")
   }
 
-  @Test func whatNeverLeavesNeverCounts() throws {
+  @Test func unsentBytesAreNeverCounted() throws {
     var simulation = try Self.makeChokedGroup()
     let leader = simulation.leader!
     simulation.run(until: simulation.now + .seconds(3))
@@ -89,12 +89,12 @@ import Testing
     simulation.run(until: simulation.now + .seconds(3))
     let later = simulation.counters(leader)
     #expect(later - atCrash == MachineCounters())
-    // It had four seconds at most for a megabyte each.
+    // It ran for at most 4 s, at 1 MB/s.
     let life = later.until - Instant.zero
     #expect(later.bytesOut <= 5_000_000 && later.egressBusy <= life)
   }
 
-  @Test func aMachineThatStandsStillDoesNoWorkAndEndsItLater() throws {
+  @Test func aPausedMachineDoesNoWorkAndFinishesItLater() throws {
     // Every operation takes 10 ms, so that a turn is always in progress.
     var machine = Self.slow
     machine.cpuPerOperation = .milliseconds(10)

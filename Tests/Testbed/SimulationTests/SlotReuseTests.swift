@@ -110,7 +110,7 @@ import Testing
     #expect(!during.contains(member) && after.contains(member) && pinned == [secretary] && stillPinned.isEmpty)
   }
 
-  @Test func groupsThatComeAndGoShareSlots() throws {
+  @Test func addedAndRemovedGroupsShareSlots() throws {
     var simulation = try makeSharded(groups: 1, stop: .seconds(1_000), clients: 1)
     var commands: ContiguousArray<CommandRecord> = []
     for _ in 0..<15 {

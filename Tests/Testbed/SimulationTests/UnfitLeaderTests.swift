@@ -7,10 +7,10 @@ import Testing
 @testable import RaftSimulation
 
 /// A group whose leader's disk is nearly full or stalled, under load and with every step checked.
-@Suite("Leaders whose disks take no writes") struct UnfitLeaderTests {
+@Suite("Leaders whose disks accept no writes") struct UnfitLeaderTests {
   enum PlannedFault: CaseIterable { case full, stalled }
 
-  @Test("The lead moves, writes go on, and nothing that was acknowledged is lost", arguments: PlannedFault.allCases)
+  @Test("Leadership moves, writes continue, and no acknowledged write is lost", arguments: PlannedFault.allCases)
   func handsOver(trouble: PlannedFault) throws {
     var simulation = try makeBusyGroup(stop: .seconds(60))
     let elected = simulation.leader
@@ -43,7 +43,7 @@ import Testing
     #expect(agree)
   }
 
-  @Test("A group of which all disks are full has a leader that serves reads, and takes writes when there is room again")
+  @Test("If all disks are full the leader serves reads, and accepts writes again once space is freed")
   func allAreFull() throws {
     var simulation = try makeGroup()
     for node in 0..<3 as Range<UInt32> { simulation.fillDisk(NodeID(node), true) }
@@ -72,7 +72,7 @@ import Testing
 }
 
 extension Simulation {
-  /// How many reads, or writes, ended well.
+  /// The number of successful reads, or writes.
   fileprivate func answered(reads: Bool) -> Int {
     observations.commands.count { command in
       if case .ok = command.outcome { command.operation.isRead == reads } else { false }

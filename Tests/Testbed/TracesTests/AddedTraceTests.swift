@@ -4,12 +4,12 @@ import Testing
 
 @testable import RaftTraces
 
-@Suite("A trace that is added to a run that ended")
+@Suite("Adding a trace to a finished run")
 struct AddedTraceTests {
   private let row = WireRow(
     sent: .zero, arrived: nil, from: "us-east-1.0", to: "us-west-2.0", group: "g0", message: "heartbeat", bytes: 44)
 
-  /// Leaves a run directory as a run does, with the orders to a switch when it has one.
+  /// Writes a run directory as a run would, with the switch's control commands if `switchCommands` is set.
   private func run(_ path: String, verdict: String? = "pass", switchCommands: Bool = true) throws {
     let manifest = Manifest(name: "quick", world: "netns", seed: 1, spec: "name: quick\n", version: "0.1.0")
     let traces = try RunTraces(
@@ -19,7 +19,7 @@ struct AddedTraceTests {
     _ = try traces.finish(at: at(1_000), complete: true) { _ in verdict }
   }
 
-  @Test func onlyRunsWithASwitchHaveItsOrders() throws {
+  @Test func onlyRunsWithASwitchRecordItsCommands() throws {
     let scratch = try Scratch()
     try run(scratch.file("with"))
     try run(scratch.file("without"), switchCommands: false)
@@ -29,7 +29,7 @@ struct AddedTraceTests {
     #expect(try RunDirectory.verify(scratch.file("without")) == [])
   }
 
-  @Test func itsPlaceAndChecksumAreInTheManifest() throws {
+  @Test func theManifestListsItInOrderWithItsChecksum() throws {
     let scratch = try Scratch()
     try run(scratch.file("run"))
     for count in [3, 1] {
@@ -47,7 +47,7 @@ struct AddedTraceTests {
     #expect(links.files.map(\.name).suffix(4) == ["switch.csv", "links.csv", "wire.csv", "history.jsonl"])
   }
 
-  @Test func whatIsNotFinishedLeavesTheRunAsItWas() throws {
+  @Test func anUnfinishedTraceLeavesTheRunUnchanged() throws {
     let scratch = try Scratch()
     try run(scratch.file("run"))
     let before = try scratch.read("run/manifest.json")
@@ -60,15 +60,15 @@ struct AddedTraceTests {
     #expect(!names.contains { $0.hasPrefix("wire") })
   }
 
-  /// The moments at which a process may be killed: each leaves files that are as the manifest says.
-  @Test func theManifestNeverListsAFileThatIsAnother() throws {
+  /// Wherever the process is killed, the files match the manifest.
+  @Test func theManifestAlwaysMatchesTheFilesItLists() throws {
     let scratch = try Scratch()
     try run(scratch.file("run"))
     do {
       let first = try AddedTrace<WireRow>(to: try RunDirectory(ended: scratch.file("run")))
       try first.write(row)
       try first.finish { manifest in
-        // The file is in its place, and the manifest on the disk is still the one before.
+        // The file is in place, and the manifest on disk is still the old one.
         #expect(manifest.files.contains { $0.name == "wire.csv" })
         #expect((try? RunDirectory.verify(scratch.file("run"))) == [])
       }
@@ -79,7 +79,7 @@ struct AddedTraceTests {
     }
   }
 
-  @Test func aRunThatGoesOnOrIsNoneIsLeftAlone() throws {
+  @Test func aDirectoryInUseOrWithoutARunIsRejected() throws {
     let scratch = try Scratch()
     try run(scratch.file("run"))
     let other = try RunDirectory(ended: scratch.file("run"))
@@ -92,7 +92,7 @@ struct AddedTraceTests {
   }
 
   @Test(arguments: ["pass", "unknown", nil])
-  func linksThatWereWrongMakeARunInvalidUntilTheyAreFoundRight(verdict: String?) throws {
+  func failedLinkChecksMakeARunInvalidUntilTheyPass(verdict: String?) throws {
     let scratch = try Scratch()
     try run(scratch.file("run"), verdict: verdict)
     for (isRight, expected) in [(false, "invalid"), (false, "invalid"), (true, verdict), (true, verdict)] {

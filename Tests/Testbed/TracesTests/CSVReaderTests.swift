@@ -38,7 +38,7 @@ import Testing
     #expect(!expected.isEmpty)
   }
 
-  @Test func anotherHeaderIsRefused() throws {
+  @Test func aDifferentHeaderIsRejected() throws {
     #expect(try error("at_s,fault\n") != nil)
     #expect(try error(header.replacingOccurrences(of: "target", with: "aim")) != nil)
   }
@@ -62,7 +62,7 @@ import Testing
     #expect(throws: TraceError.self) { try read(Array(header.dropFirst()), row) }
   }
 
-  @Test func lineThatIsTooLongIsRefusedWithoutReadingItWhole() throws {
+  @Test func overlongLineIsRejectedWithoutReadingItWhole() throws {
     let long = String(repeating: "x", count: 100_000)
     #expect(
       try error(header + "1.000000,,\(long),leader,,injected,\n", limit: 1_000)
@@ -84,7 +84,7 @@ import Testing
     #expect(try CSVReader<FaultRow>.readAll(path: path).isTruncated)
   }
 
-  @Test func contradictingColumnsAreRefused() throws {
+  @Test func contradictingColumnsAreRejected() throws {
     let scratch = try Scratch()
     let text = OutageRow.schema.header + "\ng0,read,1.000000,3.000000,2.500000,unexplained\n"
     let path = try scratch.write(text, to: "outages.csv")
@@ -111,7 +111,7 @@ import Testing
     }
   }
 
-  @Test func fullDiskIsAnErrorThatStays() throws {
+  @Test func fullDiskIsAStickyError() throws {
     guard FileManager.default.fileExists(atPath: "/dev/full") else { return }
     var output = OutputBytes(capacity: 64)
     output.append("rows")

@@ -4,8 +4,8 @@ import Testing
 @testable import RaftTraces
 
 @Suite struct CatchUpTests {
-  /// Feeds a recorder with windows of a second: what each voter has applied at their ends, nil while it is down. The first one
-  /// leads, and has committed what it has applied.
+  /// Feeds a recorder with one-second windows: each voter's applied index at the end of each, nil while it is down. The
+  /// first voter leads, and its commit index equals its applied index.
   private func stragglers(_ windows: [[UInt64?]], learner: Int? = nil) throws -> [Summary.Straggler] {
     var recorder = Recorder(names: threeSites(), settings: try RecorderSettings())
     for node in windows[0].indices {
@@ -27,7 +27,7 @@ import Testing
 
   private func windows(_ applied: (UInt64) -> [UInt64?]) -> [[UInt64?]] { (1...10).map(applied) }
 
-  @Test func followersThatHearOfCommitsLaterHaveCaughtUp() throws {
+  @Test func followersThatLearnOfCommitsLateHaveCaughtUp() throws {
     #expect(try stragglers(windows { [$0 * 100, $0 * 100 - 90, $0 * 100 - 99] }) == [])
   }
 
@@ -37,7 +37,7 @@ import Testing
     #expect(try stragglers(windows { [$0 * 100, $0 * 100, 7] }, learner: 2) == [])
   }
 
-  @Test func whoComesBackHasToCatchUpAgain() throws {
+  @Test func aReturningMemberMustCatchUpAgain() throws {
     func run(after: (UInt64) -> UInt64) throws -> [Summary.Straggler] {
       try stragglers(
         (1...20).map { (window: UInt64) -> [UInt64?] in
@@ -46,11 +46,11 @@ import Testing
     }
     #expect(try run { $0 * 100 } == [])
     #expect(try run { $0 * 50 }.map(\.node) == ["us-east-1.1"])
-    // Once it had caught up, it may fall behind: that is another matter.
+    // A member that has caught up once is not reported for falling behind later.
     #expect(try run { _ in 1_201 } == [])
   }
 
-  @Test func whoIsDownAtTheEndOrOutOfTheGroupIsNotMeant() throws {
+  @Test func membersThatAreRemovedOrDownAtTheEndAreNotReported() throws {
     #expect(try stragglers((1...10).map { [$0 * 100, $0 < 9 ? 7 : nil] }) == [])
     var watch = CatchUpTracker(timeout: .seconds(1))
     watch.add(NodeID(0), group: 0)

@@ -6,13 +6,13 @@ import Testing
 
 @testable import RaftTraces
 
-/// Outages and leaderless time derived a second time, slowly and in another way, and compared with the rows.
+/// Compares the rows for outages and leaderless time with a slow, independent derivation.
 @Suite struct IndependentDerivationTests {
   private static let threshold = 500.0
   private static let horizon = 4_000.0
   private static let length = 60_000.0
 
-  /// A made-up run, in whole milliseconds.
+  /// A synthetic run, in whole milliseconds.
   private struct Run {
     /// Each leader's tenure; in between there is no leader.
     var reigns: [(node: Int, start: Double, end: Double)] = []
@@ -38,7 +38,7 @@ import Testing
       let served = reign.map { max(intended, $0.start) + 1 + Double(random.number(80)) }
       let isOK = served.map { $0 <= reign!.end && $0 <= intended + Self.horizon } ?? false
       let failure = intended + Double(random.number(Int(Self.horizon)))
-      // Some hang for reasons of their own, and end long after others are served again.
+      // Some operations hang for unrelated reasons, and end long after others are served again.
       let isSlow = random.nextBool(probability: 0.1)
       let ended = min(isOK && !isSlow ? served! : failure, Self.length)
       run.operations.append(
@@ -114,7 +114,7 @@ import Testing
     return found
   }
 
-  @Test(arguments: Array(UInt64(1)...12)) func outagesAndLeaderlessTimeAreThoseOfTheHistory(seed: UInt64) throws {
+  @Test(arguments: Array(UInt64(1)...12)) func outagesAndLeaderlessTimeMatchTheHistory(seed: UInt64) throws {
     let run = makeRun(seed: seed)
     let (rows, summary) = try record(run)
     for kind in OutageKind.allCases {

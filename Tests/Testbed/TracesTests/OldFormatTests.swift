@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftTraces
 
-/// A row of a file that got two columns later.
+/// A row of a file that gained two columns in a later format.
 private struct GrownRow: TraceRow {
   static let blank = Self()
   static let schema = TraceSchema(Self.self, file: .switch, row: "", notes: "")
@@ -22,7 +22,7 @@ private struct GrownRow: TraceRow {
   }
 }
 
-/// A run directory that the program of `d637354` left, and what is read of it.
+/// Reads a run directory written by commit `d637354`.
 @Suite struct OldFormatTests {
   private static let package = Checkout.root.path
   private static let fixture = "\(package)/Tests/Testbed/TracesTests/Format1"
@@ -84,7 +84,7 @@ private struct GrownRow: TraceRow {
     #expect(try scratch.read("run/manifest.json") == before)
   }
 
-  @Test func whatIsAddedLeavesTheFormatAsItIs() throws {
+  @Test func addingATraceKeepsTheFormatVersion() throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(atPath: Self.fixture, toPath: scratch.file("run"))
     let before = try scratch.read("run/manifest.json")
@@ -112,8 +112,8 @@ private struct GrownRow: TraceRow {
     }
   }
 
-  /// Programs of users find columns by their names or places. The files of runs among namespaces are not in the fixture.
-  @Test func filesBeginWithTheColumnsThatTheyHad() throws {
+  /// Users' programs find columns by name or position. The fixture has no files of `netns` runs.
+  @Test func existingColumnsKeepTheirPositions() throws {
     let older = [
       "at_s,order",
       "from,to,packets,delay_ms,p50_ms,p90_ms,p99_ms,max_ms,error_p50_us,error_p99_us,loss,lost,loss_measured,"
@@ -126,7 +126,7 @@ private struct GrownRow: TraceRow {
     }
   }
 
-  @Test func thePageOnFormatsNamesWhatIsOlder() throws {
+  @Test func theFormatsPageListsOlderMetricDefinitions() throws {
     let page = try String(contentsOfFile: "\(Self.package)/docs/formats.md", encoding: .utf8)
     let lines = page.replacing("`", with: "").split(separator: "\n")
     for figure in RunFormat.allCases.flatMap(\.metricsWithOlderDefinitions) {

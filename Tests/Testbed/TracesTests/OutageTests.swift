@@ -25,7 +25,7 @@ import Testing
   }
 
   /// The leader crashes. New requests are served soon after the next election, and earlier ones only later.
-  @Test func whoWaitedThroughAnOutageAndEndsAfterItCounts() {
+  @Test func anOperationThatWaitsThroughAnOutageAndEndsLaterCounts() {
     let waits = [
       Wait(intended: 4_990, ended: 5_000), Wait(intended: 6_900, ended: 7_000), Wait(intended: 6_990, ended: 7_010),
       Wait(intended: 5_005, ended: 7_900),
@@ -34,16 +34,16 @@ import Testing
     #expect(outages(waits.dropLast()) == [])
   }
 
-  @Test func itRunsFromTheLastSuccessToTheFirstOneWhileSomebodyWaits() {
+  @Test func anOutageSpansTheGapBetweenSuccessesWhileAClientWaits() {
     #expect(outages([Wait(intended: 0, ended: 10), Wait(intended: 5, ended: 2_000)]) == [[10, 2_000]])
     // The run begins without a success, and ends without one.
     #expect(outages([Wait(intended: 100, ended: 1_200)]) == [[100, 1_200]])
     #expect(outages([Wait(intended: 0, ended: 10), Wait(intended: 5, ended: 2_000, isOK: false)]) == [[10, 2_000]])
-    // As long as the threshold is not longer.
+    // A gap equal to the threshold is not an outage.
     #expect(outages([Wait(intended: 0, ended: 10), Wait(intended: 5, ended: 1_010)]) == [])
   }
 
-  @Test func whereNobodyAsksNothingIsOut() {
+  @Test func thereIsNoOutageWithoutRequests() {
     #expect(outages([Wait(intended: 0, ended: 10), Wait(intended: 60_000, ended: 60_010)]) == [])
     let idle = [
       Wait(intended: 0, ended: 10), Wait(intended: 1_000, ended: 3_000, isOK: false),
@@ -67,7 +67,7 @@ import Testing
     #expect(found == [2.5])
   }
 
-  @Test func anOutageOfWhichNothingIsOpenIsReportedAtOnce() {
+  @Test func aFullyCoveredGapIsReportedImmediately() {
     var detector = OutageDetector(threshold: Self.threshold, horizon: .seconds(4))
     var found: [OutageDetector.Interval] = []
     // The second one waited since before the first success, so it covers all of the gap.
@@ -77,7 +77,7 @@ import Testing
     #expect(found == [.init(start: at(10), end: at(3_000))])
   }
 
-  @Test func whatIsHeldBackIsBounded() {
+  @Test func pendingGapsAreBounded() {
     var detector = OutageDetector(threshold: Self.threshold, horizon: .seconds(20))
     var count = 0
     // Sparse operations: every gap may yet turn out to be an outage.

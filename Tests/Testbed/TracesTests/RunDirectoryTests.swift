@@ -32,7 +32,7 @@ import Testing
     }.manifest
   }
 
-  @Test func manifestComesBackAsItWasWritten() throws {
+  @Test func manifestRoundTrips() throws {
     let scratch = try Scratch()
     var manifest = manifest
     for files in [[], [FileDigest(name: "latency.csv", rows: 1, bytes: 2, crc32: "0000abcd")]] {
@@ -78,7 +78,7 @@ import Testing
     #expect(!FileManager.default.fileExists(atPath: "\(path)/manifest.json.new"))
   }
 
-  /// A trace as a spreadsheet saves it: decimals end where their zeros begin.
+  /// A trace as a spreadsheet saves it, without trailing zeros in decimals.
   private func savedAgain(_ text: String, separator: String, mark: String, end: String, quote: String) -> String {
     text.split(separator: "\n").map { line in
       line.split(separator: ",", omittingEmptySubsequences: false).map { field in
@@ -111,7 +111,7 @@ import Testing
     }
     #expect(try RunDirectory.verify(path) == [])
     #expect(try CSVReader<LatencyRow>.readAll(path: "\(path)/latency.csv").rows == latencies)
-    // A value that was changed is found all the same.
+    // A changed value is still detected.
     let url = URL(fileURLWithPath: "\(path)/latency.csv")
     let text = try String(contentsOf: url, encoding: encoding)
     try text.replacing("\(separator)\(quote)20\(quote)", with: "\(separator)\(quote)21\(quote)")
@@ -133,7 +133,7 @@ import Testing
     #expect(try CSVReader<LatencyRow>.readAll(path: "\(path)/latency.csv").rows == latencies)
   }
 
-  @Test func twoRunsLeaveTheSameBytes() throws {
+  @Test func twoRunsWriteIdenticalBytes() throws {
     let scratch = try Scratch()
     let first = try run(scratch.file("a"))
     #expect(try run(scratch.file("b")) == first)
@@ -150,7 +150,7 @@ import Testing
     #expect(try RunDirectory.verify(scratch.file("run")) == [])
   }
 
-  @Test func damageIsFound() throws {
+  @Test func damageIsDetected() throws {
     let scratch = try Scratch()
     try run(scratch.file("run"))
     let text = try scratch.read("run/latency.csv")
@@ -203,7 +203,7 @@ import Testing
     try run(scratch.file("run"))
   }
 
-  @Test func namesOfRunsArePlain() throws {
+  @Test func runNamesMustBePlainFileNames() throws {
     #expect(try RunDirectory.name(spec: "quick.start", world: "simulated", seed: 7) == "quick.start-simulated-7")
     for bad in ["", ".", "..", "a/b", "-x", "a b", "é", String(repeating: "x", count: 101)] {
       #expect(throws: TraceError.badName(bad)) { try RunDirectory.name(spec: bad, world: "simulated", seed: 7) }

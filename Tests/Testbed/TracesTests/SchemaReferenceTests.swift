@@ -13,7 +13,7 @@ import Testing
     #expect(text == generated, "run the tests with ERAFT_REWRITE=1 and review the difference in \(path)")
   }
 
-  @Test func catalogPageIsWhatTheCodeSays() throws { try expectCurrent("docs/traces.md", SchemaReference.markdown) }
+  @Test func catalogPageIsCurrent() throws { try expectCurrent("docs/traces.md", SchemaReference.markdown) }
 
   @Test func pythonSchemaIsCurrent() throws {
     let traces = TraceFile.allCases.compactMap(\.schema).map { schema in
@@ -32,7 +32,7 @@ import Testing
     return "{\(members.joined(separator: ", "))}"
   }
 
-  @Test func everyColumnIsNamedOnceAndItsUnitStandsInItsName() {
+  @Test func everyColumnNameIsUniqueAndIncludesItsUnit() {
     for file in TraceFile.allCases {
       guard let schema = file.schema else { continue }
       #expect(schema.file == file)

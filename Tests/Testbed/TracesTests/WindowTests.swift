@@ -52,7 +52,7 @@ import Testing
     #expect(recorder.rows.availability.filter { $0.site == "all" && $0.operation == "all" }.map(\.ok).reduce(0, +) == 1)
   }
 
-  @Test func whatIsMeantToStartAtTheEndBelongsToTheLastWindow() throws {
+  @Test func anIntendedStartAtTheEndBelongsToTheLastWindow() throws {
     var recorder = Recorder(names: threeSites(), settings: try RecorderSettings())
     recorder.record(operation(intended: 2_000, ended: 2_000, outcome: .unknown))
     _ = recorder.finish(at: at(2_000))
@@ -72,7 +72,7 @@ import Testing
 
   /// Operations in flight when the load ends may take long, and no new ones are issued meanwhile.
   @Test(arguments: [(21_000.0, Int64(9_000)), (8_000, 7_000)])
-  func goodputIsThatOfTheLoad(end: Double, measured: Int64) throws {
+  func goodputCoversOnlyTheLoadPeriod(end: Double, measured: Int64) throws {
     let settings = try RecorderSettings(warmup: .seconds(1), load: .seconds(10))
     var recorder = Recorder(names: threeSites(), settings: settings)
     for second in stride(from: 500.0, to: min(end, 10_000), by: 1_000) {
@@ -83,7 +83,7 @@ import Testing
     #expect(try summary.goodput(of: #require(summary.total)) == Rate(thousandths: 1_000))
   }
 
-  @Test(arguments: [Int64(0), 100_000, 1_000_000]) func sampleIsAShareThatDependsOnNothingElse(share: Int64) throws {
+  @Test(arguments: [Int64(0), 100_000, 1_000_000]) func sampleHasTheGivenShareInAnyOrder(share: Int64) throws {
     var counts: [Int] = []
     for order in [1, -1] {
       var recorder = Recorder(
@@ -97,7 +97,7 @@ import Testing
     #expect(abs(Int64(counts[0]) * 1_000_000 - share * 5_000) < 100 * 1_000_000)
   }
 
-  @Test func settingsThatMakeNoSenseAreRefused() {
+  @Test func invalidSettingsAreRejected() {
     #expect(throws: RecorderError.notPositive("window")) { try RecorderSettings(window: .zero) }
     #expect(throws: RecorderError.notPositive("outage threshold")) { try RecorderSettings(outageThreshold: .zero) }
     #expect(throws: RecorderError.negative("warm-up")) { try RecorderSettings(warmup: .seconds(-1)) }

@@ -29,7 +29,7 @@ struct ArrivalTests {
     #expect(abs(variance.squareRoot() - 1) < 0.06)
   }
 
-  @Test("Constant: sites take turns at equal gaps, without drift")
+  @Test("Constant: sites are interleaved at equal gaps, without drift")
   func constant() {
     var all: [Instant] = []
     for site in 0..<3 {
@@ -42,7 +42,7 @@ struct ArrivalTests {
     #expect(Set(zip(all.dropFirst(), all).map { ($0 - $1).nanoseconds / 1_000 }) == [3_333])
   }
 
-  @Test("A rate trace: each piece has its rate, also none, and the last one lasts")
+  @Test("A rate trace: each segment has its own rate, which may be zero, and the last one continues")
   func trace() {
     let points = [
       RatePoint(time: .seconds(1), rate: 1_000), RatePoint(time: .seconds(2), rate: 0),

@@ -4,8 +4,8 @@ import Testing
 
 @testable import RaftWorkload
 
-/// What answers are worth that come when their attempt is over, and attempts that end before their time.
-@Suite("Clients: late answers and attempts cut short") struct ClientLatenessTests {
+/// Replies that arrive after their attempt has ended, and attempts that end early.
+@Suite("Clients: late replies and shortened attempts") struct ClientLatenessTests {
   /// Clients whose attempts take 100 ms at most and ask the nearest server that is not avoided.
   static func world(
     _ mix: OperationMix = .readOnly, stop: TimeSpan, _ change: (inout ClientSettings) -> Void = { _ in }
@@ -17,7 +17,7 @@ import Testing
       })
   }
 
-  @Test("An answer to an operation that is over is no reason to ask its server again")
+  @Test("A late reply to a finished operation does not end its server's backoff")
   func lateForTheOperation() throws {
     var world = try Self.world(stop: .milliseconds(2_000))
     world.run(until: .distantFuture) { send, now in
@@ -59,7 +59,7 @@ import Testing
     #expect(world.records[0].latency == .milliseconds(190) && world.records[0].server == NodeID(1))
   }
 
-  @Test("A late refusal counts: a write has failed for certain once every attempt was refused")
+  @Test("A late rejection counts: a write has definitely failed once every attempt was rejected")
   func lateRefusalCounts() throws {
     for (lateness, outcome) in [
       (TimeSpan.milliseconds(150), OperationRecord.Outcome.failed), (.milliseconds(5_000), .unknown),
@@ -85,7 +85,7 @@ import Testing
     #expect(world.records[0].ended == milliseconds(150))
   }
 
-  @Test("A server that came back as the leader is asked on another one's word while it is still avoided")
+  @Test("A redirect to a server that returned as the leader is followed while that server is still avoided")
   func cameBack() throws {
     // Silent until 1 s, the first server misses attempts that end at 0.1 s, 0.4 s and 0.9 s, or shortly after that.
     var world = World(
@@ -101,7 +101,7 @@ import Testing
     }
     let asked = world.sent.filter { $0.send.to == NodeID(0) }.map { ($0.at - .zero).milliseconds }
     #expect(asked.count == 4 && asked[2] < 850, "\(asked)")
-    // Left to itself it would be avoided until 1.7 s.
+    // Without the redirect it would be avoided until 1.7 s.
     #expect(asked.last.map { (1_100..<1_200).contains($0) } == true, "\(asked)")
     #expect(world.records.count == 1 && world.records[0].isOK && world.records[0].server == NodeID(0))
   }

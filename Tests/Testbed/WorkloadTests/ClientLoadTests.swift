@@ -29,14 +29,14 @@ struct ClientLoadTests {
     #expect(zip(mine.dropFirst(), mine).allSatisfy { $0.intended - $1.ended == .milliseconds(90) })
   }
 
-  @Test("An open loop goes on while a server stalls, and latency counts from the intended start")
+  @Test("An open loop continues while a server stalls, and latency counts from the intended start")
   func coordinatedOmission() throws {
     var world = World(
       try clients([phase(.ycsbA, .constant(rate: 100))], servers: [0], stop: .seconds(3)) {
         $0.openLoopSessions = 10
         $0.attemptTimeout = .seconds(5)
       })
-    // The server stalls for a second: what it is sent from 1 s on is answered at 2 s.
+    // The server stalls for a second: requests sent from 1 s on get their replies at 2 s.
     world.run(until: .distantFuture) { send, now in
       let stall = now >= milliseconds(1_000) && now < milliseconds(2_000) ? milliseconds(2_000) - now : .zero
       return .answer(.done(plausible(send.request.operation)), after: stall + .milliseconds(10))
@@ -53,7 +53,7 @@ struct ClientLoadTests {
     #expect(world.mostOutstanding == 10)
   }
 
-  @Test("What waits too long or finds the queue full has failed without an attempt", arguments: [false, true])
+  @Test("An operation that waits too long or finds the queue full fails without an attempt", arguments: [false, true])
   func boundedQueue(hasOverloadControl: Bool) throws {
     var world = World(
       try clients([phase(.writeOnly, .constant(rate: 100))], stop: .seconds(1)) {
@@ -73,7 +73,7 @@ struct ClientLoadTests {
     #expect(world.clients.isDrained)
   }
 
-  @Test("An open loop adds the sessions that it needs, and they continue above a given number")
+  @Test("An open loop adds sessions on demand, and they continue above a given sequence number")
   func sessionsOnDemand() throws {
     var world = World(try clients([phase(.writeOnly, .constant(rate: 4_000))], stop: .seconds(1)))
     world.clients.continueSessions(above: SequenceNumber(500))
@@ -83,7 +83,7 @@ struct ClientLoadTests {
     #expect(world.records.allSatisfy { $0.sequence > SequenceNumber(500) })
   }
 
-  @Test("Phases change the load at their times; nothing begins after the stop, and what was begun ends")
+  @Test("Phases change the load on time; no operation starts after the stop, and those in flight finish")
   func phases() throws {
     var world = World(
       try clients(
@@ -132,7 +132,7 @@ struct ClientLoadTests {
     #expect(world.clients.nextDeadline == .distantFuture)
   }
 
-  @Test("A late host does not shift what was intended")
+  @Test("A late host does not shift intended start times")
   func lateHost() throws {
     var late = try clients([phase(.ycsbA, .constant(rate: 100))], stop: .seconds(1))
     late.start(at: .zero)
@@ -180,7 +180,7 @@ struct ClientLoadTests {
         let command = Command(
           client: send.request.client, sequence: send.request.sequence, operation: send.request.operation)
         guard let result = store.apply(command, at: index).result else { return .silence }
-        // An executed command whose answer is lost, or says that the server does not know.
+        // An executed command whose reply is lost, or reports an unknown outcome.
         switch random.next(below: 6) {
         case 0: return .silence
         case 1: return .answer(.unknown(leader: nil), .follower, after: delay)
@@ -216,13 +216,13 @@ struct ClientLoadTests {
     ("start", phase(start: .seconds(-1)), .phaseOrder(phase: 0)),
   ]
 
-  @Test("A load that makes no sense is refused by name", arguments: badLoads.indices)
+  @Test("An invalid load is rejected with a specific error", arguments: badLoads.indices)
   func refusals(_ number: Int) {
     let (_, phase, error) = ClientLoadTests.badLoads[number]
     #expect(throws: error) { try clients([phase]) }
   }
 
-  @Test("So are settings out of range")
+  @Test("Settings out of range are rejected")
   func badSettings() {
     #expect(throws: LoadError.noServers) { try clients([phase()], servers: []) }
     #expect(throws: LoadError.badSetting(.attemptTimeout)) { try clients([phase()]) { $0.attemptTimeout = .zero } }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RaftWorkload
 
-@Suite("Clients: which group is asked for a key") struct GroupRoutingTests {
+@Suite("Clients: routing keys to groups") struct GroupRoutingTests {
   static let router = KeyRouter(groups: [.first, GroupID(1), GroupID(2)], version: RoutingVersion(1))
 
   /// Clients that know the servers 0 to 2, 3 to 5 and 6 to 8 of three groups.
@@ -62,12 +62,12 @@ import Testing
         : .answer(.redirect(to: leader), .follower, after: .milliseconds(10))
     }
     #expect(world.records.count > 100 && world.records.allSatisfy(\.isOK))
-    // Each group is searched for once by those who asked at the same time.
+    // Each group's leader is searched for only once, by the clients that asked concurrently.
     #expect(world.sent.count < world.records.count + 20)
     for group in 0..<3 { #expect(world.clients.routes[GroupID(UInt16(group))].leader == NodeID(UInt32(group * 3 + 2))) }
   }
 
-  @Test("A server whose group no longer has the key tells the new routing, which is followed at once")
+  @Test("A server whose group no longer owns the key returns the new routing, which is used immediately")
   func moved() throws {
     var world = World(try Self.several(router: nil))
     world.run(until: milliseconds(3_000)) { send, _ in
@@ -82,7 +82,7 @@ import Testing
       (1...4).contains(retried.count) && retried.allSatisfy { $0.attempts == 2 && $0.latency == .milliseconds(20) })
   }
 
-  @Test("While a group's servers are not known its keys wait, and a refusal alone proves that nothing took effect")
+  @Test("Keys of a group with unknown servers wait, and an operation that was only rejected definitely fails")
   func unknownServers() throws {
     var clients = try clients([phase(.writeOnly, .closed(clients: 1, think: .milliseconds(1)))], stop: .seconds(4)) {
       $0.operationDeadline = .seconds(1)
@@ -109,7 +109,7 @@ import Testing
     #expect(clients.routes.router.groups == [.first])
   }
 
-  @Test("With one group the same is sent at the same time, whatever the routing's version")
+  @Test("With one group, requests and their timing do not depend on the routing version")
   func oneGroup() throws {
     let sends = try [false, true].map { isTold in
       var clients = try clients([phase(.everything, .poisson(rate: 200))], stop: .seconds(2))

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftWorkload
 
-/// Whom the clients of a site ask, given who kept silent.
+/// Which server the clients of a site choose, given past timeouts.
 @Suite("Clients: which servers are avoided, and for how long") struct ServerTableTests {
   static let avoidance = TimeSpan.milliseconds(10)
 
@@ -35,7 +35,7 @@ import Testing
     #expect(table.isUsable(NodeID(1), at: now) && table.isUsable(NodeID(7), at: now))
   }
 
-  @Test("An answer in time ends it, and the next silence counts as the first")
+  @Test("A timely reply ends the backoff and resets the timeout count")
   func answer() {
     let now = milliseconds(1_000)
     var table = Self.table(silences: 5, at: now)
@@ -48,7 +48,7 @@ import Testing
     #expect(table.pick(skipping: 0, at: now + Self.avoidance) == NodeID(0))
   }
 
-  @Test("A new list keeps what is known of the servers that stay, and their answers still count")
+  @Test("A new list keeps the state of the remaining servers, and their replies still count")
   func replacing() {
     let now = milliseconds(1_000)
     var table = Self.table(silences: 3, at: now)
@@ -68,7 +68,7 @@ import Testing
     #expect((0..<3).map { table.pick(skipping: $0, at: now) } == [NodeID(0), NodeID(1), NodeID(0)])
   }
 
-  @Test("When all are to be avoided, the one that timed out last is asked last")
+  @Test("If all servers are avoided, the one that timed out last is tried last")
   func deadNearest() {
     var table = ServerTable([NodeID(0), NodeID(1)])
     table.recordTimeout(of: NodeID(1), at: milliseconds(10), avoidance: Self.avoidance)
@@ -78,7 +78,7 @@ import Testing
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(0))
   }
 
-  @Test("A leader that is silent is believed to lead no longer")
+  @Test("A leader that times out is no longer assumed to lead")
   func silentLeader() {
     var table = ServerTable([NodeID(0), NodeID(1)])
     table.leader = NodeID(1)
@@ -101,14 +101,14 @@ import Testing
     let end = start + Self.avoidance
     #expect(table.share(at: end, trial: trial, load: { _ in 0 }) == NodeID(0))
     #expect((0..<4).allSatisfy { _ in table.share(at: end, trial: trial, load: { _ in 0 }) == NodeID(1) })
-    // It answers, and shares the load again.
+    // It replies, and shares the load again.
     table.recordResponse(of: NodeID(0))
     #expect(
       (0..<4).map { _ in table.share(at: end, trial: trial, load: { _ in 0 }) }
         == [0, 1, 0, 1].map { NodeID($0) })
   }
 
-  @Test("The least loaded server is asked, and ties take turns")
+  @Test("The least loaded server is chosen, and ties are broken round robin")
   func leastLoaded() {
     var table = ServerTable((0..<4).map { NodeID($0) })
     let load = { (node: NodeID) in [3, 1, 2, 1][Int(node.rawValue)] }
@@ -117,7 +117,7 @@ import Testing
     #expect((0..<4).allSatisfy { _ in table.shareRetry(load: load) == NodeID(3) })
   }
 
-  @Test("Many that wait for one silent server count as one silence")
+  @Test("Concurrent timeouts at one server count as one")
   func oneSilence() {
     let start = milliseconds(1_000)
     var table = ServerTable([NodeID(0)])

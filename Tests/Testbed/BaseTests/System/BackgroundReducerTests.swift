@@ -15,11 +15,11 @@ import Testing
     #expect(folds[1].settled() == Array(stride(from: 1, to: 200, by: 2)))
   }
 
-  @Test func theFirstFailureComesWithinTheBacklogAndStays() {
+  @Test func theFirstFailureSurfacesWithinTheBacklogAndIsSticky() {
     let fold = BackgroundReducer<Void, Int, Refused>((), on: queue) { (_, item) throws(Refused) in
       throw Refused(item: item)
     }
-    // The owner waits for room, and so cannot get further without hearing of it.
+    // `add` blocks while the backlog is full, so the caller cannot get further without seeing the failure.
     #expect(throws: Refused(item: 1)) {
       for item in 1...type(of: fold).backlog + 2 { try fold.add(item) }
     }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Descriptors")
 struct DescriptorTests {
-  @Test("all that is written arrives, however little a pipe takes at a time", .timeLimit(.minutes(1)))
+  @Test("all bytes arrive despite partial writes to a pipe", .timeLimit(.minutes(1)))
   func sending() async throws {
     let pipe = try PipeEnds()
     let bytes = (0..<300_000).map { UInt8(truncatingIfNeeded: $0 &* 31 >> 3) }
@@ -31,7 +31,7 @@ struct DescriptorTests {
     #expect(eventually { !Descriptor.send([1], over: pipe.write) })
   }
 
-  @Test("errors of files say what could not be done and why")
+  @Test("file errors name the operation and the reason")
   func files() throws {
     let file = open("/dev/full", O_RDWR | O_CLOEXEC)
     defer { close(file) }
@@ -49,7 +49,7 @@ struct DescriptorTests {
 
 @Suite("Free ports", .serialized)
 struct FreePortsTests {
-  /// Ports that no other test looks at meanwhile.
+  /// Ports that no concurrent test probes.
   private static let own: Range<UInt16> = 2_100..<2_200
 
   private func listener(at port: UInt16) throws -> Int32 {
@@ -62,7 +62,7 @@ struct FreePortsTests {
     }
   }
 
-  @Test("no port is given out twice, and none that has a listener")
+  @Test("no port is allocated twice, and none that has a listener")
   func choosing() throws {
     let range: Range<UInt16> = 2_000..<2_040
     let (listener, taken) = try FreePorts.take(in: range)
@@ -75,7 +75,7 @@ struct FreePortsTests {
     #expect(throws: SystemError.self) { try FreePorts.choose(41, in: range) }
   }
 
-  @Test("programs that are started while a port is looked at do not keep it")
+  @Test("a process that is spawned while a port is probed does not inherit the socket")
   func inheritance() throws {
     let (socket, port) = try FreePorts.take(in: Self.own)
     let program = try PipedProcess(["cat"], errors: .shared)
@@ -84,7 +84,7 @@ struct FreePortsTests {
     #expect(program.finish(within: nil) == .exit(code: 0))
   }
 
-  @Test("what a node listens on is its own, whichever programs are started by whatever means")
+  @Test("a node's listening socket is exclusive and close-on-exec")
   func listeners() throws {
     let port = try FreePorts.choose(1, in: Self.own)[0]
     let first = try listener(at: port)
@@ -108,7 +108,7 @@ struct FreePortsTests {
     #expect(listen(node, 1) == 0)
   }
 
-  @Test("an address that this machine does not have is named")
+  @Test("the error for a non-local address names it")
   func foreignAddress() {
     let error = #expect(throws: SystemError.self) { try FreePorts.choose(1, at: "192.0.2.1", in: 2_000..<2_003) }
     #expect(error?.description == "found 0 free ports at 192.0.2.1, expected 1: cannot assign requested address")

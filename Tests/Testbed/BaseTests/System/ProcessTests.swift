@@ -18,14 +18,14 @@ struct ProcessTests {
     #expect(result.end == .exit(code: 0))
   }
 
-  @Test("a program that is not there gives an error that names it and the reason")
+  @Test("the error for a missing program names it and the reason")
   func missing() {
     let error = #expect(throws: SystemError.self) { try ChildProcess.run(["/no/program"]) }
     #expect(error == SystemError("/no/program", ENOENT))
     #expect(error?.description == "/no/program: no such file or directory")
   }
 
-  @Test("a program that talks line by line answers, and ends once its input is closed")
+  @Test("a line-oriented program replies, and exits once its input is closed")
   func lines() throws {
     let process = try PipedProcess(["sed", "-u", "s/^/heard /"], errors: .file("/dev/null"))
     process.send("one")
@@ -38,7 +38,7 @@ struct ProcessTests {
     process.send("three")
   }
 
-  @Test("a program that does not end in time is killed with what it started", .timeLimit(.minutes(1)))
+  @Test("a program that times out is killed with its descendants", .timeLimit(.minutes(1)))
   func killing() throws {
     let process = try PipedProcess(["sh", "-c", "sleep 600 & echo $!; wait"], errors: .pipe)
     var lines: [String] = []
@@ -54,7 +54,7 @@ struct ProcessTests {
     }
   }
 
-  @Test("what a program is not given it does not inherit")
+  @Test("a child inherits only the descriptors that are passed to it")
   func inheritance() throws {
     let pipe = try PipeEnds()
     defer { close(pipe.read) }
@@ -67,7 +67,7 @@ struct ProcessTests {
     #expect(process.finish(within: nil) == .exit(code: 0))
   }
 
-  @Test("not even what this process would let it have")
+  @Test("a child does not inherit descriptors that lack close-on-exec either")
   func closing() throws {
     let descriptor = open("/dev/null", O_RDONLY)
     defer { close(descriptor) }

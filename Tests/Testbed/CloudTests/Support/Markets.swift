@@ -4,7 +4,7 @@ import RaftCloud
 import RaftNetworkModel
 
 extension MarketSettings {
-  /// A market at a site with nothing else than what a test asks for.
+  /// A market at a site with only the features that the test specifies.
   static func plain(
     _ site: UInt16 = 0, _ type: InstanceTypeName = "c5.large", _ revocation: RevocationModel = .none,
     notice: NoticeRule = .none, spot: PriceSeries = .constant(.microUSD(30_000)), startUp: StartUp = .immediate
@@ -28,7 +28,7 @@ extension Instant {
 }
 
 extension MarketEvent {
-  /// The event in one line: seconds, instance, what.
+  /// The event as one line: seconds, instance, kind.
   var line: String {
     let what =
       switch kind {
@@ -42,12 +42,11 @@ extension MarketEvent {
     return "\(at.seconds) \(instance) \(what)"
   }
 
-  /// Whether the provider took the instance back.
+  /// Whether the provider revoked the instance.
   var isKill: Bool {
     if case .killed = kind { true } else { false }
   }
 
-  /// Whether it is a notice.
   var isNotice: Bool {
     if case .notice = kind { true } else { false }
   }

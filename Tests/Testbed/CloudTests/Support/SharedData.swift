@@ -3,7 +3,7 @@ import TestSupport
 
 /// Optional measured data outside the repository.
 enum SharedData {
-  /// Whether prices and traces are at hand.
+  /// Whether the prices and traces are available.
   static let isPresent = text(of: "aws_prices.csv") != nil
 
   /// The text of a file under the shared `data` folder, or nil when there is none.

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("Links are held to what the run says of them, and fail where they are not")
+@Suite("Links are verified against the run's recorded configuration")
 struct LinkVerificationTests {
   private static let millisecond: Int64 = 1_000_000
 
@@ -22,7 +22,7 @@ struct LinkVerificationTests {
     }
   }
 
-  @Test func aLinkThatKeepsItsDelayIsFine() throws {
+  @Test func aLinkWithTheConfiguredDelayPasses() throws {
     var run = try FakeRun()
     run.link("delay=35ms")
     // 1 % is off by 300 us, which is just within the 99th percentile.
@@ -47,8 +47,8 @@ struct LinkVerificationTests {
     #expect(try run.verify(LinkBounds(p50: .milliseconds(1), p99: .milliseconds(1))).verdict == .ok)
   }
 
-  /// Two of a hundred packets of one link may be chance; of all links together they are too many.
-  @Test func aFewPacketsThatStrayAreChargedToTheRun() throws {
+  /// 2 % outliers on one link may be chance; across all links they are too many.
+  @Test func aFewOutliersCountAgainstTheRunAndNotTheLink() throws {
     for (every, outcome) in [(50, LinkReport.Outcome.wrong), (200, .asConfigured)] {
       var run = try FakeRun()
       run.link("delay=35ms")
@@ -59,11 +59,11 @@ struct LinkVerificationTests {
     }
   }
 
-  @Test func aDelayIsTheOneInForceWhenAPacketEntered() throws {
+  @Test func theExpectedDelayIsTheOneInEffectAtIngress() throws {
     var run = try FakeRun()
     run.link("delay=10ms")
     run.link("delay=50ms", at: 1_000)
-    // The switch read the order 30 ms late: packets meanwhile decide nothing.
+    // The switch read the control command 30 ms late, so packets in between are inconclusive.
     send(3_000, in: &run) { _, time in (time < 1_030 * Self.millisecond ? 10 : 50) * Self.millisecond }
     let row = try run.verify()
     #expect(row.verdict == .ok && row.delay == .milliseconds(50))
@@ -72,7 +72,7 @@ struct LinkVerificationTests {
     #expect(try run.verify().verdict == .early)
   }
 
-  @Test func lossWithinItsIntervalIsFineAndOutsideFails() throws {
+  @Test func lossPassesOnlyWithinItsInterval() throws {
     func run(losing share: Double) throws -> FakeRun {
       var run = try FakeRun()
       var random = RandomSource(seed: 7)
@@ -85,7 +85,7 @@ struct LinkVerificationTests {
     #expect(try run(losing: 0).verdicts(saying: [link("0.01")]) == [.lossy])
     var few = try run(losing: 0.0002)
     #expect(try few.verdicts(saying: [link("0")]) == [.lossy])
-    // What the recorder missed may be all that is missing.
+    // The recorder's own drops may explain all missing packets.
     few.report = "recorded packets=1 dropped=50 removed=0 bytes=1"
     #expect(try few.verdicts(saying: [link("0")]) == [.ok])
   }
@@ -96,20 +96,20 @@ struct LinkVerificationTests {
     send(500, in: &run) { index, _ in index == 250 ? nil : 10 * Self.millisecond }
     let row = try run.verify()
     #expect(row.verdict == .lossy && row.lost == 1 && row.lossMeasured == Ratio(1, of: 500))
-    // What is on its way when the capture ends is not lost.
+    // Packets in flight when the capture ends do not count as lost.
     run.capture = CaptureBytes()
     send(500, in: &run) { index, _ in index > 480 ? nil : 10 * Self.millisecond }
     #expect(try run.verify().verdict == .ok)
   }
 
-  @Test func aCutLetsNothingThroughAndHeals() throws {
+  @Test func aPartitionBlocksAllPacketsAndHeals() throws {
     func row(leakAt leak: Int64?) throws -> LinkRow {
       var run = try FakeRun()
       run.link("delay=300ms")
       run.orders += [(1_000, "cut 0 1"), (2_000, "join 0 1")]
       send(3_000, in: &run) { _, time in
         let moment = time / Self.millisecond
-        // What was on its way is dropped when it is due.
+        // Packets in flight are dropped when they are due.
         let isCut = (700..<2_000).contains(moment)
         return isCut && moment != leak ? nil : 300 * Self.millisecond
       }
@@ -118,11 +118,11 @@ struct LinkVerificationTests {
     let sound = try row(leakAt: nil)
     #expect(sound.verdict == .ok && sound.lost == 1_300 && sound.lossMeasured?.millionths == 0)
     #expect(try row(leakAt: 1_500).verdict == .leaky)
-    // It entered while the hosts were cut off, and left when they were not any more.
+    // The packet entered during the partition and left after it healed.
     #expect(try row(leakAt: 1_900).verdict == .leaky)
   }
 
-  @Test func packetsThatAreLostAroundACutDecideNothing() throws {
+  @Test func lossesAroundAPartitionAreInconclusive() throws {
     var run = try FakeRun()
     run.link("delay=40ms")
     run.orders += [(1_000, "cut 0 1"), (1_010, "join 0 1")]
@@ -146,8 +146,8 @@ struct LinkVerificationTests {
     #expect(try verdicts(["pareto:2:500us"], drawing: pareto) == [.ok])
   }
 
-  /// A line of 1 Mbit/s takes 8 us for a byte; a burst waits for itself.
-  @Test func packetsWaitForTheLineThatTheyShare() throws {
+  /// At 1 Mbit/s a byte takes 8 us, so the packets of a burst queue behind each other.
+  @Test func packetsQueueForASharedLink() throws {
     func row(_ nanosecondsPerByte: Int64, queue: Int = 1_000_000) throws -> LinkRow {
       var run = try FakeRun()
       run.link("delay=10ms bandwidth=1000000 queue=\(queue)")
@@ -174,12 +174,12 @@ struct LinkVerificationTests {
     #expect((0.79...0.81).contains(Double(sound.bandwidthMeasured?.bitsPerSecond ?? 0) / 1e6))
     #expect(try row(9_000).verdict == .late)
     #expect(try row(7_000).verdict == .early)
-    // What finds the queue full is dropped, and that is as it should be.
+    // Drops at a full queue are expected.
     let overflowing = try row(8_000, queue: 5_500)
     #expect(overflowing.verdict == .ok && overflowing.lost == 200)
   }
 
-  @Test func absurdOrdersStopNothing() throws {
+  @Test func extremeLinkSettingsDoNotBreakVerification() throws {
     for values in [
       "delay=60s bandwidth=1000 queue=9223372036854775807", "delay=0s bandwidth=18446744073709551615 queue=0",
       "delay=60s routes=100:60s:1s:1:link jitter=pareto:0.01:60s",
@@ -199,7 +199,7 @@ struct LinkVerificationTests {
     #expect(row.verdict == .fast)
   }
 
-  @Test func routesAreAllowedAndNothingBetweenThem() throws {
+  @Test func onlyTheDelaysOfConfiguredRoutesPass() throws {
     func verdict(_ delays: [Int64]) throws -> LinkVerdict {
       var run = try FakeRun()
       run.link("delay=100ms order=unordered routes=1:0s:120s:4:link;1.2:0s:10s:1:link")
@@ -210,7 +210,7 @@ struct LinkVerificationTests {
     #expect(try verdict([100, 110]) != .ok)
   }
 
-  @Test func orderAndCopiesAreHeldToTheModel() throws {
+  @Test func reorderingAndDuplicationAreCheckedAgainstTheModel() throws {
     func verdict(_ order: String, _ change: (inout FakeRun) -> Void) throws -> LinkVerdict {
       var run = try FakeRun()
       run.link("delay=10ms \(order)")
@@ -231,7 +231,7 @@ struct LinkVerificationTests {
     #expect(try verdict("order=unordered duplication=0.001", repeats) == .ok)
   }
 
-  @Test func fewPacketsDecideNothing() throws {
+  @Test func tooFewPacketsAreInconclusive() throws {
     var run = try FakeRun()
     run.link("delay=10ms")
     send(10, in: &run) { _, _ in 10 * Self.millisecond }
@@ -241,7 +241,7 @@ struct LinkVerificationTests {
     #expect(try report.write(to: try RunDirectory(ended: run.path)).verdict == "pass")
   }
 
-  @Test func theRunIsInvalidUntilItsLinksAreFoundRight() throws {
+  @Test func theRunIsInvalidUntilItsLinksPass() throws {
     var run = try FakeRun()
     run.link("delay=10ms")
     send(500, in: &run) { _, _ in 11 * Self.millisecond }
@@ -255,7 +255,7 @@ struct LinkVerificationTests {
     }
   }
 
-  @Test func whatCannotBeReadIsSaid() throws {
+  @Test func unreadableInputIsReported() throws {
     var run = try FakeRun()
     try run.write()
     #expect(try LinkVerification.verify(run: run.path).outcome == .unchecked)

@@ -51,7 +51,7 @@ struct MessageReaderTests {
       sequence &+= 1
     }
 
-    /// Sends a segment; a sighting that is not `isSeen` is missing in the capture.
+    /// Sends a segment; a sighting that is not `isSeen` is missing from the capture.
     mutating func send(
       _ payload: [UInt8], at sequence: UInt32? = nil, isSeen: Bool = true, residence: Int64? = 1_000_000
     ) {
@@ -67,7 +67,7 @@ struct MessageReaderTests {
       if sequence == nil { self.sequence &+= UInt32(payload.count) }
     }
 
-    /// The second host says that it has everything.
+    /// The second host acknowledges all data.
     mutating func acknowledge() {
       time += 5_000_000
       run.pass(
@@ -83,7 +83,7 @@ struct MessageReaderTests {
   }
 
   @Test(arguments: [1, 7, 100, 1_448])
-  func framesComeBackHoweverTheyWereCut(segment: Int) throws {
+  func framesAreReassembledAtAnySegmentSize(segment: Int) throws {
     var connection = try Connection()
     connection.open()
     let stream = Self.hello(1) + Self.append(5, count: 3) + Self.append(8, count: 0) + Self.append(8, count: 100)
@@ -107,7 +107,7 @@ struct MessageReaderTests {
     #expect(tally.streams == MessageTally.Streams(read: 1))
   }
 
-  @Test func whatIsSentAgainCountsOnceAndArrivesWhenItDoes() throws {
+  @Test func aRetransmissionCountsOnceAndSetsTheArrivalTime() throws {
     var connection = try Connection()
     connection.open()
     connection.send(Self.hello(1))
@@ -117,13 +117,13 @@ struct MessageReaderTests {
     connection.send(Self.append(5, count: 1), at: sequence)
     let (rows, tally) = try connection.read()
     #expect(rows.map(\.first) == [nil, LogIndex(5), LogIndex(6)])
-    // Both are whole at the receiver when the lost segment came for the second time.
+    // Both frames are complete at the receiver once the lost segment is retransmitted.
     #expect(rows[1].sent < rows[2].sent && rows[1].arrived == rows[2].arrived)
     #expect(rows[1].arrived == Instant.zero + .nanoseconds(connection.time) + .milliseconds(1))
     #expect(tally.streams.skippedBytes == 0 && tally.unarrived == 0)
   }
 
-  @Test func whatIsMissingIsSkippedAndReadingGoesOn() throws {
+  @Test func missingDataIsSkippedAndReadingContinues() throws {
     var connection = try Connection()
     connection.open()
     connection.send(Self.hello(1))
@@ -215,7 +215,7 @@ struct MessageReaderTests {
     #expect(tally.lines.map(\.message).sorted() == names.sorted())
   }
 
-  @Test func everyTypeOfFrameHasAWord() {
+  @Test func everyFrameTypeHasAName() {
     #expect(FrameKind.appendEntries.word == "append-entries")
     #expect(Set(FrameKind.allCases.map(\.word)).count == FrameKind.allCases.count)
     #expect(FrameKind.allCases.allSatisfy { $0.word.allSatisfy { $0.isLowercase || $0 == "-" } })

@@ -59,7 +59,7 @@ struct RecordingTests {
       rows += orders.map { SwitchRow(at: at, order: $0.line) }
     }
 
-    /// Sends datagrams from one host to the other, each with another content.
+    /// Sends datagrams from one host to the other, each with a different payload.
     func send(_ count: Int, from host: Int) {
       for _ in 0..<count {
         sent += 1
@@ -80,7 +80,7 @@ struct RecordingTests {
       }
     }
 
-    /// Records while `step` is called again and again, until it returns false.
+    /// Records while calling `step` repeatedly, until it returns false.
     func record(while step: () -> Bool) throws -> RecordingReport {
       let recorder = try network.run(in: .wideArea) { () throws(CaptureError) in
         try PacketRecorder(directory: scratch.file("capture"), limit: 100_000_000)
@@ -119,13 +119,13 @@ struct RecordingTests {
     #expect(links.outcome == .asConfigured && links.remarks == [])
     for row in links.rows {
       let (error, measured) = (try #require(row.error), try #require(row.measured))
-      // A packet is handed over some microseconds early, so that it arrives in time.
+      // A packet is released a few microseconds early, so that it arrives on time.
       #expect(measured.p50 >= .milliseconds(20) - .microseconds(5))
       print("\(row.from) to \(row.to): median off by \(error.p50), 99th percentile by \(error.p99)")
     }
   }
 
-  @Test func aLinkThatIsNotWhatTheRunSaysIsFound() throws {
+  @Test func aLinkThatDiffersFromItsConfigurationIsDetected() throws {
     let run = try Run(link: LinkModel(delay: .milliseconds(20)))
     var rounds = 0
     _ = try run.record {
@@ -139,7 +139,7 @@ struct RecordingTests {
     #expect(try run.verify(LinkBounds(p50: .milliseconds(5), p99: .seconds(10))).rows.first?.verdict == .early)
   }
 
-  @Test func lossesAndCutsAreSeenForWhatTheyAre() throws {
+  @Test func lossesAndPartitionsAreDistinguished() throws {
     var link = LinkModel(delay: .milliseconds(5))
     link.loss = 0.1
     let run = try Run(link: link)
@@ -154,7 +154,7 @@ struct RecordingTests {
     }
     let row = try #require(try run.verify(Self.patient).rows.first)
     #expect(row.verdict == .ok && row.packets == 3_000 && row.lost > 1_000)
-    // Without the cut, the packets that it blocked would count as unintended loss.
+    // Without the partition, the packets that it blocked would count as unintended loss.
     run.rows.removeAll { $0.order.hasPrefix("cut") }
     #expect(try run.verify(Self.patient).rows.first?.verdict == .lossy)
   }

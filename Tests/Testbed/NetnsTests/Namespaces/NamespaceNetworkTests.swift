@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftNetns
 
-/// Whether this process can make namespaces; what needs them is skipped where it cannot.
+/// Whether this process can create namespaces; tests that need them are skipped otherwise.
 private let isAllowed = NamespaceNetwork.refusal() == nil
 
 @Suite("A network of namespaces", .enabled(if: isAllowed, "this process may not make network namespaces"))
@@ -27,7 +27,7 @@ struct NamespaceNetworkTests {
     NamespaceDirectory.names().filter { $0.hasPrefix(network.name + "-") }
   }
 
-  @Test func everyHostHasOneCableToTheWideArea() throws {
+  @Test func everyHostHasOneLinkToTheWAN() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
     let home = Self.interfaces()
@@ -74,7 +74,7 @@ struct NamespaceNetworkTests {
     #expect(!network.run(in: .host(1)) { canBind(to: NamespaceNetwork.address(ofHost: 2)) })
   }
 
-  @Test func whatABodyThrowsIsThrownAtHome() throws {
+  @Test func anErrorPropagatesAndTheOriginalNamespaceIsRestored() throws {
     struct Failure: Error {}
     let network = try NamespaceNetwork()
     defer { network.remove() }
@@ -94,7 +94,7 @@ struct NamespaceNetworkTests {
     #expect(network.run(in: .host(9)) { Self.interfaces() } == ["lo"], "who comes too late finds nothing to reach")
   }
 
-  @Test func lettingGoRemoves() throws {
+  @Test func releasingTheNetworkRemovesIt() throws {
     var network: NamespaceNetwork? = try NamespaceNetwork()
     let name = try #require(network?.name)
     #expect(NamespaceDirectory.names().contains(name + "-wan"))
@@ -102,10 +102,10 @@ struct NamespaceNetworkTests {
     #expect(!NamespaceDirectory.names().contains(name + "-wan"))
   }
 
-  @Test func aSweepTakesWhatDeadProcessesLeftAlone() throws {
+  @Test func aSweepRemovesOnlyTheNamespacesOfDeadProcesses() throws {
     let living = try NamespaceNetwork()
     defer { living.remove() }
-    // Their owner lives while they are made: another test may make a network, and sweep, at any time.
+    // Their owner is alive while they are created, because another test may create a network, and sweep, at any time.
     let process = try PipedProcess(["sh", "-c", "cut -d' ' -f1,22 /proc/$$/stat; exec cat"], errors: .shared)
     var lines: [String] = []
     while lines.isEmpty, process.output != nil { lines += process.takeLines() }
@@ -125,7 +125,7 @@ struct NamespaceNetworkTests {
     #expect(names.contains(foreign))
   }
 
-  @Test func whatCannotBeMadeIsTakenBack() throws {
+  @Test func aFailedCreationIsRolledBack() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
     // The second host's name is already taken.
@@ -134,7 +134,7 @@ struct NamespaceNetworkTests {
     #expect(Self.names(of: network) == [network.name + "-wan"])
   }
 
-  @Test func anOrdinaryUserCanDoItInAUserNamespace() throws {
+  @Test func anUnprivilegedUserCanUseAUserNamespace() throws {
     // What `ip` can do there is all that a network needs.
     let script = "ip netns add a && ip link add n1 type veth peer name wan0 netns a && ip netns"
     let command = NamespaceNetwork.rootless(["sh", "-c", "PATH=$PATH:/usr/sbin; " + script])
@@ -148,9 +148,9 @@ struct NamespaceNetworkTests {
   }
 }
 
-/// Runs programs to their end.
+/// Runs programs to completion.
 private enum Program {
-  /// What a program prints on both its outputs.
+  /// A program's combined stdout and stderr.
   static func output(of command: [String]) -> String? {
     let quoted = command.map {
       "'" + $0.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "'\\''") + "'"

@@ -3,7 +3,7 @@ import TestSupport
 
 /// Optional measured data outside the repository.
 enum SharedData {
-  /// Whether the measured latencies are at hand.
+  /// Whether the measured latencies are available.
   static let isPresent = text(of: "aws_rtt_icmp.csv") != nil && text(of: "gcp_rtt.csv") != nil
 
   /// The text of a file under the shared `data` folder, or nil when there is none.

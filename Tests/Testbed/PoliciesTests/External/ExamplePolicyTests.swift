@@ -5,7 +5,7 @@ import RaftPolicies
 import Testing
 
 @Suite(.serialized) struct ExamplePolicyTests {
-  /// The only block of a language in policy-protocol.md.
+  /// The only code block in the given language in policy-protocol.md.
   static func example(_ language: String) throws -> String {
     let text = try String(
       contentsOf: Support.policies.appendingPathComponent("../../docs/policy-protocol.md"), encoding: .utf8)
@@ -46,7 +46,7 @@ import Testing
         id: NodeID(9), group: GroupID(0), role: .secretary, state: .running, placement: Support.spot(at: 1),
         price: HourlyRate.microUSD(1)))
     #expect((0..<3).map { _ in policy.decide(idle).map(\.action) } == [[], [], [.dismiss(NodeID(9))]])
-    // What is only starting is not sent away: it has not shown yet what it is good for.
+    // A node that is still starting is not dismissed, because there are no measurements of it yet.
     idle.nodes.append(
       NodeObservation(
         id: NodeID(65_536), group: GroupID(0), role: .secretary, state: .starting, placement: Support.spot(at: 1),

@@ -4,7 +4,7 @@ import RaftBase
 import RaftPolicies
 import Testing
 
-/// Holds docs/policy-protocol.md to the code.
+/// Checks docs/policy-protocol.md against the code.
 struct ReadmeTests {
   static func keys(of value: Any) -> Set<String> {
     switch value {
@@ -14,7 +14,7 @@ struct ReadmeTests {
     }
   }
 
-  @Test("Every key of an observation and every word of an action stands in policy-protocol.md")
+  @Test("Every observation key and action keyword appears in policy-protocol.md")
   func words() throws {
     let text = try String(
       contentsOf: Support.policies.appendingPathComponent("../../docs/policy-protocol.md"), encoding: .utf8)

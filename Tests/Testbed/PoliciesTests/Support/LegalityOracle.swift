@@ -2,8 +2,8 @@ import Raft
 import RaftBase
 import RaftPolicies
 
-/// What the legality layer should say, told the other way round: carry the action out on a plain roster, then look
-/// whether the roster that results is one that may be.
+/// An independent model of the legality layer: it applies the action to a plain roster, then checks whether the
+/// resulting roster is legal.
 struct LegalityOracle {
   struct Roster: Hashable {
     struct Member: Hashable {
@@ -18,7 +18,7 @@ struct LegalityOracle {
 
   let observation: Observation
 
-  /// The one group's voters, and all staying instances.
+  /// The single group's voters, and all instances that are not leaving.
   var before: Roster {
     let staying = observation.nodes.filter { $0.revokedAt == nil }
     return Roster(
@@ -28,7 +28,7 @@ struct LegalityOracle {
       }, instances: staying.map(\.placement), cost: staying.reduce(0) { $0 + $1.price.microUSDPerHour })
   }
 
-  /// The roster after an action; nil when the action means nothing.
+  /// The roster after an action; nil if the action is invalid.
   func after(_ action: Action) -> Roster? {
     var roster = before
     func leave(_ id: NodeID) {
@@ -89,7 +89,7 @@ struct LegalityOracle {
       && roster.instances.filter { $0.site == added.site }.count <= limits.instancesPerSite
   }
 
-  /// Whether one action may happen now.
+  /// Whether a single action is allowed in this state.
   func allows(_ action: Action) -> Bool {
     guard let after = after(action), fits(after) else { return false }
     let limits = observation.limits
@@ -100,7 +100,7 @@ struct LegalityOracle {
     case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites: return false
     case .addVoter, .removeVoter: break
     }
-    // Voters that are lost or under notice are replaced whatever else goes on.
+    // Voters that are lost or under notice are replaced regardless of other changes in progress.
     let doomed = observation.groups[0].voters.filter { id in
       !observation.nodes.contains { $0.id == id && $0.revokedAt == nil }
     }

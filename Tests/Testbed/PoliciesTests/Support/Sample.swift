@@ -71,18 +71,18 @@ struct Sample {
       offers: offers(spot: spot))
   }
 
-  /// Adds a node and says which.
+  /// Adds a node and returns its ID.
   @discardableResult
   mutating func add(
     _ role: NodeObservation.Role, at site: Int, _ market: Purchase = .spot, state: NodeObservation.State = .running
   ) -> NodeID {
-    // A number is never given twice, also not that of a lost voter.
+    // A node ID is never reused, not even that of a lost voter.
     let id = NodeID(((nodes.map(\.id) + voters).map(\.rawValue).max() ?? 0) + 1)
     nodes.append(Self.node(id, role, at: Self.placement(site, market), state: state))
     return id
   }
 
-  /// Makes the CPU of the nodes that fit busy.
+  /// Sets the CPU busy ratio of the nodes that match `fits`.
   mutating func busy(_ ratio: Double, where fits: (NodeObservation) -> Bool) {
     for place in nodes.indices where fits(nodes[place]) { nodes[place].cpuBusyRatio = ratio }
   }

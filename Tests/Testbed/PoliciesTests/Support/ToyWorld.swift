@@ -3,12 +3,12 @@ import RaftBase
 import RaftNetworkModel
 import RaftPolicies
 
-/// A world in which busy times follow from the load by plain formulas, and what the legality layer allows happens.
+/// A world in which utilisation follows from the load by simple formulas, and every legal action takes effect.
 struct ToyWorld {
   var sample: Sample
-  /// Reads per second that keep one server wholly busy.
+  /// Reads per second that saturate one server.
   var readsPerServer = 1_000.0
-  /// Writes per second times copies that keep the leader wholly busy.
+  /// Writes per second times copies that saturate the leader.
   var copiesPerSecond = 10_000.0
   /// Epochs before a new node serves.
   var startUp = 0
@@ -35,7 +35,7 @@ struct ToyWorld {
     }
   }
 
-  /// Carries the load of an epoch: sets the busy ratios, counts goodput and pays.
+  /// Applies an epoch's load: sets the busy ratios, and adds up goodput and cost.
   private mutating func carry(reads: [Double], writes: Double) {
     sample.reads = reads
     sample.writes = [writes, 0, 0]
@@ -69,7 +69,7 @@ struct ToyWorld {
     spent = sample.nodes.reduce(spent) { $0 + $1.price.cost(of: Sample.hour) }
   }
 
-  /// Asks the policy, does what may be done, then lets an epoch pass under this load.
+  /// Asks the policy, applies the legal actions, then simulates an epoch under this load.
   mutating func epoch(_ policy: inout any MembershipPolicy, reads: [Double], writes: Double) {
     let decisions = ActionRules().decide(policy.decide(sample.observation), in: sample.observation)
     var done: [Action] = []

@@ -8,7 +8,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// A group on equal machines at sites of a table of measured latencies, checked at every step.
+/// A group on identical machines at sites from a table of measured latencies, checked at every step.
 func makeWANGroup(
   _ names: [String], voters: [Int], table: String = "aws-2020-06", machine: MachineModel = .ideal, seed: UInt64 = 1,
   raft: Settings = Settings(), server: ServerSettings = ServerSettings()
@@ -36,7 +36,7 @@ extension Simulation {
     return hired
   }
 
-  /// Elects a leader, at a site when one is named, and lets what was hired find it.
+  /// Elects a leader, at `site` if given, and waits for the hired nodes to find it.
   mutating func begin(at site: Int? = nil) throws -> NodeID {
     let elected = electLeader()
     var leader = try #require(elected)
@@ -52,14 +52,14 @@ extension Simulation {
     return leader
   }
 
-  /// The history of all operations that were seen, checked.
+  /// Checks the history of all observed operations for linearizability.
   func verdict(boundedAge: TimeSpan? = nil) -> LinearizabilityVerdict {
     var history = History(boundedAge: boundedAge)
     for record in observations.commands { history.append(record) }
     return LinearizabilityChecker().check(history).verdict
   }
 
-  /// Whether clients' operations are linearizable, no invariant broke and all replicas agree.
+  /// Expects that clients' operations are linearizable, no invariant is violated and all replicas agree.
   func expectSound(_ comment: String = "", boundedAge: TimeSpan? = nil) {
     let (violation, agree, verdict) = (self.violation, replicasAgree(), self.verdict(boundedAge: boundedAge))
     #expect(violation == nil, "\(comment) \(violation?.description ?? "")")
@@ -74,7 +74,7 @@ extension Simulation {
     }
   }
 
-  /// What the entries behind an index take in a node's log.
+  /// The size in bytes of the entries after `index` in a node's log.
   func logBytes(of leader: NodeID, after index: LogIndex) -> Int {
     let node = node(leader)
     var bytes = 0

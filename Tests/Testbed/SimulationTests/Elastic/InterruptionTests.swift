@@ -42,7 +42,7 @@ import Testing
         server: ServerSettings(), seed: loss.seed, checksEveryStep: true))
   }
 
-  /// Runs load through the loss of a secretary; the latencies of writes begun before it and after it.
+  /// Runs load across the loss of a secretary, and returns the latencies of the writes begun before and after it.
   func lose(
     _ loss: Loss, notice: TimeSpan?
   ) throws -> (before: TimeSpan, after: TimeSpan, takenOver: Int, within: TimeSpan) {
@@ -96,7 +96,7 @@ import Testing
     #expect(after <= before + Settings().heartbeatInterval)
   }
 
-  @Test("Without notice the leader has taken over within the relay timeout and a message's delay", arguments: losses)
+  @Test("Without notice the leader takes over within the relay timeout plus one message delay", arguments: losses)
   func withoutNotice(loss: Loss) throws {
     let (before, after, takenOver, within) = try lose(loss, notice: nil)
     print("\(loss.testDescription): \(before) before, \(after) after a loss, \(takenOver) taken over within \(within)")

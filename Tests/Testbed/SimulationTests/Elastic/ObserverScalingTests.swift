@@ -52,7 +52,7 @@ import Testing
     let intercept = meanY - slope * meanX
     let fit = sxy * sxy / (sxx * syy)
     print("reads/s: \(alone) alone, \(Array(zip(counts, rates))); \(intercept) + \(slope) x observers, R2 \(fit)")
-    // 200 operations a second, less what the messages take.
+    // 200 operations a second, minus the cost of messages.
     #expect(alone > 190 && alone < 200)
     #expect(fit > 0.999)
     #expect(abs(slope - alone) < 0.02 * alone && abs(intercept) < 0.1 * alone)
@@ -96,15 +96,15 @@ import Testing
     return busy - idle
   }
 
-  @Test("What reads cost the leader grows with observers and not with reads") func costOfReads() throws {
-    // Each observer sends one request every 5 ms at most, and reaches that with 1,000 reads/s. Each request may need a round of
-    // its own, which two followers answer.
+  @Test("The leader's cost of reads grows with observers and not with reads") func costOfReads() throws {
+    // Each observer sends at most one request every 5 ms, and reaches that at 1,000 reads/s. Each request may need its
+    // own round, which two followers acknowledge.
     let few = try leaderMessages(observers: 2, reads: 2_000)
     let many = try leaderMessages(observers: 2, reads: 8_000)
     let wide = try leaderMessages(observers: 4, reads: 4_000)
     print("leader's messages/s for reads: \(few) for 2000 reads/s, \(many) for 8000, \(wide) over twice the observers")
     #expect(abs(many - few) < 0.05 * few)
-    // Two more observers bring their requests, and up to as many rounds.
+    // Two more observers add their requests, and up to as many rounds.
     #expect(wide > few + 2 * 200 * 0.95 && wide < 2.1 * few)
     #expect(many <= 2 * 200 * 3 * 1.05)
   }
@@ -152,7 +152,7 @@ import Testing
     #expect(abs(secretary - 1) < 0.1)
   }
 
-  @Test("Bounded reads are as fresh as they say while their observer comes and goes", arguments: [UInt64(1), 2, 3])
+  @Test("Bounded reads keep their staleness bound while their observer comes and goes", arguments: [UInt64(1), 2, 3])
   func boundedReads(seed: UInt64) throws {
     var server = ServerSettings()
     server.boundedAge = .milliseconds(300)
@@ -182,11 +182,11 @@ import Testing
     let reads = simulation.observations.records.filter { $0.kind.isRead && $0.role == .observer }
     let local = reads.filter { $0.ended - $0.started == .milliseconds(1) }
     #expect(reads.count > 200)
-    // Most of them are within the age of an index that was waited for, and are served at once.
+    // Most are served immediately, because the last confirmed index is within the age bound.
     #expect(local.count > reads.count / 2, "\(local.count) of \(reads.count)")
   }
 
-  @Test("Local reads are served at once, and linearizable ones after a round trip to the leader and its quorum")
+  @Test("Local reads are served immediately, linearizable ones after a round trip to the leader and its quorum")
   func latency() throws {
     for consistency in [ReadConsistency.local, .linearizable] {
       var simulation = try remote(observers: 1, followers: 2)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// What secretaries take off their leader's network interface (the elastic paper's F x L against (F_rest + S) x L).
+/// How much secretaries reduce the leader's egress (the elastic paper's F x L against (F_rest + S) x L).
 @Suite("Offload") struct OffloadTests {
   struct Case: CustomTestStringConvertible {
     var followers: Int
@@ -31,15 +31,15 @@ import Testing
   static let writes = 200
   static let valueBytes = 4_096
 
-  /// What a group of the case sends when writes come one by one.
+  /// The leader's egress in one case, with sequential writes.
   struct Egress {
-    /// What the leader sent.
+    /// All bytes that the leader sent.
     var bytes: Int
-    /// What the entries take in the log.
+    /// The size of the entries in the log.
     var log: Int
     /// The leader's bytes other than entries: batch frames, commit indices, heartbeats and responses.
     var framing: Int
-    /// The most by which enlistments may differ, whose times are not known to the test.
+    /// The tolerance for enlistments, whose times the test does not know.
     var slack: Int
   }
 
@@ -67,7 +67,7 @@ import Testing
     #expect(ok >= Self.writes - 1)
     let log = simulation.logBytes(of: leader, after: index)
 
-    // Every write is a wave of its own: its entry, and then its commit index.
+    // Every write is broadcast separately: first its entry, then its commit index.
     func size(targets: Int) -> Int {
       MessageSizes.bytes(
         .relayAppend(
@@ -100,7 +100,7 @@ import Testing
     let copies = kind.followers - kind.relayed + kind.secretaries
     let payload = egress.bytes - egress.framing
     #expect(abs(payload - copies * egress.log) <= egress.slack, "\(egress)")
-    // What the issue asks for, without the frames taken off: they are what is left.
+    // The payload, without framing, is within 5 % of one copy of the log per route.
     let ratio = Double(payload) / Double(egress.log)
     #expect(abs(ratio - Double(copies)) <= 0.05 * Double(copies))
     print(
@@ -108,7 +108,7 @@ import Testing
     )
   }
 
-  @Test("Nor does it send more when windows are full, writes crowd and machines are busy", arguments: [256, 24, 8])
+  @Test("The leader sends no more with full windows, concurrent writes and busy machines", arguments: [256, 24, 8])
   func crowdedWrites(window: Int) throws {
     var raft = Settings()
     raft.maximumInflightMessages = window

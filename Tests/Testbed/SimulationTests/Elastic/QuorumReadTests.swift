@@ -8,7 +8,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Quorum reads over a wide area: nearer than the leader, and as fresh.
+/// Quorum reads over a WAN: lower latency than reads at the leader, and equally fresh.
 @Suite("Quorum reads") struct QuorumReadTests {
   func group(seed: UInt64 = 1, server: ServerSettings = ServerSettings()) throws -> Simulation {
     // The leader is alone overseas; the observer is near a majority.
@@ -44,7 +44,7 @@ import Testing
     #expect(rounds == 0)
   }
 
-  @Test("They are linearizable through crashes, changes of members and cuts", arguments: [UInt64(1), 2, 3])
+  @Test("They are linearizable across crashes, membership changes and partitions", arguments: [UInt64(1), 2, 3])
   func linearizable(seed: UInt64) throws {
     var simulation = try group(seed: seed)
     _ = try simulation.begin()

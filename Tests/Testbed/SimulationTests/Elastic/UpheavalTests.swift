@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Changes of leaders, members and secretaries while entries travel over secretaries.
+/// Changes of leaders, members and secretaries while secretaries relay entries.
 @Suite("Secretaries through changes") struct UpheavalTests {
   static let servers = (0..<5).map { NodeID($0) }
   static let voters = [1, 2, 2]
@@ -33,7 +33,7 @@ import Testing
     }
   }
 
-  @Test("A new leader goes on over the secretaries of the old one", arguments: [UInt64(1), 2, 3])
+  @Test("A new leader keeps relaying through the old leader's secretaries", arguments: [UInt64(1), 2, 3])
   func leaderChange(seed: UInt64) throws {
     var simulation = try group(seed: seed)
     for site in 1...2 { try simulation.hire(2, .secretary(capacity: 64), at: site) }
@@ -65,7 +65,7 @@ import Testing
     try load(&simulation)
     simulation.run(until: simulation.now + .seconds(1))
     simulation.pause(secretaries[0])
-    // What it had is delivered when it resumes, in the middle of another leader's term.
+    // Its pending messages are delivered when it resumes, in the middle of another leader's term.
     simulation.run(until: simulation.now + .milliseconds(100))
     simulation.crash(leader)
     let elected = simulation.electLeader()
@@ -98,7 +98,7 @@ import Testing
     simulation.noticeRevocation(secretary)
     simulation.run(until: simulation.now + .milliseconds(100))
     simulation.resume(secretary)
-    // The notice takes a message's way to the leader.
+    // The notice takes one message delay to reach the leader.
     simulation.run(until: simulation.now + .milliseconds(200))
     let (status, relayed) = (simulation.fleetStatus(secretary), simulation.nodeCounters.batchesRelayed)
     #expect(status == .leaving)
@@ -131,7 +131,7 @@ import Testing
     simulation.expectSound("seed \(seed)")
   }
 
-  @Test("A slow secretary reorders what it and the leader send, and nothing else", arguments: [UInt64(1), 2, 3])
+  @Test("A slow secretary only reorders relayed and direct messages", arguments: [UInt64(1), 2, 3])
   func slowSecretary(seed: UInt64) throws {
     var simulation = try group(seed: seed)
     var slow = FaultTests.machine
@@ -149,7 +149,7 @@ import Testing
     simulation.expectSound("seed \(seed)")
   }
 
-  @Test("Batches are cut anywhere around changes of the configuration", arguments: [1, 2, 3])
+  @Test("Batches may be split anywhere around configuration changes", arguments: [1, 2, 3])
   func batchesAroundChanges(entries: Int) throws {
     var simulation = try group(seed: UInt64(entries)) {
       $0.maximumEntriesPerMessage = entries
@@ -178,7 +178,7 @@ import Testing
     simulation.expectSound("\(entries) entries per message")
   }
 
-  @Test("A follower that was removed is sent nothing more over its secretary")
+  @Test("A removed follower is sent nothing more through its secretary")
   func removal() throws {
     var simulation = try group(seed: 1)
     for site in 1...2 { try simulation.hire(1, .secretary(capacity: 64), at: site) }
@@ -253,7 +253,7 @@ import Testing
     #expect(outcomes.ok > 1_000)
     let longest = simulation.observations.records.map { $0.ended - $0.intended }.max() ?? .zero
     print("seed \(seed): \(outcomes.ok) operations, the slowest \(longest)")
-    // A read that asked an observer waits for it once, a write for a secretary: never for both in turn.
+    // A read waits once for an observer, or a write for a secretary; no operation waits for both.
     #expect(longest < .seconds(2))
     simulation.expectSound("seed \(seed)")
   }

@@ -27,10 +27,9 @@ extension Simulation {
   /// The first node that does not lead.
   var follower: NodeID { leader == NodeID(0) ? NodeID(1) : NodeID(0) }
 
-  /// What a node's disk holds.
   func contents(_ node: NodeID) -> DiskContents { machines[node.slot].disk.contents }
 
-  /// Damages one thing on a node's disk.
+  /// Corrupts one record on a node's disk.
   mutating func damage(_ record: StoredRecord, of node: NodeID) {
     machines[node.slot].disk.contents.damage(record, &random)
   }

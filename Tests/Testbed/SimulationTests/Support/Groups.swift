@@ -7,7 +7,7 @@ import RaftWorkload
 
 @testable import RaftSimulation
 
-/// A group on equal machines at the sites of a matrix, checked at every step.
+/// A group on identical machines at the sites of a matrix, checked at every step.
 func makeGroup(
   at sites: [Int] = [0, 1, 2], roundTrip: TimeSpan = .milliseconds(40), within: TimeSpan = .milliseconds(1),
   machine: MachineModel = .ideal, link: LinkModel = LinkModel(delay: .zero), seed: UInt64 = 1,
@@ -27,7 +27,7 @@ func makeGroup(
   return try Simulation.make(setup)
 }
 
-/// Clients at a site that ask the given servers, first the first one.
+/// Clients at a site that use the given servers, starting with the first.
 func makeClients(
   at site: Int = 0, servers: [NodeID], arrival: Arrival, mix: [(OperationKind, Double)] = [(.update, 1)],
   keys: Int = 50, value: Int = 64, stop: TimeSpan, consistency: ReadConsistency = .linearizable,
@@ -55,7 +55,7 @@ extension Simulation {
     return nil
   }
 
-  /// Lets clients end what they began.
+  /// Lets clients finish their in-flight operations.
   mutating func drain(within span: TimeSpan = .seconds(30)) {
     stopClients()
     let limit = now + span
@@ -63,7 +63,7 @@ extension Simulation {
     run(until: now + .seconds(3))
   }
 
-  /// What ended well, was unknown, or failed since the last look.
+  /// Counts the operations that succeeded, have an unknown outcome, or failed since the last check.
   func outcomes() -> (ok: Int, unknown: Int, failed: Int) {
     var counts = (ok: 0, unknown: 0, failed: 0)
     for record in observations.records {
@@ -76,7 +76,7 @@ extension Simulation {
     return counts
   }
 
-  /// Whether every node that runs holds the same state, and all of them run.
+  /// Whether all nodes are running and hold the same state.
   func replicasAgree() -> Bool {
     var digests: Set<UInt64> = []
     for slot in 0..<machineCount where status(NodeID(UInt32(slot))) == .running {

@@ -47,8 +47,8 @@ extension Simulation {
     }
   }
 
-  /// What is wrong with the whole history: whether it is linearizable, and whether each acknowledged write took effect
-  /// once, in whichever group it did.
+  /// Violations in the whole history: it must be linearizable, and each acknowledged write must take effect exactly
+  /// once, in any group.
   func findings() -> [String] {
     var history = History()
     var audit = DurabilityAudit()
@@ -56,7 +56,7 @@ extension Simulation {
       history.append(record)
       audit.acknowledged(record)
     }
-    // A replica may skip what a snapshot brought it, so the group's order is put together from all of them.
+    // A replica may skip entries that a snapshot covers, so the group's order is merged from all replicas.
     var seen: Set<[AnyHashable]> = []
     for applied in observations.applied {
       let (group, command) = (group(of: applied.node), applied.command)

@@ -1,7 +1,7 @@
 @testable import Raft
 @testable import RaftVerification
 
-/// Stories about a leader that counts what it must not count.
+/// Stories in which a leader violates the commit rule.
 extension Story {
   /// A leader of term 2 whose log holds an uncommitted entry of term 1, and one of its own.
   private static func successor() -> (watch: Watch, leader: ForgedNode) {

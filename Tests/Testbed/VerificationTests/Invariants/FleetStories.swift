@@ -2,7 +2,7 @@ import Raft
 
 @testable import RaftVerification
 
-/// Stories about secretaries and observers that say what is not theirs to say, and about leaders that believe it.
+/// Stories about secretaries and observers that forge messages, and about leaders that trust them.
 extension Story {
   private static let secretary = NodeID(40_000)
   private static let observer = NodeID(40_001)
@@ -18,7 +18,7 @@ extension Story {
       entries: entries([2, 3]))
   }
 
-  /// What is found when a secretary that was handed ``batch`` sends node 2 what `change` makes of it.
+  /// The violation, if any, when a secretary receives ``batch`` and relays it to node 2, altered by `change`.
   private static func relaying(
     from leader: UInt32 = 1, _ change: (inout AppendEntries) -> Void
   ) -> InvariantViolation? {
@@ -34,7 +34,7 @@ extension Story {
         Envelope(from: NodeID(leader), to: NodeID(2), message: .appendEntries(cut), via: secretary), sentBy: secretary)
   }
 
-  /// What is found when a secretary carries `match` for node 2, which said 2 itself.
+  /// The violation, if any, when a secretary reports `match` for node 2, which acknowledged index 2.
   private static func carrying(_ match: UInt64, term: UInt64 = 1) -> InvariantViolation? {
     var (watch, _, _) = Watch.settled()
     watch.hear(2, 1, .appendAccepted(AppendAccepted(term: Term(1), round: Round(7), match: LogIndex(2))))
@@ -174,7 +174,7 @@ extension Story {
   }
 }
 
-/// Stories about what a leader counts, told of a real one: only it has a progress to count in.
+/// Stories about the acknowledgements that a leader counts. They use a real leader, because only it tracks progress.
 extension Story {
   static let countedWords: [Story] = [
     Story("a leader counts what a follower said", breaks: nil) { counting(saying: 1, hearing: 1) },
@@ -183,7 +183,7 @@ extension Story {
     },
   ]
 
-  /// What is found at a leader whose follower said `match` and that heard `heard`.
+  /// The violation, if any, when a follower acknowledged `match` but its leader received `heard`.
   private static func counting(saying match: UInt64, hearing heard: UInt64) -> InvariantViolation? {
     let (me, follower) = (NodeID(0), NodeID(1))
     let voters = Configuration(voters: [me, follower, NodeID(2)])

@@ -221,7 +221,7 @@ struct Story: Sendable, CustomTestStringConvertible {
       followers[0].append(1, 4)
       followers[0].append(1, 5)
       watch.see(followers[0])
-      // Far from the end of the log, where a step's change is not looked for.
+      // Far from the end of the log, where the per-step check does not look.
       followers[0].entries[3] = Entry(term: Term(1), payload: .command([66]))
       followers[0].apply(5)
       watch.see(followers[0])
@@ -347,7 +347,8 @@ struct Story: Sendable, CustomTestStringConvertible {
       watch.see(followers[0], incarnation: 1)
       return watch.violation
     },
-    // Found by the fuzzer (default profile, seed 16363): the write took until after the next leader had cut the log.
+    // Found by the fuzzer (default profile, seed 16363): the write completed after the next leader had truncated the
+    // log.
     Story("a restart loses what was acknowledged late, in a term that was over", breaks: nil) {
       var (watch, _, followers) = Watch.settled()
       followers[0].append(1, 4)
@@ -399,7 +400,7 @@ struct Story: Sendable, CustomTestStringConvertible {
   ]
 }
 
-@Test("Each invariant fires on its breach and is silent on what is legal", arguments: Story.all)
+@Test("Each invariant fires on a violation and stays silent on legal behaviour", arguments: Story.all)
 func invariants(_ story: Story) {
   let violation = story.tell()
   #expect(violation?.invariant == story.broken, "\(violation?.description ?? "silent")")
@@ -410,7 +411,7 @@ func everyInvariantFires() {
   #expect(Set(Story.all.compactMap(\.broken)) == Set(Invariant.allCases))
 }
 
-@Test("The audit of a whole log finds what steps do not show")
+@Test("The audit of a whole log finds violations that the per-step checks miss")
 func audit() {
   var (watch, leader, _) = Watch.settled()
   #expect(watch.checker.checkLog(leader) == nil)

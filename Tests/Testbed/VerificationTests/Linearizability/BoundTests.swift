@@ -11,7 +11,7 @@ private let k = Key("k")
 struct OpenWrites: Sendable, CustomTestStringConvertible {
   var testDescription: String
   var records: [CommandRecord]
-  /// A last read that nothing explains.
+  /// The value of a final read that no linearization explains.
   var impossible: Value
 
   static let all = [puts, putsAndDeletes, increments, appends, swaps]
@@ -32,7 +32,7 @@ struct OpenWrites: Sendable, CustomTestStringConvertible {
     testDescription: "puts", records: lost(200) { .put(k, text($0)) } + reads((0..<100).map { text($0 * 2) }),
     impossible: text(0))
 
-  /// The deletes in between found something, whatever it was.
+  /// The deletes in between report only that the key existed, not its value.
   static let putsAndDeletes = OpenWrites(
     testDescription: "puts and deletes",
     records: lost(200) { .put(k, text($0)) }
@@ -47,7 +47,7 @@ struct OpenWrites: Sendable, CustomTestStringConvertible {
     records: lost(200) { _ in .increment(k, by: 1) } + reads((1..<50).map { Array("\($0 * 3)".utf8) }),
     impossible: Array("201".utf8))
 
-  /// Each read sees three appends more.
+  /// Each read sees three more appends.
   static let appends = OpenWrites(
     testDescription: "appends",
     records: lost(24) { .append(k, text($0 * 7 % 24)) } + reads((1...7).map { (0..<($0 * 3)).flatMap(text) }),
@@ -71,13 +71,13 @@ func openWrites(_ open: OpenWrites) {
   #expect(report.steps < 100_000)
 }
 
-/// Increments of unknown outcome of which every choice leaves another sum, and a read that no choice explains.
+/// Increments of unknown outcome, each subset of which has a different sum, and a read that no subset explains.
 private func sums(_ count: Int) -> [CommandRecord] {
   (0..<count).map { record(UInt64($0 + 1), .increment(k, by: 1 << Int64($0)), 0...100, .unknown) }
     + [record(100, .get(k), 200...300, .ok(.value(Array("\(1 << count)".utf8))))]
 }
 
-@Test("Without steps or memory left the checker says that it does not know")
+@Test("The verdict is unknown when the step or memory budget runs out")
 func budgets() {
   var limits = LinearizabilityChecker.Limits()
   #expect(verdict(of: sums(8)).isViolation)
@@ -105,7 +105,7 @@ private func expectUnknown(
   }
 }
 
-@Test("A key that was given up does not hide another one's violation, nor pass")
+@Test("An undecided key neither passes nor hides another key's violation")
 func givenUp() {
   var limits = LinearizabilityChecker.Limits()
   limits.configurations = 10
@@ -115,7 +115,7 @@ func givenUp() {
   #expect(verdict(of: sums(10) + [bad], limits: limits).isViolation)
 }
 
-@Test("The memory of configurations prefers those with fewer open operations, and counts what it keeps")
+@Test("The configuration cache prefers entries with fewer open operations, and tracks its size")
 func memory() {
   var cache = ConfigurationCache()
   var looks = 0

@@ -4,14 +4,14 @@ import RaftWorkload
 
 @testable import RaftVerification
 
-/// Decides whether a history is linearizable by going through time once and keeping every configuration that the
-/// system may be in: which of the operations in flight have taken effect, and what the key holds.
+/// Decides whether a history is linearizable in one pass over time, tracking every possible configuration: which
+/// in-flight operations have taken effect, and the key's value.
 ///
 /// Operations take effect only when one that returns has to (Lowe: Testing for linearizability, 2017, just-in-time
 /// linearization). It shares no idea with the checker's search, holds values instead of numbers, and prunes nothing.
 enum ConfigurationSets {
   private struct Configuration: Hashable {
-    /// Operations that took effect and have not returned, by place, sorted.
+    /// The sorted indices of operations that took effect and have not returned.
     var placed: [Int] = []
     var value: Value?
   }
@@ -36,7 +36,7 @@ enum ConfigurationSets {
       guard record.outcome != .unknown else { continue }
       events.append(Event(time: record.ended.nanoseconds, isReturn: true, place: place))
     }
-    // Calls come before returns of the same moment: what touches in time counts as concurrent.
+    // Calls sort before returns at the same instant, so operations whose intervals touch count as concurrent.
     events.sort { ($0.time, $0.isReturn ? 1 : 0, $0.place) < ($1.time, $1.isReturn ? 1 : 0, $1.place) }
     var configurations: Set<Configuration> = [Configuration()]
     var called: [Int] = []

@@ -24,7 +24,7 @@ enum Corruption: String, CaseIterable, Sendable {
   case failedDone = "failed turned into done"
   case doneFailed = "done turned into failed"
 
-  /// All histories that the change makes of an execution's.
+  /// All histories that result from applying this corruption to an execution's history.
   func histories(of execution: Execution) -> [[CommandRecord]] {
     let records = execution.records()
     switch self {
@@ -41,7 +41,7 @@ enum Corruption: String, CaseIterable, Sendable {
         guard case .ok(let one) = records[first].outcome, case .ok(let other) = records[second].outcome else {
           return nil
         }
-        // Results of different kinds are found by their kind alone, which takes no search.
+        // Results of different kinds are detected by their kind alone, without a search.
         guard first < second, one != other, one.isLike(other) else { return nil }
         return records.with(first, .ok(other)).with(second, .ok(one))
       }
@@ -68,7 +68,7 @@ enum Corruption: String, CaseIterable, Sendable {
     records.indices.flatMap { first in records.indices.filter { $0 != first }.map { (first, $0) } }
   }
 
-  /// What else could be said of one operation.
+  /// The corrupted outcomes for one operation.
   func outcomes(instead record: CommandRecord, in records: [CommandRecord]) -> [CommandRecord.Outcome] {
     let values = Corruption.values(in: records)
     switch (self, record.outcome) {
@@ -108,7 +108,7 @@ enum Corruption: String, CaseIterable, Sendable {
     return values.filter { seen.insert($0).inserted }
   }
 
-  /// The answers that an operation might well have had.
+  /// The plausible results of an operation.
   private func answers(to record: CommandRecord) -> [CommandRecord.Outcome] {
     switch record.operation {
     case .get: [.ok(.value(nil)), .ok(.value(Execution.values[0]))]
@@ -126,7 +126,7 @@ enum Corruption: String, CaseIterable, Sendable {
 }
 
 extension OperationResult {
-  /// Whether another result could answer the same operation.
+  /// Whether `other` could be a result of the same operation.
   fileprivate func isLike(_ other: OperationResult) -> Bool {
     switch (self, other) {
     case (.value, .value), (.deleted, .deleted), (.swapped, .swapped), (.appended, .appended): true

@@ -43,12 +43,12 @@ extension CommandRecord {
     return last.isQuiet(among: others) && last.tellsTheValue
   }
 
-  /// Operations are told apart by their sequence numbers alone, which an execution gives only once.
+  /// Operations are identified by their sequence numbers alone, which are unique within an execution.
   private func isQuiet(among others: [CommandRecord]) -> Bool {
     others.allSatisfy { $0.sequence == sequence || $0.precedes(self) || self.precedes($0) }
   }
 
-  /// Whether operation and answer together say what the key holds afterwards.
+  /// Whether the operation and its result together determine the key's value afterwards.
   private var tellsTheValue: Bool {
     guard case .ok(let result) = outcome else { return false }
     switch result {

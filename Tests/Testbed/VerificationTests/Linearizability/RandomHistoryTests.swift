@@ -13,7 +13,7 @@ struct TinyHistories {
   var random: RandomSource
   /// The kinds of operation, as in `Operation`.
   var kinds: [Int]
-  /// What is written, swapped, appended and, now and then, seen.
+  /// The values that are written, swapped, appended and occasionally read.
   var values: [Value] = ["1", "2"].map { Array($0.utf8) }
 
   mutating func next() -> [CommandRecord] {
@@ -21,7 +21,7 @@ struct TinyHistories {
     let count = 2 + Int(random.next(below: 5))
     var model = RegisterModel()
     var records: [CommandRecord] = []
-    // Each operation takes effect at its own even moment and reaches some way to both sides.
+    // Operations take effect at evenly spaced instants, and each one's interval extends to both sides of its instant.
     for position in 0..<count {
       let moment = Int64(position) * 4
       let operation = draw()
@@ -35,7 +35,7 @@ struct TinyHistories {
     return records
   }
 
-  /// One event of the history changed: an answer, a time or the operation itself.
+  /// Changes one event of the history: a result, a time or the operation itself.
   mutating func corrupted(_ records: [CommandRecord]) -> [CommandRecord] {
     var records = records
     let victim = Int(random.next(below: UInt64(records.count)))
@@ -97,7 +97,7 @@ func agreesWithBruteForce(kinds: [Int], values: [String]) {
   #expect(bad > 40)
 }
 
-/// Shapes of longer histories: what is done, and how likely answers are lost.
+/// Parameters of longer histories: the operation mix, and the probability that a reply is lost.
 struct LongShape: Sendable, CustomTestStringConvertible {
   var testDescription: String
   var shape: HistoryGenerator.Shape
@@ -153,7 +153,7 @@ enum Mutant: CaseIterable {
   case staleRead, foreignValue, lostUpdate, repeatedIncrement, forgottenAppend, earlyRead
 }
 
-@Test("A broken event in a long history is found", arguments: Mutant.allCases)
+@Test("A corrupted event in a long history is detected", arguments: Mutant.allCases)
 func mutants(_ mutant: Mutant) {
   for seed in 1...5 as ClosedRange<UInt64> {
     var shape = HistoryGenerator.Shape()
@@ -172,7 +172,7 @@ func mutants(_ mutant: Mutant) {
   }
 }
 
-/// Breaks the first fitting record from a place on; false when there is none.
+/// Corrupts the first suitable record from index `place` on; false if there is none.
 private func mutate(_ records: inout [CommandRecord], _ mutant: Mutant, around place: Int) -> Bool {
   for index in place..<records.count {
     guard case .ok(let result) = records[index].outcome else { continue }

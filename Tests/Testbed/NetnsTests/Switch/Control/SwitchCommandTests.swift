@@ -45,12 +45,12 @@ struct SwitchCommandTests {
     ] + jitters.map { jitter in .link(from: SiteID(0), to: SiteID(1), model { $0.jitter = jitter }) }
 
   @Test(arguments: orders)
-  func whatIsReadIsWhatWasWritten(order: SwitchCommand) {
+  func commandsRoundTrip(order: SwitchCommand) {
     #expect(SwitchCommand(line: order.line) == order)
     #expect(order.line.utf8.allSatisfy { (0x20...0x7E).contains($0) }, "a line is visible ASCII")
   }
 
-  @Test func aPersonMayLeaveOutWhatIsNotSpecial() {
+  @Test func defaultValuesMayBeOmitted() {
     var expected = LinkModel(delay: .milliseconds(35))
     #expect(SwitchCommand(line: "link 0 1 delay=35ms") == .link(from: SiteID(0), to: SiteID(1), expected))
     expected.bandwidth = Bandwidth(bitsPerSecond: 1_000_000)

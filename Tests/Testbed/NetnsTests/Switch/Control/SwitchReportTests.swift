@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("Reports are lines of text that mean exactly one thing")
+@Suite("Reports are unambiguous lines of text")
 struct SwitchReportTests {
   static var counters: PairCounters {
     var counters = PairCounters()
@@ -25,7 +25,7 @@ struct SwitchReportTests {
   ]
 
   @Test(arguments: reports)
-  func whatIsReadIsWhatWasWritten(report: SwitchReport) { #expect(SwitchReport(line: report.line) == report) }
+  func reportsRoundTrip(report: SwitchReport) { #expect(SwitchReport(line: report.line) == report) }
 
   @Test func aReasonStaysOnOneLine() {
     #expect(SwitchReport.refused("a\nb  c").line == "refused a b c")

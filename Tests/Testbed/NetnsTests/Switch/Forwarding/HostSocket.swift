@@ -6,7 +6,7 @@ final class HostSocket {
   static let port: UInt16 = 7_000
   let descriptor: Int32
 
-  /// Makes a socket of a host that listens there, or for what is sent to it.
+  /// Binds a socket to a host's address, and listens if it is a stream socket.
   init(_ network: NamespaceNetwork, host: Int, _ kind: __socket_type) {
     descriptor = network.run(in: .host(host)) { socket(AF_INET, Int32(kind.rawValue), 0) }
     let isBound = Self.withAddress(of: host) { bind(descriptor, $0, $1) }
@@ -25,7 +25,7 @@ final class HostSocket {
 
   deinit { close(descriptor) }
 
-  /// Sends a datagram; false when the kernel refuses it.
+  /// Sends a datagram; false if the kernel rejects it.
   @discardableResult
   func send(_ bytes: [UInt8], to host: Int) -> Bool {
     Self.withAddress(of: host) { address, size in
@@ -33,7 +33,7 @@ final class HostSocket {
     }
   }
 
-  /// The next datagram; nil when none comes within the milliseconds.
+  /// The next datagram; nil if none arrives within `wait` milliseconds.
   func receive(waitingMilliseconds wait: Int32) -> [UInt8]? {
     var poll = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
     guard Glibc.poll(&poll, 1, wait) == 1 else { return nil }

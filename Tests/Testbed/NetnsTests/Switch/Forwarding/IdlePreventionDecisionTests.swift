@@ -18,21 +18,21 @@ struct IdlePreventionDecisionTests {
     return total
   }
 
-  @Test func notWhereThreadsWakeInTime() {
+  @Test func offIfThreadsWakeOnTime() {
     #expect(watched(for: .seconds(60), unwatched: 0, watched: 100) == .zero)
   }
 
-  @Test func whereItHelps() {
-    // Without it a quarter of a second at the start, and as long for each trial whether it is still needed.
+  @Test func onIfItHelps() {
+    // It is off for 250 ms at the start, and for 250 ms in each probe of whether it is still needed.
     let total = watched(for: .seconds(60), unwatched: 22, watched: 1)
     #expect(total >= .seconds(58) && total < .seconds(60))
   }
 
-  @Test func notForLongWhereItHarms() {
+  @Test func soonOffIfItHarms() {
     #expect(watched(for: .seconds(60), unwatched: 2, watched: 5) <= .seconds(1))
   }
 
-  @Test func aFewWakingsDecideNothing() {
+  @Test func aFewWakeUpsAreInconclusive() {
     var decision = IdlePreventionDecision(at: .zero)
     for second in 1...40 as ClosedRange<Int64> { decision.woke(late: .seconds(1), at: .zero + .seconds(second)) }
     #expect(!decision.isWatching)

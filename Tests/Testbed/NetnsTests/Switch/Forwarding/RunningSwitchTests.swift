@@ -41,14 +41,14 @@ struct RunningSwitchTests {
     let began = MonotonicClock.now
     let client = try #require(HostSocket(network, from: 1, to: 2, waitingMilliseconds: 10_000))
     let took = MonotonicClock.now - began
-    // However busy the machine is, nothing is faster than the links; and two packets went, one there and one back.
+    // However busy the machine is, nothing is faster than the links, and one packet went in each direction.
     #expect(took >= .milliseconds(30) - Forwarder.handover * 2)
     #expect(Self.counters(running, 2, 1).sent == 1)
     print("a connection over 2 x 15 ms took \(took)")
     withExtendedLifetime((listener, client)) {}
   }
 
-  @Test func datagramsComeWholeAndInOrder() throws {
+  @Test func datagramsArriveIntactAndInOrder() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
     let running = try Self.start(network, hosts: 3, LinkModel(delay: .milliseconds(1)))
@@ -64,7 +64,7 @@ struct RunningSwitchTests {
     #expect(counters.bytes == UInt64(sizes.reduce(0, +) + 5 * 28), "bytes count from the IP header on")
   }
 
-  @Test func aCutIsSilentAndHeals() throws {
+  @Test func aPartitionDropsSilentlyAndHeals() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
     let running = try Self.start(network, hosts: 2, LinkModel(delay: .milliseconds(1)))
@@ -80,7 +80,7 @@ struct RunningSwitchTests {
     #expect(Self.counters(running, 1, 2).cut == 20)
   }
 
-  @Test func withoutTheSwitchNothingPassesAndNobodyIsTold() throws {
+  @Test func withoutTheSwitchPacketsAreDroppedSilently() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
     var running: RunningSwitch? = try Self.start(network, hosts: 2, LinkModel(delay: .milliseconds(1)))
@@ -94,7 +94,7 @@ struct RunningSwitchTests {
     #expect(HostSocket(network, from: 1, to: 2, waitingMilliseconds: 100) == nil)
   }
 
-  @Test func anUnknownHostIsRefused() throws {
+  @Test func anUnknownHostIsRejected() throws {
     let network = try NamespaceNetwork()
     defer { network.remove() }
     let running = try Self.start(network, hosts: 1, LinkModel(delay: .zero))

@@ -5,9 +5,9 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("What changes while packets are on their way")
+@Suite("Changes while packets are in flight")
 struct SwitchChangeTests {
-  @Test func aCutDropsWhatComesAndWhatIsDue() throws {
+  @Test func aPartitionDropsNewAndDuePackets() throws {
     let tested = try TestedSwitch()
     tested.send(1, 2, at: .zero)
     tested.send(2, 1, at: .zero)
@@ -21,7 +21,7 @@ struct SwitchChangeTests {
     #expect(tested.counters(1, 2).sent == 0)
   }
 
-  @Test func whatIsDueAfterACutHealedPasses() throws {
+  @Test func aPacketDueAfterAPartitionHealsIsDelivered() throws {
     let tested = try TestedSwitch()
     tested.send(1, 2, at: .zero)
     try tested.follow(TestedSwitch.cut(10, 11), at: .milliseconds(5))
@@ -30,7 +30,7 @@ struct SwitchChangeTests {
     #expect(tested.send(1, 2, at: .milliseconds(21)) == .due(.milliseconds(41)))
   }
 
-  @Test func aCutHoldsForWhoeverHasTheEndpoint() throws {
+  @Test func aPartitionAppliesToAnyHostWithTheEndpoint() throws {
     let tested = try TestedSwitch()
     try tested.follow(TestedSwitch.cut(10, 50))
     #expect(tested.send(1, 2, at: .zero) == .due(.milliseconds(20)))
@@ -41,7 +41,7 @@ struct SwitchChangeTests {
     #expect(tested.send(1, 700, at: .zero) == .due(.milliseconds(20)))
   }
 
-  @Test func aChangedDelayHoldsForWhatComesAfterIt() throws {
+  @Test func aDelayChangeAppliesToLaterPackets() throws {
     let tested = try TestedSwitch()
     let change = SwitchCommand.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .milliseconds(5)))
     tested.send(1, 2, at: .zero)
@@ -74,7 +74,7 @@ struct SwitchChangeTests {
     #expect(tested.send(1, 2, at: .milliseconds(20)) == .due(.milliseconds(27)))
   }
 
-  @Test func manyHostsMayCome() throws {
+  @Test func manyHostsCanBeAdded() throws {
     let tested = try TestedSwitch(hosts: 2)
     tested.send(1, 2, at: .zero)
     for number in 3...300 {
@@ -109,7 +109,7 @@ struct SwitchChangeTests {
     #expect(throws: SwitchCommandError.goesAlready) { try area.follow(.go, at: .zero) }
   }
 
-  @Test func whatCannotBeIsRefusedAndChangesNothing() throws {
+  @Test func invalidCommandsAreRejectedAndChangeNothing() throws {
     let tested = try TestedSwitch()
     let lateSite = SwitchCommand.link(from: SiteID(0), to: SiteID(3), LinkModel(delay: .zero))
     #expect(throws: SwitchCommandError.lateSite(SiteID(3))) { try tested.follow(lateSite) }

@@ -5,12 +5,12 @@ import Testing
 
 @testable import RaftNetns
 
-/// A switch behind a reference: what the testing macros take cannot be a mutating call.
+/// Wraps a switch in a class, because the testing macros do not accept mutating calls.
 final class TestedSwitch {
   private(set) var area: WideAreaSwitch
   private var packets: UInt32 = 0
 
-  /// Hosts 1, 2 ... stand at the sites 0, 1 ..., and have the endpoints 10, 11 ...; all links are alike.
+  /// Hosts 1, 2 ... are at sites 0, 1 ... and have endpoints 10, 11 ...; all links are identical.
   init(hosts: Int = 3, seed: UInt64 = 1, _ edit: (inout LinkModel) -> Void = { _ in }) throws {
     area = WideAreaSwitch(seed: seed)
     var model = LinkModel(delay: .milliseconds(20))
@@ -29,7 +29,7 @@ final class TestedSwitch {
     try area.follow(order, at: now)
   }
 
-  /// Sends a packet with the next number; its fate.
+  /// Sends a packet with the next number and returns the forwarding decision.
   @discardableResult
   func send(_ from: Int, _ to: Int, bytes: Int = 100, at now: Instant) -> ForwardingDecision {
     packets += 1
@@ -71,7 +71,7 @@ struct WideAreaSwitchTests {
     #expect(tested.area.nextDue == .distantFuture)
   }
 
-  @Test func directionsAreLinksOfTheirOwn() throws {
+  @Test func eachDirectionIsASeparateLink() throws {
     let tested = try TestedSwitch()
     try tested.follow(.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .milliseconds(7))))
     #expect(tested.send(1, 2, at: .zero) == .due(.milliseconds(7)))
@@ -110,7 +110,7 @@ struct WideAreaSwitchTests {
   }
 
   @Test(arguments: [Ordering.ordered, .unordered])
-  func lossIsWhatWasAskedFor(ordering: Ordering) throws {
+  func lossMatchesTheConfiguredRate(ordering: Ordering) throws {
     let tested = try TestedSwitch(seed: 7) {
       $0.loss = 0.01
       $0.ordering = ordering
@@ -127,7 +127,7 @@ struct WideAreaSwitchTests {
     #expect(tested.departures(at: .distantFuture).count == count - lost)
   }
 
-  @Test func aSeedDecidesWhatIsLost() throws {
+  @Test func theSeedDeterminesWhichPacketsAreLost() throws {
     func losses(_ seed: UInt64) throws -> [Bool] {
       let tested = try TestedSwitch(seed: seed) { $0.loss = 0.5 }
       return (0..<64).map { _ in tested.send(1, 2, at: .zero) == .lost }
@@ -136,7 +136,7 @@ struct WideAreaSwitchTests {
     #expect(try losses(3) != losses(4))
   }
 
-  @Test func aLineSendsOnePacketAfterTheOther() throws {
+  @Test func aLinkSerializesPackets() throws {
     // 1500 bytes at 12 Mbit/s take a millisecond.
     let tested = try TestedSwitch { $0.bandwidth = Bandwidth(bitsPerSecond: 12_000_000) }
     for place in 1...10 {
@@ -146,7 +146,7 @@ struct WideAreaSwitchTests {
   }
 
   @Test(arguments: [Ordering.ordered, .unordered])
-  func aFullQueueDropsWhatComes(ordering: Ordering) throws {
+  func aFullQueueDropsNewPackets(ordering: Ordering) throws {
     let tested = try TestedSwitch {
       $0.bandwidth = Bandwidth(bitsPerSecond: 12_000_000)
       $0.queueLimit = 4_500
@@ -160,14 +160,14 @@ struct WideAreaSwitchTests {
     #expect(tested.counters(1, 2).lost == 0)
   }
 
-  @Test func hostsOfASiteShareItsLine() throws {
+  @Test func hostsOfASiteShareItsLink() throws {
     let tested = try TestedSwitch { $0.bandwidth = Bandwidth(bitsPerSecond: 12_000_000) }
     try tested.follow(.host(SwitchHost(number: 9, endpoint: EndpointID(19), site: SiteID(0), name: "another")))
     #expect(tested.send(1, 2, bytes: 1_500, at: .zero) == .due(.milliseconds(21)))
     #expect(tested.send(9, 2, bytes: 1_500, at: .zero) == .due(.milliseconds(22)))
   }
 
-  @Test func aDuplicateComesTwiceAndItsNumberIsFreeAfterTheLast() throws {
+  @Test func aDuplicateIsDeliveredTwiceAndOnlyTheSecondCopyIsLast() throws {
     let tested = try TestedSwitch {
       $0.duplication = 1
       $0.jitter = .normal(deviation: .milliseconds(1))
@@ -190,7 +190,7 @@ struct WideAreaSwitchTests {
     #expect(tested.send(1, 2, at: .zero) == .due(.milliseconds(20)))
   }
 
-  @Test func whatHasNoAddresseeIsStrange() throws {
+  @Test func unroutablePacketsAreCountedAsStrange() throws {
     let tested = try TestedSwitch()
     for (from, to) in [(1, 4), (4, 1), (0, 1), (1, 65_535), (2, 2), (-1, 1)] {
       #expect(tested.send(from, to, at: .zero) == .strange)
