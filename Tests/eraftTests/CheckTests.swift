@@ -60,7 +60,7 @@ struct CheckTests {
     #expect(outcome.output.contains("verdict of the run itself: \(verdict)"))
   }
 
-  @Test("A history that was cut off decides nothing", arguments: [1, 90])
+  @Test("A truncated history gives no verdict", arguments: [1, 90])
   func truncated(_ bytes: Int) throws {
     let scratch = try Scratch()
     let run = try scratch.run(Sample.stale)
@@ -74,7 +74,7 @@ struct CheckTests {
     #expect(outcome.output.last == "verdict: unknown")
   }
 
-  @Test("A changed byte is found")
+  @Test("A changed byte is detected")
   func damaged() throws {
     let scratch = try Scratch()
     let run = try scratch.run(Sample.good)
@@ -86,7 +86,7 @@ struct CheckTests {
     #expect(outcome.errors.contains { $0.contains("CRC-32") })
   }
 
-  @Test("A line that is no entry is named")
+  @Test("A malformed line is named")
   func malformed() throws {
     let scratch = try Scratch()
     let run = try scratch.run(Sample.good)
@@ -96,7 +96,7 @@ struct CheckTests {
     #expect(outcome.errors.contains { $0.contains("history.jsonl:1: ") })
   }
 
-  @Test("A missing history is said to be missing")
+  @Test("A missing history is reported")
   func missing() throws {
     let scratch = try Scratch()
     let run = try scratch.run(Sample.good)
@@ -106,7 +106,7 @@ struct CheckTests {
     #expect(outcome.errors.contains { $0.contains("history.jsonl") && $0.contains("cannot") })
   }
 
-  @Test("A run that was killed is not taken for a whole one")
+  @Test("A killed run is not mistaken for a complete one")
   func killed() throws {
     let scratch = try Scratch()
     let outcome = try check(scratch.run(nil, verdict: nil, complete: false))
@@ -114,7 +114,7 @@ struct CheckTests {
     #expect(outcome.errors.contains { $0.contains("the run was interrupted") })
   }
 
-  @Test("What is no run directory is refused in one line")
+  @Test("A path that is not a run directory is rejected in one line")
   func noRun() throws {
     let scratch = try Scratch()
     for path in [scratch.path, "\(scratch.path)/nothing"] {

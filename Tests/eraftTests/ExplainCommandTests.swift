@@ -318,7 +318,7 @@ struct ExplainCommandTests {
     #expect(!FileManager.default.fileExists(atPath: "\(directory)/explain"))
   }
 
-  @Test("Another binary, another result and an external policy are refused")
+  @Test("A different binary, a different result and an external policy are rejected")
   func refusals() throws {
     try run([Self.crash])
     #expect(refusal(try command("--election", "3")).contains("the run has 2"))

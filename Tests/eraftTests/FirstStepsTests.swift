@@ -108,7 +108,7 @@ struct FirstStepsTests {
     #expect((0.5...2).contains(estimate.disk / Double(bytes)))
   }
 
-  @Test("plot passes all its arguments on")
+  @Test("plot forwards all its arguments")
   func plot() throws {
     let arguments = ["runs/a", "--style", "acm", "--help"]
     #expect(try PlotCommand.parse(arguments).arguments == arguments)

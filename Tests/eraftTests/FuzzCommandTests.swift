@@ -18,19 +18,19 @@ struct FuzzCommandTests {
     }
   }
 
-  @Test("Seeds are one number or two with dots between", arguments: ["7", "1..9", "18446744073709551615"])
+  @Test("Seeds are a number or a range", arguments: ["7", "1..9", "18446744073709551615"])
   func seeds(_ text: String) throws {
     let range = try #require(SeedRange(argument: text)).range
     #expect(range.lowerBound <= range.upperBound)
   }
 
-  @Test("Anything else is no range of seeds", arguments: ["", "9..1", "1..2..3", "a..b", "1..", "-1", "1-9"])
+  @Test("Invalid seed ranges are rejected", arguments: ["", "9..1", "1..2..3", "a..b", "1..", "-1", "1-9"])
   func badSeeds(_ text: String) {
     #expect(SeedRange(argument: text) == nil)
     #expect(refusal("--seeds", text)?.code == .unusable)
   }
 
-  @Test("An unknown name is refused with the nearest one")
+  @Test("An unknown name is rejected, and the closest one is suggested")
   func names() throws {
     let profile = try #require(refusal("--profile", "memberships"))
     #expect(profile.code == .unusable && profile.errors[0].contains("did you mean membership?"))
@@ -53,7 +53,7 @@ struct FuzzCommandTests {
     }
   }
 
-  @Test("A clean campaign passes, and its JSON has what it must have")
+  @Test("A clean campaign passes, and its JSON has the required fields")
   func campaign() throws {
     let scratch = try Scratch()
     let file = "\(scratch.path)/report.json"
@@ -73,7 +73,7 @@ struct FuzzCommandTests {
     #expect(coverage.count == Coverage.Item.allCases.count)
   }
 
-  @Test("A file that cannot be written is refused before the work begins")
+  @Test("An unwritable file is rejected before the campaign starts")
   func unwritable() throws {
     let outcome = FuzzPrinter(json: "/nowhere/at/all.json").run(
       FuzzCampaign(seeds: 1...(.max), profile: .standard), for: nil)
@@ -83,7 +83,7 @@ struct FuzzCommandTests {
   }
 
   #if Mutants
-    @Test("A failing seed is told with its property, a command that repeats it, and a timeline with a legend")
+    @Test("A failing seed is reported with its property, a command to reproduce it, and a timeline with a legend")
     func failure() throws {
       let variant = try #require(FuzzMutant.named("votes-always-granted"))
       var campaign = FuzzCampaign(seeds: 1...200, profile: .standard, variant: variant)
@@ -120,7 +120,7 @@ struct FuzzCommandTests {
     #expect(FuzzMutant.all.allSatisfy { ListCommand.text(of: .mutants).contains($0.name) })
   }
 
-  @Test("Progress names rate, failures and what is left")
+  @Test("Progress shows the rate, the failures and what remains")
   func progress() {
     var line = CampaignLine(total: 1_000, limit: nil, isTerminal: false)
     #expect(line.update(FuzzCampaign.Progress(seeds: 100, failures: 0), seconds: 5) == nil)

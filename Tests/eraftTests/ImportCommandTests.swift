@@ -17,7 +17,7 @@ struct ImportCommandTests {
 
   private func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
 
-  /// The lines of a trace below its head.
+  /// The lines of a trace after its header.
   private func rows(_ path: String) throws -> [String] {
     try text(path).split(separator: "\n").filter { !$0.hasPrefix("#") }.map(String.init)
   }
@@ -160,7 +160,7 @@ struct ImportCommandTests {
     #expect(plan.canonicalYAML.contains("0.2/s"))
   }
 
-  @Test("A matrix of latencies becomes pairs that a spec takes")
+  @Test("A latency matrix becomes pairs that a spec accepts")
   func latencies() throws {
     let scratch = try Scratch()
     let matrix = try scratch.file(
@@ -197,7 +197,7 @@ struct ImportCommandTests {
     #expect(try rows(out).contains(row))
   }
 
-  @Test("What cannot be imported is named with its file, and what to do")
+  @Test("Import errors name the file and suggest a fix")
   func errors() throws {
     let scratch = try Scratch()
     let prices = try scratch.file("p.json", Self.page([("12:00", "us-east-1b", "0.04")]))

@@ -43,7 +43,7 @@ struct ImportMetricsTests {
       "0,20 10,70 20,20", warning: "sum of counters")
   }
 
-  @Test func aTotalIsKnownByItsValues() throws {
+  @Test func aTotalIsRecognizedByItsValues() throws {
     func table(last: Int) -> [String] { ["time_s,eu,us,All regions\n0,10,20,30\n10,30,20,\(last)"] }
     try ImportedFiles(table(last: 50), "--sum --values rate").gives("0,30 10,50", warning: "All regions is the sum")
     try ImportedFiles(table(last: 51), "--sum --values rate").gives("0,60 10,101")
@@ -54,7 +54,7 @@ struct ImportMetricsTests {
     try ImportedFiles(files, "--sum").gives("0,51", warning: "the metrics")
   }
 
-  @Test func aLogInLocalTimeAtTheEndOfSummerGetsAWarning() throws {
+  @Test func localTimesAcrossTheEndOfDSTGetAWarning() throws {
     let times = ["02:00:00", "02:59:59", "02:00:00", "02:59:59"].map { "2026-10-25 \($0),/a" }
     let log = (["timestamp,path"] + times).joined(separator: "\n")
     #expect(try ImportedFiles([log], "--values events").messages.contains("go back by an hour"))

@@ -4,7 +4,7 @@ import RaftNetns
 import RaftTraces
 import Testing
 
-/// Runs of real processes, by the real program.
+/// Runs with real processes, started by the `eraft` binary.
 @Suite(.serialized) struct LocalWorldTests {
   @Test func threeVotersServeAndAllChecksPass() async throws {
     let run = try RealProgram("duration: 3s")
@@ -20,15 +20,16 @@ import Testing
     #expect(try run.leftovers().isEmpty)
   }
 
-  /// Closed-loop clients fill a NIC of 50 kB/s. A busy machine only lowers the rate, so the bound is no timed test.
+  /// Closed-loop clients saturate a 50 kB/s NIC. A busy machine only lowers the rate, so the bound is not
+  /// timing-sensitive.
   @Test(arguments: ["local"] + (NamespaceNetwork.refusal() == nil ? ["netns"] : []))
-  func aNodeSendsNoMoreThanItsCardAllows(world: String) async throws {
+  func aNodeSendsNoMoreThanItsNICAllows(world: String) async throws {
     let run = try RealProgram(
       "duration: 5s\nresources: {egress: 400kbps, disk_sync: 5ms}", world: world,
       options: "--set 'workload=[{mix: write-only, clients: 4, value: 2KiB, keys: {count: 5}}]'")
     #expect(try await run.finish() == 0, "\(run.text)")
     let manifest = try Manifest(directory: run.directory)
-    // Each write leaves the leader for one follower at least before it is acknowledged.
+    // The leader sends each write to at least one follower before acknowledging it.
     let written = try run.rows(LatencyRow.self).count { $0.outcome == .ok } * 2_048
     #expect(written > 0 && Double(written) <= manifest.duration.seconds * 50_000, "\(run.text)")
     #expect(run.text.contains("warning") && manifest.remarks.contains { $0.contains("ignores disk_sync") })
@@ -101,7 +102,7 @@ import Testing
     #expect(epochs.map(\.revocations) == [0, 1] && epochs.first?.counts.observers == 1)
   }
 
-  @Test func aPolicyHiresDismissesAddsAndHandsOver() async throws {
+  @Test func aPolicyHiresDismissesAddsAndTransfersLeadership() async throws {
     let scratch = try Scratch()
     let policy = try scratch.file(
       "policy.sh",
@@ -139,7 +140,7 @@ import Testing
     #expect(
       actions.map(\.action) == ["hire", "add-voter", "dismiss", "transfer-leadership", "transfer-leadership"],
       "\(actions)")
-    // Who leads at first is a matter of chance, and may be who is to lead.
+    // The first leader is random, and may already be the transfer's target.
     #expect(actions.allSatisfy { $0.outcome == .done || $0.refusal == "already-leader" }, "\(actions)")
     #expect(actions.last?.outcome == .done || actions.dropLast().last?.outcome == .done)
     let changes = try run.rows(MembershipRow.self).filter { $0.change != .initial }
@@ -154,7 +155,7 @@ import Testing
   @Test func aKilledDriverLeavesNothing() async throws {
     let run = try RealProgram(Self.endless)
     try await run.wait { try run.processes().contains { $0.stands } }
-    // Nodes, loads, and who cleans up.
+    // The nodes, the load generators and the cleanup process.
     #expect(try run.processes().count == 6)
     kill(run.pid, SIGKILL)
     _ = try await run.finish()

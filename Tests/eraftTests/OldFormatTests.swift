@@ -10,7 +10,7 @@ import Testing
 struct OldFormatTests {
   private static let fixture = Checkout.path("Tests/Testbed/TracesTests/Format1")
 
-  @Test("eraft check passes them, and says which figures follow older definitions")
+  @Test("eraft check passes them, and says which metrics follow older definitions")
   func check() throws {
     let outcome = try CheckCommand.parse([Self.fixture]).outcome()
     #expect(outcome.code == .success, "\(outcome)")

@@ -2,7 +2,7 @@ import Foundation
 import RaftTraces
 import Testing
 
-/// Policies with real processes, by the real program.
+/// Policies in runs with real processes, started by the `eraft` binary.
 @Suite(.serialized) struct RealPolicyTests {
   @Test func autopilotReplacesACrashedVoterBetweenEpochs() async throws {
     let run = try RealProgram(

@@ -83,7 +83,7 @@ final class RealProgram {
     return try processes().map(\.command) + (FileManager.default.fileExists(atPath: path) ? [path] : [])
   }
 
-  /// Waits until something holds, within a bound that is generous for a busy machine.
+  /// Waits until a condition holds, with a timeout that is generous enough for a busy machine.
   func wait(_ holds: () throws -> Bool) async throws {
     for _ in 0..<1_200 {
       if try holds() { return }

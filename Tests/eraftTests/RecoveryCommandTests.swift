@@ -8,7 +8,7 @@ import Testing
 
 @testable import eraft
 
-/// Nodes of real groups, each a process of the real program, and commands for them.
+/// Runs nodes as `eraft` processes, and commands against them.
 private final class NodeProcesses {
   let scratch: Scratch
   private var processes: [String: Process] = [:]
@@ -17,7 +17,7 @@ private final class NodeProcesses {
 
   deinit { for process in processes.values { kill(process.processIdentifier, SIGKILL) } }
 
-  /// What a command of the program says, and how it ends.
+  /// Runs an `eraft` command, and returns its exit code and output.
   func run(_ arguments: [String]) async throws -> (code: Int32, text: String) {
     try await run(RealProgram.path, arguments)
   }
@@ -53,12 +53,12 @@ private final class NodeProcesses {
     process.waitUntilExit()
   }
 
-  /// The first line that a node answers to a command of Redis.
+  /// The first line of a node's reply to a Redis command.
   func ask(port: UInt16, _ words: String...) async throws -> String {
     try await exchange(port: port, lines: 1, words)
   }
 
-  /// A reply of several lines, without those that give lengths.
+  /// A multi-line reply, without its length lines.
   func reply(port: UInt16, lines: Int, _ words: String...) async throws -> [String] {
     try await exchange(port: port, lines: lines, words).split(whereSeparator: \.isNewline)
       .filter { !$0.hasPrefix("$") }.map(String.init)
@@ -70,7 +70,7 @@ private final class NodeProcesses {
     return try await run("/bin/bash", ["-c", script]).text.trimmingCharacters(in: .whitespacesAndNewlines)
   }
 
-  /// Waits until something holds, within a bound that is generous for a busy machine.
+  /// Waits until a condition holds, with a timeout that is generous enough for a busy machine.
   func wait(_ otherwise: String, _ holds: () async throws -> Bool) async throws {
     for _ in 0..<600 {
       if try await holds() { return }

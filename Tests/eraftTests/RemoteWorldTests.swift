@@ -6,13 +6,13 @@ import RaftNetns
 import TestSupport
 import Testing
 
-/// Runs over ssh, and what looks after their processes on the other machine.
+/// Runs over ssh, and the agent that supervises their processes on the remote machine.
 @Suite(.serialized) struct RemoteWorldTests {
   private static let root = Checkout.root.path
   private static let canRun =
     NamespaceNetwork.refusal() == nil && geteuid() == 0 && FileManager.default.fileExists(atPath: "/usr/sbin/sshd")
 
-  /// The next line of an agent; empty when there is none in time.
+  /// The agent's next line; empty on timeout.
   private func line(of agent: PipedProcess) -> String {
     for _ in 0..<10_000 {
       if let line = agent.takeLines().first { return line }

@@ -58,7 +58,7 @@ struct RenderTests {
     #expect(Render.fraction(amount, of: unit, decimals: decimals) == text)
   }
 
-  @Test("A figure that its trace rounds is not rounded again")
+  @Test("A metric that is rounded in its trace is not rounded again")
   func roundedOnce() {
     #expect(Rate(151_496, in: .seconds(10_000)) == Rate(thousandths: 15_150))
     #expect(Render.rate(151_496, in: .seconds(10_000)) == "15.1")
@@ -79,7 +79,7 @@ struct RenderTests {
     #expect(Render.printable("Zürich\nok") == "Zürich\nok")
   }
 
-  @Test("The table at the end has the figures of the summary")
+  @Test("The final table has the metrics of the summary")
   func summary() {
     func line(_ site: String, _ operation: String, _ ok: Int, _ failed: Int = 0, _ unknown: Int = 0) -> Summary.Line {
       let span = TimeSpan.microseconds(12_340)

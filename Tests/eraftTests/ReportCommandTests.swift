@@ -37,7 +37,7 @@ struct ReportCommandTests {
     #expect(Analysis.find(programDirectory: "/", workingDirectory: scratch.path, path: "/a") { _ in false } == nil)
   }
 
-  @Test("Names that begin with a dash stay names of directories")
+  @Test("Names that begin with a dash are treated as directories")
   func dashes() throws {
     let command = try ReportCommand.parse(["--out", "page.html", "--", "-run", "other"])
     #expect(command.arguments == ["report", "--out=page.html", "--", "-run", "other"])

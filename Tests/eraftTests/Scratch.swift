@@ -5,7 +5,7 @@ import RaftNetworkModel
 import RaftTraces
 import RaftWorkload
 
-/// A directory that is removed with its owner.
+/// A temporary directory that is removed on deinit.
 final class Scratch {
   let path: String
 
@@ -17,7 +17,7 @@ final class Scratch {
 
   deinit { try? FileManager.default.removeItem(atPath: path) }
 
-  /// Writes a file and gives its path.
+  /// Writes a file and returns its path.
   func file(_ name: String, _ text: String) throws -> String {
     let path = "\(path)/\(name)"
     try Data(text.utf8).write(to: URL(fileURLWithPath: path))

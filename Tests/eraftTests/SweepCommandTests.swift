@@ -69,7 +69,7 @@ struct SweepCommandTests {
         > #require(Double(try cell(1, "leader_egress_bytes_per_s"))))
   }
 
-  @Test("Each run leaves a run directory that stands alone")
+  @Test("Each run leaves a self-contained run directory")
   func directories() throws {
     let scratch = try Scratch()
     let out = "\(scratch.path)/runs"
@@ -90,7 +90,7 @@ struct SweepCommandTests {
     #expect(!FileManager.default.fileExists(atPath: out))
   }
 
-  @Test("A run that cannot be made has a row that says so, and the others are made")
+  @Test("A run that cannot be executed gets an error row, and the others still run")
   func failingRun() throws {
     let scratch = try Scratch()
     let out = "\(scratch.path)/runs"
@@ -110,7 +110,7 @@ struct SweepCommandTests {
     #expect(cells[3][verdict...].prefix(2) == ["pass", ""])
   }
 
-  @Test("An interrupted sweep keeps what was complete and says so")
+  @Test("An interrupted sweep keeps its complete runs and says so")
   func interrupted() throws {
     let scratch = try Scratch()
     let out = "\(scratch.path)/runs"
@@ -128,7 +128,7 @@ struct SweepCommandTests {
       progress: { progress, _ in count.ended.withLock { $0 = progress.ended } })
   }
 
-  @Test("A sweep over one of other values leaves no row of the old one")
+  @Test("A sweep that replaces one with other values leaves no stale rows")
   func staleTable() throws {
     let scratch = try Scratch()
     let out = "\(scratch.path)/runs"
@@ -139,7 +139,7 @@ struct SweepCommandTests {
     #expect(try Self.table(out).split(separator: "\n").count == 1)
   }
 
-  @Test("Another world than the spec's is taken, and a real one refused")
+  @Test("--world overrides the spec, and a real world is rejected")
   func world() throws {
     let scratch = try Scratch()
     let outcome = try Self.command(scratch, ["--world", "local"]).outcome()
@@ -150,7 +150,7 @@ struct SweepCommandTests {
     #expect(try Self.command(scratch, local + ["--world", "simulated"]).outcome().code == .success)
   }
 
-  @Test("A name that the table needs for itself is refused")
+  @Test("A name that collides with a column of the table is rejected")
   func collision() throws {
     let scratch = try Scratch()
     let outcome = try Self.command(scratch, ["--set", "sweep={verdict: {a: {seed: 1}}}"]).outcome()
@@ -158,7 +158,7 @@ struct SweepCommandTests {
     #expect(outcome.errors.count == 1 && outcome.errors[0].contains("verdict"))
   }
 
-  @Test("run and sweep send specs to each other, and validate explains both")
+  @Test("run and sweep refer to each other for the wrong kind of spec, and validate explains both")
   func commands() throws {
     let scratch = try Scratch()
     let path = try scratch.file("tiny.yaml", Self.spec)
@@ -175,7 +175,7 @@ struct SweepCommandTests {
     #expect(explained.output[0].contains("8  size=large, seed=2, workload[0].rate=100/s"))
   }
 
-  @Test("Progress is written over on a terminal, and said now and then elsewhere")
+  @Test("Progress is updated in place on a terminal, and printed periodically elsewhere")
   func progress() {
     var terminal = SweepLine(isTerminal: true)
     #expect(

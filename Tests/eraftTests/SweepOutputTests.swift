@@ -95,7 +95,7 @@ struct SweepOutputTests {
     #expect(try column("case") == labels)
   }
 
-  @Test("So is the text of traces, except that older formats have no escapes")
+  @Test("Text in traces is escaped too, except in older formats")
   func traces() throws {
     let (run, reasons) = (try scratch.run(nil), ["=1+1", "-5%\nbusy", "'@x", "\t=x, y"])
     let path = "\(run)/faults.csv"

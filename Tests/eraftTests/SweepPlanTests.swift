@@ -36,14 +36,14 @@ struct SweepPlanTests {
 
   private func path(_ name: String) -> String { "\(scratch.path)/\(name)" }
 
-  /// When the directory of a run was made: one that is made again is another one.
+  /// The creation time of a run directory, which changes if the run is repeated.
   private func identity(_ directory: String) throws -> Date {
     // Not the inode number, which a new file may reuse.
     let facts = try FileManager.default.attributesOfItem(atPath: "\(directory)/manifest.json")
     return try #require(facts[.modificationDate] as? Date)
   }
 
-  @Test("Tasks in any order, some twice, make the table of a sweep without tasks")
+  @Test("Tasks in any order, some run twice, produce the same table as a plain sweep")
   func tasks() throws {
     let (plain, plan) = (path("plain"), path("plan"))
     #expect(try sweep(spec, "--out", plain).code == .success)
@@ -66,7 +66,7 @@ struct SweepPlanTests {
     #expect(!FileManager.default.fileExists(atPath: "\(plan)/unfinished"))
   }
 
-  @Test("The spec of a task stands alone: eraft run makes the same run of it")
+  @Test("A task's spec is self-contained: eraft run produces the same run from it")
   func specs() throws {
     _ = try sweep(spec, "--plan", path("plan"))
     let task = try SpecLoader.load(path: path("plan/tasks/3-seed-3.yaml")).spec
@@ -74,7 +74,7 @@ struct SweepPlanTests {
     #expect(try SpecLoader.loadSweep(path: spec)?.runs[2].spec == task)
   }
 
-  @Test("The same sweep goes on where it was: only what is missing is made")
+  @Test("Repeating a sweep resumes it: only missing runs are executed")
   func resumes() throws {
     let out = path("runs")
     #expect(try sweep(spec, "--out", out).code == .success)
@@ -89,7 +89,7 @@ struct SweepPlanTests {
     #expect(try table(out) == text)
   }
 
-  @Test("A changed spec is run anew, in the place of the old run")
+  @Test("A changed spec is rerun and replaces the old run")
   func changed() throws {
     let out = path("runs")
     #expect(try sweep(spec, "--out", out).code == .success)
@@ -120,7 +120,7 @@ struct SweepPlanTests {
     #expect(try Manifest(directory: "\(out)/1-seed-4").spec.contains("duration: 1s"))
   }
 
-  @Test("Runs whose names are equal but for their numbers change places")
+  @Test("Runs whose names differ only in their numbers can be reordered")
   func reordered() throws {
     let out = path("runs")
     let (first, second) = (String(repeating: "a", count: 60) + "1", String(repeating: "a", count: 60) + "2")
@@ -151,14 +151,14 @@ struct SweepPlanTests {
     #expect((try checksums() != before) == invalidates)
   }
 
-  @Test("A fault that had no target is remarked on")
+  @Test("A fault without a target gets a remark")
   func missedFault() throws {
     let outcome = try sweep(
       spec, "--out", path("runs"), "--set", "sweep.seed=[1]", "--set", "faults=[{at: 1s, restart: any}]")
     #expect(outcome.output.contains { $0.contains("a fault was not injected: restart any at 1 s") }, "\(outcome)")
   }
 
-  @Test("An earlier run is replaced although a process of this number was killed over it", .timeLimit(.minutes(2)))
+  @Test("An earlier run is replaced despite leftovers of a killed process with this PID", .timeLimit(.minutes(2)))
   func replacement() throws {
     let out = path("runs")
     #expect(try sweep(spec, "--out", out).code == .success)
@@ -168,7 +168,7 @@ struct SweepPlanTests {
     #expect(try Manifest(directory: "\(out)/1-seed-1").spec.contains("50/s"))
   }
 
-  @Test("Commands that are shown can be typed as they stand, whatever the directory is called")
+  @Test("Printed commands can be pasted into a shell, whatever the directory's name")
   func shownCommands() throws {
     let shown = try sweep(spec, "--plan", path("it's here")).output[0]
     #expect(shown.contains("the rest here:  eraft sweep --plan '\(scratch.path)/it'\\''s here'\n"))
@@ -186,7 +186,7 @@ struct SweepPlanTests {
     #expect(!FileManager.default.fileExists(atPath: "\(plan)/unfinished"))
   }
 
-  @Test("A task that cannot be carried out leaves its reason for the table, until it can")
+  @Test("A failed task leaves its reason for the table, until it succeeds")
   func reasons() throws {
     let plan = path("plan")
     _ = try sweep(spec, "--plan", plan)
@@ -201,7 +201,7 @@ struct SweepPlanTests {
     #expect(try sweep("--plan", plan).code == .success)
   }
 
-  @Test("A plan of another build, a broken one and none are refused")
+  @Test("A plan from another build, a broken plan and a missing plan are rejected")
   func refusals() throws {
     let plan = path("plan")
     #expect(try sweep("--plan", plan, "--gather").code == .unusable)
@@ -228,14 +228,14 @@ struct SweepPlanTests {
     #expect(throws: (any Error).self) { try SweepCommand.parse(line.split(separator: " ").map(String.init)) }
   }
 
-  @Test("Numbers as job arrays have them")
+  @Test("Task numbers in job array syntax")
   func ranges() {
     #expect(SweepTaskRange.text([1, 2, 3, 7, 9, 10]) == "1-3,7,9-10")
     #expect(SweepTaskRange.text([]) == "")
     #expect(SweepTaskRange(argument: "7..12")?.numbers == 7...12)
   }
 
-  /// Commands that answer as Slurm's do: elements run one after the other, and the first time element 3 is killed.
+  /// Mock Slurm commands. Array elements run sequentially, and element 3 is killed the first time.
   private static let slurm = [
     "sbatch": """
     printf '%s\\n' "$@" >"$0.arguments"
@@ -253,7 +253,7 @@ struct SweepPlanTests {
     "scontrol": "echo 'MaxArraySize            = 1001'",
   ]
 
-  @Test("A job array makes the same table, and the same command has it make what is missing")
+  @Test("A job array produces the same table, and repeating the command runs the missing tasks")
   func slurm() throws {
     for (name, text) in Self.slurm {
       let path = try scratch.file(name, "#!/bin/sh\n\(text)\n")
@@ -280,7 +280,7 @@ struct SweepPlanTests {
     #expect(second.code == 0, "\(second)")
     #expect(try arguments().contains("--array=1-1"))
     _ = try sweep(spec, "--out", path("plain"))
-    // This process is another program than the one that the array ran, and the table does not show it.
+    // The array ran a different binary than this process, which must not affect the table.
     #expect(try table(path("array")) == table(path("plain")))
   }
 }

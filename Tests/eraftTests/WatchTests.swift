@@ -9,7 +9,7 @@ private let analysis = Analysis.find(
 
 @Suite("Runs that are watched", .enabled(if: analysis != nil, "make python installs the analysis"))
 struct WatchTests {
-  /// What a browser gets from the address that a program printed; nil while no server listens.
+  /// Fetches a page from the address that the program printed; nil while no server is listening.
   private func ask(_ program: RealProgram, for path: String) async throws -> String? {
     guard let place = program.text.firstMatch(of: /http:\/\/(127\.0\.0\.1:[0-9]+)\//)?.output.1 else { return nil }
     let script = """
@@ -29,7 +29,7 @@ struct WatchTests {
       ? String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self) : nil
   }
 
-  @Test("Who watches real processes is told their end, and leaves nothing behind")
+  @Test("Watching a real run reports its end, and leaves nothing behind")
   func real() async throws {
     let program = try RealProgram("duration: 6s", options: "--watch")
     try await program.wait { program.text.contains("http://127.0.0.1:") }
@@ -53,7 +53,7 @@ struct WatchTests {
     }
   }
 
-  @Test("Ctrl-C ends run and page together")
+  @Test("Ctrl-C stops both the run and the web server")
   func interrupted() async throws {
     let program = try RealProgram("duration: 600s", options: "--watch")
     try await program.wait { program.text.contains("http://127.0.0.1:") }

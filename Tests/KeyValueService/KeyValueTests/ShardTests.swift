@@ -8,7 +8,7 @@ import Testing
   static let one = KeyRouter(groups: [.first], version: RoutingVersion(1))
   static let two = one.adding(GroupID(1))
 
-  /// Two groups, the first of which has some keys, before the second gets its share.
+  /// Two groups before a move: the first holds some keys, and the second has not received its share yet.
   struct Pair {
     var old: TestStore
     var new: TestStore
@@ -24,7 +24,7 @@ import Testing
     var moving: [Key] { keys.filter { two.group(of: $0) == GroupID(1) } }
     var staying: [Key] { keys.filter { two.group(of: $0) == .first } }
 
-    /// Both learn of the routing, in the order that a mover keeps.
+    /// Applies the new routing to both groups, in the order that a mover uses.
     mutating func reroute() {
       #expect(new.run(.reroute(GroupID(1), from: one, to: two)) == .done)
       #expect(old.run(.reroute(.first, from: one, to: two)) == .done)
@@ -98,7 +98,7 @@ import Testing
     #expect(pair.new.apply(9, 1, .put(key, [1])) == .awaited)
     #expect(pair.new.run(.install(try pair.part(0))) == .done)
     #expect(pair.new.store.place(of: key) == .here && !pair.new.store.isMovingKeys && pair.old.store.isMovingKeys)
-    // What was refused was not remembered as done.
+    // The rejected command was not recorded as executed.
     #expect(pair.new.apply(9, 1, .put(key, [1])) == .executed(.stored))
     #expect(pair.old.run(.release(Self.two.version)) == .done)
     #expect(!pair.old.store.isMovingKeys)
@@ -151,7 +151,7 @@ import Testing
     let counter = try #require((0..<100).map { Key("count\($0)") }.first { Self.two.group(of: $0) == GroupID(1) })
     #expect(pair.old.apply(5, 7, .increment(counter, by: 3)).result == .incremented(3))
     pair.reroute()
-    // The old group still knows what it did, and does nothing new.
+    // The old group still deduplicates what it executed, and executes nothing new.
     #expect(pair.old.apply(5, 7, .increment(counter, by: 3)) == .repeated(.incremented(3)))
     #expect(pair.old.apply(5, 8, .increment(counter, by: 3)) == .moved(Self.two))
     #expect(pair.new.run(.install(try pair.part(0))) == .done)
@@ -223,7 +223,7 @@ import Testing
         restored.part(0, for: GroupID(1), by: Self.two.version)
           == original.store.part(0, for: GroupID(1), by: Self.two.version))
     }
-    // Sessions that came together keep their order.
+    // Sessions that were installed together keep their order.
     pair.new.run(.install(try pair.part(0)))
     var restorer = SnapshotRestorer(in: kind.source)
     for chunk in pair.new.store.snapshot(chunkBytes: chunkBytes) { try restorer.consume(chunk) }
@@ -233,7 +233,7 @@ import Testing
     )
   }
 
-  @Test("The digest tells stores apart that differ in their share of the keys alone", arguments: TableKind.available)
+  @Test("The digest distinguishes stores that differ only in their share of the keys", arguments: TableKind.available)
   func digests(in kind: TableKind) {
     var (left, right, plain) = (TestStore(in: kind), TestStore(in: kind), TestStore(in: kind))
     left.run(.reroute(GroupID(1), from: Self.one, to: Self.two))

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Sorted tables")
 struct SortedTableTests {
-  @Test("They hold what was set, in order, and a copy stays as it is")
+  @Test("A table holds what was set, in order, and a copy is unaffected by later changes")
   func random() {
     for seed in 1...20 as ClosedRange<UInt64> {
       var random = RandomSource(seed: seed)
@@ -61,7 +61,7 @@ struct SortedTableTests {
     #expect(table.partCount < 30_000 / 40)
   }
 
-  @Test("Names are ordered as places, scores and members are")
+  @Test("Record names sort by list index, score and member")
   func order() {
     let scores = [-Double.infinity, -1e300, -2, -1e-300, 0, 1e-300, 1, 1.5, 2, 1e300, .infinity]
     for (lower, higher) in zip(scores, scores.dropFirst()) {

@@ -47,7 +47,7 @@ struct NodeFileTests {
     #expect(try NodeFile.parse(NodeFile.yaml(configuration)) == configuration)
   }
 
-  @Test func whatDoesNotFitIsRefusedWithItsPlace() {
+  @Test func anInvalidValueIsRejectedWithItsLocation() {
     #expect(refusal("data: n2", "").contains("data: found none, expected a directory"))
     #expect(refusal("site: eu-west-1\nlisten", "site: eu-west-2\nlisten").contains("did you mean eu-west-1?"))
     #expect(refusal("role: voter", "role: leader").contains("expected one of voter, learner, secretary, observer"))
@@ -79,7 +79,7 @@ struct NodeFileTests {
     #expect(try NodeFile.parse(NodeFile.yaml(configuration)) == configuration)
   }
 
-  @Test func whatKeepsTheKeys() throws {
+  @Test func theStoreKeySelectsTheTableKind() throws {
     #expect(try NodeFile.parse(file).store == .memory)
     for kind in TableKind.available {
       var configuration = try NodeFile.parse(file)
@@ -119,11 +119,11 @@ struct NodeFileTests {
   }
 
   @Test(arguments: ["127.0.0.1", "127.0.0.1:99999", ":1", "a b:1", "1:2:3", "[::1]"])
-  func textsThatAreNoAddress(text: String) {
+  func invalidAddressesAreRejected(text: String) {
     #expect(NetworkAddress(text) == nil)
   }
 
-  @Test func addressesThatOnlyThisMachineReaches() {
+  @Test func loopbackAddresses() {
     for text in ["127.0.0.1:1", "localhost:1", "[::1]:1", "127.8.9.10:1"] {
       #expect(NetworkAddress(text)?.isLoopback == true)
     }

@@ -13,7 +13,7 @@ private enum NodeFile: NodeFileFormat {
 
 @Suite("Node files for a recovery")
 struct NodeFilesTests {
-  /// Writes the files of members, each of a cluster, and calls `body` with their paths.
+  /// Writes a node file for each member, with its cluster, and calls `body` with the paths.
   private func withFiles(
     _ members: [(node: UInt32, cluster: UInt64)], _ body: ([String]) throws -> Void
   ) throws {
@@ -41,7 +41,7 @@ struct NodeFilesTests {
     }
   }
 
-  @Test("Files of two groups, of one node twice, and none at all are refused")
+  @Test("Files of two groups, duplicate files of a node, and an empty list are rejected")
   func refused() throws {
     try withFiles([(1, 7), (2, 8)]) { files in
       #expect(throws: GroupRecoveryError.self) { try GroupRecovery.oneGroup(files, format: NodeFile.self) }

@@ -64,14 +64,14 @@ struct QuantityTests {
     #expect(try FractionText.parse(text) == value)
   }
 
-  @Test("other texts are refused", arguments: ["1e400", "nan", "inf", "2", "-0.1", "101%"])
+  @Test("invalid probabilities are rejected", arguments: ["1e400", "nan", "inf", "2", "-0.1", "101%"])
   func badProbabilities(text: String) {
     #expect(throws: QuantityError.self) { try FractionText.parseProbability(text) }
     #expect(throws: QuantityError.self) { try SizeText.parse(text) }
     #expect(throws: QuantityError.self) { try RateText.parse(text) }
   }
 
-  @Test("what is written is read back, for random values")
+  @Test("random values round-trip")
   func roundTrip() throws {
     var random = RandomSource(seed: 5)
     for _ in 0..<500 {

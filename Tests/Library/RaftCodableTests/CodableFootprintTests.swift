@@ -27,5 +27,5 @@ import Testing
     #expect(machine.footprint(of: .query(Tags.encodeQuery("\u{E9}"))) == [[0xC3, 0xA9]])
   }
 
-  @Test func whatCannotBeDecodedCoversEverything() { #expect(machine.footprint(of: .command([0xFF])) == nil) }
+  @Test func anUndecodableCommandHasNoFootprint() { #expect(machine.footprint(of: .command([0xFF])) == nil) }
 }

@@ -3,7 +3,7 @@ import RaftFiles
 import RaftStorage
 import Testing
 
-@Suite("Files of a program's own")
+@Suite("Application-provided files")
 struct DirectoryFilesTests {
   private func withFiles(_ body: (DirectoryFiles) throws -> Void) throws {
     let path = NSTemporaryDirectory() + "eraft-files-\(UUID().uuidString)"
@@ -11,7 +11,7 @@ struct DirectoryFilesTests {
     try body(DirectoryFiles(path))
   }
 
-  @Test("A real directory says in the interface's words what is wrong")
+  @Test("A real directory reports failures as the interface's errors")
   func errors() throws {
     try withFiles { files in
       #expect(throws: LogFilesError.missing) { try files.open("a") }

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftService
 
-/// Does next to nothing, so that what is measured is the library: tests are compiled without optimising.
+/// Does almost nothing, so that the library dominates the measurement: tests are compiled without optimisation.
 private struct Count: StateMachine {
   var count = 0
 
@@ -20,7 +20,7 @@ private struct Count: StateMachine {
   mutating func restore(_ part: [UInt8]) {}
 }
 
-/// What a write costs: a measurement, and so only made when it is asked for.
+/// The cost of a write. This is a benchmark, so it runs only on request.
 @Suite(
   "The cost of a program's own state machine", .serialized,
   .enabled(if: ProcessInfo.processInfo.environment["MEASURE"] == "1"), .timeLimit(.minutes(5)))

@@ -18,7 +18,7 @@ import Testing
       ($0.settings.followersRelay, $0.settings.relayTimeout) = (true, .milliseconds(140))
       $0.locality = Locality($0.node <= 2 ? 0 : 7)
       if $0.node != 1 { $0.settings.electionTimeout = .seconds(200)...(.seconds(300)) }
-      // Without it, the others may vote right after their start.
+      // Without check quorum, the other nodes may vote right after they start.
       $0.settings.checksQuorum = false
     }
     var attempt = Attempt(.seconds(60))

@@ -4,14 +4,14 @@ import Testing
 
 @testable import RaftService
 
-/// Making the files of several logs takes long on a busy disk.
+/// Creating the files of several logs is slow on a busy disk.
 private let patient = Duration.seconds(60)
 
 @Suite("Many groups in a process", .serialized, .timeLimit(.minutes(5)))
 struct GroupsTests {
   private static let groups = 1..<UInt16(150)
 
-  /// Notes something in every group, by the node that `choose` picks; how many notes each then has.
+  /// Submits a note to every group through the node that `choose` picks, and returns the resulting note counts.
   private func note(_ text: String, in group: TestReplicas, by choose: (UInt16) -> NodeID) async throws -> Set<Int> {
     try await withThrowingTaskGroup(of: Int.self) { tasks in
       for number in Self.groups {
@@ -22,7 +22,7 @@ struct GroupsTests {
     }
   }
 
-  /// Waits until all groups of a node rest.
+  /// Waits until all groups of a node are quiescent.
   private func waitForQuiescence(of node: NodeID, in group: TestReplicas) async throws {
     var attempt = Attempt(patient)
     while try await group[node].calls.running(&attempt).groupCounts()?.quiescent != Self.groups.count {
@@ -81,7 +81,7 @@ struct GroupsTests {
     await group.stopAll()
   }
 
-  @Test("A group that there is not, and another number of groups, are refused")
+  @Test("An unknown group and a different group count are rejected")
   func refusals() async throws {
     let group = try TestReplicas(1) { $0.groups = 2 }
     await #expect(throws: ReplicaError.configuration("found group g2, expected one from g0 to g1")) {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftService
 
-/// Remembers what was reported, by the metric's name and its labels.
+/// Records reported values by metric name and labels.
 private final class RememberedMetrics: MetricsFactory {
   final class Metric: CounterHandler, RecorderHandler, TimerHandler {
     let values = Mutex<[Int64]>([])
@@ -41,9 +41,9 @@ private final class RememberedMetrics: MetricsFactory {
   }
 }
 
-@Suite("What a replica reports", .serialized, .timeLimit(.minutes(2)))
+@Suite("Replica metrics", .serialized, .timeLimit(.minutes(2)))
 struct MetricsTests {
-  @Test("Counts, queues and times of calls reach the metrics system that the program has")
+  @Test("Counts, queue lengths and call latencies reach the application's metrics backend")
   func figures() async throws {
     let metrics = RememberedMetrics()
     let group = try TestReplicas(1, metrics: metrics)

@@ -5,12 +5,12 @@ import Testing
 
 @testable import RaftService
 
-/// How long a call may take that is to succeed: making the files of several logs takes long on a busy disk.
+/// The timeout of calls that should succeed. Creating the files of several logs is slow on a busy disk.
 private let patient = Duration.seconds(60)
 
 @Suite("A replicated state machine", .serialized, .timeLimit(.minutes(5)))
 struct ReplicaTests {
-  @Test("Any node takes commands and questions, each command takes effect once, and a restart keeps the state")
+  @Test("Any node accepts commands and queries, each command takes effect once, and a restart keeps the state")
   func restart() async throws {
     let group = try TestReplicas()
     let counts = try await withThrowingTaskGroup(of: Int.self) { tasks in
@@ -29,7 +29,7 @@ struct ReplicaTests {
     await group.stopAll()
   }
 
-  @Test("A member that lags is given a snapshot, and has the same state then")
+  @Test("A lagging member receives a snapshot and reaches the same state")
   func snapshot() async throws {
     let group = try TestReplicas {
       $0.snapshotEvery = 20
@@ -37,7 +37,7 @@ struct ReplicaTests {
     }
     _ = try await group[1].submit("first", within: patient)
     await group.stop(3)
-    // The log is kept for a member until it has been silent for a while, so commands go on until then.
+    // The log is retained for a member until it has been silent for a while, so keep submitting until then.
     var count = 0
     repeat {
       for _ in 0..<200 {
@@ -79,7 +79,7 @@ struct ReplicaTests {
     let address = "127.0.0.1:\(try TestReplicas.freePort())"
     let adding = Task { [replica = group[1]] in try await replica.add(2, at: address, within: patient) }
     try await group.wait(for: 1) { $0.configuration.learners == [2] }
-    // As a voter it would be needed for each of them.
+    // As a voter, it would be needed to commit each of these.
     for count in 2...30 { #expect(try await group[1].submit("more", within: patient) == count) }
     adding.cancel()
     let error = await #expect(throws: ReplicaError.self) { try await adding.value }
@@ -88,7 +88,7 @@ struct ReplicaTests {
     await group.stopAll()
   }
 
-  @Test("An answer of another version says that the command took effect, no answer that it did not")
+  @Test("An undecodable reply means that the command took effect, an empty one that it did not")
   func otherVersions() throws {
     #expect(try Replica<Notebook>.reply(in: Array("7".utf8)) == 7)
     #expect(throws: ReplicaError(.notUnderstood, mayHaveHappened: true)) {
@@ -97,7 +97,7 @@ struct ReplicaTests {
     #expect(throws: ReplicaError(.notUnderstood)) { try Replica<Notebook>.reply(in: []) }
   }
 
-  @Test("A command whose answer does not come is repeated while there is time")
+  @Test("A command without a reply is retried until the deadline")
   func lostAnswers() throws {
     var attempt = Attempt(.seconds(3_600))
     let first = try attempt.replyTimeout()
@@ -109,7 +109,7 @@ struct ReplicaTests {
     #expect(throws: ReplicaError(.deadline, mayHaveHappened: true)) { try last.replyTimeout() }
   }
 
-  @Test("No limit is too long")
+  @Test("Very long timeouts saturate")
   func limits() {
     #expect(TimeSpan(.seconds(1) + .nanoseconds(1)) == .nanoseconds(1_000_000_001))
     #expect(TimeSpan(.seconds(9_223_372_036) + .milliseconds(900)) == .nanoseconds(.max))
@@ -148,7 +148,7 @@ struct ReplicaTests {
     #expect(stopped == ReplicaError(.stopped))
   }
 
-  @Test("A configuration that makes no sense is refused with a reason")
+  @Test("An invalid configuration is rejected with a reason")
   func configurations() async throws {
     func refusal(_ change: (inout ReplicaConfiguration) -> Void) async -> String {
       var configuration = ReplicaConfiguration(

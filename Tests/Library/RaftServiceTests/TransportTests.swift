@@ -9,7 +9,7 @@ import Testing
 
 private let patient = Duration.seconds(60)
 
-/// Three nodes that reach each other by a transport.
+/// Three nodes connected by a transport.
 private func replicas(
   over transport: any NodeTransport, _ adjust: @escaping (inout ReplicaConfiguration) -> Void = { _ in }
 ) throws -> TestReplicas {
@@ -21,10 +21,10 @@ private func replicas(
   }
 }
 
-/// Where a Unix socket can be: the system takes no long paths.
+/// A short path, because the length of Unix socket paths is limited.
 private func socketPath() -> String { "/tmp/eraft-\(UUID().uuidString.prefix(8))" }
 
-/// Nodes are connected to by their names.
+/// A transport that connects to nodes by name.
 private struct Proxies: NodeTransport {
   let folder: String
 
@@ -32,15 +32,15 @@ private struct Proxies: NodeTransport {
   func listen(at path: String) async throws -> UnixListener { try await UnixSockets().listen(at: path) }
 }
 
-@Suite("Replicas over a transport of the program's own", .serialized, .timeLimit(.minutes(5)))
+@Suite("Replicas over a custom transport", .serialized, .timeLimit(.minutes(5)))
 struct TransportTests {
-  @Test("The example's Unix sockets keep what a transport promises")
+  @Test("The example's Unix sockets satisfy the transport contract")
   func trial() async throws {
     let path = socketPath()
     try await TransportTrial(UnixSockets(), at: path, nobodyAt: path + "-nobody").run(seeds: 1...2)
   }
 
-  @Test("Three replicas agree, one goes on after a restart, and a fourth is given a snapshot of several megabytes")
+  @Test("Three replicas agree, one resumes after a restart, and a fourth receives a snapshot of several megabytes")
   func agreement() async throws {
     let group = try replicas(over: UnixSockets()) {
       $0.snapshotEvery = 40
@@ -52,7 +52,7 @@ struct TransportTests {
     #expect(try await group[1].submit("without the third", within: patient) == 51)
     group.start(3)
     #expect(try await group[3].read(50, within: patient) == "without the third")
-    // What the log no longer has is in the snapshot alone.
+    // Compacted entries are available only in the snapshot.
     while try await group.firstIndex() <= LogIndex(40) { _ = try await group[1].submit("more", within: patient) }
     let path = socketPath()
     let newcomer = group.start(4, isFirstStart: true, listen: path)
@@ -65,7 +65,7 @@ struct TransportTests {
     #expect(wasGivenSnapshot)
   }
 
-  @Test("Nodes behind proxies listen elsewhere than others connect to")
+  @Test("Nodes behind proxies have different listen and connect addresses")
   func proxies() async throws {
     let folder = socketPath()
     let group = try TestReplicas(3) {
@@ -80,7 +80,7 @@ struct TransportTests {
     await group.stopAll()
   }
 
-  @Test("A stream that fails is a connection that broke: each command takes effect once")
+  @Test("A failed stream is treated as a broken connection: each command takes effect once")
   func failures() async throws {
     let sockets = WatchedSockets(failingAfter: 20_000)
     let group = try replicas(over: sockets)
@@ -93,7 +93,7 @@ struct TransportTests {
     #expect(sockets.counts.closed == sockets.counts.opened)
   }
 
-  @Test("A node stops though its streams take nothing any more, and closes each of them once")
+  @Test("A node stops even if its streams are blocked, and closes each of them once")
   func stall() async throws {
     let sockets = WatchedSockets()
     let group = try replicas(over: sockets)
@@ -104,7 +104,7 @@ struct TransportTests {
     #expect(sockets.counts.closed == sockets.counts.opened)
   }
 
-  @Test("A group that has stopped leaves no descriptor behind")
+  @Test("A stopped group leaks no file descriptors")
   func descriptors() async throws {
     // In a separate process, so that no other test opens files.
     await #expect(processExitsWith: .success) {
@@ -114,17 +114,17 @@ struct TransportTests {
         await group.stopAll()
       }
       func open() throws -> Int { try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").count }
-      // What the process opens once and for all.
+      // Warm up: the process opens some descriptors once and keeps them.
       try await runOnce()
       try await Task.sleep(for: .seconds(1))
       let before = try open()
       try await runOnce()
-      // The last reference to a stream may go a little later.
+      // The last reference to a stream may be released a little later.
       while try open() > before { try await Task.sleep(for: .milliseconds(10)) }
     }
   }
 
-  @Test("Certificates are asked for over the program's streams, too")
+  @Test("Certificates are also required over custom streams")
   func certificates() async throws {
     let folder = NSTemporaryDirectory() + "eraft-service-\(UUID().uuidString)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -149,7 +149,7 @@ struct TransportTests {
     await group.stopAll()
   }
 
-  @Test("A transport that cannot listen ends the start with its reason, and addresses are checked")
+  @Test("Start-up fails with the reason if the transport cannot listen, and addresses are validated")
   func refusals() async throws {
     func refusal(at address: String) async throws -> String {
       var configuration = ReplicaConfiguration(

@@ -4,7 +4,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-@Suite("Whether a server awaits an answer") struct AwaitedAnswerTests {
+@Suite("Whether a server is blocked on I/O") struct AwaitedAnswerTests {
   private var group: ServerGroup
 
   init() throws {
@@ -14,7 +14,7 @@ import Testing
 
   private mutating func awaiting() -> [Int] { (0..<3).filter { group.servers[$0].isBlockedOnIO } }
 
-  @Test mutating func aLeaderDoesUntilItsEntriesAreCommitted() {
+  @Test mutating func aLeaderIsBlockedUntilItsEntriesAreCommitted() {
     #expect(awaiting() == [])
     group.ask(0, .put(Key("k"), [1]), sequence: 1)
     #expect(awaiting() == [0])
@@ -25,14 +25,14 @@ import Testing
     #expect(awaiting() == [])
   }
 
-  @Test mutating func aMemberDoesWhileItsDiskWrites() {
+  @Test mutating func aMemberIsBlockedWhileItsDiskWrites() {
     group.stuckDisks = [2]
     group.ask(0, .put(Key("k"), [1]), sequence: 1)
     group.deliver()
     #expect(awaiting() == [2])
   }
 
-  @Test mutating func aLeaderDoesUntilItsReadsAreConfirmed() {
+  @Test mutating func aLeaderIsBlockedUntilItsReadsAreConfirmed() {
     group.ask(0, .get(Key("k")), sequence: 1)
     #expect(awaiting() == [0])
     group.deliver()

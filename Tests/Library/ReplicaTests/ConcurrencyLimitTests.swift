@@ -5,7 +5,7 @@ import Testing
 @testable import RaftReplica
 
 @Suite("Concurrency limit") struct ConcurrencyLimitTests {
-  /// A first-in, first-out bottleneck behind a path, with constant arrivals. What exceeds the limit is rejected.
+  /// A FIFO bottleneck behind a network path, with a constant arrival rate. Requests over the limit are rejected.
   private struct Bottleneck {
     var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
     var service = TimeSpan.milliseconds(2)
@@ -14,7 +14,7 @@ import Testing
     var free = Instant.zero
     private var inFlight: [(sent: Instant, done: Instant)] = []
 
-    /// The completions per second, the rejections and the highest latency of a stretch of load.
+    /// Returns the completions per second, the rejections and the highest latency during a period of load.
     @discardableResult
     mutating func offer(_ rate: Int64, seconds: Int64) -> (throughput: Int64, rejected: Int, latency: TimeSpan) {
       var (completed, rejected, latency) = (Int64(0), 0, TimeSpan.zero)
@@ -60,7 +60,7 @@ import Testing
     #expect(!bottleneck.limit.isActive)
   }
 
-  @Test func aQueueThatPausesOnItsWayUpIsNotTakenForThePath() {
+  @Test func aQueueThatStopsGrowingIsNotMistakenForPathDelay() {
     var bottleneck = Bottleneck()
     bottleneck.offer(500, seconds: 2)
     // A stall leaves a queue that a load at capacity neither drains nor lengthens.

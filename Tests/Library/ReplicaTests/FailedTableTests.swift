@@ -6,10 +6,10 @@
   @testable import RaftKeyValue
   @testable import RaftReplica
 
-  @Suite("A server whose keys can no longer be kept") struct FailedTableTests {
+  @Suite("A server whose table has failed") struct FailedTableTests {
     let directory = NSTemporaryDirectory() + "eraft-server-\(UUID().uuidString)"
 
-    /// A leader of its own, whose database cannot write the next file.
+    /// A single-node leader whose database cannot write its next file.
     func makeLeader() throws -> ServerGroup {
       var settings = ServerSettings()
       settings.state.tables = try TableSource(.rocksDB, in: directory)
@@ -22,7 +22,7 @@
       return group
     }
 
-    @Test func itStopsBeforeItAnswers() throws {
+    @Test func itStopsBeforeItReplies() throws {
       var group = try makeLeader()
       let value = [UInt8](repeating: 7, count: 1 << 20)
       var sequence: UInt64 = 1
@@ -34,7 +34,7 @@
       #expect(group.servers[0].storeFailure?.description.hasPrefix("RocksDB in \(directory)/keys-") == true)
       #expect(group.events[0].contains { if case .stopped(.stateMachineFailed) = $0 { true } else { false } })
       #expect(group.outcomes(sequence).isEmpty)
-      // Nor does it say that a key is absent which it only cannot read.
+      // Nor does it report an unreadable key as absent.
       group.ask(0, .get(Key("k")), sequence: sequence + 1, consistency: .local)
       #expect(group.outcomes(sequence + 1).isEmpty)
       #expect(!group.servers[0].takeSnapshot() && group.servers[0].effects.isEmpty)

@@ -5,7 +5,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-@Suite("States that are encoded while the server goes on") struct FrozenStateTests {
+@Suite("States that are encoded in the background") struct FrozenStateTests {
   func settings(in kind: TableKind) -> ServerSettings {
     var settings = ServerSettings()
     settings.state.tables = kind.source
@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aSnapshotIsOfTheMomentItWasTakenHoweverLateItIsEncoded(in kind: TableKind) throws {
+  func aSnapshotIsPointInTimeHoweverLateItIsEncoded(in kind: TableKind) throws {
     var (group, digest, next) = try frozen(in: kind)
     let description = group.frozen[0].description
     for number in next..<next + 1_000 {
@@ -55,7 +55,7 @@ import Testing
     let restored = try Server.restore(save.content, settings(in: kind))
     #expect(restored.digest == digest && restored.appliedIndex == description.last.index)
 
-    // The log is cut behind that moment, and with what it still has the snapshot makes the newest state.
+    // The log is compacted up to that point, and the snapshot plus the remaining log give the latest state.
     group.servers[0].snapshotSaved(save, at: group.now)
     let node = group.servers[0].node
     #expect(node.snapshot.last == description.last)
@@ -77,7 +77,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aStateThatIsNeverEncodedCutsNothingAndAnotherIsTaken(in kind: TableKind) throws {
+  func aStateThatIsNeverEncodedCompactsNothingAndAnotherIsTaken(in kind: TableKind) throws {
     var (group, _, next) = try frozen(in: kind)
     #expect(try group.frozen[0].encoded(while: { false }) == nil)
     #expect(group.servers[0].node.firstIndex == LogIndex(1))
@@ -88,7 +88,7 @@ import Testing
     #expect(group.servers[0].node.snapshot.last.index >= group.frozen[0].description.last.index)
   }
 
-  @Test func aStateForWhichTheDiskHasNoRoomIsNotTriedAgainAtOnce() throws {
+  @Test func aSnapshotThatDoesNotFitOnDiskIsNotRetriedImmediately() throws {
     var (group, _, next) = try frozen(in: .memory)
     let every = UInt64(settings(in: .memory).snapshotEvery)
     let first = group.frozen[0].description.last.index
@@ -110,7 +110,7 @@ import Testing
   @Test(arguments: TableKind.available)
   func aSnapshotThatComesAfterANewerOneOfTheLeaderIsIgnored(in kind: TableKind) throws {
     var settings = settings(in: kind)
-    // Who lags is to be given a snapshot here, and not the log.
+    // A lagging follower must get a snapshot here, not the log.
     settings.maximumRetainedBytes = 0
     var group = try ServerGroup(settings: settings, in: kind)
     group.elect(0)
@@ -134,7 +134,7 @@ import Testing
     #expect(group.servers[2].store.digest == group.servers[0].store.digest)
     group.servers[2].snapshotSaved(try #require(try group.frozen[0].encoded()), at: group.now)
     #expect(group.servers[2].node.snapshot == newest)
-    // The next one is taken as ever.
+    // The next snapshot is taken as usual.
     group.slowEncoders = []
     write(400)
     #expect(group.servers[2].node.snapshot.last.index > newest.last.index)

@@ -7,7 +7,7 @@ import Testing
 @Suite("Reads that wait for an index") struct PendingReadsTests {
   private var reads = PendingReads<Query>(firstID: 1 << 40)
 
-  /// Makes a batch of one read, whose number tells it from others.
+  /// Creates a batch of one read, identified by `number`.
   private mutating func ask(_ number: UInt64) -> ReadID {
     reads.append(
       PendingReads.Waiting(
@@ -28,7 +28,7 @@ import Testing
     let ids = (1...4).map { ask($0) }
     reads.recordOutcome(ReadOutcome(id: ids[0], index: LogIndex(1)))
     #expect(served() == [1])
-    // Of a batch that has left, of one that was never asked for, and of other incarnations.
+    // IDs of a batch that was already served, of one that was never requested, and of other incarnations.
     for id in [ids[0].rawValue, ids[3].rawValue + 1, 1, (2 << 40) + 1, .max] {
       reads.recordOutcome(ReadOutcome(id: ReadID(id), index: LogIndex(1)))
     }

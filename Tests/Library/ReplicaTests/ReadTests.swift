@@ -21,7 +21,7 @@ import Testing
     #expect(group.outcomes(2) == [.done(.value([3]))])
   }
 
-  @Test func readsOfOneTurnShareOneQuestion() throws {
+  @Test func readsOfOneTurnShareOneReadIndexRequest() throws {
     var group = try ServerGroup()
     group.elect(0)
     for sequence in 1...50 as ClosedRange<UInt64> {
@@ -60,7 +60,7 @@ import Testing
     #expect(group.replies.last { $0.to == 2 }?.reply.role == .follower)
   }
 
-  @Test func aLocalReadIsServedAtOnceAndMayBeStale() throws {
+  @Test func aLocalReadIsServedImmediatelyAndMayBeStale() throws {
     var group = try ServerGroup()
     group.elect(0)
     group.silent = [1]
@@ -72,7 +72,7 @@ import Testing
     #expect(group.outcomes(2, client: 2) == [.done(.value([4]))])
   }
 
-  @Test func aReadThatGetsNoIndexIsSentElsewhereInTheEnd() throws {
+  @Test func aReadThatGetsNoIndexIsEventuallyRedirected() throws {
     var group = try ServerGroup()
     group.elect(0)
     group.silent = [1, 2]
@@ -82,9 +82,9 @@ import Testing
     #expect(group.outcomes(1) == [.redirect(to: nil)])
   }
 
-  /// Found by the fuzzer (default profile, seed 10): the deadline of a read that had its index and waited for it to be
-  /// applied stayed in the past, and the server asked to be called again for ever.
-  @Test func aReadWhoseIndexIsNotAppliedInTimeIsSentElsewhere() throws {
+  /// Found by the fuzzer (default profile, seed 10): the deadline of a read that was waiting for its index to be
+  /// applied stayed in the past, so the server requested wake-ups in an endless loop.
+  @Test func aReadWhoseIndexIsNotAppliedInTimeIsRedirected() throws {
     var settings = ServerSettings()
     settings.servesFollowerReads = true
     var group = try ServerGroup(settings: settings)
@@ -101,7 +101,7 @@ import Testing
     #expect(group.servers[1].nextDeadline > group.now)
   }
 
-  @Test func aLostQuestionOfAFollowerEndsInARedirect() throws {
+  @Test func aFollowersLostReadIndexRequestEndsInARedirect() throws {
     var settings = ServerSettings()
     settings.servesFollowerReads = true
     var group = try ServerGroup(settings: settings)

@@ -30,7 +30,7 @@ import Testing
     return group
   }
 
-  @Test("A command is answered once it is applied, by the leader alone", arguments: TableKind.available)
+  @Test("Only the leader replies to a command, once it is applied", arguments: TableKind.available)
   func commit(in kind: TableKind) throws {
     var group = try ServerGroup(in: kind)
     group.elect(0)
@@ -78,7 +78,7 @@ import Testing
     group.elect(0)
     group.ask(0, .put(moving, [1]), sequence: 1)
     group.deliver()
-    // All of these are taken in before the leader has applied the change of the routing.
+    // All of these are accepted before the leader has applied the routing change.
     Self.ask(&group, 0, .commit(.reroute(.first, from: Self.one, to: Self.two)), 1)
     group.ask(0, .put(moving, [2]), sequence: 2)
     #expect(group.outcomes(2).isEmpty)
@@ -120,7 +120,7 @@ import Testing
     #expect(target.outcomes(2).contains(.done(.stored)) && target.servers[0].store.read(staying) == nil)
   }
 
-  @Test("The size of what travels grows with the keys that it carries")
+  @Test("Message sizes grow with the keys that they carry")
   func sizes() throws {
     let group = try rerouted()
     let answer = group.servers[0].store.part(0, for: GroupID(1), by: Self.two.version)

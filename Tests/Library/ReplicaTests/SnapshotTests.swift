@@ -17,7 +17,7 @@ import Testing
 
   func put(_ number: UInt64) -> RaftKeyValue.Operation { .put(Key("k\(number % 7)"), Array("\(number)".utf8)) }
 
-  @Test(arguments: TableKind.available) func aServerShortensItsLogAndKeepsATail(in kind: TableKind) throws {
+  @Test(arguments: TableKind.available) func aServerCompactsItsLogAndKeepsATail(in kind: TableKind) throws {
     var group = try ServerGroup(settings: settings(), in: kind)
     group.elect(0)
     for number in 1...100 as ClosedRange<UInt64> {
@@ -29,7 +29,7 @@ import Testing
     #expect(node.firstIndex == LogIndex(node.snapshot.last.index.rawValue - 3))
   }
 
-  @Test func theLogIsKeptForAFollowerThatIsBehindAndThereUpToABound() throws {
+  @Test func theLogIsRetainedForALiveLaggingFollowerUpToALimit() throws {
     for isBounded in [false, true] {
       var settings = settings()
       if isBounded { settings.maximumRetainedBytes = 100 }
@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aLaggingFollowerIsGivenTheStateAndGoesOnFromThere(in kind: TableKind) throws {
+  func aLaggingFollowerInstallsASnapshotAndContinuesFromIt(in kind: TableKind) throws {
     var group = try ServerGroup(settings: settings(), in: kind)
     group.elect(0)
     group.silent = [2]
@@ -61,7 +61,7 @@ import Testing
     for _ in 0..<20 { group.advance(0, by: .milliseconds(200)) }
     #expect(group.servers[2].node.snapshot.last.index >= LogIndex(60))
     #expect(group.servers[2].store.digest == group.servers[0].store.digest)
-    // The session came along: a retry of the last command is not executed again.
+    // The snapshot included the session: a retry of the last command is not executed again.
     group.elect(2)
     group.ask(2, put(100), sequence: 100)
     group.deliver()
@@ -69,7 +69,7 @@ import Testing
     #expect(group.servers[2].store.digest == group.servers[0].store.digest)
   }
 
-  @Test func aDiskThatIsNearlyFullHasTheLogShortened() throws {
+  @Test func aNearlyFullDiskTriggersCompaction() throws {
     var settings = settings()
     settings.snapshotEvery = 1_000_000
     var group = try ServerGroup(settings: settings)
@@ -84,7 +84,7 @@ import Testing
     #expect(group.servers[0].node.snapshot.last.index > LogIndex(29))
   }
 
-  @Test func fewLargeCommandsShortenTheLogAsManySmallOnesDo() throws {
+  @Test func fewLargeCommandsTriggerCompactionAsManySmallOnesDo() throws {
     var settings = settings()
     (settings.snapshotEvery, settings.keepEntries) = (1_000_000, 1_000)
     (settings.snapshotAfterBytes, settings.keepBytes) = (100_000, 30_000)
@@ -100,7 +100,7 @@ import Testing
       #expect(held <= 13)
     }
     #expect((9...11).contains(snapshots.count))
-    // A state that is larger than that is not written more often than the log is as large as it.
+    // A larger state is snapshotted only when the log has grown to the size of the state.
     snapshots = []
     for number in 101...400 as ClosedRange<UInt64> {
       group.ask(0, .put(Key("k\(number % 50)"), [UInt8](repeating: 1, count: 10_000)), sequence: number)
@@ -138,7 +138,7 @@ import Testing
     }
   }
 
-  @Test func aSnapshotThatTheDiskHasSpoiltStopsItsServer() throws {
+  @Test func aSnapshotCorruptedOnDiskStopsItsServer() throws {
     try withFolder { path in
       var group = try groupWithFiles(in: path)
       for name in try DiskFiles(existing: path).list() { #expect(truncate(path + "/" + name, 1_000) == 0) }
@@ -154,11 +154,11 @@ import Testing
     try body(path)
   }
 
-  @Test(arguments: TableKind.available) func aSnapshotThatIsNotDurableShortensNothing(in kind: TableKind) throws {
+  @Test(arguments: TableKind.available) func aSnapshotThatIsNotDurableCompactsNothing(in kind: TableKind) throws {
     var group = try ServerGroup(1, settings: settings(), in: kind)
     group.elect(0)
     for number in 1...18 as ClosedRange<UInt64> { group.ask(0, put(number), sequence: number) }
-    // The one that makes a snapshot due is committed; the snapshot itself never reaches the disk.
+    // The command that triggers a snapshot is committed; the snapshot itself never reaches the disk.
     group.servers[0].receive(
       ClientRequest(
         client: ClientID(1), sequence: SequenceNumber(19), operation: put(19), consistency: .linearizable),
@@ -173,7 +173,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aServerStartsFromItsSnapshotAndRefusesADamagedOne(in kind: TableKind) throws {
+  func aServerStartsFromItsSnapshotAndRejectsADamagedOne(in kind: TableKind) throws {
     var store = Store(in: kind.source)
     for number in 1...30 as ClosedRange<UInt64> {
       _ = store.apply(

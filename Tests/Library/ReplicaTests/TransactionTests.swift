@@ -33,7 +33,7 @@ import Testing
     #expect(group.servers[0].node.lastPosition.index == last)
   }
 
-  @Test("A key keeps its time also when the entry that gave it one is not applied yet")
+  @Test("KEEPTTL keeps an expiry whose entry is not applied yet")
   func keptTime() throws {
     var group = try ServerGroup()
     group.elect(0)
@@ -45,13 +45,13 @@ import Testing
     #expect(group.servers.allSatisfy { $0.store.keyCount == 0 })
   }
 
-  @Test("While the log takes nothing, a key that expired goes a little later, and the host has no turn without end")
+  @Test("While the log accepts no entries, expiry is postponed and the host does not spin")
   func waiting() throws {
     var group = try ServerGroup()
     group.elect(0)
     group.ask(0, call(.psetex, "k", "200", "v"), sequence: 1)
     group.deliver()
-    // Who is handing leadership over appends nothing.
+    // A leader appends nothing during a leadership transfer.
     group.silent = [1, 2]
     try group.servers[0].transferLeadership(to: NodeID(1), at: group.now)
     let last = group.servers[0].node.lastPosition.index
@@ -63,7 +63,7 @@ import Testing
     #expect(group.servers[0].store.keyCount == 0)
   }
 
-  @Test("Until all know transactions none enters the log, and what has an older form enters it in that")
+  @Test("No transaction is logged until all nodes support them, and older encodings are used where possible")
   func olderNodes() throws {
     var group = try ServerGroup()
     group.elect(0)
@@ -94,7 +94,7 @@ import Testing
     #expect(Array(IteratorSequence(answer.parts)) == [.integer(2)])
   }
 
-  @Test("The first transaction is followed by a snapshot, which keeps older versions from the directory")
+  @Test("The first transaction triggers a snapshot, which stops older versions from opening the directory")
   func sealing() throws {
     var settings = ServerSettings()
     settings.snapshotEvery = 1_000
@@ -108,7 +108,7 @@ import Testing
       group.deliver()
     }
     #expect(group.servers[0].snapshots.latest != nil)
-    // The byte behind the four that all snapshots begin with is their version.
+    // A snapshot's version is the byte after the four-byte magic number.
     let version: [UInt8] = try group.servers[0].snapshots.latest!.content.part(from: 4, limit: 1)
     #expect(version == [2])
   }

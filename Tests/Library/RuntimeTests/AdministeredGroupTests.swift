@@ -8,7 +8,7 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// What an administrator can do who has the file of one node, which knows only those that were there from the start.
+/// Administration from one node's file, which lists only the initial members.
 @Suite(.serialized) struct AdministeredGroupTests {
   private let first = NodeID(1)
   private let second = NodeID(2)
@@ -29,7 +29,7 @@ import Testing
     #expect(await later.roster().current.map(\.node) == [first, second])
     #expect(await later.roster().current.allSatisfy { $0.status != nil })
     #expect(try await later.known(second).address == newcomer.address)
-    // The leader hands over before it leaves.
+    // The leader transfers leadership before it leaves.
     #expect(try await later.remove(second).configuration.voters == [first])
     #expect(try await later.leader().node.node == first)
     await group.stopAll()
@@ -68,7 +68,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aNodeThatDoesNotAnswerIsTakenOutAgain() async throws {
+  @Test func anUnresponsiveNewNodeIsRemovedAgain() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let administered = try group.administered(by: first, timeout: .seconds(2))
@@ -82,7 +82,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aNodeIsTakenOutAgainWhenTheAdministratorGivesUp() async throws {
+  @Test func aNewNodeIsRemovedAgainWhenTheAdministratorGivesUp() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let administered = try group.administered(by: first)
@@ -97,7 +97,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aMemberThatLostItsDirectoryIsToldToTakeANewNumber() async throws {
+  @Test func aMemberThatLostItsDirectoryIsToldToUseANewNodeID() async throws {
     let group = try await TestGroup.voters(3)
     try await waitUntilConnected(group)
     await group.stop(third)
@@ -114,7 +114,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func whoAnswersAsSomebodyElseIsNotAdded() async throws {
+  @Test func aNodeThatRepliesWithAnotherIDIsNotAdded() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let administered = try group.administered(by: first)

@@ -5,11 +5,11 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// Certificates, as strict clients look at them.
+/// Certificates, as validated by strict clients.
 struct CertificateTests {
   private static let hosts = CertificateAuthority.loopback + ["Machine-1.example.", "10.0.0.7", "fd00::7%eth0"]
 
-  @Test func opensslTakesThemByEachNameAndNoOther() throws {
+  @Test func opensslAcceptsThemForEachNameAndNoOther() throws {
     let folder = try CertificateFolder(CertificateAuthority(days: 3_650), names: ["node-1"], reachedAt: Self.hosts)
     let files = folder.files("node-1")
     func verify(_ option: String, _ host: String) throws {
@@ -22,7 +22,7 @@ struct CertificateTests {
     #expect(throws: CertificateError.self) { try verify("-verify_ip", "10.0.0.8") }
   }
 
-  @Test(.enabled(if: Python.isThere, "there is no python3")) func pythonTakesThem() throws {
+  @Test(.enabled(if: Python.isThere, "there is no python3")) func pythonAcceptsThem() throws {
     let folder = try CertificateFolder(
       CertificateAuthority(days: 1), names: ["node-1", "client"], reachedAt: Self.hosts)
     let (node, client) = (folder.files("node-1"), folder.files("client"))
@@ -39,7 +39,7 @@ struct CertificateTests {
 
   /// Nodes identify each other by these names, so a certificate with another node's name would allow impersonation.
   @Test(arguments: ["node-2.eraft", "admin.eraft", "ADMIN.eraft.", "a b", "a\nDNS.9 = admin.eraft", ""])
-  func noHostGivesACertificateAnothersName(host: String) throws {
+  func aHostNameCannotAddAnotherIdentityToACertificate(host: String) throws {
     let issuer = try CertificateAuthority(days: 1)
     #expect(throws: CertificateError.host(host, of: "node-1")) { try issuer.make("node-1", reachedAt: [host]) }
   }
@@ -57,7 +57,7 @@ struct CertificateTests {
 private enum Python {
   static var isThere: Bool { (try? run("print()", [])) != nil }
 
-  /// Runs a program; what it wrote, once it has ended well.
+  /// Runs a Python program and returns its output. Throws if it fails.
   static func run(_ program: String, _ arguments: [String]) throws -> String {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")

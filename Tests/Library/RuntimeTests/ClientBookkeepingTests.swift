@@ -21,7 +21,7 @@ struct ClientBookkeepingTests {
     ClientReply(client: client, sequence: number, outcome: .done(.stored), role: .leader)
   }
 
-  @Test func anAnswerForAnEarlierLifeOrOfAnotherNodeFitsNothing() {
+  @Test func aReplyForAnEarlierIncarnationOrFromAnotherNodeMatchesNothing() {
     var earlier = Forwarding<Store>(start: 1)
     let old = begin(1, NodeID(1), &earlier)
     var now = Forwarding<Store>(start: 2)
@@ -32,7 +32,7 @@ struct ClientBookkeepingTests {
     #expect(end(new, NodeID(1), &now) == ClientAddress(2))
   }
 
-  @Test func requestsThatWerePassedOnEndOnceAndInAnyOrder() {
+  @Test func forwardedRequestsCompleteOnceAndInAnyOrder() {
     var forwarding = Forwarding<Store>(start: 5)
     let clients = (0..<3).map { ClientAddress(UInt64($0)) }
     let numbers = clients.indices.map { begin(UInt64($0), NodeID(1), &forwarding) }
@@ -46,7 +46,7 @@ struct ClientBookkeepingTests {
     #expect(forwarding.waiting == 0)
   }
 
-  @Test func requestsToANodeThatIsLostEndUnknownAndOthersGoOn() {
+  @Test func requestsToALostNodeEndUnknownAndOthersContinue() {
     var forwarding = Forwarding<Store>(start: 5)
     let lost = begin(1, NodeID(1), &forwarding)
     let kept = begin(2, NodeID(2), &forwarding)
@@ -58,7 +58,7 @@ struct ClientBookkeepingTests {
     #expect(end(kept, NodeID(2), &forwarding) == nil)
   }
 
-  @Test func requestsOfSessionsTravelUnderTheirOwnNumbersAndARepeatedOneReplacesTheFirst() {
+  @Test func sessionRequestsKeepTheirSequenceNumbersAndARetryReplacesTheOriginal() {
     var forwarding = Forwarding<Store>(start: 5)
     let request = ClientRequest(
       client: ClientID(7), sequence: SequenceNumber(3), operation: .delete(Key("k")), consistency: .linearizable)
@@ -70,13 +70,13 @@ struct ClientBookkeepingTests {
     #expect(forwarding.end(reply(ClientID(8), SequenceNumber(3)), by: NodeID(2)) == nil)
     #expect(forwarding.end(answer, by: NodeID(2))?.client == ClientAddress(2))
     #expect(forwarding.end(answer, by: NodeID(2)) == nil && forwarding.waiting == 0)
-    // One that is given up is forgotten altogether.
+    // An abandoned request is forgotten completely.
     _ = forwarding.begin(request, for: ClientAddress(1), to: NodeID(1), at: .zero)
     #expect(forwarding.giveUp { _, _ in true }.count == 1)
     #expect(forwarding.end(answer, by: NodeID(1)) == nil && forwarding.waiting == 0)
   }
 
-  @Test func pausesGrowToACapAndEndWithASuccess() {
+  @Test func backoffGrowsToACapAndResetsOnSuccess() {
     var backoff = Backoff()
     var random = RandomSource(seed: 3)
     #expect(backoff.isOver(at: .zero))

@@ -6,7 +6,7 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// Administrators who do not know of each other.
+/// Uncoordinated membership changes by several administrators.
 @Suite(.serialized) struct ConcurrentMembershipTests {
   @Test func theLeaderRejectsAChangeForAnotherConfiguration() async throws {
     let group = try await TestGroup.voters(3)
@@ -57,7 +57,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aRollbackTakesNoVote() async throws {
+  @Test func aRollbackRemovesNoVoter() async throws {
     let group = try await TestGroup.voters(3)
     await #expect(throws: GroupProblem.membership(.tooFewVoters(NodeID(3), left: 2, intended: 3))) {
       try await group.administered(by: NodeID(1)).reach(.remove(NodeID(3)), floor: .allVoters)

@@ -11,7 +11,7 @@ import Testing
 
 /// Two processes on copies of one data directory: the group lets one of them take part.
 @Suite(.serialized) struct CopyTests {
-  /// Copies a member's directory; answers the configuration of a node that runs on the copy, elsewhere.
+  /// Copies a member's directory, and returns the configuration of a node that runs on the copy at another address.
   private func copy(_ node: NodeID, of group: TestGroup) throws -> NodeConfiguration {
     var configuration = try #require(group.configurations[node])
     let data = try #require(configuration.data)
@@ -34,7 +34,7 @@ import Testing
     return sum
   }
 
-  @Test func aCopyOfARunningMemberIsRefusedAndStops() async throws {
+  @Test func aCopyOfARunningMemberIsRejectedAndStops() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let member = NodeID(leader.rawValue % 3 + 1)
@@ -50,7 +50,7 @@ import Testing
     #expect(reason.contains("remove the other"), "\(reason)")
     await copy.stop()
     #expect(try await copiesRefused(group) > 0)
-    // The member that the group knows goes on.
+    // The original member keeps running.
     let client = try RESPClient(group.clients(of: member))
     #expect(try client.ask("SET", "a", "1") == .status("OK"))
     try await eventually("the member does not follow") {
@@ -59,7 +59,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func anOldCopyIsRefusedAlsoWhenTheMemberIsDown() async throws {
+  @Test func anOldCopyIsRejectedEvenWhenTheMemberIsDown() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let member = NodeID(leader.rawValue % 3 + 1)
@@ -77,13 +77,13 @@ import Testing
     }
     #expect(reason.contains("data directory is an old copy"), "\(reason)")
     await copy.stop()
-    // One more start would have outgrown the count that the peers remember.
+    // One more start would have exceeded the start count that the peers remember.
     for _ in 0..<2 {
       let refusal = await #expect(throws: NodeStartError.self) { try await start(old) }
       #expect(refusal?.description.contains("permanently rejected") == true)
       #expect(refusal?.description.contains("data directory is an old copy") == true)
     }
-    // The directory that the group knows is welcome.
+    // The original directory is accepted.
     try await group.start(member, .voter)
     try await eventually("the member does not come back") {
       try await group.ownStatus(of: leader).members.allSatisfy(\.isActive)
@@ -91,7 +91,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func anOldCopyDoesNotOutgrowThePeersByStartsThatReachNobody() async throws {
+  @Test func isolatedRestartsDoNotMakeAnOldCopyLookCurrent() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let member = NodeID(leader.rawValue % 3 + 1)
@@ -145,7 +145,7 @@ import Testing
 
   private let stranger = NodeID(9)
 
-  /// A member that the test plays, in the run of its directory with this number.
+  /// A member simulated by the test, with the given start count.
   private func member(_ start: UInt64?, of group: TestGroup, isAlive: Bool) async throws -> FrameCaller {
     let introduction = NodeIntroduction(
       node: stranger, incarnation: 5, role: .learner, locality: Locality(0), site: "local")
@@ -155,7 +155,7 @@ import Testing
     return try await FrameCaller(group.nodes[NodeID(1)]!.address, hello, answersPings: isAlive)
   }
 
-  @Test func aRestartedMemberWaitsUntilTheConnectionOfBeforeHasEnded() async throws {
+  @Test func aRestartedMemberWaitsUntilItsOldConnectionHasClosed() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     // Its machine lost power: the connection stays open but is silent. Earlier versions send less in the handshake.
@@ -180,7 +180,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func ofTwoThatAreAliveTheCallerIsRefused() async throws {
+  @Test func ofTwoLiveCopiesTheConnectingOneIsRejected() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let connected = try await member(3, of: group, isAlive: true)

@@ -16,7 +16,7 @@ import Testing
 @Suite(.serialized) struct GroupRecoveryTests {
   private static let all = [1, 2, 3].map { NodeID($0) }
 
-  /// Writes k0, k1 and so on until the connection ends; how many writes were acknowledged so far.
+  /// Writes k0, k1 and so on until the connection closes, and counts the acknowledged writes.
   private func write(to address: NetworkAddress) -> (acknowledged: Shared<Int>, work: Task<Void, Never>) {
     let acknowledged = Shared(0)
     let work = Task {
@@ -31,13 +31,13 @@ import Testing
     return (acknowledged, work)
   }
 
-  @Test func aSurvivorGoesOnWithAllThatItHasAndWhoComesBackIsRefused() async throws {
+  @Test func aSurvivorKeepsAllItsDataAndAReturningMemberIsRejected() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let survivor = NodeID(leader.rawValue % 3 + 1)
     let (acknowledged, work) = write(to: group.clients(of: leader))
     try await eventually("no writes are acknowledged") { acknowledged.value >= 200 }
-    // The survivor has what it answers.
+    // A successful read shows that the survivor has the entry.
     let known = try RESPClient(group.clients(of: survivor))
     try await eventually("the follower does not serve") { try known.ask("GET", "k199") == .bulk("v199") }
     for node in Self.all { await group.stopAtOnce(node) }
@@ -74,7 +74,7 @@ import Testing
     #expect(try await group.status(of: returning).leader == nil)
     #expect(try client.ask("GET", "new") == .bulk("1"))
     await group.stop(returning)
-    // With a file that says the new cluster, its storage gives it away.
+    // If its file names the new cluster, its storage still identifies the old one.
     var forged = try NodeFile.load(path: group.directory + "/old")
     forged.cluster = recovery.cluster
     await #expect {
@@ -86,7 +86,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func theLongestLogIsNotLeftOutAndBecomesThatOfAll() async throws {
+  @Test func theLongestLogMustBeIncludedAndIsAdoptedByAll() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let (behind, lost) = (NodeID(leader.rawValue % 3 + 1), NodeID((leader.rawValue + 1) % 3 + 1))

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Members and the fleet that come and go while the group works.
+/// Members and fleet nodes that join and leave a running group.
 @Suite(.serialized) struct MembershipTests {
   @Test func aNewcomerJoinsAsLearnerIsPromotedAndLeaves() async throws {
     let group = try await TestGroup.voters(3)
@@ -57,7 +57,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func anObserverServesReadsAndASecretaryPassesEntriesOn() async throws {
+  @Test func anObserverServesReadsAndASecretaryRelaysEntries() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     try await group.start(NodeID(10), .secretary)
@@ -104,7 +104,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func ordersThatARoleDoesNotKnowAreRefused() async throws {
+  @Test func controlCommandsThatARoleDoesNotSupportAreRejected() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     try await group.start(NodeID(10), .secretary)

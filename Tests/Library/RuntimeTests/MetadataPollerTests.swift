@@ -6,7 +6,8 @@ import Testing
 
 @testable import RaftRuntime
 
-/// The metadata services of spot machines, as real HTTP servers on loopback that answer as the clouds' documents say.
+/// Tests against mock metadata services for spot instances: HTTP servers on loopback that follow the providers'
+/// documentation.
 @Suite(.serialized) struct MetadataPollerTests {
   private func source(_ cloud: InterruptionSource.Cloud, _ address: NetworkAddress) -> InterruptionSource {
     var source = InterruptionSource()
@@ -45,9 +46,9 @@ import Testing
     try await service.stop()
   }
 
-  /// Each fault of the service, and how many remarks tell of it.
+  /// Each fault of the service, and how many remarks report it.
   @Test(arguments: [EC2Model.Fault.off, .throttled, .failing, .hopLimit, .refusingTokens])
-  func aServiceThatDoesNotTellIsRemarkedOnce(fault: EC2Model.Fault) async throws {
+  func aFaultyServiceIsReportedOnce(fault: EC2Model.Fault) async throws {
     let ec2 = EC2Model()
     ec2.state.withLock { ($0.fault, $0.isInterrupted) = (fault, true) }
     let service = try await MetadataService.start(ec2.reply)
@@ -61,8 +62,8 @@ import Testing
     try await service.stop()
   }
 
-  /// Version 1 of the service has no tokens; where the hop limit loses them, it may still answer without.
-  @Test(arguments: [404, 405, nil]) func aServiceWithoutTokensIsAskedWithout(status: Int?) async throws {
+  /// IMDSv1 has no tokens. If the hop limit drops token responses, the service may still respond without one.
+  @Test(arguments: [404, 405, nil]) func aServiceWithoutTokensIsQueriedWithoutOne(status: Int?) async throws {
     let service = try await MetadataService.start { question in
       if question.method == "PUT" { return status.map { .answer($0) } ?? .hangUp }
       return question.fields["x-aws-ec2-metadata-token"] == nil ? .answer(200, EC2Model.text) : .answer(400)
@@ -74,7 +75,7 @@ import Testing
     try await service.stop()
   }
 
-  @Test func aServiceThatIsNotThereIsRemarkedOnce() async throws {
+  @Test func anUnreachableServiceIsReportedOnce() async throws {
     let address = NetworkAddress(host: "127.0.0.1", port: try FreePort.next())
     let node = PolledNode(source(.aws, address))
     try await eventually("no remark") { !node.remarks.isEmpty }
@@ -87,7 +88,7 @@ import Testing
     try await service.stop()
   }
 
-  @Test func aQuestionEndsWithItsPatience() async throws {
+  @Test func aRequestTimesOut() async throws {
     let service = try await MetadataService.start { _ in .later }
     let request = MetadataRequest(path: "/", fields: [], timeout: .milliseconds(50))
     #expect(try await PolledNode.ask(request, of: service.address) == .silence)
@@ -96,7 +97,7 @@ import Testing
 
   // MARK: Compute Engine
 
-  @Test func computeEngineAnswersWhenTheValueChanges() async throws {
+  @Test func computeEngineRespondsWhenTheValueChanges() async throws {
     let isPreempted = Mutex(false)
     let service = try await MetadataService.start { question in
       guard question.fields["metadata-flavor"] == "Google" else { return .answer(403) }
@@ -110,7 +111,7 @@ import Testing
     #expect(node.notices.isEmpty)
     isPreempted.withLock { $0 = true }
     try await eventually("no notice") { node.notices == [.metadata(action: "preempt", time: nil)] }
-    // One question for the value, one for its change.
+    // One request for the value, one for its change.
     #expect(service.questions.count == 2)
     try await node.stop()
     try await service.stop()
@@ -146,14 +147,14 @@ import Testing
   }
 }
 
-/// What the metadata service of EC2 does.
+/// A mock of the EC2 metadata service.
 final class EC2Model: Sendable {
-  /// What can be wrong with it.
+  /// The faults that it can simulate.
   enum Fault: Sendable { case off, throttled, failing, hopLimit, refusingTokens }
 
   struct State {
     var tokens = 0
-    /// The token that it takes.
+    /// The token that it accepts.
     var valid: String?
     var isInterrupted = false
     var fault: Fault?
@@ -187,7 +188,7 @@ final class EC2Model: Sendable {
   }
 }
 
-/// What the metadata service of Azure says.
+/// Responses of the Azure metadata service.
 enum AzureModel {
   static func event(_ id: String, _ type: String, _ machine: String) -> String {
     """

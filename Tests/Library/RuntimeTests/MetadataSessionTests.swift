@@ -5,14 +5,14 @@ import Testing
 
 @testable import RaftRuntime
 
-/// What is asked next, by answers and the time alone.
+/// How the next request follows from responses and time, without I/O.
 struct MetadataInquiryTests {
   private var now = Instant.zero
   private var inquiry: MetadataSession
 
   init() { inquiry = MetadataSession(InterruptionSource()) }
 
-  /// Asks what is due and answers it; what was asked, and what follows.
+  /// Responds to the request that is due, and returns that request and the next step.
   private mutating func ask(_ answer: MetadataResponse) throws -> (asked: String, step: MetadataSession.Step) {
     let request = try #require(inquiry.request(at: now, isHandoffPending: false))
     let token = request.fields.first { $0.name == "X-aws-ec2-metadata-token" }?.value
@@ -34,13 +34,13 @@ struct MetadataInquiryTests {
     #expect(announced == nil || (time != nil && announced == .seconds(seconds)))
   }
 
-  @Test mutating func aTokenIsKeptAndRenewedBeforeItsEnd() throws {
+  @Test mutating func aTokenIsCachedAndRenewedBeforeItExpires() throws {
     #expect(try ask(.response(status: 200, body: "a")).asked == "PUT")
     #expect(try ask(.response(status: 404)).asked == "GET a")
     now = .zero + .seconds(20_000)
     #expect(try ask(.response(status: 404)).asked == "GET a")
     now = .zero + .seconds(21_100)
-    // A renewal that fails keeps no notice back.
+    // A failed renewal does not block polling for notices.
     #expect(try ask(.response(status: 503)).asked == "PUT")
     #expect(try ask(.response(status: 404)).asked == "GET a")
     now = .zero + .seconds(21_200)
@@ -48,17 +48,17 @@ struct MetadataInquiryTests {
     #expect(try ask(.response(status: 404)).asked == "GET b")
   }
 
-  @Test mutating func aQuestionIsAnsweredAsItWasMeant() throws {
+  @Test mutating func aResponseIsInterpretedForItsOwnRequest() throws {
     _ = try ask(.response(status: 200, body: "a"))
     now = .zero + .seconds(20_999)
     let request = try #require(inquiry.request(at: now, isHandoffPending: false))
     #expect(request.method == .get)
-    // The token's renewal falls due before the answer is there.
+    // The token's renewal falls due before the response arrives.
     let step = inquiry.handleResponse(.response(status: 404), to: request, at: .zero + .seconds(21_001))
     #expect(step == .init(pause: .seconds(2)))
   }
 
-  @Test mutating func pausesGrowWhileTheServiceDoesNotTell() throws {
+  @Test mutating func backoffGrowsWhileTheServiceFails() throws {
     var pauses: [TimeSpan?] = []
     var remarks: [String] = []
     for status in [429, 503, 500, 429, 503] {
@@ -74,16 +74,16 @@ struct MetadataInquiryTests {
     #expect(step.remark == "the metadata service is responding again")
   }
 
-  @Test mutating func aTokenThatIsNeverTakenIsNotReplacedWithoutAPause() throws {
+  @Test mutating func aTokenThatWasNeverAcceptedIsReplacedOnlyAfterAPause() throws {
     #expect(try ask(.response(status: 200, body: "a")).step.pause == .zero)
     #expect(try ask(.response(status: 401)).step.pause == .seconds(2))
     #expect(try ask(.response(status: 200, body: "b")).asked == "PUT")
     #expect(try ask(.response(status: 404)).asked == "GET b")
-    // One that was good has expired.
+    // A token that was accepted has expired.
     #expect(try ask(.response(status: 401)).step.pause == .zero)
   }
 
-  @Test mutating func aLostTokenIsAskedForTwiceAndThenDoneWithout() throws {
+  @Test mutating func afterTwoLostTokenRequestsItPollsWithoutAToken() throws {
     #expect(try ask(.silence).asked == "PUT")
     #expect(try ask(.silence).asked == "PUT")
     let (asked, step) = try ask(.response(status: 401))
@@ -92,18 +92,18 @@ struct MetadataInquiryTests {
     #expect(try ask(.response(status: 200, body: "a")).asked == "PUT")
   }
 
-  @Test mutating func aServiceThatIsOffIsNotAskedWithoutAToken() throws {
+  @Test mutating func aDisabledServiceIsNotQueriedWithoutAToken() throws {
     for _ in 0..<3 { #expect(try ask(.response(status: 403)).asked == "PUT") }
   }
 
   @Test(arguments: ["", "{}", "terminate", "{\"action\": 3, \"time\": \"\"}"])
-  func anActionThatIsNotUnderstoodIsNoNotice(text: String) {
+  func anUnparsableActionIsNotANotice(text: String) {
     var ec2 = EC2Metadata()
     let request = MetadataRequest(path: "/", fields: [])
     #expect(ec2.handleResponse(.response(status: 200, body: text), to: request, at: .zero) == .trouble(.notUnderstood))
   }
 
-  @Test func aTagThatIsNoParameterIsNotSentBack() {
+  @Test func anETagThatIsNotURLSafeIsNotSentBack() {
     var inquiry = ComputeEngineMetadata()
     #expect(inquiry.handleResponse(.response(status: 200, etag: "a&b", body: "FALSE")) == .nothing)
     #expect(!inquiry.request.path.contains("?"))

@@ -31,7 +31,7 @@ import Testing
     try await group.start(observer, .observer)
     let first = try await client(of: group)
     var reply = ClientReply(client: ClientID(0), sequence: SequenceNumber(0), outcome: .busy, role: .observer)
-    // Until it has heard of the leader it says that it knows none.
+    // Until the observer has heard of the leader, it replies that it knows none.
     try await eventually("the observer passes nothing on") {
       try await first.send(request(1))
       reply = try await first.reply()
@@ -41,7 +41,7 @@ import Testing
     #expect(reply.outcome == .done(.incremented(1)))
     #expect(reply.client == ClientID(77) && reply.sequence == SequenceNumber(1))
     #expect(reply.role == .observer, "a client must not take the observer for the leader")
-    // The client repeats it over another connection, and asks the leader, too.
+    // The client retries over another connection, and also at the leader.
     let second = try await client(of: group)
     try await second.send(request(1))
     #expect(try await second.reply().outcome == .done(.incremented(1)))
@@ -52,7 +52,7 @@ import Testing
     #expect(try await direct.reply().outcome == .done(.incremented(1)))
     try await second.send(request(2))
     #expect(try await second.reply().outcome == .done(.incremented(2)))
-    // One without a session keeps its own number, too.
+    // A request without a session also keeps its sequence number.
     try await second.send(request(9, client: 0))
     let sessionless = try await second.reply()
     #expect(sessionless.outcome == .done(.incremented(3)) && sessionless.sequence == SequenceNumber(9))
@@ -91,13 +91,13 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func whatANodePassedOnIsNotPassedOnFurther() async throws {
+  @Test func aForwardedRequestIsNotForwardedAgain() async throws {
     let group = try await TestGroup.voters(1)
     let leader = try await group.leader()
     try await group.start(observer, .observer)
     let client = try RESPClient(group.clients(of: observer))
     try await eventually("the observer passes nothing on") { try client.ask("SET", "a", "1") == .status("OK") }
-    // Another node takes the observer for the leader.
+    // Another node mistakes the observer for the leader.
     let introduction = NodeIntroduction(
       node: NodeID(12), incarnation: 1, role: .observer, locality: Locality(0), site: "local")
     let hello = Hello(cluster: group.cluster, receiver: observer, sender: .node(introduction), groupCount: 1)

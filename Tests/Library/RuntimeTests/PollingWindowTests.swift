@@ -3,13 +3,13 @@ import Testing
 
 @testable import RaftRuntime
 
-@Suite("When a loop looks for input instead of sleeping") struct PollingWindowTests {
+@Suite("When an event loop busy-polls instead of sleeping") struct PollingWindowTests {
   /// A loop whose turns take 20 µs and whose windows are 500 µs long.
   private struct Loop {
     var window = PollingWindow(length: .microseconds(500))
     var now = Instant.zero + .seconds(1)
 
-    /// Takes a turn after a wait; whether it looks for input then.
+    /// Runs a turn after a wait, and returns whether the loop then polls.
     @discardableResult
     mutating func turn(after wait: TimeSpan = .microseconds(100), operations: Int = 1, isBlockedOnIO: Bool = false)
       -> Bool
@@ -25,7 +25,7 @@ import Testing
       now = now + span
     }
 
-    /// Takes turns until it looks for input again; how many milliseconds that took.
+    /// Runs turns until the loop polls again, and returns the elapsed milliseconds.
     mutating func pause() -> Int64 {
       let began = now
       while !turn(), now < began + .seconds(10) {}
@@ -40,7 +40,7 @@ import Testing
     return loop
   }
 
-  @Test func aWindowFollowsOnAShortWaitAndEnds() {
+  @Test func aWindowOpensAfterAShortWaitAndExpires() {
     var loop = Loop()
     let opened = [100, 499, 500, 100].map { loop.turn(after: .microseconds($0)) }
     #expect(opened == [false, true, false, true])
@@ -48,20 +48,20 @@ import Testing
     #expect(!loop.window.isOpen(at: loop.now + .microseconds(500)))
   }
 
-  @Test func thereIsNoneBetweenBatches() {
+  @Test func noWindowOpensBetweenBatches() {
     var loop = busy
     let opened = [4, 5].map { loop.turn(operations: $0) }
     #expect(opened == [true, false])
     #expect(loop.pause() == 10)
   }
 
-  @Test func betweenBatchesThereIsOneWhileAnAnswerIsAwaited() {
+  @Test func aWindowOpensBetweenBatchesWhileBlockedOnIO() {
     var loop = busy
     let opened = [true, false, true].map { loop.turn(operations: 50, isBlockedOnIO: $0) }
     #expect(opened == [true, false, true])
   }
 
-  @Test func anAnswerIsNotLookedForAfterALongWaitNorBesideOtherWork() {
+  @Test func aBlockedLoopDoesNotPollAfterALongWaitOrUnderCPUContention() {
     var loop = busy
     let afterLongWait = loop.turn(after: .milliseconds(5), isBlockedOnIO: true)
     loop.yield(for: .milliseconds(3))
@@ -71,13 +71,13 @@ import Testing
     #expect(!afterLongWait && !besideOtherWork)
   }
 
-  @Test func othersWhoGiveTheProcessorBackSoonChangeNothing() {
+  @Test func shortYieldsDoNotPausePolling() {
     var loop = busy
     loop.yield(for: .microseconds(300))
     #expect(loop.pause() == 0)
   }
 
-  @Test func besideWorkThatKeepsTheProcessorPausesGrowToASecond() {
+  @Test func underCPUContentionPausesGrowToASecond() {
     var loop = busy
     let pauses = (0..<10).map { _ in
       loop.yield(for: .milliseconds(3))
@@ -86,7 +86,7 @@ import Testing
     #expect(pauses == [3, 9, 21, 45, 93, 189, 381, 765, 1_000, 1_000])
   }
 
-  @Test func lossesThatAreRareLeaveThePauseShort() {
+  @Test func rareLongYieldsKeepThePauseShort() {
     var loop = busy
     let pauses = (0..<10).map { _ in
       for _ in 0..<50 { loop.turn() }

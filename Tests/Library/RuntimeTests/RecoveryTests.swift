@@ -8,10 +8,10 @@ import Testing
 
 @testable import RaftRuntime
 
-/// What survives the end of processes, and what is refused at their start.
+/// What survives a process restart, and what is rejected at start-up.
 @Suite(.serialized) struct RecoveryTests {
   @Test(arguments: TableKind.available)
-  func whatWasAcknowledgedIsThereAfterAllNodesStartedAgain(in kind: TableKind) async throws {
+  func acknowledgedWritesSurviveARestartOfAllNodes(in kind: TableKind) async throws {
     let group = try await TestGroup.voters(3) { $0.store = kind }
     let first = try await group.leader()
     let client = try RESPClient(group.clients(of: first))
@@ -24,14 +24,14 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aLeaderThatStopsHandsOverAndTheGroupGoesOn() async throws {
+  @Test func aStoppingLeaderTransfersLeadershipAndTheGroupContinues() async throws {
     let group = try await TestGroup.voters(3)
     let first = try await group.leader()
     let term = try await group.status(of: first).term
     await group.stop(first)
     let second = try await group.leader()
     #expect(second != first)
-    // A transfer raises the term by one; an election after a time-out asks for pre-votes first and does, too.
+    // A transfer raises the term by one, as does an election after a timeout, which runs a pre-vote first.
     #expect(try await group.status(of: second).term > term)
     let client = try RESPClient(group.clients(of: second))
     #expect(try client.ask("SET", "a", "1") == .status("OK"))
@@ -43,7 +43,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aSnapshotBringsANodeBackThatMissedWhatTheLogNoLongerHas(in kind: TableKind) async throws {
+  func aSnapshotCatchesUpANodeThatMissedCompactedEntries(in kind: TableKind) async throws {
     let group = try await TestGroup.voters(3) {
       $0.store = kind
       $0.group.snapshotEvery = 200
@@ -53,7 +53,7 @@ import Testing
     let away = NodeID(leader.rawValue % 3 + 1)
     await group.stop(away)
     let client = try RESPClient(group.clients(of: leader))
-    // The log is kept for a member until it has been silent for a while, so clients go on writing until then.
+    // The log is retained for a member until it has been silent for a while, so keep writing until then.
     try await eventually("the log is not shortened") {
       try client.send((0..<1_000).map { ["SET", "k\($0 % 50)", "v\($0)"] })
       for _ in 0..<1_000 { #expect(try client.reply() == .status("OK")) }
@@ -75,7 +75,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aNodeThatEndsWhileItMakesASnapshotHasEverythingWhenItStartsAgain(in kind: TableKind) async throws {
+  func aNodeThatStopsDuringASnapshotLosesNothing(in kind: TableKind) async throws {
     let group = try await TestGroup.voters(1) { $0.store = kind }
     let node = try await group.leader()
     var expected: [String: String] = [:]
@@ -90,7 +90,7 @@ import Testing
       #expect(try await group.ask(.takeSnapshot, of: node) == .done)
       #expect(try client.ask("DEL", "k0") == .integer(1))
       expected["k0"] = nil
-      // In the first rounds before the snapshot can be durable, in the others when it may be.
+      // The first rounds stop the node before the snapshot can be durable, the others when it may be.
       if round > 1 { try await Task.sleep(for: .milliseconds(20 * round)) }
       await group.stopAtOnce(node)
       try await group.start(node, .voter)

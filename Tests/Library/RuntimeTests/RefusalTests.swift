@@ -6,10 +6,10 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Clients whose requests cannot be served now: they are answered, once and in order, and the node goes on.
+/// Requests that cannot be served get one reply each, in order, and the node keeps running.
 @Suite(.serialized) struct RefusalTests {
-  @Test func aFollowerThatHasLostItsLeaderAnswersEveryWriteOfAPipeline() async throws {
-    // Long time-outs: the follower believes in its leader for as long as the test lasts.
+  @Test func aFollowerThatHasLostItsLeaderRepliesToEveryPipelinedWrite() async throws {
+    // With long timeouts, the follower does not notice the loss of its leader during the test.
     let group = try await TestGroup.voters(3) { $0.group.raft.electionTimeout = .seconds(3)...(.seconds(4)) }
     let leader = try await group.leader()
     let follower = NodeID(leader.rawValue % 3 + 1)
@@ -26,7 +26,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func readsBehindAWriteOfOnePipelineAreAnsweredWhateverTheirConsistency() async throws {
+  @Test func readsPipelinedAfterAWriteGetRepliesAtEveryConsistency() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -41,7 +41,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aNodeThatStopsWithClientsAtWorkAnswersThemAndEnds() async throws {
+  @Test func aStoppingNodeRepliesToActiveClientsAndExits() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let address = group.clients(of: leader)
@@ -61,7 +61,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aConnectionThatIsRefusedLeavesOthersAlone() async throws {
+  @Test func aRejectedConnectionDoesNotAffectOthers() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     try await group.start(NodeID(11), .observer)
@@ -75,7 +75,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aMemberOnOtherStorageIsNotTakenForTheOneThatWasThere() async throws {
+  @Test func aMemberWithReplacedStorageIsNotMistakenForTheOriginal() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     let wiped = NodeID(leader.rawValue % 3 + 1)

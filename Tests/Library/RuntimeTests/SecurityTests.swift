@@ -11,9 +11,9 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// Who may speak with a node.
+/// Authentication of connections to a node.
 @Suite(.serialized) struct SecurityTests {
-  @Test func aGroupWithMutualTLSServesAndRefusesWhoHasNoCertificate() async throws {
+  @Test func aGroupWithMutualTLSServesAndRejectsPeersWithoutACertificate() async throws {
     let issuer = try CertificateAuthority(days: 1)
     let folder = try CertificateFolder(issuer, names: ["node-1", "node-2", "node-3", "admin", "client"])
     let group = try await TestGroup.voters(3) { $0.tls = folder.files("node-\($0.node.rawValue)") }
@@ -37,9 +37,9 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aCertificateOfOneNodeIsNoUseToAnother() async throws {
+  @Test func aNodeCannotUseAnotherNodesCertificate() async throws {
     let folder = try CertificateFolder(CertificateAuthority(days: 1), names: ["node-1", "node-2", "node-3", "admin"])
-    // Node 3 shows the certificate of node 2: the others do not take it in, and go on without it.
+    // Node 3 presents the certificate of node 2: the others reject it and continue without it.
     let group = try await TestGroup.voters(3) {
       $0.tls = folder.files($0.node == NodeID(3) ? "node-2" : "node-\($0.node.rawValue)")
     }
@@ -58,13 +58,13 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func filesThatAreNoCertificatesAreRefused() throws {
+  @Test func invalidCertificateFilesAreRejected() throws {
     var files = TLSFiles()
     (files.certificate, files.key, files.authority) = ("/nonexistent/a.pem", "/nonexistent/a.key", "/nonexistent/b.pem")
     #expect(throws: TLSFilesError.self) { try TransportSecurity(files) }
   }
 
-  @Test func aCallerOfAnotherClusterIsRefused() async throws {
+  @Test func aPeerFromAnotherClusterIsRejected() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let stranger = try Administrator(of: ClusterID(high: 1, low: 2), tls: nil)
@@ -76,7 +76,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func bytesThatAreNoHandshakeEndTheConnection() async throws {
+  @Test func anInvalidHandshakeClosesTheConnection() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let address = group.nodes[NodeID(1)]!.address
@@ -92,7 +92,7 @@ import Testing
   }
 }
 
-/// Certificates in files of a directory that goes when the value does.
+/// Certificate files in a temporary directory, which is removed on deinit.
 final class CertificateFolder: Sendable {
   private let directory: String
 

@@ -8,7 +8,7 @@ import Testing
 
 @testable import RaftRuntime
 
-/// What waits for a node's connection.
+/// The send queue of a connection between nodes.
 @Suite(.serialized) struct FrameLanesTests {
   private static func envelope(_ message: Message) -> Envelope {
     Envelope(from: NodeID(1), to: NodeID(2), message: message)
@@ -30,7 +30,7 @@ import Testing
     lanes.add(envelope, size: encoder.size(of: envelope), by: &encoder)
   }
 
-  @Test func theUrgentGoFirstAndAllOthersKeepTheirOrder() throws {
+  @Test func urgentFramesGoFirstAndAllOthersKeepTheirOrder() throws {
     var (lanes, encoder) = (SendQueue(allocator: ByteBufferAllocator()), BatchEncoder())
     let sizes = [100, 70_000, 20, 30_000, 40_000, 5]
     for (place, size) in sizes.enumerated() {
@@ -50,11 +50,11 @@ import Testing
     #expect(lanes.isEmpty && lanes.waiting == 0)
   }
 
-  @Test func whatWaitsIsBounded() {
+  @Test func theQueueIsBounded() {
     var (lanes, encoder) = (SendQueue(allocator: ByteBufferAllocator()), BatchEncoder())
     while lanes.hasSpareCapacity(isUrgent: false) { Self.add(Self.entries(1 << 20), to: &lanes, &encoder) }
     #expect(lanes.waiting >= SendQueue.choke.high && lanes.waiting < SendQueue.choke.high + (2 << 20))
-    // Urgent frames have room of their own.
+    // Urgent frames have a separate limit.
     var urgentCount = 0
     while lanes.hasSpareCapacity(isUrgent: true) {
       Self.add(Self.beat(1), to: &lanes, &encoder)
@@ -62,13 +62,13 @@ import Testing
     }
     let urgent = lanes.takeUrgent()!
     #expect(urgentCount > 1_000 && urgent.bytes.readableBytes < SendQueue.mostUrgent + 100)
-    // It takes nothing new until most of what waits has gone.
+    // The queue accepts nothing new until it has mostly drained.
     while !lanes.hasSpareCapacity(isUrgent: false) { _ = lanes.takeNext() }
     #expect(lanes.waiting <= SendQueue.choke.low && lanes.waiting > SendQueue.choke.low - (2 << 20))
   }
 
-  /// The leader has twelve megabytes for a follower that reads nothing, and then a heartbeat.
-  @Test func aHeartbeatOvertakesWhatTheSystemHasNotTaken() async throws {
+  /// The leader queues 12 MB for a follower that is not reading, and then a heartbeat.
+  @Test func aHeartbeatOvertakesFramesNotYetInTheSocketBuffer() async throws {
     let count = 48
     var attempts = 0
     var rounds: [UInt64] = []
@@ -77,7 +77,7 @@ import Testing
       do {
         rounds = try await Self.roundsOfSlowFollower(count)
       } catch let problem as TestProblem {
-        // On a busy machine the node may give up a follower that reads nothing before that begins to read.
+        // On a busy machine, the node may disconnect the follower before it starts to read.
         guard attempts < 5 else { throw problem }
       }
     }
@@ -100,7 +100,7 @@ import Testing
     }
     let host = node.host
     try await eventually("the connection is not in use") {
-      // A busy machine may let the node give a call up, and make another.
+      // On a busy machine, the node may abandon a connection attempt and make another.
       try await onThread { try peer.acceptHandshake() }
       return try await host.loop.submit { host.peers[NodeID(2)]?.isUp == true }.get()
     }
@@ -108,7 +108,7 @@ import Testing
       for number in 1...count { host.peers.send(Self.entries(1 << 18, round: UInt64(number))) }
       host.turns.schedule()
     }.get()
-    // The system has taken what it takes.
+    // Wait for the socket buffer to fill.
     try await Task.sleep(for: .milliseconds(300))
     try await host.loop.submit {
       host.peers.send(Self.beat(1_000))
@@ -126,14 +126,14 @@ import Testing
   }
 }
 
-/// The rounds that messages in a buffer bear.
+/// The rounds of the messages in a buffer.
 private func rounds(_ buffer: ByteBuffer) -> [UInt64] {
   var frames = Frames()
   buffer.withUnsafeReadableBytes { try! frames.take($0) }
   return frames.rounds
 }
 
-/// Takes messages out of a stream of bytes and keeps the rounds that they bear.
+/// Decodes messages from a byte stream and records their rounds.
 private struct Frames: ~Copyable {
   var rounds: [UInt64] = []
   private var splitter = FrameSplitter(limits: FrameLimits())
@@ -151,7 +151,7 @@ private struct Frames: ~Copyable {
   }
 }
 
-/// A node played by the test, which reads when it is told to.
+/// A node simulated by the test, which reads only on request.
 private final class SlowPeer: @unchecked Sendable {
   let address: NetworkAddress
   private let node: NodeID
@@ -162,7 +162,7 @@ private final class SlowPeer: @unchecked Sendable {
     self.node = node
     address = NetworkAddress(host: "127.0.0.1", port: try FreePort.next())
     listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    // What the system takes in for a reader that does not read.
+    // The receive buffer size: how much the kernel accepts while nothing is read.
     var room: Int32 = 1 << 16
     setsockopt(listener, SOL_SOCKET, SO_RCVBUF, &room, socklen_t(MemoryLayout<Int32>.size))
     var own = sockaddr_in()
@@ -182,7 +182,7 @@ private final class SlowPeer: @unchecked Sendable {
     close(listener)
   }
 
-  /// Takes the call of the node and answers its handshake; returns soon if there is none.
+  /// Accepts the node's connection and responds to its handshake. Returns soon if there is none.
   func acceptHandshake() throws {
     var call = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
     guard poll(&call, 1, 100) == 1 else { return }

@@ -8,9 +8,9 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// Copies of a running group's state, and groups that begin with one.
+/// Copies of a running group's state, and groups that start from one.
 @Suite(.serialized) struct StateCopyTests {
-  /// What a member gives, put together.
+  /// Fetches a member's state and joins its parts.
   private func copy(of node: NodeID, in group: TestGroup) async throws -> (last: LogPosition, bytes: [UInt8]) {
     let bytes = Shared<[UInt8]>([])
     let administrator = try Administrator(of: group.cluster, tls: nil)
@@ -27,7 +27,7 @@ import Testing
   }
 
   @Test(arguments: TableKind.available)
-  func aCopyUnderLoadHasAllThatWasAcknowledgedAndIsOfOneMoment(in kind: TableKind) async throws {
+  func aCopyUnderLoadHasAllAcknowledgedWritesAndIsPointInTime(in kind: TableKind) async throws {
     let group = try await TestGroup.voters(3) { $0.store = kind }
     let leader = try await group.leader()
     let follower = NodeID(leader.rawValue % 3 + 1)
@@ -44,7 +44,7 @@ import Testing
           let writer = try RESPClient(address)
           var number = 0
           while !isOver.value {
-            // Two writes that a state of one moment has in this order.
+            // A point-in-time copy must see these two writes in this order.
             guard try writer.ask("SET", "first", "\(number)") == .status("OK"),
               try writer.ask("SET", "second", "\(number)") == .status("OK")
             else { throw TestProblem("a write failed") }
@@ -75,7 +75,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aNodeWithoutAMajorityGivesNothing() async throws {
+  @Test func aNodeWithoutAMajorityServesNoCopy() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     #expect(try RESPClient(group.clients(of: leader)).ask("SET", "a", "1") == .status("OK"))
@@ -84,7 +84,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func anObserverHasNoStateToGive() async throws {
+  @Test func anObserverServesNoCopy() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     try await group.start(NodeID(9), .observer)

@@ -7,14 +7,14 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// Two ends of a connection that speak TLS, on sockets of one machine.
+/// Both ends of a TLS connection, over local sockets.
 struct TLSHandlerTests {
   private static let issuer = Result { try CertificateAuthority(days: 1) }
   private let folder: CertificateFolder
 
   init() throws { folder = try CertificateFolder(Self.issuer.get(), names: ["node-1", "node-2"]) }
 
-  @Test(arguments: [1, 16 << 10, 5_000_011]) func whatIsWrittenComesAsItWas(count: Int) async throws {
+  @Test(arguments: [1, 16 << 10, 5_000_011]) func dataArrivesIntact(count: Int) async throws {
     let sent = (0..<count).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 9) }
     let (client, server) = try await Exchange.run(folder.files("node-1"), folder.files("node-2"), sending: sent)
     #expect(client.received == sent)
@@ -23,7 +23,7 @@ struct TLSHandlerTests {
     #expect(!client.isPeer("node-1.eraft") && !client.isPeer("node-.eraft") && !client.isPeer("*.eraft"))
   }
 
-  @Test func bothEndsSayWhyTheyDoNotAgree() async throws {
+  @Test func bothEndsReportWhyTheHandshakeFailed() async throws {
     let stranger = try CertificateFolder(CertificateAuthority(days: 1), names: ["node-1"])
     let (client, server) = try await Exchange.run(stranger.files("node-1"), folder.files("node-2"), sending: [1])
     #expect(client.received.isEmpty && server.received.isEmpty)
@@ -31,14 +31,14 @@ struct TLSHandlerTests {
     #expect(server.failure == "the peer does not accept this certificate: another authority signed it")
   }
 
-  @Test func aCallerWithoutTLSIsToldApart() async throws {
+  @Test func aPeerWithoutTLSIsRecognized() async throws {
     let (client, server) = try await Exchange.run(
       nil, folder.files("node-2"), sending: Array("PING\r\n".utf8))
     #expect(client.received != Array("PING\r\n".utf8))
     #expect(server.failure == "the peer does not use TLS")
   }
 
-  @Test func filesThatDoNotGoTogetherAreRefusedWithTheirNames() throws {
+  @Test func mismatchedFilesAreRejectedWithTheirNames() throws {
     var files = folder.files("node-1")
     let key = files.key
     files.key = folder.files("node-2").key
@@ -71,10 +71,9 @@ struct TLSHandlerTests {
   }
 }
 
-/// A client that writes at once and then says that it writes no more, and a server that sends back what it gets, until it has
-/// all of it.
+/// A client that writes immediately and then half-closes, and a server that echoes until it has received everything.
 private enum Exchange {
-  /// What one end saw, in the end.
+  /// The final result at one end.
   struct Outcome: Sendable {
     var received: [UInt8] = []
     var failure: String?
@@ -130,7 +129,7 @@ private enum Exchange {
 
     func channelActive(context: ChannelHandlerContext) {
       guard let sent else { return }
-      // Before the ends have agreed, and more than one buffer.
+      // Several buffers, written before the handshake completes.
       context.write(wrapOutboundOut(ByteBuffer(bytes: sent.prefix(1))), promise: nil)
       context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: sent.dropFirst())), promise: nil)
     }

@@ -8,9 +8,9 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Transactions between real nodes, some of which are taken for older ones, and what else clients of Redis rely on.
+/// Transactions on real nodes, some treated as older versions, and other behaviour that Redis clients rely on.
 @Suite(.serialized) struct TransactionTests {
-  /// Lets a node take another one for a version that knows no transactions, as a handshake would.
+  /// Makes a node treat another as a version without transactions, as a handshake would.
   private func pretend(_ group: TestGroup, _ node: NodeID, takes other: NodeID, for version: ProtocolVersion)
     async throws
   {
@@ -44,7 +44,7 @@ import Testing
 
     try await pretend(group, leader, takes: old, for: .current)
     #expect(try client.ask("LPUSH", "l", "x") == .integer(1))
-    // From now on older nodes are not spoken with.
+    // From here on, older nodes are rejected.
     let host = group.nodes[leader]!.host
     let introduction = NodeIntroduction(
       node: NodeID(9), incarnation: 1, role: .observer, locality: .init(0), site: "local")
@@ -57,7 +57,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func membersComeBackWithTheirCollections() async throws {
+  @Test func collectionsSurviveARestart() async throws {
     let group = try await TestGroup.voters(1) { $0.group.snapshotEvery = 20 }
     _ = try await group.leader()
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -74,7 +74,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aClientThatClosesItsSideIsAnswered() async throws {
+  @Test func aClientThatHalfClosesGetsItsReplies() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -84,7 +84,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aWebPageReachesNothing() async throws {
+  @Test func anHTTPRequestExecutesNoCommands() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -94,7 +94,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func whoeverTakesWritesIsAMaster() async throws {
+  @Test func everyNodeThatAcceptsWritesReportsTheMasterRole() async throws {
     for writes in [.forward, .redirect] as [NodeConfiguration.WriteRoute] {
       let group = try await TestGroup.voters(3) { $0.writes = writes }
       let leader = try await group.leader()

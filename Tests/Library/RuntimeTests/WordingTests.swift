@@ -9,7 +9,7 @@ import Testing
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// What people read when something goes wrong is written for them: no value is shown as Swift shows it.
+/// Error messages are human-readable: none shows a value in Swift's default format.
 @Suite struct WordingTests {
   @Test func everyErrorHasASentence() {
     check(ProposalRefusal.self)
@@ -31,7 +31,7 @@ import Testing
     for text in texts { #expect(Self.isForPeople(text), "\(type): \(text)") }
   }
 
-  /// Whether a text has several words and none of the marks of Swift: an argument list, a label, a name in camel case.
+  /// Whether a text has several words and no Swift syntax: no argument list, label or camel-case name.
   static func isForPeople(_ text: String) -> Bool {
     text.contains(" ") && !text.contains(/[A-Za-z]\(/) && !text.contains(/[a-z][A-Z]/) && !text.contains(/\w\.[A-Z]/)
       && !text.contains("Optional") && !text.contains("[")
@@ -43,7 +43,7 @@ import Testing
   ])
   func swiftIsRecognised(_ text: String) { #expect(!Self.isForPeople(text)) }
 
-  @Test func whatTheNetworksLibrariesSayIsPutIntoWords() async throws {
+  @Test func networkLibraryErrorsAreReadable() async throws {
     let errors: [any Error] = [
       IOError(errnoCode: 111, reason: "connect(descriptor:addr:size:)"), ChannelError.connectTimeout(.seconds(2)),
       ChannelError.eof, ChannelError.ioOnClosedChannel, SocketAddressError.unsupported, TestProblem("unknown"),

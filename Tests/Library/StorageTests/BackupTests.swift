@@ -5,13 +5,13 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Backups: whole, or refused with the place") struct BackupTests {
+@Suite("Backups: intact, or rejected with the location of the damage") struct BackupTests {
   private static let description = BackupDescription(
     cluster: ClusterID(high: 3, low: 4), last: LogPosition(index: LogIndex(77), term: Term(5)))
 
   private func state(_ count: Int) -> [UInt8] { (0..<count).map { UInt8(truncatingIfNeeded: $0 &* 7 ^ $0 >> 8) } }
 
-  /// Writes a backup in pieces of a size that fits no chunk.
+  /// Writes a backup in pieces that are not aligned with its chunks.
   private func write(_ state: [UInt8], in files: inout MemoryFiles) throws(StorageError) {
     var writer = try BackupWriter("b", Self.description, mark: 1, in: &files)
     for start in stride(from: 0, to: state.count, by: 50_001) {
@@ -37,7 +37,7 @@ import Testing
     #expect(try files.list() == ["b"])
   }
 
-  @Test func aFileThatIsThereStays() throws {
+  @Test func anExistingFileIsNotOverwritten() throws {
     var files = MemoryFiles()
     try write(state(10), in: &files)
     #expect(throws: StorageError.file(FileError(operation: "create", file: "b", reason: .exists))) {
@@ -46,7 +46,7 @@ import Testing
     #expect(try read(BackupReader("b", in: files)) == state(10))
   }
 
-  @Test(arguments: [40, 65_600]) func everyDamagedByteAndEveryCutIsFound(count: Int) throws {
+  @Test(arguments: [40, 65_600]) func everyDamagedByteAndEveryTruncationIsDetected(count: Int) throws {
     var files = MemoryFiles()
     try write(state(count), in: &files)
     let whole = try #require(files.content(of: "b"))
@@ -62,7 +62,7 @@ import Testing
         return damage.file == "b" && damage.offset <= bytes.count
       }
     }
-    // Every byte of a short file; of two chunks some, and where the second one begins.
+    // Every byte of a short file; with two chunks, a sample of the bytes and the start of the second chunk.
     let second = 56 + 8 + 65_536
     let places = count < 100 ? Array(whole.indices) : [56, 60, 30_000, second - 1, second, second + 4, second + 8]
     for place in places {

@@ -4,9 +4,10 @@ import Testing
 
 @testable import RaftStorage
 
-/// What went wrong with a storage after a crash; nil when nothing did.
+/// Checks storage after a crash. The violation is nil if recovery was correct.
 private struct CrashTrial {
-  /// Runs a history until the power fails in operation `point`, starts again, and compares; whether the power failed.
+  /// Runs a history until the power fails in operation `point`, restarts, and compares. Also returns whether the power
+  /// failed.
   static func run(seed: UInt64, point: Int?, steps: Int, defect: StorageDefect?, zeroedBytes: Int) -> (
     violation: String?, failed: Bool
   ) {
@@ -30,7 +31,7 @@ private struct CrashTrial {
       }
       return (nil, off.isOff)
     } catch {
-      // The power failed before the member was there, or the start itself was refused.
+      // Either the power failed before the member was created, or start-up itself failed.
       if case .file(let failure) = error, failure.reason == .powerLost { return (nil, true) }
       return ("\(error)", false)
     }
@@ -49,7 +50,7 @@ private struct CrashTrial {
     }
   }
 
-  /// The first violation of crashes at every operation of a history, and how many operations there were.
+  /// Crashes at every operation of a history. Returns the first violation and the number of operations.
   static func all(seed: UInt64, steps: Int, defect: StorageDefect? = nil, zeroedBytes: Int = 0) -> (
     violation: String?, points: Int
   ) {
@@ -65,7 +66,7 @@ private struct CrashTrial {
 
 @Suite("Crashes: at every operation, everything reported durable is found, and nothing unknown") struct CrashTests {
   @Test(arguments: [1, 2, 3] as [UInt64])
-  func everyOperationOfAHistoryMayBeTheLast(seed: UInt64) {
+  func aCrashAtAnyOperationIsRecoverable(seed: UInt64) {
     let (violation, points) = CrashTrial.all(seed: seed, steps: 60)
     #expect(violation == nil)
     #expect(points > 150)
@@ -80,7 +81,7 @@ private struct CrashTrial {
   }
 
   @Test(arguments: [0, 4_096])
-  func oneLifeAfterAnother(zeroedBytes: Int) throws {
+  func repeatedCrashesAndRestarts(zeroedBytes: Int) throws {
     var random = RandomSource(seed: 99)
     var files = try Member.setUp(DefectiveFiles())
     var (crashes, discarded, starts, segments) = (0, 0, 0, 0)

@@ -4,8 +4,8 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Damage: a flipped bit is refused, or lies where nothing was written") struct DamageTests {
-  /// A storage with some segments and a snapshot, all of it acknowledged, and what it holds.
+@Suite("Damage: a flipped bit is rejected, or is in unused space") struct DamageTests {
+  /// Storage with several segments and a snapshot, all acknowledged, and a model of its contents.
   private func stored(_ seed: UInt64) throws -> (files: MemoryFiles, model: Model) {
     var member = try Member.start(try Member.setUp(DefectiveFiles()), RandomSource(seed: seed))
     for _ in 0..<30 { try member.step() }
@@ -23,7 +23,7 @@ import Testing
     return (member.log.files.base, member.model)
   }
 
-  /// Opens what is damaged; what is wrong with that, and whether it was refused.
+  /// Opens damaged storage. Returns any violation, and whether the storage was rejected.
   private func open(_ files: DefectiveFiles, _ model: Model) -> (violation: String?, refused: Bool) {
     do throws(StorageError) {
       let recovered = try Member.open(files).recovered
@@ -42,7 +42,7 @@ import Testing
     var names = files
     for name in try names.list() where !name.hasPrefix("spare-") {
       for offset in 0..<(files.content(of: name)?.count ?? 0) {
-        // Every bit of a sector's prefix and of the start of a record, one of any other byte, and now and then all.
+        // Flip each bit of a sector's prefix and of a record's start; in other bytes one bit, and occasionally all.
         let bits: [UInt8] =
           offset % 512 < 40 && offset / 512 % 4 == 1
           ? (0..<8).map { 1 << $0 } : [random.nextBool(probability: 0.1) ? 0xFF : 1 << UInt8(random.next(below: 8))]
@@ -62,12 +62,12 @@ import Testing
   @Test func everyByteOfAStorage() throws {
     let (violation, refused, tried) = try flipAll(nil, seed: 3)
     #expect(violation == nil)
-    // The rest is room that no batch has reached.
+    // The rest is space that no batch has reached.
     #expect(refused * 2 > tried)
   }
 
   @Test(arguments: [StorageDefect.ignoresChecksums, .truncatesAtDamage])
-  func aDefectBelievesAFlippedBit(defect: StorageDefect) throws {
+  func aDefectAcceptsAFlippedBit(defect: StorageDefect) throws {
     #expect(try flipAll(defect, seed: 3).violation != nil)
   }
 
@@ -86,20 +86,20 @@ import Testing
     #expect(damage.description.contains("found checksum 0x") && damage.description.contains("that of the sector"))
   }
 
-  @Test func aMissingSegmentOrSnapshotIsRefused() throws {
+  @Test func aMissingSegmentOrSnapshotIsRejected() throws {
     let (files, _) = try stored(5)
     var names = files
     for name in try names.list() where name.hasPrefix("wal-") || name.hasPrefix("snapshot-") {
       var damaged = files
       try damaged.remove(name)
       let isLast = try name == names.list().last { $0.hasPrefix("wal-") }
-      // Nothing but the last segment itself says that there was one.
+      // A missing last segment is undetectable: nothing else refers to it.
       if !isLast { #expect(throws: StorageError.self) { try Member.open(DefectiveFiles(damaged)) } }
     }
   }
 
-  /// A bit that flips where nothing is stored does no harm, not even when the log has grown up to it.
-  @Test func damageBehindTheEndIsNeverTakenForDamageToTheLog() throws {
+  /// A bit flip in unused space is harmless, even after the log has grown up to it.
+  @Test func damagePastTheEndIsNeverMistakenForLogDamage() throws {
     func entry(_ index: UInt64) -> Write {
       Write(
         sequence: WriteSequence(index), hardState: nil, firstIndex: LogIndex(index),
@@ -121,15 +121,15 @@ import Testing
     #expect(try Member.open(DefectiveFiles(found)).recovered.state.entries.count == 3)
   }
 
-  /// The same where the damage lies in a segment that is used again.
-  @Test func damageInASegmentThatIsUsedAgainIsBlanked() throws {
+  /// The same, with the damage in a recycled segment.
+  @Test func damageInARecycledSegmentIsBlanked() throws {
     func entry(_ index: UInt64, bytes: Int) -> Write {
       Write(
         sequence: WriteSequence(index), hardState: nil, firstIndex: LogIndex(index),
         entries: [Entry(term: Term(1), payload: .command([UInt8](repeating: 1, count: bytes)))])
     }
     let first = try Member.open(try Member.setUp(DefectiveFiles())).log
-    // Sectors 1 to 3 of the first segment, and a batch that only the second has room for.
+    // Sectors 1 to 3 of the first segment, and a batch that fits only in the second.
     for (index, bytes) in [(1, 1_200), (2, 6_500)] as [(UInt64, Int)] {
       try first.append(entry(index, bytes: bytes))
       _ = try first.flush()
@@ -138,7 +138,7 @@ import Testing
     var files = first.files
     files.base.damage(SegmentHeader.name(1), at: 6 * Sector.bytes + 9, flipping: 1)
     let second = try Member.open(files).log
-    // The first segment is set aside, and becomes the third one.
+    // The first segment is recycled as the third.
     try second.append(
       SnapshotSave(
         description: SnapshotDescription(
@@ -153,8 +153,8 @@ import Testing
     #expect(try Member.open(DefectiveFiles(found)).recovered.state.entries.count == 1)
   }
 
-  /// A medium that goes bad damages many sectors, and a start must not wait for the disk for each.
-  @Test func allDamageBehindTheEndIsBlankedWithOneSynchronisation() throws {
+  /// A failing disk damages many sectors, and start-up must not fsync once for each.
+  @Test func allDamagePastTheEndIsBlankedWithOneFsync() throws {
     let sound = try Member.setUp(DefectiveFiles())
     var damaged = sound
     for sector in [3, 5, 6] { damaged.base.damage(SegmentHeader.name(1), at: sector * Sector.bytes + 9, flipping: 1) }
@@ -162,7 +162,7 @@ import Testing
     #expect(spent[1] == spent[0] + 4)
   }
 
-  @Test func aBatchThatALaterOneFollowsIsNeverTakenForTorn() throws {
+  @Test func aBatchFollowedByAnotherIsNeverConsideredTorn() throws {
     let member = try Member.start(try Member.setUp(DefectiveFiles()), RandomSource(seed: 6))
     for index in 1...3 as ClosedRange<UInt64> {
       try member.log.append(

@@ -4,14 +4,14 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Faults: errors are terminal, and a full disk is refused before it hurts") struct FaultTests {
+@Suite("Faults: errors are terminal, and a full disk causes no damage") struct FaultTests {
   private func entry(_ index: UInt64, bytes: Int = 100) -> Write {
     Write(
       sequence: WriteSequence(index), hardState: nil, firstIndex: LogIndex(index),
       entries: [Entry(term: Term(1), payload: .command([UInt8](repeating: 1, count: bytes)))])
   }
 
-  /// Lets each operation of a history fail in turn, kills the process or the power, and starts again.
+  /// Fails each operation of a history in turn, kills the process or cuts the power, and restarts.
   private func failEverything(_ fault: MemoryFiles.FileFault, _ defect: StorageDefect?) throws -> (String?, Int) {
     var point = 0
     while true {
@@ -28,10 +28,10 @@ import Testing
         for _ in 0..<60 { try member.step() }
         if point > member.log.files.base.operations { return (nil, point) }
       } catch {
-        // Terminal: nothing is taken any more.
+        // The failure is terminal: the log accepts nothing more.
         if (try? member.log.flush()) != nil { return ("the log went on after \(error)", point) }
       }
-      // The process is killed, and starts on what the system has; then the power fails as well.
+      // The process is killed and restarts from the page cache; then the power fails as well.
       var random = RandomSource(seed: 22, stream: UInt64(point))
       let killed = member.log.files.base.afterPowerLoss(.all, &random)
       guard let (log, recovered) = try? Member.open(DefectiveFiles(killed)) else {
@@ -47,7 +47,7 @@ import Testing
     }
   }
 
-  @Test func aFailureIsTerminalAndWhatAStartFindsIsDurable() throws {
+  @Test func aFailureIsTerminalAndTheRecoveredStateIsDurable() throws {
     let (violation, points) = try failEverything(.failure, nil)
     #expect(violation == nil)
     #expect(points > 150)
@@ -61,8 +61,8 @@ import Testing
     #expect(try failEverything(.full, nil).0 == nil)
   }
 
-  /// The defect: a sync that failed is tried again, succeeds, and says nothing about what was written before.
-  @Test func tryingAFailedSyncAgainIsFound() throws {
+  /// The defect: a failed fsync is retried and succeeds, which says nothing about the earlier writes.
+  @Test func retryingAFailedFsyncIsDetected() throws {
     var violations = 0
     for point in 0..<12 {
       var base = try Member.setUp(DefectiveFiles()).base
@@ -104,7 +104,7 @@ import Testing
         break
       }
     }
-    // A segment takes seven of these writes, and the report comes after the first one in the last segment.
+    // A segment holds seven of these writes, and the report comes after the first one in the last segment.
     #expect(try #require(nearlyFullAt) + 6 == (try #require(fullAt)))
     #expect(throws: StorageError.failedBefore) { try log.flush() }
     #expect(try Member.open(DefectiveFiles(log.files.base)).recovered.state.entries.count == Int(last))

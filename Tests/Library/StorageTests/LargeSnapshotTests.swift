@@ -5,11 +5,11 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Large snapshots: in files while they are made, kept and given away") struct LargeSnapshotTests {
+@Suite("Large snapshots: file-backed while they are created, stored and sent") struct LargeSnapshotTests {
   private static let description = SnapshotDescription(
     last: LogPosition(index: LogIndex(3), term: Term(1)), configuration: Configuration(voters: [NodeID(0), NodeID(4)]))
 
-  /// Bytes that differ everywhere, and a snapshot of them that was made in parts of any size.
+  /// Position-dependent bytes, and a snapshot of them that was written in parts of random size.
   private func snapshot(
     of count: Int, in directory: SnapshotDirectory, waitsForDisk: Bool = true
   ) throws -> (bytes: [UInt8], save: SnapshotSave) {
@@ -34,7 +34,7 @@ import Testing
   private func names(_ path: String) throws -> [String] { try DiskFiles(existing: path).list() }
 
   @Test(arguments: [1_001, 65_536, 131_072, 700_123], [true, false])
-  func itReadsAsOneInMemoryAndTheLogTakesItsFile(count: Int, waitsForDisk: Bool) throws {
+  func itReadsLikeAnInMemoryOneAndTheLogAdoptsItsFile(count: Int, waitsForDisk: Bool) throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
       let log = try DirectoryTests.open(path).log
@@ -60,7 +60,7 @@ import Testing
     }
   }
 
-  @Test func aStartLeavesItInItsFile() throws {
+  @Test func startUpLeavesItInItsFile() throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
       let count = SnapshotDirectory.mostInMemory + 100_001
@@ -89,7 +89,7 @@ import Testing
     }
   }
 
-  @Test func oneThatNobodyTakesLeavesNothing() throws {
+  @Test func anAbandonedSnapshotLeavesNoFile() throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
       let before = try names(path)
@@ -100,14 +100,14 @@ import Testing
         withExtendedLifetime(save) {}
       }
       #expect(try names(path) == before)
-      // A process that was killed cannot tidy up: the next start does.
+      // A killed process cannot clean up, so the next start does.
       _ = try DiskFiles(existing: path).create(FileName.draft + "0000000000000001")
       #expect(try DirectoryTests.open(path).recovered.snapshot == nil)
       #expect(!(try names(path).contains { $0.hasPrefix(FileName.draft) }))
     }
   }
 
-  @Test func thePowerMayFailAtEveryStepOfTakingItIn() throws {
+  @Test func thePowerMayFailAtEveryStepOfAdoptingIt() throws {
     try DirectoryTests.withDirectory { path in
       let (bytes, save) = try snapshot(
         of: 200_000, in: SnapshotDirectory(try DiskFiles(directory: path), mostInMemory: 1_000), waitsForDisk: false)
@@ -118,7 +118,7 @@ import Testing
         let log = try Member.open(try Member.setUp(DefectiveFiles())).log
         for index in 1...4 as ClosedRange<UInt64> { try log.append(write(index)) }
         _ = try log.flush()
-        // The file as it was made: nothing of it is durable yet.
+        // The newly created file: none of it is durable yet.
         let file = try log.files.create(name)
         try log.files.writeAll(written, to: file, at: 0)
         log.files.base.powerFailsAt = log.files.base.operations + point

@@ -16,7 +16,7 @@ import Testing
     Entry(term: Term(term), payload: .command((0..<bytes).map { UInt8(truncatingIfNeeded: $0 &* 7 &+ 1) }))
   }
 
-  /// Writes, starts again, and what that finds.
+  /// Applies the writes, reopens the log, and returns the recovered state.
   private func roundTrip(_ writes: [Write]) throws -> RecoveredStorage {
     let log = try Member.open(try Member.setUp(DefectiveFiles())).log
     for write in writes { try log.append(write) }
@@ -47,7 +47,7 @@ import Testing
     }
   }
 
-  @Test func aWriteCutsTheStoredLogWhereItBegins() throws {
+  @Test func aWriteTruncatesTheStoredLogAtItsFirstIndex() throws {
     let first = (0..<5).map { command(1, $0) }
     let recovered = try roundTrip([write(1, first: 1, first), write(2, first: 3, [command(2, 9)])])
     #expect(recovered.state.entries == [first[0], first[1], command(2, 9)])
@@ -69,7 +69,7 @@ import Testing
     #expect(try log.flush().through == WriteSequence(3))
   }
 
-  @Test func aGapInTheLogIsRefused() throws {
+  @Test func aGapInTheLogIsRejected() throws {
     let log = try Member.open(try Member.setUp(DefectiveFiles())).log
     try log.append(write(1, first: 1, [command(1, 10)]))
     #expect(throws: StorageError.outOfOrder(end: 1, first: 3)) {
@@ -78,7 +78,7 @@ import Testing
     #expect(throws: StorageError.failedBefore) { try log.flush() }
   }
 
-  @Test func segmentsThatASnapshotCoversGoAndComeBack() throws {
+  @Test func segmentsThatASnapshotCoversAreRecycled() throws {
     let log = try Member.open(try Member.setUp(DefectiveFiles())).log
     for index in 1...60 as ClosedRange<UInt64> {
       try log.append(write(index, first: index, [command(1, 900)], hardState: HardState(term: Term(1))))
@@ -93,7 +93,7 @@ import Testing
     while log.isStaging { saved = try log.flush().snapshot }
     #expect((try saved?.bytes) == [1, 2, 3])
     #expect(before > 7 && log.segments.count < 4)
-    // What is gone is used again: stale batches must not be taken for new ones.
+    // Freed segments are reused: stale batches must not be mistaken for new ones.
     for index in 61...90 as ClosedRange<UInt64> {
       try log.append(write(index, first: index, [command(1, 300)]))
       _ = try log.flush()
@@ -103,7 +103,7 @@ import Testing
     #expect(recovered.state.entries.count == 40 && recovered.state.hardState.term == Term(1))
   }
 
-  @Test func aLargeSnapshotLetsWritesPass() throws {
+  @Test func aLargeSnapshotDoesNotBlockWrites() throws {
     let log = try Member.open(try Member.setUp(DefectiveFiles())).log
     let bytes = (0..<200_000).map { UInt8(truncatingIfNeeded: $0 &* 31) }
     let description = SnapshotDescription(

@@ -39,7 +39,7 @@ import Testing
           bytes: bytes, replacesLog: replacesLog)
       )
     }
-    // Now and then the end of the log is written anew.
+    // Occasionally overwrite the end of the log.
     let first = model.end.next.rawValue - min(UInt64(model.entries.count), random.next(below: 3))
     let entries = (0..<random.next(below: 4)).map { place in
       Entry(term: Term(3), payload: .command([UInt8](repeating: UInt8(sequence & 0xFF), count: Int(place) * 90)))
@@ -109,7 +109,7 @@ import Testing
     }
   }
 
-  @Test("What earlier starts wrote counts when the log is to begin anew")
+  @Test("Entries from before a restart count towards the compaction threshold")
   func restarts() throws {
     func write(_ sequence: UInt64) -> Write {
       Write(
@@ -130,7 +130,7 @@ import Testing
     }
   }
 
-  @Test("A group beyond those that there are is refused, and so is what is no section")
+  @Test("An out-of-range group and a malformed section are rejected")
   func damage() throws {
     var sections = GroupSections()
     let write = Write(

@@ -42,7 +42,8 @@ private struct Succession {
 
   var isOff: Bool { members.contains { $0.folder.isOff || $0.log.isOff } }
 
-  /// Makes the power fail in an operation of one of the disks: those of the nodes' files first, then those of the logs.
+  /// Cuts the power during an operation on one disk. The disks with the node files are numbered first, then those with
+  /// the logs.
   mutating func failPower(of disk: Int, at point: Int) {
     if disk < 2 {
       members[disk].folder.powerFailsAt = members[disk].folder.operations + point
@@ -52,9 +53,9 @@ private struct Succession {
   }
 }
 
-@Suite("A group that takes the place of another: each node has its old file or its new one, and storage that is whole")
+@Suite("Replacing a group: each node has either its old file or its new one, and intact storage")
 struct SuccessionTests {
-  /// Whether a member is one of the new group; finds fault with anything between.
+  /// Whether a member belongs to the new group. Fails the test on any intermediate state.
   private func isNew(_ folder: MemoryFiles, _ log: MemoryFiles, _ number: UInt32) throws -> Bool {
     let text = String(decoding: try #require(folder.content(of: "node.yaml")), as: UTF8.self)
     guard text != "old" else { return false }
@@ -69,7 +70,7 @@ struct SuccessionTests {
     return true
   }
 
-  @Test(arguments: 0..<4) func everyOperationMayBeTheLast(disk: Int) throws {
+  @Test(arguments: 0..<4) func aCrashAtAnyOperationIsRecoverable(disk: Int) throws {
     var (point, isDone, halves) = (0, false, 0)
     while !isDone {
       var succession = try Succession()
@@ -91,7 +92,7 @@ struct SuccessionTests {
         var new = [try isNew(folders[0], logs[0], 1), try isNew(folders[1], logs[1], 2)]
         #expect(new == [true, true] || !isDone)
         guard new[0] != new[1] else { continue }
-        // Once one of them counts, the other waits and is ready.
+        // Once one node's new file is committed, the other's is staged and ready to commit.
         halves += 1
         let old = new[0] ? 1 : 0
         let waiting = try FileReplacement.waiting(for: "node.yaml", in: &folders[old])
@@ -103,11 +104,11 @@ struct SuccessionTests {
       point += 1
     }
     #expect(point > 6)
-    // The disk of the second node's file is the one that can fail between the two.
+    // A failure of the disk with the second node's file can fall between the two commits.
     #expect(halves > 0 || disk != 1)
   }
 
-  @Test func aStoppedStorageIsReadAndLeftAsItIs() throws {
+  @Test func stoppedStorageIsReadWithoutChanges() throws {
     var member = try Member.start(try Member.setUp(MemoryFiles()), RandomSource(seed: 4))
     for _ in 0..<40 { try member.step() }
     var files = member.log.files

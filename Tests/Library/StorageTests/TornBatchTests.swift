@@ -4,13 +4,13 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Torn batches: what is left of one is never taken for part of another") struct TornBatchTests {
+@Suite("Torn batches: the remains of one are never mistaken for part of another") struct TornBatchTests {
   private func write(_ sequence: UInt64, byte: UInt8) -> Write {
     let entry = Entry(term: Term(1), payload: .command([UInt8](repeating: byte, count: 1200)))
     return Write(sequence: WriteSequence(sequence), hardState: nil, firstIndex: LogIndex(1), entries: [entry])
   }
 
-  /// Makes a range of a file what it is in other files.
+  /// Overwrites a range of a file with the same range of `source`.
   private func copy(_ range: Range<Int>, from source: [UInt8], to files: inout MemoryFiles) throws {
     let name = SegmentHeader.name(1)
     for offset in range {
@@ -18,7 +18,7 @@ import Testing
     }
   }
 
-  @Test func sectorsOfTwoTornBatchesAtOnePlaceDoNotMakeOne() throws {
+  @Test func sectorsOfTwoTornBatchesAtOneOffsetDoNotFormABatch() throws {
     let blank = try Member.setUp(DefectiveFiles())
     let empty = try #require(blank.base.content(of: SegmentHeader.name(1)))
     let first = try Member.open(blank).log
@@ -38,7 +38,7 @@ import Testing
     try copy(1024..<2048, from: whole, to: &files)
     let (third, again) = try Member.open(DefectiveFiles(files))
     #expect(again.state.entries.isEmpty && again.discarded?.offset == 512)
-    // A third one that is all there counts.
+    // A third, complete batch is recovered.
     try third.append(write(1, byte: 3))
     _ = try third.flush()
     #expect(try Member.open(third.files).recovered.state.entries == Array(write(1, byte: 3).entries))

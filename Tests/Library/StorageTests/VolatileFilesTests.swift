@@ -6,7 +6,7 @@ import Testing
 @testable import RaftStorage
 
 @Suite("Volatile files: a killed process loses what a power loss would") struct VolatileFilesTests {
-  /// The same directory twice: on a real disk that is held back, and in memory.
+  /// The same directory twice: on a real disk with deferred writes, and in memory.
   private struct Twins {
     var real: VolatileFiles
     var model = MemoryFiles()
@@ -14,7 +14,7 @@ import Testing
 
     init(_ path: String) throws { real = try VolatileFiles(DiskFiles(directory: path)) }
 
-    /// Does one random thing to both.
+    /// Applies one random operation to both.
     mutating func step(_ random: inout RandomSource) throws {
       let name = Twins.names[Int(random.next(below: 3))]
       let isThere = try model.list().contains(name)
@@ -44,7 +44,7 @@ import Testing
       }
     }
 
-    /// What both hold, name by name.
+    /// The contents of both, by file name.
     func contents() throws -> (real: [String: [UInt8]], model: [String: [UInt8]]) {
       (try VolatileFilesTests.contents(of: real), try VolatileFilesTests.contents(of: model))
     }
@@ -57,7 +57,7 @@ import Testing
     return result
   }
 
-  @Test("What is read includes what is not durable; a new start finds what is, and nothing else")
+  @Test("Reads include data that is not durable; a restart finds only durable data")
   func losesExactlyWhatWasNotSynchronized() throws {
     for seed in 1...60 as ClosedRange<UInt64> {
       try DirectoryTests.withDirectory { path in
@@ -88,7 +88,7 @@ import Testing
     }
   }
 
-  @Test("A killed process finds everything reported durable, and nothing unknown, life after life")
+  @Test("Across repeated kills, a restart finds everything reported durable, and nothing unknown")
   func oneLifeAfterAnother() throws {
     let lives = try VolatileFilesTests.lives(400)
     #expect(lives.violation == nil)
@@ -96,14 +96,14 @@ import Testing
   }
 
   #if Mutants
-    @Test("Lives that do not wait for the disk are found out")
+    @Test("Acknowledging before fsync is detected")
     func acknowledgingBeforeSyncIsFound() throws {
       #expect(try VolatileFilesTests.lives(150, mutant: .acknowledgesBeforeSync).violation != nil)
     }
   #endif
 
-  /// Kills one life after another before a random operation; what the first start found that was wrong, and how many
-  /// starts discarded a torn batch.
+  /// Repeatedly kills the process before a random operation. Returns the first violation found at a restart, and how
+  /// many restarts discarded a torn batch.
   private static func lives(
     _ count: Int, mutant: StorageMutant? = nil
   ) throws -> (violation: String?, discarded: Int) {

@@ -9,7 +9,7 @@ import Testing
 /// Collects what a writer reports, and lets a test wait for it.
 private final class Reports: Sendable {
   private let reports = Mutex<[StorageReport]>([])
-  /// Signalled at every report; and the first report waits for the other one.
+  /// Signalled on every report. The first report then blocks on `gate`.
   let arrived = DispatchSemaphore(value: 0)
   let gate = DispatchSemaphore(value: 0)
 
@@ -28,7 +28,7 @@ private final class Reports: Sendable {
   }
 }
 
-@Suite("The writer: one durable write covers all that waited") struct WriterTests {
+@Suite("The writer: one durable write covers all queued writes") struct WriterTests {
   private func write(_ index: UInt64) -> Write {
     Write(
       sequence: WriteSequence(index), hardState: nil, firstIndex: LogIndex(index),
@@ -52,7 +52,7 @@ private final class Reports: Sendable {
     }
   }
 
-  @Test func stoppingMakesDurableWhatIsQueuedAndGivesBackTheLock() throws {
+  @Test func stoppingFlushesTheQueueAndReleasesTheLock() throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
       let reports = Reports()
@@ -74,7 +74,7 @@ private final class Reports: Sendable {
     }
   }
 
-  @Test func whoeverStartsOnAFullDiskIsToldBeforeItWrites() throws {
+  @Test func aFullDiskIsReportedAtStartUpBeforeAnyWrite() throws {
     var base = try Member.setUp(DefectiveFiles()).base
     base.capacity = base.usedBytes
     let reports = Reports()

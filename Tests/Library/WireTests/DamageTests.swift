@@ -5,8 +5,8 @@ import Testing
 @testable import RaftReplica
 @testable import RaftWire
 
-@Suite("Bytes that are no frames") struct DamageTests {
-  @Test("A frame cut off anywhere is refused", arguments: FrameKind.allCases)
+@Suite("Malformed frames") struct DamageTests {
+  @Test("A frame truncated anywhere is rejected", arguments: FrameKind.allCases)
   func truncated(kind: FrameKind) {
     var frames = RandomFrames(seed: 100 + UInt64(kind.rawValue))
     for _ in 0..<20 {
@@ -18,7 +18,8 @@ import Testing
     }
   }
 
-  /// Where versions ended the frame that did not have all of its fields; nowhere when all versions have the same.
+  /// The offsets at which earlier versions, with fewer fields, ended the frame. Empty if all versions have the same
+  /// fields.
   private func endsInEarlierVersions(of frame: Frame) -> [Int] {
     var earlier = frame
     switch frame {
@@ -52,7 +53,7 @@ import Testing
       earlier = .message(envelope)
     default: return []
     }
-    // What says that there are no such fields is one of them.
+    // The byte that marks these fields as absent is itself one of them.
     return [FrameEncoder.size(of: earlier) - 1]
   }
 
@@ -73,7 +74,7 @@ import Testing
     }
   }
 
-  @Test("Every four bytes may be an absurd number", arguments: FrameKind.allCases)
+  @Test("An absurd 32-bit value at any offset is handled safely", arguments: FrameKind.allCases)
   func hostileLengths(kind: FrameKind) {
     var frames = RandomFrames(seed: 300 + UInt64(kind.rawValue))
     for _ in 0..<6 {
@@ -88,7 +89,7 @@ import Testing
     }
   }
 
-  @Test("Random bytes and spliced frames are refused or decoded, and never more")
+  @Test("Random bytes and spliced frames are either rejected or decoded")
   func randomAndSpliced() {
     var frames = RandomFrames(seed: 4)
     let kinds = FrameKind.allCases
@@ -110,7 +111,7 @@ import Testing
     #expect(decoded > 1_000)
   }
 
-  /// Whether the bytes are a frame; then it is within the bound of memory, and comes back from its own encoding.
+  /// Returns whether the bytes decode. If so, checks that the frame is within the memory bound and round-trips.
   @discardableResult
   private func check(_ bytes: [UInt8]) -> Bool {
     guard let frame = try? decode(bytes) else { return false }
@@ -119,12 +120,12 @@ import Testing
     #expect(footprint.bytes <= bound, "\(frame.kind) of \(bytes.count) bytes took \(footprint.bytes)")
     #expect(footprint.routedGroups <= KeyRouter.mostGroups * 2)
     let again = FrameEncoder.bytes(of: frame, group: .first)
-    // By its bytes, since "not a number" is not equal to itself.
+    // Compare bytes, since NaN is not equal to itself.
     #expect((try? decode(again)).map { FrameEncoder.bytes(of: $0, group: .first) } == again)
     return true
   }
 
-  @Test("Counts are checked against what is there before anything is reserved")
+  @Test("Counts are checked against the remaining bytes before memory is reserved")
   func counts() {
     func message(_ message: Message) -> [UInt8] {
       FrameEncoder.bytes(
@@ -150,7 +151,7 @@ import Testing
     #expect(error?.description == "byte \(place) of a frame: the number of entries is 3, at most 2 is taken")
   }
 
-  @Test("The size of the entries is that of the entries")
+  @Test("The declared size of the entries must match their actual size")
   func sectionSize() {
     let entry = Entry(term: Term(1), payload: .command([1, 2, 3]))
     var bytes = FrameEncoder.bytes(
@@ -171,7 +172,7 @@ import Testing
     ) { try decode((bytes + [0, 0]).resized) }
   }
 
-  @Test("Keys, values, chunks, texts and routings beyond the limits are refused")
+  @Test("Keys, values, chunks, texts and routings beyond the limits are rejected")
   func limits() {
     let limits = FrameLimits(keyBytes: 4, valueBytes: 4, snapshotChunkBytes: 4, textBytes: 4, listLength: 2, groups: 2)
     var frames = RandomFrames(seed: 5)

@@ -5,9 +5,9 @@ import Testing
 @testable import RaftReplica
 @testable import RaftWire
 
-/// One frame of each kind, byte by byte as the documentation has it: a change of the format must be meant.
+/// One frame of each kind, byte for byte as documented, so that the format cannot change by accident.
 @Suite("The format") struct GoldenTests {
-  @Test("Each kind of frame is these bytes", arguments: FrameKind.allCases)
+  @Test("Each kind of frame encodes to its golden bytes", arguments: FrameKind.allCases)
   func bytes(kind: FrameKind) throws {
     let frame = GoldenFrames.frame(kind)
     #expect(frame.kind == kind)
@@ -17,7 +17,7 @@ import Testing
     #expect(try decode([UInt8](hexadecimal: expected)) == frame)
   }
 
-  @Test("An answer to a heartbeat of an earlier version, which says nothing of the storage, is understood")
+  @Test("An earlier version's heartbeat response, without the storage condition, is decoded")
   func earlierAnswer() throws {
     let sound = GoldenFrames.frame(.heartbeatResponse)
     guard case .message(var envelope) = sound, case .heartbeatResponse(var answer) = envelope.message else {
@@ -60,7 +60,7 @@ import Testing
     }
   }
 
-  @Test("A status that ends where earlier versions end it is understood")
+  @Test("An earlier version's shorter status is decoded")
   func earlierStatus() throws {
     var bytes = [UInt8](hexadecimal: try #require(GoldenFrames.bytes[.adminReply]))
     guard case .adminReply(var reply) = GoldenFrames.frame(.adminReply), case .status(var status) = reply.answer else {

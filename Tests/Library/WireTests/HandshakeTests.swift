@@ -21,7 +21,7 @@ import Testing
       by: listener, of: cluster, groupCount: 7, speaking: ProtocolVersion(2)...ProtocolVersion(5))
   }
 
-  @Test("The highest version that both know is spoken")
+  @Test("The highest common version is negotiated")
   func versions() {
     let welcome = Welcome(version: ProtocolVersion(3), node: listener, groupCount: 7)
     #expect(hello() == .accepted(welcome))
@@ -35,7 +35,7 @@ import Testing
     #expect(hello { $0.versions = ProtocolVersion(6)...ProtocolVersion(9) } == refused)
   }
 
-  @Test("Another cluster, another node and the node's own identifier are refused")
+  @Test("A wrong cluster, a wrong node and the node's own ID are rejected")
   func identities() {
     #expect(hello { $0.cluster.low = 3 } == .refused(.otherCluster(cluster)))
     #expect(hello { $0.receiver = NodeID(6) } == .refused(.otherNode(NodeID(4))))
@@ -53,7 +53,7 @@ import Testing
     }
   }
 
-  @Test("A stranger is told apart by its first bytes")
+  @Test("A foreign protocol is recognized by its first bytes")
   func magic() {
     var bytes = FrameEncoder.bytes(
       of: .hello(Hello(cluster: cluster, receiver: nil, sender: .client, groupCount: 0)), group: .first)

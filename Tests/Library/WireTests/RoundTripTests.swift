@@ -5,8 +5,8 @@ import Testing
 @testable import RaftReplica
 @testable import RaftWire
 
-@Suite("Frames come back as they were") struct RoundTripTests {
-  @Test("Whatever is in them", arguments: FrameKind.allCases)
+@Suite("Frame round trips") struct RoundTripTests {
+  @Test("Frames with random contents round-trip", arguments: FrameKind.allCases)
   func roundTrip(kind: FrameKind) throws {
     var frames = RandomFrames(seed: UInt64(kind.rawValue))
     for _ in 0..<300 {
@@ -86,7 +86,7 @@ import Testing
     }
   }
 
-  /// What follows a message without its optional fields is those fields.
+  /// Sets a message's optional fields, since trailing bytes would otherwise be decoded as those fields.
   private func withOptionalFields(_ message: Message, flags: Int) -> Message {
     switch message {
     case .heartbeatResponse(var response):

@@ -6,7 +6,7 @@ import Testing
 @testable import RaftWire
 
 @Suite("Frames in a stream") struct SplitterTests {
-  /// Every frame that comes out of chunks, and where its body lies.
+  /// The frames split from the chunks, with the location of each body.
   private func split(
     _ chunks: [[UInt8]], with splitter: inout FrameSplitter
   ) throws -> [(frame: Frame, isInPlace: Bool)] {
@@ -47,7 +47,7 @@ import Testing
     }
   }
 
-  @Test("A frame within one chunk is given back where it lies")
+  @Test("A frame within one chunk is returned in place")
   func inPlace() throws {
     let bytes = FrameEncoder.bytes(of: .ping(Ping(sentAt: .zero)), group: .first)
     var splitter = FrameSplitter(limits: FrameLimits())
@@ -56,7 +56,7 @@ import Testing
     #expect(received.allSatisfy { $0.frame == .ping(Ping(sentAt: .zero)) })
   }
 
-  @Test("A body beyond the limit is refused when its header is seen, and nothing is taken ever after")
+  @Test("An oversized body is rejected at its header, and no further input is accepted")
   func oversized() throws {
     let limits = FrameLimits(bodyBytes: 100)
     for size in [101, UInt32(Int32.max), .max] as [UInt32] {
@@ -75,7 +75,7 @@ import Testing
     }
   }
 
-  @Test("What is held grows with the bytes that came, not with what a header claims")
+  @Test("The buffer grows with the bytes received, not with the size that a header claims")
   func memory() throws {
     var header = FrameEncoder.bytes(of: .ping(Ping(sentAt: .zero)), group: .first)
     withUnsafeBytes(of: UInt32(32 << 20).littleEndian) { header.replaceSubrange(0..<4, with: $0) }
@@ -89,7 +89,7 @@ import Testing
     }
   }
 
-  @Test("The memory of a large frame is given back")
+  @Test("The memory of a large frame is released")
   func largeFrame() throws {
     let message = Envelope(
       from: NodeID(1), to: NodeID(2),
@@ -106,7 +106,7 @@ import Testing
     #expect(splitter.capacity == 0)
   }
 
-  @Test("Headers that no peer sends are refused, and say what was found")
+  @Test("Invalid headers are rejected, and the error says what was found")
   func strangeHeaders() {
     let ping = FrameEncoder.bytes(of: .ping(Ping(sentAt: .zero)), group: .first)
     var other = ping

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("eraft wan")
 struct WanCommandTests {
-  @Test func ordersAreReadHoweverTheyArrive() {
+  @Test func controlCommandsAreParsedHoweverTheyAreSplit() {
     let text = "# two hosts\ngo\ncount\n\nstop\ngo\ncou"
     let expected: [ControlLineSplitter.Step] = [.follow([.go, .count]), .refuse("stop"), .follow([.go])]
     var whole = ControlLineSplitter()
@@ -19,13 +19,13 @@ struct WanCommandTests {
     #expect(steps == [.follow([.go]), .follow([.count]), .refuse("stop"), .follow([.go])])
   }
 
-  @Test func delaysAreReadAsLinksHaveThem() {
+  @Test func delaysUseTheSyntaxOfLinks() {
     #expect(WanMeasureRendering.delays("500us,1ms") == [.microseconds(500), .milliseconds(1)])
     for text in ["", "1ms,", "1", "1ms loss=1", "61s", "1.5ms"] { #expect(WanMeasureRendering.delays(text) == nil) }
   }
 
   @Test(arguments: ["--hosts 1", "--rate 0", "--seconds 0", "--delays 1", "--json /nowhere/at/all"])
-  func whatCannotBeMeasuredIsRefusedBeforeItBegins(options: String) throws {
+  func invalidOptionsAreRejectedBeforeMeasuring(options: String) throws {
     let command = try WanMeasureCommand.parse(options.split(separator: " ").map(String.init))
     #expect(throws: (any Error).self) { try command.run() }
   }

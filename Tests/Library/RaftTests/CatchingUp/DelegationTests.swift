@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// A leader has a follower send a large snapshot, and sends it itself if that fails.
+/// A leader delegates a large snapshot to a follower, and sends it itself if that fails.
 @Suite struct DelegationTests {
   private static let content = (0..<400).map { UInt8(truncatingIfNeeded: $0) }
 
@@ -73,7 +73,7 @@ import Testing
     #expect(elastic.group[0].memberProgress(of: n(2))?.replication == .snapshot(last: last, received: 200))
   }
 
-  @Test(arguments: [false, true]) func anEarlierVersionOnEitherSideGetsItDone(isReceiver: Bool) throws {
+  @Test(arguments: [false, true]) func theTransferCompletesWithAnEarlierVersionOnEitherSide(isReceiver: Bool) throws {
     var elastic = try lagging()
     elastic.rewrite = { envelope in
       if isReceiver, case .installSnapshot(var chunk) = envelope.message {

@@ -14,7 +14,7 @@ import Testing
     return group
   }
 
-  /// Loses the appends that follow the learner's snapshot.
+  /// Drops the appends that follow the learner's snapshot.
   private func installOnlyTheSnapshot(_ group: inout TestGroup) {
     var isInstalled = false
     group.isLost = { envelope in

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// Members that are sent a snapshot while the group goes on.
+/// Snapshot transfers while the group keeps committing.
 @Suite struct SendingSnapshotTests {
   private static let content = (0..<400).map { UInt8(truncatingIfNeeded: $0) }
 
@@ -25,7 +25,7 @@ import Testing
     if case .installSnapshot = envelope.message { envelope.to == n(2) } else { false }
   }
 
-  /// Lets the leader begin to give the snapshot, and keeps what it sends.
+  /// Makes the leader start the snapshot transfer, and intercepts its first chunks.
   private func begin(_ group: inout TestGroup) -> [Envelope] {
     var chunks: [Envelope] = []
     for _ in 0..<10 where chunks.isEmpty {
@@ -38,7 +38,7 @@ import Testing
     return chunks
   }
 
-  @Test func severalChunksAreUnderWayAtOnce() throws {
+  @Test func severalChunksAreInFlightAtOnce() throws {
     var group = try lagging()
     let first = begin(&group)
     #expect(first.count == 2)
@@ -49,7 +49,7 @@ import Testing
     #expect(group.violations.isEmpty, "\(group.violations)")
   }
 
-  @Test func lostRepeatedAndReorderedChunksAreNoHarm() throws {
+  @Test func lostDuplicatedAndReorderedChunksAreHarmless() throws {
     for seed in 0..<30 as Range<UInt64> {
       var random = RandomSource(seed: seed)
       var group = try lagging()
@@ -73,7 +73,7 @@ import Testing
     }
   }
 
-  @Test func aNewerSnapshotDoesNotRestartATransferThatGetsOn() throws {
+  @Test func aNewerSnapshotDoesNotRestartATransferThatMakesProgress() throws {
     var group = try lagging()
     var chunks = begin(&group)
     let first = group[0].snapshot.last
@@ -102,7 +102,7 @@ import Testing
     #expect(!group[0].isSending(snapshotAt: first.index))
   }
 
-  @Test func theLogBehindASnapshotIsNeededWithinABound() throws {
+  @Test func theLogAfterASnapshotIsRetainedUpToALimit() throws {
     var group = try lagging()
     _ = begin(&group)
     let last = group[0].snapshot.last.index
@@ -115,7 +115,7 @@ import Testing
     }
     #expect(needed(1_000) == last.next)
     #expect(needed(999) == end.next, "a part of it is of no use")
-    // The member falls silent: no more is kept for it than it would be sent otherwise.
+    // The member goes silent: the log is retained for it only up to the size of the snapshot.
     group.isLost = { $0.from == n(2) || $0.to == n(2) }
     group.run(for: .seconds(5))
     #expect(needed(1_000) == end.next)
@@ -123,7 +123,7 @@ import Testing
     #expect(needed(999, snapshotBytes: 1_000) == end.next)
   }
 
-  @Test func whoFallsBehindIsToldWhenTheDistanceHasDoubled() throws {
+  @Test func aLaggingMemberIsReportedWheneverItsLagDoubles() throws {
     var group = TestGroup(voters: 3) { $0.promotionLag = 4 }
     group.elect(0)
     group.run(for: .seconds(1))

@@ -11,21 +11,21 @@ struct TransferPath {
   var isLocal = false
   /// The bytes by which the source's log grows each second.
   var logGrowth = 0
-  /// How many of a hundred chunks and acks are lost, or duplicated.
+  /// The percentage of chunks and acks that are lost, or duplicated.
   var lost = 0
   var duplicated = 0
-  /// Up to how much longer than others a chunk or an ack takes.
+  /// The maximum extra delay of a chunk or an ack.
   var jitter = TimeSpan.zero
-  /// Whether they keep their order all the same, as on TCP.
+  /// Whether messages stay in order despite jitter, as on TCP.
   var isOrdered = false
-  /// Whether the receiver takes chunks in their order only, and does not acknowledge the last one.
+  /// Whether the receiver accepts chunks only in order, and does not acknowledge the last one.
   var isOld = false
 
   struct Outcome {
     var took = TimeSpan.zero
     var mostInFlight = 0
     var bytesSent = 0
-    /// The delay in the bottleneck's queue, every millisecond.
+    /// The queueing delay at the bottleneck, sampled every millisecond.
     var queueing: [TimeSpan] = []
 
     func queueing(percentile: Int) -> TimeSpan { queueing.sorted()[(queueing.count - 1) * percentile / 100] }

@@ -29,7 +29,7 @@ import Testing
       outcome.queueing(percentile: 90) <= TransferWindow.target * 5 + floor * 2, "\(outcome.queueing(percentile: 90))")
   }
 
-  @Test func jitterIsNotTakenForAQueue() throws {
+  @Test func jitterIsNotMistakenForQueueing() throws {
     var path = TransferPath(roundTrip: .milliseconds(80), bytesPerSecond: 10_000_000)
     (path.jitter, path.isOrdered) = (.milliseconds(30), true)
     let outcome = try #require(path.send(100_000_000))
@@ -57,7 +57,7 @@ import Testing
     #expect(outcome.took.seconds * Double(path.logGrowth) < 20_000_000, "\(outcome.took)")
   }
 
-  /// Entries that credit keeps in flight must not stand in for the window's first messages.
+  /// Entries in flight on credit must not count as the window's first messages.
   @Test func theWindowOpensWhileCreditIsInFlight() throws {
     var (pacer, log) = (TransferPacer(), RaftLog(after: at(9, 1)))
     let busy = EgressStatus(isBusy: true, bytesSent: 0)
@@ -80,14 +80,14 @@ import Testing
     #expect(outcome.queueing(percentile: 99) <= .milliseconds(10), "\(outcome.queueing(percentile: 99))")
   }
 
-  @Test func aLostChunkIsTheOnlyOneSentAgain() throws {
+  @Test func onlyTheLostChunkIsRetransmitted() throws {
     var path = TransferPath(roundTrip: .milliseconds(90), bytesPerSecond: 90_000_000)
     path.lost = 1
     let outcome = try #require(path.send(300_000_000))
     #expect(outcome.took <= .seconds(10) && outcome.bytesSent < 320_000_000, "\(outcome.took), \(outcome.bytesSent) B")
   }
 
-  @Test(arguments: [false, true]) func whateverTheNetworkDoesEverythingArrives(isOld: Bool) throws {
+  @Test(arguments: [false, true]) func everythingArrivesDespiteNetworkFaults(isOld: Bool) throws {
     for seed in 0..<16 as Range<UInt64> {
       var path = TransferPath()
       path.isOld = isOld

@@ -2,8 +2,8 @@ import Testing
 
 @testable import Raft
 
-/// The algebra of configurations: every change of up to three steps on every configuration of up to four nodes,
-/// against a model that says what each step means and why it may be refused.
+/// Checks every change of up to three steps on every configuration of up to four nodes against a model that defines
+/// each step and when it is rejected.
 @Suite struct ConfigurationTests {
   private static let size = 4
 
@@ -42,7 +42,7 @@ import Testing
           if let end = ends[next] {
             if end != model.end { wrong.append("\(steps) on \(configuration) ends as \(end)") }
           } else {
-            // Everyone must make the same of it: again, and from members in another order.
+            // The result must be deterministic, and independent of the order of the members.
             let again = try? RolesModel.rebuilt(configuration).applying(change)
             if again != next { wrong.append("\(steps) on \(configuration) is not repeatable") }
             let end = next.isJoint ? try? next.applying(.leaveJoint) : next
@@ -59,7 +59,7 @@ import Testing
     #expect(refused + taken == 65 * 1_884 && refused > 1_000 && taken > 1_000)
   }
 
-  /// Inside a joint configuration nothing is taken but leaving it, and outside there is nothing to leave.
+  /// A joint configuration accepts no change except leaving it, and any other configuration rejects leaving.
   @Test func aJointConfigurationCanOnlyBeLeft() throws {
     var wrong: [String] = []
     var joints = Set<Configuration>()
@@ -84,7 +84,7 @@ import Testing
     #expect(joints.count > 500, "\(joints.count) joint configurations")
   }
 
-  @Test func anIdentifierThatIsTooLargeIsRefused() {
+  @Test func aNodeIDThatIsTooLargeIsRejected() {
     let large = NodeID(NodeID.largest.rawValue + 1)
     for step in [ConfigurationChange.Step.addVoter(large), .addLearner(large), .remove(large)] {
       let refusal = ConfigurationTests.refusal(of: ConfigurationChange([step]), on: Configuration(voters: [n(0)]))
@@ -104,7 +104,7 @@ import Testing
   }
 }
 
-/// What steps mean, by definition: sets of voters and learners, changed one node at a time.
+/// The reference model: sets of voters and learners, changed one node at a time.
 private struct RolesModel {
   private let before: NodeSet
   private var voters: NodeSet
@@ -116,15 +116,15 @@ private struct RolesModel {
     learners = NodeSet(configuration.learners)
   }
 
-  /// What is to remain once a joint configuration is left.
+  /// The final configuration, after leaving any joint one.
   var end: Configuration { Configuration(voters: voters.nodes, learners: learners.nodes) }
 
-  /// The same configuration from members in another order.
+  /// The same configuration, built from its members in a different order.
   static func rebuilt(_ configuration: Configuration) -> Configuration {
     Configuration(voters: configuration.voters.reversed(), learners: configuration.learners.reversed())
   }
 
-  /// Takes the steps; why they are refused, if they are.
+  /// Applies the steps, and returns the reason if they are rejected.
   mutating func refusal(of steps: [ConfigurationChange.Step]) -> ConfigurationRefusal? {
     var named = NodeSet(bits: 0)
     for step in steps {
@@ -150,14 +150,14 @@ private struct RolesModel {
     return voters.isEmpty ? .noVotersLeft : nil
   }
 
-  /// What is wrong with the configuration that the steps made; nil when nothing is.
+  /// Describes how the resulting configuration is wrong; nil if it is correct.
   func flaw(in next: Configuration, by transition: ConfigurationChange.Transition) -> String? {
     let isJoint = transition != .automatic || before.symmetricDifference(voters).count > 1
     if next.isJoint != isJoint { return "joint: \(next.isJoint)" }
     if next.voters != voters.nodes { return "voters \(next.voters)" }
     if next.leavesAutomatically != (isJoint && transition != .jointUntilTold) { return "leaving by itself" }
     if isJoint {
-      // No voter is lost before the joint configuration is left, and who is demoted learns only then.
+      // No voter is dropped before the joint configuration is left, and demoted voters become learners only then.
       let demoted = learners.intersection(before)
       if next.outgoing != before.nodes { return "outgoing \(next.outgoing)" }
       if next.learnersNext != demoted.nodes { return "learners to be \(next.learnersNext)" }

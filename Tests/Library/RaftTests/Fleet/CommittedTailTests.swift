@@ -19,13 +19,13 @@ import Testing
     }
   }
 
-  @Test("What a batch adds behind the end is kept, wherever the batch begins", arguments: 1...9)
+  @Test("The entries that a batch adds past the end are kept, wherever the batch starts", arguments: 1...9)
   func overlap(_ first: UInt64) {
     var tail = CommittedTail(capacity: 4)
     tail.addBatch(batch(1...7, commit: 7))
     #expect(tail.log.base.index == LogIndex(3) && contents(tail) == [4, 5, 6, 7])
     tail.addBatch(batch(first...9, commit: 9))
-    // Only a gap makes it begin anew.
+    // Only a gap resets the tail.
     #expect(contents(tail) == Array((first == 9 ? 9 : 4)...9))
     #expect(tail.lastCommitted == LogIndex(9))
     tail.addBatch(batch(10...10, commit: 9))

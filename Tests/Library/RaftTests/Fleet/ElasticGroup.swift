@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// A group with secretaries and observers on a table: messages arrive at once, time is moved by the test.
+/// An in-memory group with secretaries and observers. Messages arrive instantly, and the test advances the clock.
 struct ElasticGroup {
   var group: TestGroup
   var secretaries: [SecretaryNode] = []
@@ -31,7 +31,7 @@ struct ElasticGroup {
 
   var now: Instant { group.now }
 
-  /// Begins a secretary that knows all members.
+  /// Starts a secretary that knows all members.
   @discardableResult
   mutating func hire(_ locality: UInt16 = 0, change: (inout SecretarySettings) -> Void = { _ in }) -> NodeID {
     var settings = SecretarySettings(locality: Locality(locality))
@@ -44,7 +44,7 @@ struct ElasticGroup {
     return id
   }
 
-  /// Begins an observer that asks the given nodes, nearest first.
+  /// Starts an observer with the given sources, nearest first.
   @discardableResult
   mutating func observe(_ sources: [NodeID], change: (inout ObserverSettings) -> Void = { _ in }) -> NodeID {
     var settings = ObserverSettings()
@@ -56,7 +56,7 @@ struct ElasticGroup {
     return id
   }
 
-  // MARK: Moving things
+  // MARK: Driving the group
 
   mutating func with<Result>(_ slot: Int, _ body: (inout RaftNode, Instant) throws -> Result) rethrows -> Result {
     try group.with(slot, body)
@@ -109,7 +109,7 @@ struct ElasticGroup {
     }
   }
 
-  /// Lets time pass: timers fire in order, and all messages arrive at once.
+  /// Advances the clock: timers fire in order, and all messages arrive instantly.
   mutating func run(for span: TimeSpan) {
     let end = now + span
     deliverAll()
@@ -149,9 +149,9 @@ struct ElasticGroup {
   @discardableResult
   mutating func propose(_ text: String) throws -> LogPosition { try group.propose(0, bytes(text)) }
 
-  // MARK: Looking
+  // MARK: Inspection
 
-  /// The appends with entries that were put on the wire since `seen` was emptied: by whom, and for whom.
+  /// The non-empty appends sent since `seen` was cleared, with their senders and receivers.
   var appends: [(sender: NodeID, to: NodeID, message: AppendEntries)] {
     seen.compactMap { envelope in
       guard case .appendEntries(let message) = envelope.message, !message.entries.isEmpty else { return nil }
@@ -159,7 +159,7 @@ struct ElasticGroup {
     }
   }
 
-  /// The batches with entries that the leader handed over since `seen` was emptied.
+  /// The non-empty batches that the leader sent to secretaries since `seen` was cleared.
   var batches: [(to: NodeID, batch: RelayAppend)] {
     seen.compactMap { envelope in
       guard case .relayAppend(let batch) = envelope.message, !batch.append.entries.isEmpty else { return nil }

@@ -4,7 +4,7 @@ import Testing
 
 /// What a leader sends a secretary for its observers, in addition to what its followers need (elastic Raft, 4.3).
 @Suite struct FeedThroughTests {
-  /// A group whose secretary stands where there are no followers, and serves none.
+  /// A group whose secretary is in a locality without followers, and serves none.
   private func group(_ change: (inout Settings) -> Void = { _ in }) -> ElasticGroup {
     var elastic = ElasticGroup(voters: 3, localities: [0, 0, 0], change: change)
     elastic.hire(7)
@@ -17,7 +17,7 @@ import Testing
     elastic.run(for: .milliseconds(10))
   }
 
-  /// Looks at a group without a record of all of it when something is not as expected.
+  /// Checks the feed state, without printing the whole group on failure.
   private func expect(
     _ elastic: ElasticGroup, feeds: Bool, relayed: Int? = nil, _ sourceLocation: SourceLocation = #_sourceLocation
   ) {
@@ -54,7 +54,7 @@ import Testing
     expect(elastic, feeds: false, relayed: 0)
   }
 
-  @Test("The first observer that asks does not make the leader send all that was written since it hired the secretary")
+  @Test("The first subscriber does not make the leader send everything written since the secretary was hired")
   func first() throws {
     var elastic = group()
     try propose(200, in: &elastic)
@@ -65,7 +65,7 @@ import Testing
     try expectFed(&elastic, by: n(100))
   }
 
-  @Test("An observer that comes after a long pause does not either, though the secretary holds something of before it")
+  @Test("A subscriber after a long pause causes no backfill, although the secretary holds earlier entries")
   func again() throws {
     var elastic = group()
     elastic.observe([n(100), n(1)])
@@ -79,13 +79,13 @@ import Testing
     #expect(elastic.secretaries[0].held.end == held && held > .zero)
     elastic.silent = []
     elastic.seen = []
-    // It asks others first, since the secretary seems silent to it.
+    // The observer tries other sources first, because it considers the secretary silent.
     elastic.run(for: .seconds(5))
     expect(elastic, feeds: true, relayed: 0)
     try expectFed(&elastic, by: n(100))
   }
 
-  @Test("An observer that was turned away finds a feed that went on meanwhile when it comes back, while writes go on")
+  @Test("Under continuous writes, a rejected observer finds the feed still running when it returns")
   func turnedAway() throws {
     var elastic = group()
     try propose(50, in: &elastic)
@@ -103,7 +103,7 @@ import Testing
     try expectFed(&elastic, by: n(100))
   }
 
-  @Test("Nor does the loss of the first batch")
+  @Test("Losing the first batch causes no backfill")
   func firstLost() throws {
     var elastic = group()
     try propose(200, in: &elastic)
@@ -119,7 +119,7 @@ import Testing
     try expectFed(&elastic, by: n(100))
   }
 
-  @Test("What is not committed yet is sent when a feed begins, and the commit index when it is")
+  @Test("Uncommitted entries are sent when a feed starts, and the commit index once they commit")
   func uncommitted() throws {
     var elastic = group()
     elastic.isLost = { if case .appendAccepted = $0.message { true } else { false } }
@@ -149,7 +149,7 @@ import Testing
     try expectFed(&elastic, by: n(100))
   }
 
-  @Test("What was lost while a feed went on is sent once more, from what the secretary holds on")
+  @Test("Entries lost during a feed are resent, starting after the last one that the secretary holds")
   func lostLater() throws {
     var elastic = group()
     elastic.observe([n(100), n(1)])
@@ -166,7 +166,7 @@ import Testing
     #expect(elastic.secretaries[0].held.committed == elastic.group[0].commitIndex)
   }
 
-  @Test("A leader's first word to a secretary that feeds observers already is what is not committed")
+  @Test("A new leader sends only uncommitted entries to a secretary that already feeds observers")
   func newLeader() throws {
     var elastic = group()
     elastic.observe([n(100), n(1)])

@@ -68,7 +68,7 @@ import Testing
     #expect(feeds(elastic)[elastic.observers[root].node.id] == nil)
   }
 
-  @Test func anObserverThatIsLeavingFeedsOnUntilTheOthersHaveMoved() throws {
+  @Test func aLeavingObserverKeepsFeedingUntilItsSubscribersHaveMoved() throws {
     var elastic = site(observers: 3, remote: [1, 2])
     elastic.run(for: .seconds(2))
     let root = try #require(elastic.observers.firstIndex { $0.node.source == n(0) })
@@ -93,7 +93,7 @@ import Testing
     try expectAllFed(&elastic)
   }
 
-  @Test func aRootThatIsCutOffFromTheMembersLetsItsSubscribersGo() throws {
+  @Test func aRootThatIsCutOffFromTheMembersReleasesItsSubscribers() throws {
     var elastic = site(observers: 3, remote: [1, 2])
     elastic.run(for: .seconds(2))
     let root = try #require(elastic.observers.first { $0.node.source == n(0) }).node.id

@@ -24,7 +24,7 @@ import Testing
     #expect(texts(elastic.observers[0]).count == 3)
   }
 
-  @Test("A secretary feeds observers from what it is handed, even without followers to serve")
+  @Test("A secretary feeds observers from the leader's batches, even without followers to serve")
   func secretary() throws {
     var elastic = ElasticGroup(voters: 3, localities: [0, 0, 0])
     elastic.hire(7)
@@ -50,7 +50,7 @@ import Testing
       })
   }
 
-  @Test("A batch for a secretary's observers that got lost is handed over again")
+  @Test("A lost batch for a secretary's observers is resent")
   func lostBatch() throws {
     var elastic = ElasticGroup(voters: 3, localities: [0, 0, 0])
     elastic.hire(7)
@@ -67,7 +67,7 @@ import Testing
     #expect(texts(elastic.observers[0]) == [bytes("a"), bytes("b")])
   }
 
-  @Test("An observer goes to the next source when one falls silent, and goes on where it was")
+  @Test("An observer fails over to the next source when one goes silent, and resumes at its position")
   func change() throws {
     var elastic = ElasticGroup(voters: 3)
     elastic.observe([n(1), n(2)])
@@ -81,7 +81,7 @@ import Testing
     #expect(elastic.observers[0].node.source == n(2))
   }
 
-  @Test("A leader that the host no longer lists is not asked for ever")
+  @Test("An observer gives up on a leader that the host no longer lists")
   func goneLeader() throws {
     var elastic = ElasticGroup(voters: 3)
     elastic.observe([n(0), n(1), n(2)]) { $0.feed = .leader }
@@ -99,7 +99,7 @@ import Testing
     #expect(elastic.observers[0].node.source == n(leader))
   }
 
-  @Test("However many near sources are dead, each is waited for once before one is asked again")
+  @Test("However many nearby sources are dead, each is tried once before any is retried")
   func deadSources() {
     var settings = ObserverSettings()
     settings.sourceTimeout = .milliseconds(60)
@@ -119,7 +119,7 @@ import Testing
     #expect(asked.count == nodes.count + 1)
   }
 
-  @Test("Sources further away than the wait for them still feed an observer")
+  @Test("Sources whose round trip exceeds the timeout still feed an observer")
   func farSources() {
     var settings = ObserverSettings()
     settings.sourceTimeout = .milliseconds(60)
@@ -148,7 +148,7 @@ import Testing
     #expect(node.last.index == LogIndex(1))
   }
 
-  @Test("Lost entries are asked for again")
+  @Test("Lost entries are requested again")
   func loss() throws {
     var elastic = ElasticGroup(voters: 3)
     elastic.observe([n(1)])
@@ -214,7 +214,7 @@ import Testing
     #expect(node.isContradicted && node.last.index == LogIndex(1))
   }
 
-  @Test("Reads get their index from the leader by a round that began after they came")
+  @Test("Reads get their index from a leader round that started after they arrived")
   func reads() throws {
     var elastic = ElasticGroup(voters: 3)
     elastic.observe([n(1)])
@@ -228,7 +228,7 @@ import Testing
     #expect(elastic.observers[0].reads == [ReadOutcome(id: ReadID(5), index: LogIndex(2))])
   }
 
-  @Test("Members forget an observer that does not ask, and feed no more of them than they may")
+  @Test("Members drop an observer that sends no requests, and feed no more observers than their limit")
   func bounds() {
     var group = TestGroup(voters: 1) { $0.maximumFeeds = 2 }
     group.elect(0)

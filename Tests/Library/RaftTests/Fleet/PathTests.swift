@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// What a leader learns of its secretaries' paths, and what it makes of it.
+/// How a leader learns about its secretaries' paths, and assigns followers by them.
 @Suite struct PathTests {
   private func group(secretaries: Int = 1) -> ElasticGroup {
     var group = ElasticGroup(voters: 5)
@@ -17,7 +17,7 @@ import Testing
     return { $0.sender != $0.receiver && ends.contains($0.sender) && ends.contains($0.receiver) }
   }
 
-  @Test("A secretary tells of a follower that it cannot reach before the leader gives that follower up")
+  @Test("A secretary reports an unreachable follower before the leader gives up on that follower")
   func earlyNotice() throws {
     var elastic = group()
     elastic.isLost = cut(100, 3)
@@ -31,7 +31,7 @@ import Testing
     elastic.run(for: .milliseconds(1))
     #expect(elastic.batches.flatMap { $0.batch.targets.map(\.node) } == [n(1), n(2), n(4)])
     #expect(elastic.appends.filter { $0.sender == n(0) }.map(\.to) == [n(3)])
-    // Once several answers have come the way is trusted again.
+    // After several responses, the path is trusted again.
     elastic.isLost = { _ in false }
     elastic.run(for: .seconds(3))
     elastic.seen = []
@@ -54,7 +54,7 @@ import Testing
     #expect(elastic.group.commands(1) == [bytes("a")])
   }
 
-  @Test("A broken connection is told at once")
+  @Test("A broken connection is reported immediately")
   func brokenConnection() throws {
     var elastic = group()
     elastic.secretaries[0].connectionLost(to: n(2), at: elastic.now)
@@ -64,7 +64,7 @@ import Testing
     #expect(elastic.appends.filter { $0.sender == n(0) }.map(\.to) == [n(2)])
   }
 
-  @Test("One lost question says nothing")
+  @Test("One lost enlistment does not mark a path as lost")
   func oneLostQuestion() throws {
     var elastic = group()
     var questions = 0
@@ -84,7 +84,7 @@ import Testing
     #expect(elastic.secretaries[0].counters.pathsLost == 0 && elastic.group[0].counters.relaysTakenOver == 0)
   }
 
-  @Test("That a secretary is to leave is told to the leader, also while another answer is on its way")
+  @Test("A secretary reports its retirement to the leader even while it awaits another response")
   func retirementWhileWaiting() throws {
     var elastic = group()
     elastic.group.now = elastic.secretaries[0].nextDeadline
@@ -99,7 +99,7 @@ import Testing
     #expect(told.first == n(0))
   }
 
-  @Test("An answer to nothing, or from the future, is no measurement")
+  @Test("A response with an impossible or future timestamp is not used as a measurement")
   func absurdAnswers() {
     var elastic = group()
     for asked in [Instant(nanoseconds: .min), Instant(nanoseconds: -1), elastic.now + .seconds(1), .distantFuture] {
@@ -113,7 +113,7 @@ import Testing
     #expect(!Message.enlistment(message).isPlausible)
   }
 
-  // MARK: Who serves whom
+  // MARK: Assigning followers
 
   /// A fleet whose secretaries, 100 and up, have these delays in milliseconds to the leader and to followers 1 and up.
   private func fleet(_ paths: [(toLeader: Int64, toFollowers: [Int64?])], localities: [UInt16]? = nil) -> Fleet {
@@ -141,14 +141,14 @@ import Testing
 
   private let here = ContiguousArray<Locality?>(repeating: Locality(0), count: 9)
 
-  @Test("A follower is served over the shortest way, measured from the leader to it")
+  @Test("A follower is served over the shortest path from the leader")
   func shortest() {
     var fleet = fleet([(80, [1, 1, 1, 90]), (10, [20, 40, 80, 20]), (10, [60, nil, 10, nil])])
     fleet.assign([1, 2, 3, 4], at: here, reach: .locality)
     #expect(routes(fleet, 4) == [101, 101, 102, 101])
   }
 
-  @Test("Ways of about one length are shared evenly, and a follower stays where it is while they change a little")
+  @Test("Paths of similar length share followers evenly, and small changes do not reassign a follower")
   func hysteresis() {
     var fleet = fleet([(10, [10, 10, 10, 10]), (10, [11, 11, 11, 11])])
     fleet.assign([1, 2, 3, 4], at: here, reach: .locality)
@@ -167,7 +167,7 @@ import Testing
     #expect(fleet.assignment == assignment + 1)
   }
 
-  @Test("A secretary of the follower's own place is preferred unless the way over another one is clearly shorter")
+  @Test("A secretary in the follower's locality is preferred unless another one's path is clearly shorter")
   func reachingFar() {
     var fleet = fleet([(80, [1, 1]), (1, [80, 10])], localities: [1, 0])
     let localities = ContiguousArray<Locality?>([0, 1, 1].map { Locality($0) })

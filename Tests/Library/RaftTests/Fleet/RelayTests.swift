@@ -21,12 +21,12 @@ import Testing
     #expect(elastic.appends.count == 4)
     #expect(elastic.appends.allSatisfy { $0.sender == n(100) })
     #expect(elastic.group[0].commitIndex == LogIndex(2))
-    // Followers learn that it is committed with an empty batch, at once.
+    // Followers learn of the commit immediately, from an empty batch.
     #expect((1...4).allSatisfy { elastic.group[$0].commitIndex == LogIndex(2) })
     #expect(elastic.group.violations.isEmpty)
   }
 
-  @Test("Followers at another place are served directly, unless secretaries reach the whole group")
+  @Test("Followers in another locality are served directly, unless secretaries reach the whole group")
   func reach() throws {
     for reach in Settings.RelayReach.allCases {
       var elastic = ElasticGroup(voters: 5, localities: [0, 1, 1, 2, 2]) { $0.relayReach = reach }
@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  @Test("Several secretaries share the followers of their place evenly, within their capacity")
+  @Test("Several secretaries share the followers in their locality evenly, within their capacity")
   func spread() {
     var fleet = Fleet()
     for (number, capacity) in [(7, 1), (8, 9), (9, 9)] {
@@ -58,7 +58,7 @@ import Testing
     #expect(fleet.assignment == 2)
   }
 
-  @Test("With notice others serve a secretary's followers before it goes, and nothing is sent twice")
+  @Test("After a notice, others take over a secretary's followers before it leaves, and nothing is sent twice")
   func retirement() throws {
     var elastic = group()
     elastic.secretaries[0].retire(at: elastic.now)
@@ -77,7 +77,7 @@ import Testing
   @Test("The leader bypasses a silent secretary within the relay timeout, and no follower campaigns")
   func takeOver() throws {
     var elastic = group()
-    // The secretary was heard from when its last enlistment came, an interval ago at most.
+    // The secretary was last heard from at its last enlistment, at most one interval ago.
     elastic.silent = [n(100)]
     try elastic.propose("a")
     let timeout = elastic.group.settings.relayTimeout
@@ -92,7 +92,7 @@ import Testing
     #expect(elastic.group.members[0].events.contains(.secretaryLost(n(100))))
   }
 
-  @Test("A secretary that comes back serves again, once the leader trusts the way over it")
+  @Test("A secretary that comes back serves again, once the leader trusts the path through it")
   func comeback() throws {
     var elastic = group()
     elastic.silent = [n(100)]
@@ -106,7 +106,7 @@ import Testing
     #expect(elastic.batches.count == 1 && elastic.appends.count == 4)
   }
 
-  @Test("Another secretary serves a dead one's followers as soon as they have answered: it is not to blame")
+  @Test("Another secretary takes over a dead one's followers as soon as they respond, without backoff")
   func successor() throws {
     var elastic = group()
     elastic.hire()
@@ -132,12 +132,12 @@ import Testing
     let held = elastic.seen.filter { if case .appendAccepted = $0.message { true } else { false } }
     elastic.isLost = { _ in false }
     elastic.seen = []
-    // What was held back arrives, one answer at a time.
+    // The held responses arrive one at a time.
     for envelope in held {
       elastic.with(0) { node, now in node.receive(envelope, at: now) }
       elastic.deliverAll()
     }
-    // Those that were full when the entries were committed learn that from a heartbeat.
+    // Followers whose windows were full at the commit learn of it from a heartbeat.
     elastic.run(for: .milliseconds(200))
     #expect((1...4).allSatisfy { elastic.group.commands($0).count == 8 })
     let entries = elastic.batches.reduce(0) { $0 + $1.batch.append.entries.count }
@@ -172,7 +172,7 @@ import Testing
     #expect(elastic.appends.contains { $0.sender == n(0) && $0.to == n(2) })
   }
 
-  @Test("A secretary begins with what followers are known to have, since it overtakes what is on its way directly")
+  @Test("A secretary starts at the followers' match index, since it overtakes direct appends in flight")
   func overtaking() throws {
     var elastic = ElasticGroup(voters: 5)
     elastic.begin()
@@ -203,7 +203,7 @@ import Testing
     #expect(elastic.group.violations.isEmpty)
   }
 
-  @Test("What a turn's proposals append leaves once, however many answers come in between", arguments: [false, true])
+  @Test("A turn's proposals are sent once, however many responses arrive between them", arguments: [false, true])
   func oneCopyEachTurn(hasSecretary: Bool) throws {
     var elastic = ElasticGroup(voters: 5)
     if hasSecretary { elastic.hire() }
@@ -226,7 +226,7 @@ import Testing
     #expect(elastic.batches.count == (hasSecretary ? 1 : 0))
   }
 
-  @Test("A way over a secretary that was good for a while is not left out for longer than at first")
+  @Test("The relay backoff resets after the path has worked for a while")
   func backoff() {
     var elastic = group()
     func leaveOut() -> TimeSpan {
@@ -258,7 +258,7 @@ import Testing
     #expect(elastic.appends.allSatisfy { $0.message.term == elastic.group[leader].term })
   }
 
-  @Test("A second life of a secretary is not handed what was meant for the first")
+  @Test("A restarted secretary is not sent what was meant for its previous incarnation")
   func secondLife() throws {
     var elastic = group()
     try elastic.propose("a")
@@ -270,12 +270,12 @@ import Testing
     elastic.secretaries[0].receive(old, at: elastic.now)
     elastic.secretaries[0].endTurn(at: elastic.now)
     #expect(elastic.secretaries[0].messages.isEmpty && elastic.secretaries[0].counters.dropped == 1)
-    // The leader hears of the new life and takes the old one's followers over at once.
+    // The leader learns of the new incarnation and immediately takes over the old one's followers.
     elastic.run(for: .milliseconds(200))
     #expect(elastic.group[0].commitIndex == LogIndex(2))
   }
 
-  @Test("Carried answers reach the leader in one message, as their senders said them")
+  @Test("Carried responses reach the leader unchanged, in one message")
   func carried() throws {
     var elastic = group { $0.acknowledgements = .carried }
     try elastic.propose("a")
@@ -291,7 +291,7 @@ import Testing
     #expect(elastic.group[0].commitIndex == LogIndex(2))
   }
 
-  @Test("A leader takes a carried answer only for what it is: of a member, of its term")
+  @Test("A leader accepts a carried response only from a member and for its own term")
   func forgedCarry() {
     var elastic = group { $0.acknowledgements = .carried }
     func carry(_ from: Int, _ term: UInt64, _ match: UInt64) -> Envelope {
@@ -309,7 +309,7 @@ import Testing
     #expect(elastic.group[0].commitIndex == LogIndex(1))
   }
 
-  @Test("Windows bound what is on its way through a secretary")
+  @Test("Windows bound the data in flight through a secretary")
   func windows() throws {
     var elastic = group {
       $0.maximumInflightMessages = 2

@@ -25,7 +25,7 @@ import Testing
     #expect(elastic.group.leaders.count == 1, "somebody is elected within two election timeouts")
   }
 
-  @Test("A round that comes over a secretary and directly refreshes a timer once")
+  @Test("A round that arrives both through a secretary and directly refreshes a timer once")
   func once() throws {
     var group = TestGroup(voters: 3)
     group.elect(0)

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("A campaign that the host asks for") struct CampaignNowTests {
+@Suite("Campaigns requested by the host") struct CampaignNowTests {
   @Test("A node without a leader requests votes immediately, and a leader is elected within a round trip")
   func campaign() {
     var solo = Solo()

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// The promises that a leader lease rests on. Election timeouts are 1 to 2 s unless a test changes them.
+/// The promises that a leader lease depends on. Election timeouts are 1 to 2 s unless a test changes them.
 @Suite struct LeaseTests {
   private static func leases(_ settings: inout Settings) {
     settings.readConfirmation = .lease(clockDriftPartsPerMillion: 0)

@@ -2,14 +2,14 @@ import Testing
 
 @testable import Raft
 
-/// Nodes that a host leaves alone while they have nothing to do.
+/// Idle nodes whose timers the host suspends.
 @Suite("Quiescence") struct QuiescenceTests {
-  /// A group whose host lets members rest as a process with many groups does.
+  /// A group whose host quiesces its members, as a process with many groups does.
   private struct Host {
     var group = TestGroup(voters: 3) { $0.readConfirmation = .lease(clockDriftPartsPerMillion: 0) }
     var isQuiescent = [false, false, false]
 
-    /// The leader says that it rests, and those who have what it has rest, too.
+    /// Quiesces the leader, and every follower that is up to date with it.
     mutating func quiesce() -> Bool {
       guard let leader = group.leaders.first, group[leader].canQuiesce else { return false }
       let (term, last) = (group[leader].term, group[leader].lastPosition.index)
@@ -46,7 +46,7 @@ import Testing
     }
   }
 
-  @Test("A leader that rested for a day leads on, and serves no read by what it was promised before")
+  @Test("A leader that was quiescent for a day stays leader, and serves no read under its old lease")
   func longRest() throws {
     var host = Host()
     host.group.elect(0)
@@ -66,7 +66,7 @@ import Testing
     for slot in 0..<3 { #expect(host.group.commands(slot) == [bytes("after the rest")]) }
   }
 
-  @Test("A follower that lacks something does not rest, and has the leader go on")
+  @Test("A follower that missed the commit index stays awake, and catches up without an election")
   func laggard() throws {
     var host = Host()
     host.group.elect(0)
@@ -102,11 +102,11 @@ import Testing
           break
         }
         host.wake(leader)
-        // A leader that was cut off may refuse.
+        // A partitioned leader may reject the proposal.
         _ = try? host.group.propose(leader, bytes("\(step)"))
       case 3...4: _ = host.quiesce()
       case 5:
-        // A process ends: those whose leader it ran learn of that by the end of their connections.
+        // A process exits: nodes whose leader it hosted notice when their connections close.
         let slot = Int(random.next(below: 3))
         guard host.group.members.allSatisfy(\.isUp) else { break }
         host.group.crash(slot)

@@ -76,7 +76,7 @@ import Testing
   }
 
   @Test mutating func aFormerLeaderDoesNotVoteDuringItsLeases() throws {
-    // By then the promise of its own start has expired.
+    // By then, the promise that it assumed at start-up has expired.
     for _ in 0..<3 {
       _ = leader.wait(.milliseconds(400))
       promise(from: 1)

@@ -20,7 +20,7 @@ import Testing
 
   // MARK: Leaders
 
-  @Test("A leader without room hands over at once, to a member that has room")
+  @Test("A leader whose disk is nearly full immediately transfers leadership to a member with free space")
   func handsOver() throws {
     var group = group()
     fill(1, in: &group)
@@ -55,7 +55,7 @@ import Testing
     #expect(group.leaders == [2] && group.violations.isEmpty)
   }
 
-  @Test("Who was elected without room hands over as soon as another member has answered")
+  @Test("A node elected with a nearly full disk transfers leadership as soon as another member responds")
   func handsOverAfterElection() {
     var group = TestGroup(voters: 3)
     fill(0, in: &group)
@@ -67,7 +67,7 @@ import Testing
     #expect(group.leaders.count == 1 && group.leaders != [0])
   }
 
-  @Test("A successor that does not take over is not the next one that is asked")
+  @Test("After a failed transfer, the leader tries a different successor")
   func asksAnother() {
     var group = group()
     group.isLost = { if case .timeoutNow = $0.message { $0.to == n(1) } else { false } }
@@ -91,7 +91,7 @@ import Testing
     group.run(for: group.settings.heartbeatInterval * 3)
     #expect(group.leaders.count == 1 && group.leaders != [0])
     let successor = try #require(group.leaders.first)
-    // The others go on without it, and it neither votes nor campaigns.
+    // The others continue without it, and it neither votes nor campaigns.
     _ = try group.propose(successor, bytes("b"))
     tick(&group)
     #expect(group.commands(successor) == [bytes("a"), bytes("b")] && group.commands(0).isEmpty)
@@ -119,7 +119,7 @@ import Testing
 
   // MARK: Elections
 
-  @Test("A member without room lets the others campaign first", arguments: 1...10 as ClosedRange<UInt64>)
+  @Test("A member whose disk is nearly full lets the others campaign first", arguments: 1...10 as ClosedRange<UInt64>)
   func othersFirst(seed: UInt64) {
     var group = TestGroup(voters: 3, seed: seed)
     fill(0, in: &group)
@@ -128,14 +128,14 @@ import Testing
     #expect(!group.members[0].events.contains { if case .campaignStarted = $0 { true } else { false } })
   }
 
-  @Test("It is still elected if no other node can be")
+  @Test("A member whose disk is nearly full is still elected if no other node can be")
   func lastResort() throws {
     var full = TestGroup(voters: 3)
     for slot in 0..<3 { fill(slot, in: &full) }
     full.run(for: .seconds(20))
     #expect(full.leaders.count == 1)
 
-    // The only one that has all that is committed.
+    // It is the only node with all committed entries.
     var group = group()
     group.crash(2)
     _ = try group.propose(0, bytes("a"))
@@ -157,7 +157,7 @@ import Testing
     #expect(alone.node.role == .leader)
   }
 
-  @Test("It votes, and after room has come back it campaigns like any other")
+  @Test("A member whose disk is nearly full votes, and campaigns normally once space is freed")
   func votes() {
     var member = Solo(voters: 3)
     member.turn { node, now in node.setStorageNearlyFull(true, at: now) }
@@ -169,7 +169,7 @@ import Testing
     #expect(member.node.role == .preCandidate)
   }
 
-  @Test("A member tells its leader what its storage is good for")
+  @Test("A member reports its storage condition to the leader")
   func answers() {
     var member = Solo(voters: 3)
     func storage(_ sent: [Envelope]) -> [StorageCondition] {

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("A leader that turns to its last quorum") struct ThriftTests {
+@Suite("Thrift: a leader prefers its last quorum") struct ThriftTests {
   private static let interval = TimeSpan.milliseconds(8)
   private static let quarter = TimeSpan.milliseconds(2)
 
@@ -12,7 +12,7 @@ import Testing
       voters: voters,
       settings: {
         $0.thriftInterval = ThriftTests.interval
-        // So that a commit index has no messages of its own.
+        // Avoids separate messages for the commit index.
         $0.writeBatchInterval = .milliseconds(100)
         change(&$0)
       })
@@ -21,7 +21,7 @@ import Testing
     return leader
   }
 
-  /// How many entries are sent to whom.
+  /// The number of entries sent to each node.
   private func entries(_ sent: [Envelope]) -> [Int: Int] {
     sent.reduce(into: [:]) { counts, envelope in
       for append in [envelope].appends { counts[envelope.to.slot, default: 0] += append.entries.count }
@@ -63,7 +63,7 @@ import Testing
     #expect(try propose(to: &leader) == [1: 1, 2: 1])
   }
 
-  @Test func whatTheQuorumLeavesUnansweredGoesToTheSpareWhoTakesItsPlace() throws {
+  @Test func unacknowledgedEntriesGoToTheSpareWhichJoinsTheQuorum() throws {
     var leader = busyLeader()
     let end = leader.now + ThriftTests.quarter
     #expect(try propose(to: &leader) == [1: 1])
@@ -84,7 +84,7 @@ import Testing
     #expect(try propose(to: &leader) == [1: 1, 2: 1])
   }
 
-  @Test func whatFollowsOnAPauseGoesToAll() throws {
+  @Test func entriesAfterAnIdlePeriodGoToAllFollowers() throws {
     var leader = busyLeader { $0.writeBatchInterval = .milliseconds(2) }
     leader.wait(ThriftTests.interval)
     #expect(try propose(to: &leader) == [1: 1, 2: 1])
@@ -108,7 +108,7 @@ import Testing
     #expect(try propose(to: &leader) == [1: 1, 2: 1])
   }
 
-  @Test func whatIsOwedDoesNotCutAWaveThatWaitsInTwo() throws {
+  @Test func flushingDeferredEntriesDoesNotSplitAPendingBatch() throws {
     var leader = busyLeader()
     for _ in 1...2 { _ = try propose(to: &leader) }
     leader.wait(.milliseconds(1))
@@ -118,13 +118,13 @@ import Testing
     #expect(try propose(to: &leader)[1] == 2)
   }
 
-  @Test func anAnswerOfTheSpareDoesNotBringWhatIsOwedForward() throws {
+  @Test func anAckFromTheSpareDoesNotFlushDeferredEntriesEarly() throws {
     var leader = busyLeader()
     #expect(try propose(to: &leader) == [1: 1])
     #expect(leader.receive(accepted(1, 1), from: 2).isEmpty)
   }
 
-  @Test func whoLacksMoreThanIsOwedCatchesUpAtFullSpeed() throws {
+  @Test func aFollowerThatLagsBeyondTheDeferredEntriesCatchesUpAtFullSpeed() throws {
     var leader = busyLeader {
       $0.maximumEntriesPerMessage = 1
       $0.maximumInflightMessages = 1
@@ -158,7 +158,7 @@ import Testing
     #expect(entries(try leader.turn { try $0.transferLeadership(to: n(2), at: $1) })[2] == 1)
   }
 
-  @Test func aGroupDoesNotRestWhileSomethingIsOwed() throws {
+  @Test func aGroupDoesNotQuiesceWhileSendsAreDeferred() throws {
     var leader = busyLeader { $0.writeBatchInterval = .zero }
     _ = try propose(to: &leader)
     leader.receive(accepted(1, 2))
@@ -167,20 +167,20 @@ import Testing
     leader.receive(accepted(1, 2), from: 2)
     let restsAfter = leader.node.canQuiesce
     #expect(!restsBefore && restsAfter)
-    // All have all entries: a deadline alone keeps the group awake, since a commit index may be owed.
+    // All followers have all entries, but the deadline keeps the group awake: a commit index may still be deferred.
     leader.node.leadership.thrift.owedDeadline = leader.now + ThriftTests.interval
     let restsWithDeadline = leader.node.canQuiesce
     #expect(!restsWithDeadline)
   }
 
-  @Test func aChangeOfTheMembersGoesToAll() throws {
+  @Test func aMembershipChangeGoesToAllFollowers() throws {
     var leader = busyLeader()
     let sent = try leader.turn { node, _ in _ = try node.propose(ConfigurationChange([.addLearner(n(3))])) }
     #expect(entries(sent) == [1: 1, 2: 1])
     #expect(try propose(to: &leader) == [1: 1, 2: 1])
   }
 
-  @Test func roundsGoToWhoConfirmedTheLastOne() {
+  @Test func readRoundsGoToTheFollowersThatConfirmedTheLastOne() {
     var leader = busyLeader()
     #expect(read(at: &leader) == [1, 2])
     confirm(by: 2, &leader)
@@ -203,7 +203,7 @@ import Testing
     #expect(read(at: &leader) == [1])
   }
 
-  @Test func readsDoNotChooseWhoIsSentEntries() throws {
+  @Test func readsDoNotAffectWhichFollowersGetEntries() throws {
     var leader = busyLeader()
     _ = read(at: &leader)
     confirm(by: 2, &leader)

@@ -5,7 +5,7 @@ import Testing
 @Suite("Batches of writes across turns") struct WriteBatchTests {
   private static let interval = TimeSpan.milliseconds(2)
 
-  /// A leader of term 1 that has just sent entry 2 to both followers, who have what is before it.
+  /// A leader of term 1 that has just sent entry 2 to both followers, which have all earlier entries.
   private func busyLeader(_ change: (inout Settings) -> Void = { _ in }) throws -> Solo {
     var leader = Solo(settings: {
       $0.writeBatchInterval = WriteBatchTests.interval
@@ -17,13 +17,13 @@ import Testing
     return leader
   }
 
-  /// How many entries the messages have that leave with a proposal.
+  /// Proposes a command, and returns the entry count of each append that is sent.
   private func propose(bytes: Int = 1, to leader: inout Solo) throws -> [Int] {
     try leader.turn { node, _ in _ = try node.propose([UInt8](repeating: 7, count: bytes)) }.appends.map(
       \.entries.count)
   }
 
-  @Test func proposalsLeaveTogetherWithTheCommitOfThoseBefore() throws {
+  @Test func proposalsAreSentWithTheCommitOfThePreviousBatch() throws {
     var leader = try busyLeader()
     for _ in 1...3 { #expect(try propose(to: &leader) == []) }
     let sent = leader.receive(accepted(1, 2)).appends
@@ -32,7 +32,7 @@ import Testing
     #expect(leader.disk.entries.count == 5)
   }
 
-  /// Such a leader, which has just committed entry 2 after 100 µs while three more entries wait.
+  /// A busy leader that has just committed entry 2 after 100 µs, with three more entries waiting.
   private func groupCommitLeader() throws -> Solo {
     var leader = try busyLeader()
     for _ in 1...3 { _ = try propose(to: &leader) }
@@ -41,7 +41,7 @@ import Testing
     return leader
   }
 
-  @Test func theyWaitForWhoWasJustAnswered() throws {
+  @Test func groupCommitWaitsForTheClientsThatJustGotReplies() throws {
     var leader = try groupCommitLeader()
     #expect(try propose(to: &leader) == [4, 4])
     leader.wait(.microseconds(100))
@@ -50,7 +50,7 @@ import Testing
     #expect(try propose(to: &leader) == [4, 4])
   }
 
-  @Test func butNoLongerThanTwiceWhatTheCommitTook() throws {
+  @Test func groupCommitWaitsAtMostTwiceTheCommitLatency() throws {
     var leader = try groupCommitLeader()
     #expect(leader.node.nextDeadline == leader.now + .microseconds(200))
     #expect(leader.timeOut().appends.map(\.entries.count) == [3, 3])
@@ -78,7 +78,7 @@ import Testing
     }
   }
 
-  @Test func whereOthersComeThanWereAnsweredTheLeaderSoonWaitsHardlyEver() {
+  @Test func groupCommitBacksOffWhenClientsDoNotReturn() {
     var groupCommit = GroupCommit()
     func tries(in commits: Int, answered: Int, waiting: Int) -> Int {
       (0..<commits).count { _ in
@@ -92,7 +92,7 @@ import Testing
     #expect(tries(in: 100, answered: 8, waiting: 0) == 100)
   }
 
-  @Test func butForACrowdWhateverCameOfItBefore() {
+  @Test func groupCommitIgnoresTheBackoffWithManyClients() {
     var groupCommit = GroupCommit()
     func tries(answered: Int, waiting: Int) -> Int {
       (0..<1_000).count { _ in
@@ -107,14 +107,14 @@ import Testing
   }
 
   @Test(arguments: [(15, 0, 2), (16, 0, 3), (24, 3, 3), (24, 4, 2), (1, 15, 2), (1, 16, 3)])
-  func aCrowdIsAwaitedLongerThanAFew(answered: Int, waiting: Int, milliseconds: Int64) {
+  func groupCommitWaitsLongerForManyClients(answered: Int, waiting: Int, milliseconds: Int64) {
     var groupCommit = GroupCommit()
     groupCommit.recordCommit(of: answered, waiting: waiting)
     #expect(groupCommit.end == .zero + .milliseconds(milliseconds))
   }
 
   @Test(arguments: [(100, 300), (700, 1_300)])
-  func aCrowdIsAwaitedThreeTimesWhatTheCommitTookWithinTheInterval(took: Int64, wait: Int64) throws {
+  func manyClientsAreAwaitedForThreeCommitLatenciesWithinTheInterval(took: Int64, wait: Int64) throws {
     var leader = try busyLeader()
     for _ in 1...16 { _ = try propose(to: &leader) }
     try #require(leader.receive(accepted(1, 2)).appends.map(\.entries.count) == [16, 16])
@@ -124,7 +124,7 @@ import Testing
     #expect(leader.node.nextDeadline == leader.now + .microseconds(wait))
   }
 
-  @Test func theyWaitNoLongerThanTheInterval() throws {
+  @Test func proposalsWaitNoLongerThanTheInterval() throws {
     var leader = try busyLeader()
     let end = leader.now + WriteBatchTests.interval
     leader.wait(.milliseconds(1))
@@ -134,14 +134,14 @@ import Testing
     #expect(leader.node.nextDeadline > end + WriteBatchTests.interval)
   }
 
-  @Test func whatFillsAMessageDoesNotWait() throws {
+  @Test func aFullMessageIsSentImmediately() throws {
     var leader = try busyLeader { $0.maximumEntriesPerMessage = 2 }
     #expect(try propose(to: &leader) == [])
     #expect(try propose(to: &leader) == [2, 2])
     #expect(try propose(bytes: 1 << 20, to: &leader) == [1, 1])
   }
 
-  @Test func aCommitIndexThatFindsNoEntriesGoesAloneBeforeTheGroupRests() throws {
+  @Test func aCommitIndexWithoutEntriesIsSentBeforeTheGroupQuiesces() throws {
     var leader = try busyLeader()
     for follower in 1...2 { #expect(leader.receive(accepted(1, 2), from: follower).isEmpty) }
     let restsBefore = leader.node.canQuiesce
@@ -150,14 +150,14 @@ import Testing
     #expect(!restsBefore && restsAfter)
   }
 
-  @Test func aMemberThatReadsIsToldTheCommitIndexAtOnce() throws {
+  @Test func aReadIndexRequestFlushesTheCommitIndex() throws {
     var leader = try busyLeader()
     leader.receive(accepted(1, 2))
     let sent = leader.receive(.readIndexRequest(ReadIndexRequest(term: Term(1), id: ReadID(1))), from: 2)
     #expect(sent.appends.map(\.commit.rawValue) == [2, 2])
   }
 
-  @Test func aLeaderThatStepsDownWritesWhatWaited() throws {
+  @Test func aLeaderThatStepsDownPersistsItsPendingBatch() throws {
     var leader = try busyLeader()
     #expect(try propose(to: &leader) == [])
     leader.receive(beat(2))
@@ -165,7 +165,7 @@ import Testing
     #expect(leader.disk.entries.count == 3)
   }
 
-  @Test func aTransferTakesWhatWaitedAlong() throws {
+  @Test func aTransferFlushesThePendingBatch() throws {
     var leader = try busyLeader()
     #expect(try propose(to: &leader) == [])
     let sent = try leader.turn { try $0.transferLeadership(to: n(1), at: $1) }
@@ -174,7 +174,7 @@ import Testing
 }
 
 extension GroupCommit {
-  /// A commit that took a millisecond, at the start of time and with a log that ends at 100.
+  /// Records a commit that took 1 ms, at time zero and with a last log index of 100.
   fileprivate mutating func recordCommit(of answered: Int, waiting: Int) {
     recordCommit(
       of: answered, waiting: waiting, logEnd: LogIndex(100), took: .milliseconds(1), at: .zero, limit: .distantFuture)

@@ -1,13 +1,13 @@
 @testable import Raft
 
-/// A seeded random run of a small group: messages are lost, repeated and reordered, disks write late and partly,
-/// members crash, restart, compact and come and go. Checked after every step.
+/// A seeded random run of a small group, checked after every step. Messages are lost, duplicated and reordered, disk
+/// writes are delayed and partial, and members crash, restart, compact, join and leave.
 struct Schedule {
   struct Machine {
     var node: RaftNode
     var disk: DurableState
     var writes: [Write] = []
-    /// A snapshot that has arrived, to be made durable after the writes before it.
+    /// A received snapshot, which becomes durable after the writes that precede it.
     var installing: (description: SnapshotDescription, state: [Entry], after: WriteSequence)?
     var staged: [UInt8] = []
     /// The state machine: everything applied, from index 1 on.
@@ -22,7 +22,7 @@ struct Schedule {
   var now = Instant.zero
   var network: [Envelope] = []
   var leaderOfTerm: [Term: NodeID] = [:]
-  /// The committed sequence as first seen by anyone: nothing may ever contradict or lose it.
+  /// The committed entries as first seen by any node. No node may ever contradict or lose them.
   var committed: [Entry] = []
   var waitingReads: [ReadID: (asker: Int, floor: LogIndex)] = [:]
   var nextRead: UInt64 = 1
@@ -133,7 +133,7 @@ struct Schedule {
         UInt8(truncatingIfNeeded: counter), UInt8(truncatingIfNeeded: counter >> 8),
       ])
     }
-    // Half of the turns stay open, so that other inputs meet what is appended and not written.
+    // Half of the turns stay open, so that later inputs see entries that are appended but not yet written.
     if random.nextBool(probability: 0.5) { settle(leader) }
   }
 
@@ -171,7 +171,7 @@ struct Schedule {
     settle(leader)
   }
 
-  /// A snapshot as an honest host makes it: of an applied index, possibly older than the last one applied.
+  /// Takes a snapshot as a correct host would: at an applied index, possibly not the latest.
   private mutating func compact(_ slot: Int) {
     guard machines[slot].isUp, machines[slot].installing == nil else { return }
     let node = machines[slot].node
@@ -179,7 +179,7 @@ struct Schedule {
     guard spread > 0 else { return }
     let index = node.snapshot.last.index + (1 + Int(random.next(below: UInt64(spread))))
     let keep = LogIndex(index.rawValue - min(index.rawValue - 1, random.next(below: 4)))
-    // The log that the snapshot covers must be durable before: the host reports only then.
+    // A host reports a snapshot only after the log that it covers is durable.
     guard index <= node.durableIndex else { return }
     machines[slot].node.compact(snapshotAt: index, keepingFrom: keep)
     let snapshot = machines[slot].node.snapshot
@@ -321,7 +321,7 @@ struct Schedule {
   private mutating func check(_ slot: Int) {
     if let found = machines[slot].checker.check(machines[slot].node) { failure = failure ?? "n\(slot): \(found)" }
     let node = machines[slot].node
-    // Whatever is committed anywhere is committed for ever: note it, and compare.
+    // An entry committed on any node is committed permanently: record it, and compare.
     var index = max(node.firstIndex, LogIndex(UInt64(committed.count + 1)))
     while index <= node.commitIndex {
       if Int(index.rawValue) == committed.count + 1 { committed.append(node.entry(at: index)) }
@@ -351,7 +351,7 @@ struct Schedule {
 
   // MARK: Healing
 
-  /// The faults end: a leader is to emerge, commit one more command, and everyone is to have everything.
+  /// Ends all faults. A leader must then emerge and commit one more command, and all members must catch up.
   private mutating func heal() {
     for slot in machines.indices where !machines[slot].isUp { restart(slot) }
     for slot in machines.indices { settle(slot) }

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// One node whose peers, disk and clock are played by the test.
+/// One node whose peers, disk and clock are simulated by the test.
 struct Solo {
   var node: RaftNode
   var disk: DurableState
@@ -68,7 +68,7 @@ struct Solo {
     return turn { node, now in node.receive(envelope, at: now) }
   }
 
-  /// Makes the first waiting writes durable and returns what may be sent then.
+  /// Makes the first pending writes durable, and returns the messages that this releases.
   @discardableResult
   mutating func persist(_ count: Int = .max) -> [Envelope] { turn2 { $0.persistNow(count) } }
 
@@ -115,7 +115,7 @@ struct Solo {
   }
 }
 
-// MARK: Messages in few words
+// MARK: Message shorthands
 
 func at(_ index: UInt64, _ term: UInt64) -> LogPosition { LogPosition(index: LogIndex(index), term: Term(term)) }
 

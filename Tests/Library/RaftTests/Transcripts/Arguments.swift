@@ -30,7 +30,7 @@ struct Arguments {
     return true
   }
 
-  /// The first word with an arrow: whose messages are meant.
+  /// Consumes the first word with an arrow, which selects senders and receivers.
   mutating func link() throws -> (from: [Int]?, to: [Int]?)? {
     guard let place = words.firstIndex(where: { $0.contains("->") }) else { return nil }
     let ends = words.remove(at: place).split(separator: ">", omittingEmptySubsequences: false)

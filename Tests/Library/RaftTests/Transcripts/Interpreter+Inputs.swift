@@ -6,7 +6,7 @@ extension Interpreter {
 
   // MARK: Time
 
-  /// campaign 1: the clock moves on to the node's election timeout, and the node alone notices
+  /// campaign 1: advances the clock to the node's election timeout, and notifies only that node
   mutating func campaign(_ arguments: inout Arguments) throws {
     let slot = try node(&arguments)
     guard stage[slot].node.role != .leader else { throw ScriptError("node \(slot) leads") }
@@ -15,7 +15,7 @@ extension Interpreter {
     try stage.step("campaign \(slot) at \(clock)", at: slot) { node, now in node.advance(to: now) }
   }
 
-  /// elect 1: it campaigns and everything settles, without a word but the result
+  /// elect 1: campaigns and stabilizes, and prints only the result
   mutating func elect(_ arguments: inout Arguments) throws {
     let mark = stage.lines.count
     var copy = arguments
@@ -27,7 +27,7 @@ extension Interpreter {
     stage.lines.append(stage[slot].node.words)
   }
 
-  /// tick 1,2 300ms: the clock moves on, and these nodes notice
+  /// tick 1,2 300ms: advances the clock, and notifies these nodes
   mutating func tick(_ arguments: inout Arguments) throws {
     let slots = try nodes(&arguments)
     stage.now = stage.now + (try arguments.span())

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// Commands that move, lose, repeat and delay messages.
+/// Commands that deliver, drop, duplicate and delay messages.
 extension Interpreter {
   /// Selects messages in flight.
   struct Selector {
@@ -79,7 +79,7 @@ extension Interpreter {
     note("release", taken)
   }
 
-  /// cut 1,2: nothing passes between these and the others; cut 1->2: nothing passes this way
+  /// cut 1,2: partitions these nodes from the others; cut 1->2: drops messages in this direction
   mutating func cut(_ arguments: inout Arguments) throws {
     if let link = try arguments.link() {
       for from in link.from ?? stage.slots { for to in link.to ?? stage.slots { stage.cuts.append((from, to)) } }

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// Commands that only look.
+/// Read-only commands.
 extension Interpreter {
   /// status [1,2]
   mutating func status(_ arguments: inout Arguments) throws {

@@ -4,7 +4,7 @@
 struct Interpreter {
   var stage = Stage()
 
-  /// Runs all blocks and returns what each printed; a mistake is reported with the line it is in.
+  /// Runs all blocks and returns the output of each. Errors include their line number.
   mutating func run(_ transcript: Transcript) throws -> [[String]] {
     try transcript.blocks.map { block in
       stage.lines = []

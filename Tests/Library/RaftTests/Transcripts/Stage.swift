@@ -1,15 +1,16 @@
 @testable import Raft
 
-/// Nodes on a stage: their disks and state machines, the messages between them and one clock, all moved by commands.
+/// The nodes of a transcript, with their disks, state machines, messages in flight and one clock, all driven by
+/// commands.
 ///
-/// Everything that happens is printed: a line for each step, and indented lines for what the node made of it.
+/// Everything is printed: a line for each step, and indented lines for its effects on the node.
 struct Stage {
   struct Machine {
     var node: RaftNode
     var disk: DurableState
     /// The state machine as it was at the stored snapshot.
     var snapshotBytes: [UInt8] = []
-    /// What the disk has not done yet, in order.
+    /// Pending disk operations, in order.
     var waiting: [DiskItem] = []
     /// The bytes of a snapshot that is arriving.
     var staged: [UInt8] = []
@@ -35,7 +36,7 @@ struct Stage {
   var mailbox: [Envelope] = []
   /// Messages in flight that are held until `release`.
   var held: [Envelope] = []
-  /// Links that lose everything, as pairs of slots.
+  /// Links that drop all messages, as pairs of slots.
   var cuts: [(from: Int, to: Int)] = []
   var lines: [String] = []
   var safety = Safety()
@@ -65,7 +66,7 @@ struct Stage {
     machines[slot] = machine
   }
 
-  /// Stops a node: of what its disk had not done, the first `kept` items turn out to be done.
+  /// Crashes a node. The first `kept` of its pending disk operations survive.
   mutating func crash(_ slot: Int, kept: Int) {
     for item in self[slot].waiting.prefix(kept) { store(item, at: slot) }
     self[slot].waiting = []
@@ -74,7 +75,7 @@ struct Stage {
 
   // MARK: Steps
 
-  /// One input to one node, and everything that follows from it there.
+  /// Gives a node one input, and processes the effects on that node.
   mutating func step(_ title: String, at slot: Int, _ body: (inout RaftNode, Instant) -> Void) throws {
     lines.append(title)
     body(&self[slot].node, now)
@@ -96,7 +97,7 @@ struct Stage {
     try step("deliver \(envelope.words)", at: to) { node, now in node.receive(envelope, at: now) }
   }
 
-  /// Lets the node's disk finish the first `count` items; whether there were any.
+  /// Completes the node's first `count` disk operations, and returns whether there were any.
   @discardableResult
   mutating func persist(_ slot: Int, count: Int = .max) throws -> Bool {
     let items = self[slot].waiting.prefix(count)
@@ -117,7 +118,7 @@ struct Stage {
     return !items.isEmpty
   }
 
-  /// Applies what may be applied up to an index; whether there was anything.
+  /// Applies the available entries up to an index, and returns whether there were any.
   @discardableResult
   mutating func apply(_ slot: Int, through limit: LogIndex = LogIndex(.max)) throws -> Bool {
     var wasIdle = true

@@ -4,7 +4,7 @@ struct Transcript {
   struct Block {
     var commands: [Command]
     var expected: [String]
-    /// Whether the line between commands and output is there.
+    /// Whether the block has a separator line between commands and output.
     var isSeparated: Bool
   }
 
@@ -52,7 +52,7 @@ struct Transcript {
 
   static let separator = "----"
 
-  /// The file again, with the blocks' output replaced.
+  /// The file's text, with each block's output replaced.
   func text(with outputs: [[String]]) -> String {
     var lines: [String] = []
     var place = 0
@@ -68,14 +68,14 @@ struct Transcript {
   }
 }
 
-/// A mistake in a transcript, or a broken promise of the group: it fails the test, even when outputs are rewritten.
+/// An error in a transcript, or a violated invariant. It fails the test even when outputs are being rewritten.
 struct ScriptError: Error, Equatable {
   var message: String
 
   init(_ message: String) { self.message = message }
 }
 
-/// The lines of two texts side by side: what is only expected with a minus, what is only found with a plus.
+/// A line diff: lines that are only expected get a minus, and lines that are only found get a plus.
 func difference(expected: [String], found: [String]) -> String {
   let changes = found.difference(from: expected)
   var removed: Set<Int> = []
@@ -106,7 +106,7 @@ func difference(expected: [String], found: [String]) -> String {
 }
 
 extension Transcript {
-  /// For each block that printed something else: the line of its last command, and both outputs.
+  /// For each block with unexpected output: the line of its last command, and both outputs.
   func differences(from outputs: [[String]]) -> [String] {
     zip(blocks, outputs).compactMap { block, output in
       guard let command = block.commands.last else { return "0: an output without a command" }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// Changes of the configuration.
+/// Configuration changes.
 @Suite struct MembershipTraps {
   private let addLearner = ConfigurationChange([.addLearner(n(8))])
 
@@ -21,7 +21,7 @@ import Testing
     }
   }
 
-  @Test func aSecondConfigurationBringsTheCommitOfTheFirst() {
+  @Test func aSecondConfigurationEntryRequiresTheCommitOfTheFirst() {
     func entries() -> [Entry] {
       [
         Entry(term: Term(1), payload: .configuration(ConfigurationChange([.addLearner(n(5))]))),
@@ -89,7 +89,7 @@ import Testing
     #expect(group.violations.isEmpty)
   }
 
-  @Test func anAbortedTransferResumesTheLeaving() {
+  @Test func leavingTheJointConfigurationResumesAfterAnAbortedTransfer() {
     var leader = Solo(voters: 3)
     leader.lead()
     leader.receive(accepted(1, 1))
@@ -107,7 +107,7 @@ import Testing
     #expect(leader.node.leadership.transfer == nil && leaves(leader.node) == 1)
   }
 
-  @Test func aRefusedChangeLeavesNoTrace() {
+  @Test func aRejectedChangeLeavesNoTrace() {
     var leader = Solo(voters: 3)
     leader.lead()
     leader.receive(accepted(1, 1))
@@ -167,12 +167,12 @@ import Testing
     #expect(node.node.configuration.learners == [n(5), n(6)])
   }
 
-  @Test(arguments: [true, false]) func aJoinerLearnsWhoItsGroupIs(isCompacted: Bool) throws {
+  @Test(arguments: [true, false]) func aJoinerLearnsTheConfiguration(isCompacted: Bool) throws {
     var group = TestGroup(voters: 2, spare: 1)
     group.elect(0)
     _ = try group.propose(0, bytes("a"))
     group.deliverAll()
-    // The snapshot that the joiner gets is from before it was added; or there is none, only the log.
+    // The joiner gets either a snapshot from before it was added, or only the log.
     if isCompacted { group.snapshot(0) }
     try group.with(0) { node, _ in _ = try node.propose(ConfigurationChange([.addVoter(n(2))])) }
     for _ in 0..<200 {
@@ -251,8 +251,9 @@ import Testing
     #expect(group.leaders == [0])
   }
 
-  /// Found by a random schedule: the leader that removed itself left at once, with a longer log than the other's.
-  @Test func twoBecomeOneWhenTheLeaderGoes() throws {
+  /// Found by a random schedule: a leader that removed itself left immediately, with a longer log than the other
+  /// voter's.
+  @Test func twoVotersBecomeOneWhenTheLeaderIsRemoved() throws {
     var group = TestGroup(voters: 2)
     group.elect(0)
     try group.with(0) { node, _ in _ = try node.propose(ConfigurationChange([.remove(n(0))])) }
@@ -271,7 +272,7 @@ import Testing
     }
     #expect(group[0].configuration.voters == [n(1)] && group[1].configuration.voters.count == 2)
     #expect(group[0].lastPosition.index > group[1].lastPosition.index)
-    // As operators do, the machine is switched off the moment it has left office.
+    // The machine is shut down as soon as it steps down, as an operator would do.
     for _ in 0..<100 where group[0].role == .leader { group.run(for: .milliseconds(20)) }
     #expect(group[0].role == .follower)
     group.crash(0)
@@ -280,7 +281,7 @@ import Testing
   }
 
   /// Found by a random schedule: the leader that removed itself crashed before the other voter knew.
-  @Test(arguments: [true, false]) func aRemovedMemberTellsWhatIsCommitted(usesPreVote: Bool) {
+  @Test(arguments: [true, false]) func aRemovedMemberReportsItsCommitIndex(usesPreVote: Bool) {
     var group = TestGroup(voters: 2) { $0.usesPreVote = usesPreVote }
     let removal = Entry(term: Term(1), payload: .configuration(ConfigurationChange([.remove(n(0))])))
     let other = Entry(term: Term(1), payload: .empty)

@@ -57,7 +57,7 @@ import Testing
     _ = read(&leader, 1)
     let second = leader.node.leadership.round.rawValue
     #expect(second > earlier)
-    // Arrives while the first one's round is on its way: it needs a later one.
+    // This read arrives while the first one's round is in flight, so it needs a later round.
     _ = read(&leader, 2)
     #expect(leader.node.leadership.round.rawValue == second)
     for slot in [1, 2] { leader.receive(beaten(1, round: earlier), from: slot) }
@@ -70,7 +70,7 @@ import Testing
     leader.wait(.milliseconds(5))
     let third = leader.node.leadership.round.rawValue
     #expect(third > second)
-    // Leadership ends: who waits is told so.
+    // The leader steps down, and waiting reads are notified.
     leader.receive(beaten(9), from: 1)
     #expect(leader.reads.last == ReadOutcome(id: ReadID(2), index: nil))
   }
@@ -94,7 +94,7 @@ import Testing
     leader.lead()
     leader.receive(accepted(1, 1))
     let sent = leader.now
-    // The answer arrives late; the lease counts from when the round was sent.
+    // The response arrives late; the lease counts from when the round was sent.
     leader.now = sent + .milliseconds(140)
     leader.receive(promised(1, round: 1))
     _ = read(&leader, 1)

@@ -4,7 +4,7 @@ import Testing
 
 /// Leadership transfer.
 @Suite struct TransferTraps {
-  @Test func aTransferPassesStickiness() throws {
+  @Test func aTransferBypassesLeaderStickiness() throws {
     var group = TestGroup(voters: 5)
     group.elect(0)
     group.run(for: .milliseconds(300))
@@ -13,7 +13,7 @@ import Testing
     #expect(group.leaders == [3], "the others still heard the old leader a moment ago")
   }
 
-  @Test func noLeaseSurvivesATransferAndALateOrderElectsNobody() throws {
+  @Test func noLeaseSurvivesATransferAndAStaleTimeoutNowElectsNobody() throws {
     var leader = Solo(voters: 3) { $0.readConfirmation = .lease(clockDriftPartsPerMillion: 0) }
     leader.lead()
     leader.receive(accepted(1, 1, round: 1))
@@ -24,7 +24,7 @@ import Testing
     leader.turn { node, now in try? node.transferLeadership(to: n(1), at: now) }
     leader.turn { node, now in node.requestReadIndex(ReadID(2), at: now) }
     #expect(leader.reads.count == 1)
-    // Given up, and still the target may act on what it was told.
+    // The transfer is aborted, but the target may still act on the TimeoutNow.
     for _ in 0..<6 {
       let round = leader.node.leadership.round.rawValue
       leader.receive(beaten(1, round: round == 0 ? 0 : round - 1), from: 2)
@@ -57,7 +57,7 @@ import Testing
     #expect(throws: TransferRefusal.notVoter(n(9))) { try group[0].transferLeadership(to: n(9), at: group.now) }
     #expect(throws: TransferRefusal.notVoter(n(3))) { try group[0].transferLeadership(to: n(3), at: group.now) }
     #expect(throws: TransferRefusal.notLeader(hint: n(0))) { try group[1].transferLeadership(to: n(2), at: group.now) }
-    // A dead target: refused proposals meanwhile, another target replaces it, and time ends it.
+    // With a dead target, proposals are rejected, a new target replaces it, and the transfer times out.
     group.crash(2)
     _ = try group.propose(0, bytes("a"))
     try group.with(0) { node, now in try node.transferLeadership(to: n(2), at: now) }

@@ -4,7 +4,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// An observer as a host runs it, with a test in the place of its source and its leader.
+/// An observer as a host runs it, with the test acting as its source and its leader.
 @Suite("Observer server") struct ObserverServerTests {
   static let id = NodeID(100)
   static let source = NodeID(0)
@@ -49,7 +49,7 @@ import Testing
       return FeedStream(0)
     }
 
-    /// Feeds the next entry: the key holds `value` then.
+    /// Feeds the next entry, which sets the key to `value`.
     mutating func feed(_ value: UInt8) {
       let command = Command(
         client: ClientID(9), sequence: SequenceNumber(index.rawValue + 1), operation: .put(Key("k"), [value]))
@@ -69,7 +69,7 @@ import Testing
         from: ClientAddress(1), at: now)
     }
 
-    /// The questions for an index that were asked so far.
+    /// The read index requests sent so far.
     var questions: [ReadID] {
       sent.compactMap { if case .readIndexRequest(let request) = $0.message { request.id } else { nil } }
     }
@@ -79,7 +79,7 @@ import Testing
     }
   }
 
-  @Test("An observer that has nothing yet, and any that is to write, points to the leader") func redirects() {
+  @Test("An observer redirects writes, and also reads while it has no state") func redirects() {
     var blank = Fed(fed: [])
     blank.ask(1, .local)
     blank.settle()
@@ -91,7 +91,7 @@ import Testing
     #expect(fed.replies[0].role == .observer && fed.questions.isEmpty)
   }
 
-  @Test("An answer is awaited while reads wait for their index") func isBlockedOnIO() {
+  @Test("An observer is blocked on I/O while reads wait for their index") func isBlockedOnIO() {
     func awaits(_ fed: Fed) -> Bool {
       let process = ServerProcess.observer(fed.server)
       defer { process.deallocate() }
@@ -109,7 +109,7 @@ import Testing
     for reports in [false, true] {
       var settings = ServerSettings()
       settings.reportsObserved = reports
-      // That of members' commands is another matter.
+      // The setting for members is independent.
       settings.reportsApplied = !reports
       let fed = Fed(settings, fed: [1, 2])
       let positions = [1, 2].map { LogPosition(index: LogIndex($0), term: Term(1)) }
@@ -118,7 +118,7 @@ import Testing
     }
   }
 
-  @Test("A snapshot whose stream was given up in the same turn changes nothing, and the observer goes on")
+  @Test("A snapshot whose stream was abandoned in the same turn changes nothing, and the observer continues")
   func snapshotGivenUp() {
     let other = NodeID(1)
     for isOvertaken in [true, false] {
@@ -155,7 +155,7 @@ import Testing
     }
   }
 
-  @Test("A snapshot with a byte too many is not taken", arguments: [0, 1]) func snapshotTooLarge(excess: Int) {
+  @Test("A snapshot with one byte too many is rejected", arguments: [0, 1]) func snapshotTooLarge(excess: Int) {
     var store = Store()
     _ = store.apply(
       Command(client: ClientID(9), sequence: SequenceNumber(3), operation: .put(key, [3])), at: LogIndex(3))
@@ -227,7 +227,7 @@ import Testing
     #expect(fed.replies.count == 5)
   }
 
-  @Test("Bounded reads are served at once for as long as an index that was waited for is recent") func bounded() {
+  @Test("Bounded reads are served immediately while the last read index is recent") func bounded() {
     var settings = ServerSettings()
     settings.boundedAge = .milliseconds(300)
     var fed = Fed(settings)
@@ -235,7 +235,7 @@ import Testing
     fed.settle()
     #expect(fed.replies.isEmpty, "nothing is known of how fresh the state is")
     let asked = fed.now
-    // The answer is slow: age counts from the question.
+    // The response is slow: the age counts from the request.
     fed.now = asked + .milliseconds(200)
     fed.answer(fed.questions[0], LogIndex(1))
     #expect(fed.replies.count == 1)
@@ -249,7 +249,7 @@ import Testing
     #expect(fed.replies.count == 2 && fed.questions.count == 2)
   }
 
-  @Test("A leader that is none any more turns reads away, and so does one that is silent") func refusals() {
+  @Test("Reads are rejected if the leader was deposed or is silent") func refusals() {
     var fed = Fed()
     fed.ask(1, .linearizable)
     fed.settle()
@@ -265,13 +265,13 @@ import Testing
     fed.server.advance(to: end)
     fed.settle()
     #expect(fed.replies.last?.outcome == .redirect(to: nil), "it is not taken for the leader any more")
-    // The late answer fits no read.
+    // The late response matches no read.
     fed.ask(3, .linearizable)
     fed.answer(fed.questions[1], LogIndex(2))
     #expect(fed.replies.count == 3)
   }
 
-  @Test("More reads than may wait are turned away as busy") func busy() {
+  @Test("Reads beyond the queue limit are rejected as busy") func busy() {
     var settings = ServerSettings()
     settings.maximumPending = 2
     var fed = Fed(settings)
@@ -280,7 +280,7 @@ import Testing
     #expect(fed.replies.map(\.outcome) == [.busy] && fed.replies[0].sequence == SequenceNumber(3))
   }
 
-  @Test("Questions of two lives have different names") func lives() {
+  @Test("Requests of different incarnations have different IDs") func lives() {
     var names: [ReadID] = []
     for life in 1...2 as ClosedRange<UInt64> {
       var reads = PendingReads<Query>(firstID: life << 40)

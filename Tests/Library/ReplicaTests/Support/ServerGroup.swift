@@ -4,16 +4,16 @@ import RaftStorage
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// A few servers on a table: messages and writes are moved by the test, and nothing takes time.
+/// An in-memory group of servers. The test delivers messages and completes writes, and nothing takes time.
 struct ServerGroup {
   var now = Instant.zero
   var servers: [Server] = []
   var mailbox: [Envelope] = []
-  /// Replies so far, with the server that gave them.
+  /// The replies so far, with the server that sent each.
   var replies: [(from: Int, to: UInt64, reply: ClientReply)] = []
   var applied: [[AppliedCommand]] = []
   var events: [[Event]] = []
-  /// Servers that neither hear nor say anything.
+  /// Servers that neither receive nor send.
   var silent: Set<Int> = []
   /// Servers whose writes and snapshots never complete.
   var stuckDisks: Set<Int> = []
@@ -63,7 +63,7 @@ struct ServerGroup {
     }
   }
 
-  /// Delivers messages until none are left; those for which `isHeld` says so wait.
+  /// Delivers messages until none are left, except those for which `isHeld` is true.
   mutating func deliver(where isHeld: (Envelope) -> Bool = { _ in false }) {
     var held: [Envelope] = []
     while !mailbox.isEmpty {
@@ -86,7 +86,7 @@ struct ServerGroup {
     deliver()
   }
 
-  /// Lets time pass for one server.
+  /// Advances the clock for one server.
   mutating func advance(_ slot: Int, by span: TimeSpan) {
     now = now + span
     servers[slot].advance(to: now)

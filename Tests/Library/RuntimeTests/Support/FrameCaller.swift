@@ -9,7 +9,7 @@ import Synchronization
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// A peer that exchanges frames over a connection: a client, or a node that the test plays.
+/// A peer that exchanges frames over a connection: a client, or a node simulated by the test.
 final class FrameCaller: Sendable {
   private struct State {
     var isReady = false
@@ -21,7 +21,7 @@ final class FrameCaller: Sendable {
   private let loop: any EventLoop
   private let connection = Mutex<OutgoingConnection?>(nil)
 
-  /// Calls a node, and answers its pings if it is to seem alive.
+  /// Connects to a node. With `answersPings`, it responds to pings and so appears alive.
   init(_ address: NetworkAddress, _ hello: Hello, answersPings: Bool = false) async throws {
     loop = MultiThreadedEventLoopGroup.singleton.next()
     try await loop.submit {
@@ -46,19 +46,17 @@ final class FrameCaller: Sendable {
     connection.withLock { $0 }?.send(bytes)
   }
 
-  /// Sends a frame.
   func send(_ frame: Frame) async throws { try await loop.submit { self.write(frame) }.get() }
 
-  /// Ends the connection.
   func close() async throws { try await loop.submit { self.connection.withLock { $0 }?.close() }.get() }
 
   /// Whether the handshake was accepted.
   var isReady: Bool { state.withLock { $0.isReady } }
 
-  /// Why the connection ended; nil while it has not.
+  /// Why the connection closed; nil while it is open.
   var end: String? { state.withLock { $0.end } }
 
-  /// Waits for the next answer to a client.
+  /// Waits for the next client reply.
   func reply() async throws -> ClientReply {
     var found: ClientReply?
     try await eventually("no reply") {

@@ -6,7 +6,7 @@ import Synchronization
 
 @testable import RaftRuntime
 
-/// What a node would hear of a metadata service.
+/// Records what a node would learn from a metadata service.
 final class PolledNode: Sendable {
   private let poller: MetadataPoller
   private let loop: any EventLoop
@@ -35,12 +35,12 @@ final class PolledNode: Sendable {
     loop.execute { [poller] in poller.start() }
   }
 
-  /// Lets the node have handed its work over.
+  /// Marks the node's handoff as complete.
   func finishHandoff() { heard.isHandoffPending.withLock { $0 = false } }
 
   func stop() async throws { try await loop.submit { [poller] in poller.stop() }.get() }
 
-  /// Asks a service one question.
+  /// Sends one request to a service.
   static func ask(_ request: MetadataRequest, of address: NetworkAddress) async throws -> MetadataResponse {
     let loop = MultiThreadedEventLoopGroup.singleton.next()
     return try await loop.flatSubmit { MetadataConnection(request, to: address).start(on: loop) }.get()

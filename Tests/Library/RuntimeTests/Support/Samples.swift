@@ -6,9 +6,9 @@ import RaftWire
 @testable import RaftKeyValueNode
 @testable import RaftRuntime
 
-/// An error type of which every case can be told: a new case does not compile until it has its place here.
+/// An error type whose cases can be enumerated. A new case does not compile until it has a sample here.
 protocol Enumerated: Error, CustomStringConvertible {
-  /// The sample that follows on one; nil at the end. What follows on nil is the first.
+  /// The sample after the given one, or nil after the last. Pass nil to get the first.
   static func sample(after sample: Self?) -> Self?
 }
 

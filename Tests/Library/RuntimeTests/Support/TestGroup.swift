@@ -45,7 +45,7 @@ final class TestGroup {
       clients: NetworkAddress(host: "127.0.0.1", port: try FreePort.next()))
   }
 
-  /// Starts a node: one of the first voters, or a newcomer.
+  /// Starts a node: an initial voter, or a node that joins later.
   @discardableResult
   func start(
     _ node: NodeID, _ role: StartRole, creates: Bool = false, _ adjust: Adjustment = { _ in }
@@ -76,14 +76,14 @@ final class TestGroup {
     return running
   }
 
-  /// Writes the file that `eraft node` would start a node from; its path.
+  /// Writes the node's file for `eraft node`, and returns its path.
   func writeFile(of node: NodeID) throws -> String {
     let path = "\(directory)/node-\(node.rawValue).yaml"
     try NodeFile.yaml(configurations[node]!).write(toFile: path, atomically: true, encoding: .utf8)
     return path
   }
 
-  /// Starts a node as its file says.
+  /// Starts a node from its file.
   @discardableResult
   func start(from file: String) async throws -> RunningNode {
     let configuration = try NodeFile.load(path: file)
@@ -103,16 +103,16 @@ final class TestGroup {
     await running.stop()
   }
 
-  /// Has a stopped node listen elsewhere when it starts again; the others' files stay as they are.
+  /// Gives a stopped node a new port for its next start. The other nodes' files are unchanged.
   func move(_ node: NodeID) throws { configurations[node]!.listen.port = try FreePort.next() }
 
-  /// Where a node that runs listens for others.
+  /// The address at which a running node listens for peers.
   func place(of node: NodeID) throws -> NetworkAddress {
     guard let running = nodes[node] else { throw TestProblem("the node does not run") }
     return running.address
   }
 
-  /// What an administrator sees who has a node's file.
+  /// The group as seen by an administrator with this node's file.
   func administered(by node: NodeID, timeout: Duration = .seconds(30)) throws -> AdministeredGroup {
     try AdministeredGroup(configurations[node]!, file: "node.yaml", tls: configurations[node]!.tls, timeout: timeout)
   }
@@ -122,7 +122,6 @@ final class TestGroup {
     try FileManager.default.removeItem(atPath: "\(directory)/n\(node.rawValue)")
   }
 
-  /// Stops all nodes.
   func stopAll() async {
     for node in nodes.keys.sorted() { await stop(node) }
   }
@@ -130,7 +129,6 @@ final class TestGroup {
   /// Where a node's clients connect.
   func clients(of node: NodeID) -> NetworkAddress { nodes[node]!.clients! }
 
-  /// A node's status.
   func status(of node: NodeID) async throws -> NodeStatus {
     let administrator = try Administrator(of: configurations[node]!.cluster, tls: configurations[node]!.tls)
     guard case .status(let status) = try await administrator.ask(.status, of: nodes[node]!.address) else {
@@ -139,19 +137,19 @@ final class TestGroup {
     return status
   }
 
-  /// What a node says of itself without being asked over the network.
+  /// A node's status, read in process rather than over the network.
   func ownStatus(of node: NodeID) async throws -> NodeStatus {
     let host = nodes[node]!.host
     return try await host.loop.submit { host.replica.status }.get()
   }
 
-  /// Asks a node to carry out an order.
+  /// Sends a control command to a node.
   func ask(_ order: AdminOperation, of node: NodeID) async throws -> AdminResponse {
     let administrator = try Administrator(of: configurations[node]!.cluster, tls: configurations[node]!.tls)
     return try await administrator.ask(order, of: nodes[node]!.address)
   }
 
-  /// The node that leads, once one does.
+  /// Waits for a leader and returns it.
   func leader() async throws -> NodeID {
     var found: NodeID?
     try await eventually("nobody leads") {
@@ -163,7 +161,7 @@ final class TestGroup {
     return found!
   }
 
-  /// How a node and the others see it for `PeerAddress`.
+  /// A running node's identity and loopback address.
   func address(of node: NodeID, _ role: StartRole) -> PeerAddress {
     PeerAddress(
       node: NodeIntroduction(node: node, incarnation: 0, role: role, locality: Locality(0), site: "local"),
@@ -171,13 +169,13 @@ final class TestGroup {
   }
 }
 
-/// What goes wrong in a test's own machinery.
+/// A failure of the test harness.
 struct TestProblem: Error, CustomStringConvertible {
   var description: String
   init(_ text: String) { description = text }
 }
 
-/// Waits until something holds; throws when it does not within a bound that is generous for a busy machine.
+/// Waits until a condition holds. Throws after a timeout that is generous enough for a busy machine.
 func eventually(
   _ otherwise: String, within: Duration = .seconds(30), _ holds: () async throws -> Bool
 ) async throws {

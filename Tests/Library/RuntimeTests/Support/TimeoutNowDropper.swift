@@ -4,7 +4,7 @@ import RaftWire
 
 @testable import RaftRuntime
 
-/// Loses the first `TimeoutNow` that a node sends, and nothing else.
+/// Drops the first `TimeoutNow` that a node sends, and nothing else.
 final class TimeoutNowDropper: FrameShaper {
   private(set) var hasDropped = false
   private unowned let host: NodeHost

@@ -4,7 +4,7 @@ import Raft
 @testable import RaftReplica
 @testable import RaftWire
 
-/// The frames whose bytes are written down.
+/// The frames of the golden tests.
 enum GoldenFrames {
   private static let position = LogPosition(index: LogIndex(0x21), term: Term(0x12))
   private static let configuration = Configuration(
@@ -158,7 +158,7 @@ enum GoldenFrames {
     }
   }
 
-  /// Hexadecimal digits, made by hand from the documentation of the format; a line break stands where a line is full.
+  /// The expected bytes in hex, derived from the format's documentation. Line breaks are only for wrapping.
   static let bytes: [FrameKind: String] = [
     .hello: """
     4900000001010300 6572616674000000 01000200ddcc0000 00000000bbaa0000 0000000001000000 0600010400000099

@@ -4,7 +4,7 @@ import Raft
 @testable import RaftReplica
 @testable import RaftWire
 
-/// Frames that carry no message of the protocol.
+/// Frames that carry no Raft message.
 extension RandomFrames {
   mutating func introduction() -> NodeIntroduction {
     NodeIntroduction(
@@ -117,7 +117,7 @@ extension RandomFrames {
       entries, sessions, version: RoutingVersion(number()), from: GroupID(3), to: GroupID(UInt16(below(9))))[0]
   }
 
-  // One of the cases is made, not all of them: a routing's ring takes its time.
+  // Generate only the chosen case: building a routing's ring is slow.
 
   mutating func shardOrder() -> ShardRequest.Order {
     switch below(4) {
@@ -228,7 +228,7 @@ extension RandomFrames {
     }
     status.isRetiring = isTrue()
     status.fault = isTrue() ? text() : nil
-    // No text and an empty one are the same bytes.
+    // Nil and an empty string have the same encoding.
     status.diskTrouble = isTrue() ? "disk " + text() : nil
     status.addresses = peers()
     status.isRemoved = isTrue()

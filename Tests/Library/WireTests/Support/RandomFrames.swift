@@ -4,10 +4,10 @@ import Raft
 @testable import RaftReplica
 @testable import RaftWire
 
-/// Draws frames with random contents, extreme numbers among them.
+/// Generates frames with random contents, including extreme numbers.
 struct RandomFrames {
   var random: RandomSource
-  /// Whether most numbers are small and lists of nodes are in order, so that nodes take what they are told.
+  /// Whether most numbers are small and node lists are sorted, so that nodes accept the messages.
   let isPlausible: Bool
 
   init(seed: UInt64, isPlausible: Bool = false) {

@@ -1,34 +1,34 @@
 @testable import Raft
 
-/// How far an exploration goes. What is not named here is not bounded.
+/// The limits of an exploration. Anything not listed here is unbounded.
 struct Bounds: Sendable {
-  /// The nodes on the table, at most four.
+  /// The number of nodes, at most four.
   var nodes = 3
-  /// How many of them, the first ones, vote at the start; the others know the group and are no members yet.
+  /// How many of the first nodes are initially voters. The others know the group but are not members yet.
   var voters = 3
   /// The highest term in which anyone may campaign, at most four.
   var terms = 2
   /// The commands that may be proposed, each by any leader at any time.
   var proposals = 1
-  /// The crashes, each of any node at any time; it loses any end of what is not durable and starts again.
+  /// The number of crashes, each of any node at any time. The node loses any suffix of its pending writes and restarts.
   var crashes = 1
   /// The number of heartbeat timers that may fire, in addition to each new leader's first heartbeats.
   var heartbeats = 0
-  /// The changes of the configuration that may be proposed, each once, by any leader at any time.
+  /// The configuration changes that may be proposed, each once, by any leader at any time.
   var changes: [ConfigurationChange] = []
-  /// What the disks hold at the start, if not nothing at all.
+  /// The initial disk contents; nil for empty disks.
   var disks: [DurableState]?
   /// The entries that fit in one append message.
   var entriesPerMessage = 1_024
-  /// Whether a write is durable as soon as it is issued; otherwise each waits for a step of its own.
+  /// Whether a write is durable as soon as it is issued; otherwise each takes a separate step.
   var writesAtOnce = false
-  /// Whether each node is checked on its own, too; otherwise only what the group shows counts.
+  /// Whether per-node invariants are also checked; otherwise only group-level properties are.
   var checksNodes = true
   /// Whether nodes ask for pre-votes.
   var usesPreVote = false
-  /// The steps after which a search does not go on.
+  /// The maximum search depth, in steps.
   var depth = Int.max
-  /// The states after which a search gives up.
+  /// The number of states after which the search gives up.
   var states = Int.max
 
   /// Settings that make time irrelevant: every span is zero and the clock is frozen, so any timer may fire whenever its
@@ -46,13 +46,14 @@ struct Bounds: Sendable {
 
   var configuration: Configuration { Configuration(voters: (0..<voters).map(n)) }
 
-  /// What the disks hold at the start.
+  /// The initial disk contents.
   var start: [DurableState] { disks ?? (0..<nodes).map { _ in DurableState(bootstrap: configuration) } }
 
-  /// Whether the nodes can be exchanged for each other: all begin alike, and no step names one of them.
+  /// Whether the nodes are interchangeable: all start in the same state, and no step names one of them.
   var isSymmetric: Bool { voters == nodes && changes.isEmpty && disks == nil }
 
-  /// Entries are applied as soon as they may be, unless it matters when: configurations take effect then.
+  /// Entries are applied immediately unless the timing matters, as it does for configuration changes, which take effect
+  /// when applied.
   var appliesLate: Bool { !changes.isEmpty }
 
   /// Which rounds can make a difference.

@@ -1,52 +1,52 @@
 @testable import Raft
 
-/// Every state that a small group can reach, breadth first: a model checker whose model is the code itself.
+/// A model checker that runs the real code: a breadth-first search of every state that a small group can reach.
 ///
-/// **A step** is one whole turn of one machine: one input to the real ``RaftNode``, the end of the turn, and what the host
-/// does with the effects. The inputs are: a message arrives; the election timer fires, in any term below the bound; a
-/// leader's heartbeat timer fires; the first waiting write is durable and the node is told; a command or a change of the
-/// configuration is proposed to a leader; the next entry is applied (where configurations change; otherwise at once); the
-/// machine crashes with any number of its waiting writes on the disk and starts again from there. One that stays down
-/// for a while is one that hears nothing meanwhile, so that a crash and the start after it are one step.
+/// **A step** is one whole turn of one machine: one input to the real ``RaftNode``, the end of the turn, and the host's
+/// handling of the effects. The inputs are: a message arrives; the election timer fires, in any term below the bound; a
+/// leader's heartbeat timer fires; the first pending write becomes durable and the node is notified; a command or a
+/// configuration change is proposed to a leader; the next entry is applied (a separate step only if configurations
+/// change); the machine crashes with any number of its pending writes on disk, and restarts. Downtime is equivalent to
+/// receiving no messages, so a crash and its restart are one step.
 ///
-/// **The network** is the set of all messages ever sent. Any of them may arrive at any time, in any order, any number of
-/// times or never: loss, delay, repetition, reordering and partition are all there, and none of them is bounded.
+/// **The network** is the set of all messages ever sent. Any of them may arrive at any time, in any order, any number
+/// of times or never. This covers unbounded loss, delay, duplication, reordering and partitions.
 ///
-/// **Bounds** (``Bounds``): terms, commands, crashes, heartbeats besides those of new leaders, changes each once. Log
-/// lengths follow: an empty entry for each term, the commands, the changes. Within them nothing else ends the search but
-/// a depth or a number of states, if given.
+/// **Bounds** (``Bounds``): terms, commands, crashes, heartbeats other than those of new leaders, and each change once.
+/// These bound the log length: an empty entry per term, the commands and the changes. Within the bounds, the search is
+/// exhaustive unless a maximum depth or number of states is given.
 ///
-/// **Abstracted**: time, which is frozen with all spans zero, so that any timer may fire whenever its node is asked;
-/// check quorum and leader stickiness, which depend on time, are off, and pre-vote is off unless asked for. The numbers
-/// of writes, and rounds where nothing depends on them. States are told apart by 128 bits of what ``Machine/write(to:)``
-/// says of each machine, and by the whole set of what was seen.
+/// **Abstracted**: time is frozen with all spans zero, so any timer may fire whenever its node is polled. Check quorum
+/// and leader stickiness depend on time and are off, and pre-vote is off unless requested. Write sequence numbers are
+/// ignored, as are rounds where nothing depends on them. States are identified by a 128-bit digest of each machine's
+/// ``Machine/write(to:)`` output, and by the whole set of observations (``Sight``).
 ///
-/// **Not there**: several inputs in one turn, compaction and snapshots, reads, leadership transfer, full windows.
+/// **Not modelled**: several inputs in one turn, compaction and snapshots, reads, leadership transfer, full windows.
 ///
-/// **Checked after every step**: one leader per term, one vote of a node per term across crashes, log matching, leader
-/// append-only, leader completeness, state machine safety, that what is committed is on the disks of a quorum (at the
-/// commit, and ever after while the voters stay the same), ``Invariants``, and that no node stops for a fault.
+/// **Checked after every step**: one leader per term, one vote per node and term across crashes, log matching, leader
+/// append-only, leader completeness, state machine safety, that committed entries are durable on a quorum (at the
+/// commit, and afterwards while the voters stay the same), ``Invariants``, and that no node stops with a fault.
 ///
-/// What is spared, and why that loses nothing, stands at ``Reductions``.
+/// ``Reductions`` describes the state-space reductions and why they are sound.
 struct Explorer {
   /// What an exploration found.
   struct Report {
     /// The states visited.
     var states = 0
-    /// The different states of the machines and of what is committed among them, whatever is on the way and whatever
-    /// the names of the nodes: no reduction changes this number.
+    /// The distinct combinations of machine states and committed entries, ignoring messages in flight and node names.
+    /// No reduction changes this number.
     var machineTuples = 0
-    /// The steps tried, those that led to a known state included.
+    /// The steps tried, including those that led to a known state.
     var transitions = 0
-    /// The steps that lead to the states visited last; what changes no machine costs none.
+    /// The number of steps to the last states visited. Steps that change no machine do not count.
     var depth = 0
     /// Whether nothing is left to visit within the bounds, other than the depth and the number of states.
     var isExhausted = false
-    /// The different states of one machine, the sights, and the inputs that a node was run on.
+    /// The number of distinct machine states, sights, and inputs that a node was run on.
     var machines = 0
     var sights = 0
     var nodeSteps = 0
-    /// The broken rule, and a shortest way to where it is broken.
+    /// The violated property, and a shortest path to the violation.
     var violation: String?
     var path: [String] = []
   }
@@ -56,9 +56,9 @@ struct Explorer {
   let reductions: Reductions
 
   private var known = LargestSets()
-  /// The states of the machines met, up to the names of the nodes; kept apart only when `known` tells names apart.
+  /// The machine states visited, up to node renaming. Tracked separately only when `known` distinguishes names.
   private var tuples = Set<StateDigest>()
-  /// Each state's parent and the step from there, by the states' numbers.
+  /// Each state's parent and the step from it, indexed by state number.
   private(set) var origins: ContiguousArray<Origin> = []
   private var next = Frontier()
   private var report = Report()
@@ -132,7 +132,7 @@ struct Explorer {
     }
   }
 
-  /// Everything that can happen in a state: to whom, what, and the sight that is used up by it.
+  /// The actions enabled in a state, each with its node and the sight that it consumes.
   func actions(in state: GroupState) -> [(slot: Int, action: Action, cost: Int?)] {
     var actions: [(slot: Int, action: Action, cost: Int?)] = []
     var crash: Int?
@@ -162,7 +162,7 @@ struct Explorer {
     return actions
   }
 
-  /// The state after a step and the rule that the step broke, if it did; nil when the step shows nothing new.
+  /// Returns the state after a step and any property that the step violated; nil if the step yields nothing new.
   mutating func step(
     _ state: GroupState, slot: Int, _ action: Action, cost: Int?, aside: (Int, ArraySlice<Int>) -> Void = { _, _ in }
   ) -> (GroupState, String?)? {
@@ -186,7 +186,7 @@ struct Explorer {
     return (child, found)
   }
 
-  /// Takes what is seen of a step into a state; the rule that it breaks, if it does.
+  /// Adds a step's sights to a state, and returns any property that they violate.
   private func see(
     _ step: StepTable.Step, _ state: inout GroupState, except over: BitSet = BitSet(), news: inout [Int]
   ) -> String? {
@@ -202,10 +202,11 @@ struct Explorer {
     return nil
   }
 
-  /// Forgets what is over, and delivers what changes no machine and is only answered, until nothing more is said.
+  /// Drops obsolete sights, and delivers messages that cause only a response and change no machine, until no new
+  /// messages appear.
   ///
-  /// Only what was said just now, or to the machine that has changed, needs to be looked at. `aside` is told what is
-  /// answered on the side, and with what.
+  /// Only new messages, and those to the machine that changed, need to be examined. `aside` is called with each message
+  /// delivered this way and its responses.
   private mutating func settle(
     _ state: inout GroupState, _ sights: [Int], aside: (Int, ArraySlice<Int>) -> Void
   ) -> String? {
@@ -233,9 +234,9 @@ struct Explorer {
     return nil
   }
 
-  // MARK: States that are known
+  // MARK: Visited states
 
-  /// Takes note of a state; false when it, or one that stands for it, is known.
+  /// Records a state. Returns false if it, or a state that subsumes it, is already known.
   private mutating func note(_ state: GroupState) -> Bool {
     let proposals = RandomSource.mix(UInt64(state.proposals))
     let rest = state.committed.digest &+ StateDigest(high: proposals, low: ~proposals)
@@ -258,8 +259,8 @@ struct Explorer {
     machines.reduce(.zero) { $0 &+ table.machineDigests[$1 * table.renamings.count + place] }
   }
 
-  /// The smallest digest of the machines under any renaming, which is the same for all their names, and the renamings
-  /// that have it.
+  /// The smallest digest of the machines under any renaming, which is independent of node names, and the renamings that
+  /// produce it.
   private func smallestDigest(of machines: [Int]) -> (StateDigest, [Int]) {
     var smallest = digest(of: machines, at: 0)
     var places = [0]

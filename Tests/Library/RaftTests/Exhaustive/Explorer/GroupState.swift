@@ -1,9 +1,9 @@
 @testable import Raft
 
-/// A group at one moment, by the numbers of its parts.
+/// A global state, with its machines and sights given as indices into the step table.
 struct GroupState {
   var machines: [Int]
-  /// What was seen, and what may still happen.
+  /// The set of sights: what was observed, and which bounded events may still happen.
   var seen: BitSet
   var committed = Committed()
   /// How many commands were proposed.
@@ -21,7 +21,7 @@ struct Committed: Hashable {
     self.log = log
   }
 
-  /// The entries that were committed up to a term.
+  /// The entries committed up to the given term.
   func upTo(term: Int) -> PackedLog {
     var count = log.count
     while count > 0, terms >> UInt64(4 * (count - 1)) & 15 > UInt64(term) { count -= 1 }

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// A node and its host: what is on the disk, and what is on the way to it.
+/// A node and its host: the disk contents and the pending writes.
 struct Machine {
   var node: RaftNode
   var disk: DurableState
@@ -12,13 +12,13 @@ struct Machine {
     case deliver(Envelope)
     /// The election timer fires, or the heartbeat timer of a leader.
     case timeOut
-    /// The first waiting write is durable, and the node is told.
+    /// The first pending write becomes durable, and the node is notified.
     case persist
     /// The machine crashes once `kept` of the pending writes are durable, and restarts.
     case reboot(kept: Int)
-    /// The leader is given a command.
+    /// A command is proposed to the leader.
     case propose(UInt8)
-    /// The leader is given a change of the configuration.
+    /// A configuration change is proposed to the leader.
     case change(ConfigurationChange)
     /// The next entry is applied.
     case apply
@@ -30,7 +30,7 @@ struct Machine {
       id: n(slot), state: disk, settings: bounds.settings, random: RandomSource(seed: 0), now: .zero)
   }
 
-  /// Takes one input as a whole turn and returns what it sends; throws what must never happen.
+  /// Processes one input as a whole turn and returns the messages sent. Throws on errors that must never happen.
   mutating func take(_ input: Input, bounds: Bounds) throws -> [Envelope] {
     var sent: [Envelope] = []
     switch input {
@@ -45,7 +45,7 @@ struct Machine {
       self = try Machine(slot: node.id.slot, disk: disk, bounds: bounds)
     }
     settle(bounds, &sent)
-    // Buffers that are kept for the next turn would be kept once for every state.
+    // Buffers retained for the next turn would be stored with every state.
     node.effects = Effects()
     return sent
   }

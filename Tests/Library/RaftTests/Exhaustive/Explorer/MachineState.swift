@@ -1,22 +1,22 @@
 @testable import Raft
 
-/// What of a machine can make a difference to what it will ever do, and nothing else.
+/// Serializes exactly the parts of a machine that can affect its future behaviour.
 ///
 /// Left out, and why (a test compares this list with the actual fields):
-/// - what time decides, since the clock is frozen and every span is zero: `now`, `random`, `electionTimeout`,
+/// - time-dependent state, since the clock is frozen and every span is zero: `now`, `random`, `electionTimeout`,
 ///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd`, `groupCommit`, `thrift` and round times of a leadership,
 ///   `lastSent`, `lastHeard` and whether it is spare of a member, `lastProgress` and the durations of writes;
 /// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `timeoutsPassed`, `handicap` of a
 ///   member, `lastSuccessor` and `nextLeadershipTransfer` of a leadership;
 /// - what reads need, since there are none: `acknowledgedRound`, `leaseExpiry`, the read fields of a leadership;
-/// - what follows from the rest, as ``flawInDerivedState`` makes sure: `quorum`, `peers`, `pendingConfigurations`,
+/// - derived state, which ``flawInDerivedState`` verifies: `quorum`, `peers`, `pendingConfigurations`,
 ///   `ahead`, `isMember`, `votes`, the slice that a leader keeps of its log, and `next` of the leader itself;
-/// - what is only told: `effects`, which are drained, and `wasReportedCaughtUp`; `settings`, which never change;
+/// - outputs: `effects`, which are drained, and `wasReportedCaughtUp`; `settings`, which never change;
 /// - what compaction needs, since there is none: `earlierConfigurations`, `arriving`, `delegation`, `retention`;
 /// - what background catch-up needs, since no backlog is that large: `catchUps`, `isCatchingUp`, `isTransferringState`,
 ///   `transferDeadline`; and `isJoining`, which only reads and feeds depend on;
-/// - what an earlier part left behind and the next one begins anew: ballots of who does not campaign, progress of who
-///   does not lead; and the numbers of writes, of which only the order counts.
+/// - leftovers of an earlier role that are reset before their next use: ballots of non-candidates, progress of
+///   non-leaders; and write sequence numbers, of which only the order matters.
 extension Machine {
   func write(to writer: inout StateWriter) {
     writer.put(node.id)
@@ -48,7 +48,7 @@ extension Machine {
     writer.put(tracker.durableIndex)
     writer.put(tracker.durableCommit)
     writer.put(writes.count)
-    // A message that leaves twice, or again later, adds nothing to a network that forgets none.
+    // Sending a message again adds nothing, because the network keeps every message.
     var known = Set<[UInt8]>()
     while tracker.completed < tracker.issued {
       tracker.complete(through: WriteSequence(tracker.completed.rawValue + 1), at: .zero)
@@ -65,7 +65,7 @@ extension Machine {
         }
         if known.insert(part.bytes).inserted { released.append(part.bytes) }
       }
-      // What leaves at one moment leaves in no order.
+      // Messages released together are unordered.
       released.sort { $0.lexicographicallyPrecedes($1) }
       writer.put(released.count)
       for part in released { writer.put(part) }
@@ -131,7 +131,7 @@ extension Machine {
     }
   }
 
-  /// Whether what is left out since it follows from the rest does so; in words what does not.
+  /// Describes any omitted derived state that is inconsistent with the rest; nil if there is none.
   var flawInDerivedState: String? {
     var fresh = node
     fresh.rebuildMembership()

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// The bytes that stand for a machine say all that can make a difference.
+/// A machine's serialized state includes everything that can affect its behaviour.
 @Suite struct MachineStateTests {
   private static let identity = Renaming.identity(of: 3)
 
@@ -26,7 +26,7 @@ import Testing
 
   private static let vote: Message = .voteResponse(VoteResponse(term: Term(1), isGranted: true))
 
-  /// A field that is new must be written or be named among those left out, where the reason stands.
+  /// A new field must be serialized, or be listed among the omitted ones with a reason.
   @Test func everyFieldIsWrittenOrLeftOutOnPurpose() throws {
     let leader = try MachineStateTests.machine(0, [.timeOut, .persist, MachineStateTests.voted(by: 1, for: 0)])
     #expect(leader.node.role == .leader)
@@ -41,16 +41,16 @@ import Testing
         "settings", "effects", "pendingConfigurations", "earlierConfigurations", "quorum", "random", "now",
         "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
         "mutantTag", "isStorageNearlyFull", "isLeaving", "nextEnlistment", "timeoutsPassed", "votes",
-        // Nothing is in them without secretaries and observers.
+        // Empty without secretaries and observers.
         "localities", "feeds",
-        // Nothing is in them without compaction, empty nodes and large backlogs.
+        // Empty without compaction, empty nodes and large backlogs.
         "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining",
       ])
     #expect(
       fields(leader.node.leadership) == [
         // Written.
         "termStart", "round", "uncommittedBytes", "pendingConfiguration", "departure",
-        // Nothing is in them at the end of a turn without reads and transfers, as is made sure.
+        // Empty at the end of a turn without reads and transfers, which is verified.
         "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "timeoutNowIndex", "grantor",
         "readLeaseDeadline",
         "fleet",
@@ -67,7 +67,7 @@ import Testing
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
         "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry", "isCatchingUp",
-        // Nothing is in them without secretaries.
+        // Empty without secretaries.
         "via", "relayedSince", "relaySnooze", "relayBackoff",
       ])
     #expect(fields(leader) == ["node", "disk", "writes"])
@@ -77,7 +77,7 @@ import Testing
     #expect(
       fields(leader.node.configuration) == ["voters", "outgoing", "learners", "learnersNext", "leavesAutomatically"])
     #expect(fields(leader.node.log) == ["snapshot", "base", "last", "lastTermStart", "batches"])
-    // What a tracker does is written, not what it holds.
+    // A tracker's behaviour is serialized, not its fields.
     #expect(
       fields(leader.node.writes) == [
         "issued", "completed", "durableIndex", "durableCommit", "isHardStateDirty", "pending", "gated",
@@ -85,8 +85,8 @@ import Testing
       ])
   }
 
-  /// What makes a difference changes the bytes.
-  @Test func anotherStateHasOtherBytes() throws {
+  /// Every relevant difference changes the bytes.
+  @Test func differentStatesHaveDifferentBytes() throws {
     let asked = try MachineStateTests.machine(0, [.timeOut])
     let stored = try MachineStateTests.machine(0, [.timeOut, .persist])
     let leader = try MachineStateTests.machine(0, [.timeOut, .persist, MachineStateTests.voted(by: 1, for: 0)])
@@ -120,8 +120,8 @@ import Testing
     #expect(MachineStateTests.bytes(leader) == before)
   }
 
-  /// What was left out makes none: time, and what was said before.
-  @Test func whatIsLeftOutDoesNotShow() throws {
+  /// Omitted fields, such as times and past responses, do not change the bytes.
+  @Test func omittedFieldsDoNotChangeTheBytes() throws {
     let leader = try MachineStateTests.machine(0, [.timeOut, .persist, MachineStateTests.voted(by: 1, for: 0)])
     let again = try MachineStateTests.machine(
       0, [.timeOut, .persist, MachineStateTests.voted(by: 2, for: 0), .timeOut, .persist])
@@ -135,8 +135,8 @@ import Testing
     #expect(MachineStateTests.bytes(again) != MachineStateTests.bytes(leader), "one more round and one more write")
   }
 
-  /// Under other names, the same happens to the others.
-  @Test(arguments: Renaming.all(of: 3)) func otherNamesAreTheSameStory(_ renaming: Renaming) throws {
+  /// Running a scenario on permuted nodes gives the permuted state.
+  @Test(arguments: Renaming.all(of: 3)) func renamingIsASymmetry(_ renaming: Renaming) throws {
     func tale(_ leader: Int, _ voter: Int) throws -> Machine {
       let accepted = AppendAccepted(term: Term(1), round: Round(2), match: LogIndex(1))
       return try MachineStateTests.machine(

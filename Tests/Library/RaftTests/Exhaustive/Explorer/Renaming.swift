@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// Other names for the nodes.
+/// A permutation of the node IDs.
 struct Renaming: Equatable {
   /// The new slot of each node.
   let names: [UInt8]

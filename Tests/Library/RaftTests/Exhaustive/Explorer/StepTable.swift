@@ -1,15 +1,15 @@
 @testable import Raft
 
-/// Every machine state, sight and step that an exploration meets, each once.
+/// Interns every machine state, sight and step that an exploration encounters.
 ///
-/// A machine's next state and what it sends follow from its state and its input alone. The node is therefore run once
-/// for each pair of them, and the group is explored by numbers.
+/// A machine's next state and its messages depend only on its state and its input. The node is therefore run once per
+/// pair, and the search works on indices.
 struct StepTable {
   /// What a machine does with an input.
   struct Step {
     /// Its state afterwards.
     var machine: Int
-    /// What is seen of it, as a range of `outputs`.
+    /// The step's sights, as a range of `outputs`.
     var first: Int
     var end: Int
     /// Whether the message can never affect the machine again.
@@ -17,7 +17,7 @@ struct StepTable {
   }
 
   let bounds: Bounds
-  /// The renamings under which states count as one.
+  /// The renamings under which states are equivalent.
   let renamings: [Renaming]
 
   private(set) var machines: ContiguousArray<Machine> = []
@@ -28,15 +28,15 @@ struct StepTable {
 
   private(set) var sights: ContiguousArray<Sight> = []
   private(set) var sightFacts: ContiguousArray<SightFacts> = []
-  /// For each slot, the messages to it and the votes of it.
+  /// For each slot, the messages addressed to it and the votes that it cast.
   private(set) var heard: [BitSet]
-  /// The number of each sight under each renaming; the largest number until it is asked for.
+  /// The index of each sight under each renaming; `UInt16.max` until it is first needed.
   private var renamed: ContiguousArray<UInt16> = []
   private var sightNumbers: [Sight: Int] = [:]
 
   private(set) var steps: ContiguousArray<Step> = []
   private(set) var outputs: ContiguousArray<UInt16> = []
-  /// What is wrong with a step on its own, by its number.
+  /// Violations within a single step, by step index.
   private(set) var flaws: [Int: String] = [:]
   private var stepNumbers = NumberTable()
 
@@ -46,7 +46,7 @@ struct StepTable {
     heard = Array(repeating: BitSet(), count: bounds.nodes)
   }
 
-  /// The number of a machine state.
+  /// The index of a machine state.
   mutating func number(of machine: Machine) -> Int {
     let bytes = bytes(of: machine, renamings[0])
     if let number = machineNumbers[bytes] { return number }
@@ -67,7 +67,7 @@ struct StepTable {
     return writer.bytes
   }
 
-  /// The number of a sight.
+  /// The index of a sight.
   mutating func number(of sight: Sight) -> Int {
     if let number = sightNumbers[sight] { return number }
     let number = sights.count
@@ -82,14 +82,14 @@ struct StepTable {
     return number
   }
 
-  /// The number of a sight under the renaming at `place`.
+  /// The index of a sight under the renaming at `place`.
   mutating func number(of sight: Int, renamedBy place: Int) -> Int {
     let slot = sight * renamings.count + place
     if renamed[slot] == .max { renamed[slot] = UInt16(number(of: sights[sight].renamed(renamings[place]))) }
     return Int(renamed[slot])
   }
 
-  /// The number of the step that a machine takes on an action.
+  /// The index of the step that a machine takes on an action.
   mutating func step(of machine: Int, on action: Action) -> Int {
     let key = UInt64(machine) << 32 | UInt64(action.code)
     if let number = stepNumbers[key] { return number }
@@ -120,7 +120,7 @@ struct StepTable {
   private mutating func see(_ sight: Sight) { outputs.append(UInt16(number(of: sight))) }
 }
 
-/// One thing that can happen to one machine, as a number.
+/// An input to one machine, encoded as an integer.
 struct Action: Equatable {
   enum Kind: UInt32 { case deliver, timeOut, persist, reboot, propose, change, apply }
 
