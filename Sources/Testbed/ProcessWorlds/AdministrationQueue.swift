@@ -25,7 +25,7 @@ final class AdministrationQueue: Sendable {
     }
   }
 
-  /// The answers that have come by now.
+  /// Removes and returns the replies that have arrived.
   func drain() -> [(order: Int, answer: Answer)] {
     answers.withLock { answers in
       defer { answers.removeAll() }

@@ -53,7 +53,8 @@ struct EpochSamples {
     for reading in traffic.close() { totals[reading.subject.node, default: MachineCounters()] += reading.counters }
   }
 
-  /// What a node did up to the last sample. One that was never sampled counts from `now`, not from the start of the run.
+  /// A node's counters as of the last sample. One that was never sampled counts from `now`, not from the start of the
+  /// run.
   func counters(of node: NodeID, at now: Instant) -> MachineCounters {
     var fresh = MachineCounters()
     fresh.until = now

@@ -9,17 +9,17 @@ import RaftNodeHarness
 import RaftRuntime
 import RaftWire
 
-/// Has real members write the keys that are to exist when a run begins, before the run.
+/// Preloads the initial keys into real members before a run.
 ///
-/// The members live a first life for it, side by side on loopback and with nothing delayed, and find the keys on their
-/// disks when they start for the run. So its time and traffic are in no trace, and the run begins with an election as a
-/// simulated one does.
+/// The members are started once just for this, on loopback and without emulated delays, and recover the keys from disk
+/// when they restart for the run. So preloading appears in no trace, and the run begins with an election, like a
+/// simulated one.
 final class KeyLoading {
-  /// How long the members may take for a step, and how long it may be until more keys are there.
+  /// The timeout for each step, and for progress in writing keys.
   private static let timeout = TimeSpan.seconds(30)
 
   private let members: [PipedProcess]
-  /// How many of them, one behind the other, make a group.
+  /// How many consecutive members form a group.
   private let groupSize: Int
   private var samples: [NodeSample?]
   private var readyCount = 0
@@ -34,17 +34,17 @@ final class KeyLoading {
 
   deinit { end() }
 
-  /// Ends the members.
+  /// Terminates the members' processes.
   func end() { for member in members { member.end() } }
 
-  /// Has the members begin, once all are there.
+  /// Sends the start command once all members are up.
   func begin(unless isInterrupted: () -> Bool) throws {
     try wait("the members did not start", unless: isInterrupted) { $0.upCount == $0.members.count }
     for member in members { member.send("go") }
     try wait("the members did not listen", unless: isInterrupted) { $0.readyCount == $0.members.count }
   }
 
-  /// Lets the process of a load write the keys; `progress` is told how many are there.
+  /// Has a load process write the keys; `progress` receives the number written so far.
   func write(by load: PipedProcess, clock: HostClock, unless isInterrupted: () -> Bool, _ progress: (Int) -> Void)
     throws
   {
@@ -66,7 +66,7 @@ final class KeyLoading {
     }
   }
 
-  /// Waits until every member has applied all that any of its group has.
+  /// Waits until every member has applied the last entry of any log in its group.
   func waitUntilApplied(unless isInterrupted: () -> Bool) throws {
     var asked = Instant.zero
     try wait("the members do not have the same keys", unless: isInterrupted) { loading in
@@ -91,7 +91,7 @@ final class KeyLoading {
     while !isDone(self) { try listen(until: deadline, failure, unless: isInterrupted) }
   }
 
-  /// Takes what the members say, and rests a little.
+  /// Processes the members' reports, and sleeps briefly.
   private func listen(until deadline: Instant, _ failure: String, unless isInterrupted: () -> Bool) throws {
     if isInterrupted() { throw RunError("interrupted before the run began") }
     if MonotonicClock.now > deadline { throw RunError("\(failure) within \(Self.timeout)") }
@@ -112,10 +112,10 @@ final class KeyLoading {
 }
 
 extension ProcessWorld {
-  /// Writes the keys that are to exist when the run begins to the members' disks.
+  /// Writes the initial keys to the members' disks.
   func loadKeys(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws {
     let members = memberGroups.flatMap(\.first)
-    // In one place of the network they all have its loopback, whatever lies between places.
+    // Members that run at one endpoint share its loopback, and bypass the network between endpoints.
     func place(of member: NodeID) -> NetworkEndpoint { .node(testbed.sharesFiles ? members[0] : member) }
     var neighbours = members.map { known(nodes[$0.slot]) }
     if !testbed.sendersDelay {

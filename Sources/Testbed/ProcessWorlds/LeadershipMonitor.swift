@@ -15,7 +15,7 @@ struct LeadershipMonitor {
   private var network: Network
   /// A node's network endpoint.
   private let endpoint: (NodeID) -> EndpointID
-  /// The first two leaders seen of one term; nil while there are none.
+  /// The first two leaders seen in the same term; nil unless that has happened.
   private(set) var twoLeaders: (term: Term, first: NodeID, second: NodeID)?
   private var leaders: [Term: NodeID] = [:]
 
@@ -25,7 +25,7 @@ struct LeadershipMonitor {
     self.endpoint = endpoint
   }
 
-  /// Makes room for what is known of a node.
+  /// Grows the per-node tables to include a node.
   private mutating func know(_ node: NodeID) {
     while roles.count <= node.slot {
       roles.append(.follower)

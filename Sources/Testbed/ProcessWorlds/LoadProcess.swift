@@ -14,7 +14,7 @@ import RaftWorkload
 
 /// The load process of one site: the clients that the simulation would have there, on real sockets.
 package enum LoadProcess {
-  /// Runs the clients of a site as ``ProcessWorld`` asks for; `configuration` is that of any member.
+  /// Runs a site's clients under ``ProcessWorld``; `configuration` is that of any member.
   package static func run(_ spec: ExperimentSpec, site: String, configuration: NodeConfiguration) async throws {
     let plan = try RunPlan(spec)
     guard let here = spec.siteID(of: site), var clients = try plan.clients().first(where: { $0.site == here }) else {
@@ -26,7 +26,7 @@ package enum LoadProcess {
     await load(spec, site, configuration).run(clients)
   }
 
-  /// Writes the keys that are to exist when a run begins, to members that have none.
+  /// Writes the initial keys to empty members.
   package static func fill(_ spec: ExperimentSpec, site: String, configuration: NodeConfiguration) async throws {
     let plan = try RunPlan(spec)
     var clients = try SiteClients(
@@ -36,7 +36,7 @@ package enum LoadProcess {
     await load(spec, site, configuration).fill(clients)
   }
 
-  /// Tells clients which group has which keys at the start: `configuration` has the members of each, one group behind the other.
+  /// Gives clients the initial routing of keys to groups. `configuration` lists the members group by group.
   private static func route(_ clients: inout SiteClients, _ plan: RunPlan, _ configuration: NodeConfiguration) {
     let (groups, size) = (plan.spec.group.count, plan.initialNodes.count)
     guard plan.spec.system == .multiRaft, groups > 1 else { return }
@@ -50,7 +50,7 @@ package enum LoadProcess {
     clients.setRouter(router(of: plan))
   }
 
-  /// Which group has which keys at the start.
+  /// The initial routing of keys to groups.
   private static func router(of plan: RunPlan) -> KeyRouter {
     let groups = plan.spec.system == .multiRaft ? plan.spec.group.count : 1
     return groups > 1 ? .dividing(among: groups) : KeyRouter()

@@ -5,7 +5,7 @@ import RaftExperimentEngine
 
 /// The directory of a run's processes: their configurations, logs and data, below the run directory.
 ///
-/// It goes when the run ends, however that ends.
+/// It is removed when the run ends, for any reason.
 final class ProcessDirectory {
   /// The directory's name in the run directory.
   static let name = "processes"
@@ -13,11 +13,10 @@ final class ProcessDirectory {
   static let specName = "spec.yaml"
   /// The run directory.
   let run: String
-  /// Its path.
   let path: String
   private var guardian: GuardedDirectory?
 
-  /// Makes the directory; what an earlier run left in its place goes. With `keeps` it stays at the end.
+  /// Creates the directory, replacing that of an earlier run. With `keeps` it is not removed at the end.
   init(in run: String, keeps: Bool) throws {
     self.run = URL(fileURLWithPath: run).standardizedFileURL.path
     path = self.run + "/" + ProcessDirectory.name
@@ -27,7 +26,6 @@ final class ProcessDirectory {
     guardian = try GuardedDirectory(guarding: path)
   }
 
-  /// Writes a file.
   func write(_ text: String, to name: String) throws {
     try Data(text.utf8).write(to: URL(fileURLWithPath: "\(path)/\(name)"))
   }

@@ -16,20 +16,20 @@ struct ProcessNode {
   let site: SiteID
   let role: StartRole
   let address: NetworkAddress
-  /// Starting, also, until its process is started for the first time.
+  /// Also `starting` before its process is first started.
   var status = ProcessStatus.starting
   var child: PipedProcess?
-  /// How often its process was started.
+  /// How many times its process was started.
   var lives: UInt64 = 0
   /// Whether its current process has caught up.
   var hasCaughtUp = false
   /// As of its last sample.
   var leaseHolders: [NodeID] = []
-  /// Whether it was told that it goes.
+  /// Whether the driver sent it an interruption notice.
   var isLeaving = false
-  /// Whether its machine's provider said so.
+  /// Whether its machine's real provider sent a revocation notice.
   var isRevoked = false
-  /// Why it could not be started the last time; nil when it could.
+  /// Why its last start failed; nil if it succeeded.
   var failure: String?
   let type: InstanceTypeName
 
@@ -43,6 +43,6 @@ struct ProcessNode {
     self.type = type
   }
 
-  /// Whether its process was ever started, and a member's directory set up: one that lost it must not come back.
+  /// Whether its process was ever started. If so, a member has a data directory, and must not rejoin after losing it.
   var wasStarted: Bool { lives > 0 }
 }

@@ -14,10 +14,10 @@ import RaftWire
 import RaftWorkload
 import Synchronization
 
-/// Several groups of real processes, each with its share of the keys, and nodes and a log of its own.
+/// Multi-Raft with real processes: each group has its own share of the keys, nodes and log.
 extension ProcessWorld {
-  /// Divides the keys before any is written: adds groups until there are `count`, each with as many voters as the first one, and where
-  /// that has them.
+  /// Partitions the keys before any is written. Adds groups until there are `count`, each with voters at the same sites
+  /// as the first.
   func divideKeys(among count: Int) {
     while memberGroups.count < count {
       guard let group = makeGroup(on: plan.memberType) else { return }
@@ -26,7 +26,7 @@ extension ProcessWorld {
     if count > 1 { merger.router = .dividing(among: count) }
   }
 
-  /// Makes the nodes of one more group, none of which is started; nil, and on record, when that cannot be.
+  /// Creates the nodes of a new group without starting them. If that fails, records the failure and returns nil.
   private func makeGroup(on type: InstanceTypeName) -> GroupID? {
     let group = GroupID(UInt16(memberGroups.count))
     var members: [NodeID] = []
@@ -81,7 +81,7 @@ extension ProcessWorld {
     if now >= current.mover.nextDeadline { current.mover.advance(to: now) }
     for send in current.mover.sends {
       let node = nodes[send.to.slot]
-      // One that is down does not answer, and another one is asked after a while.
+      // A node that is down does not reply, and the request is retried at another one after a timeout.
       guard node.status.isUp, let administrator = try? testbed.administrator(of: node.id) else { continue }
       let address = testbed.administeredAddress(of: node.id, listeningAt: node.address)
       moverReplies.ask(send.request, of: node.id, at: address, by: administrator)
@@ -120,7 +120,7 @@ extension ProcessWorld {
     }
   }
 
-  /// The file from which clients know all members, those of each group one behind the other.
+  /// The file that lists all members for the clients, group by group.
   func clientsFile() throws -> String {
     let first = nodes[memberGroups[0].first[0].slot]
     var configuration = nodeFile(of: first)
@@ -149,7 +149,7 @@ final class MoverReplies: Sendable {
     }
   }
 
-  /// The answers that have come by now.
+  /// Removes and returns the replies that have arrived.
   func drain() -> [(from: NodeID, reply: ClientReply)] {
     replies.withLock { replies in
       defer { replies.removeAll() }

@@ -23,7 +23,8 @@ extension ProcessWorld {
     }
   }
 
-  /// The view is reported when the leader replies, with what the others said lately: one that hangs must not hold it up.
+  /// The view is reported when the leader replies, with the others' recent statuses, so that a hung member cannot delay
+  /// it.
   func requestView(of group: GroupID) {
     guard let leader = memberGroups[group.place].leader, nodes[leader.slot].status == .running else {
       return events.append(.groupViewed(group, nil))

@@ -10,26 +10,26 @@ import RaftWire
 import RaftWorkload
 
 extension RunPlan {
-  /// The place of a real node in the network: the members that the spec names come first, then the clients of each site, then all
-  /// others.
+  /// A real node's network endpoint. The spec's members are numbered first, then each site's clients, then all other
+  /// nodes.
   func endpoint(ofProcess node: NodeID) -> EndpointID {
     EndpointID(UInt32(node.slot < nodes.count ? node.slot : node.slot + spec.sites.count))
   }
 }
 
-/// Keeps links as the network of the run says.
+/// Keeps the emulated links in sync with the run's network model.
 extension ProcessWorld {
   func endpoint(of node: NodeID) -> EndpointID { plan.endpoint(ofProcess: node) }
 
   func endpoint(of site: SiteID) -> EndpointID { EndpointID(UInt32(plan.nodes.count + site.slot)) }
 
-  /// The network has changed: leadership may have, and senders are told.
+  /// Passes a network change to the leadership monitors and the senders.
   func networkChanged() {
     merger.set(network, at: now)
     tellLinks()
   }
 
-  /// Tells the testbed, or every sender that works, what of the links it does not know yet.
+  /// Sends link changes to the testbed or, if senders emulate the links, to every running sender.
   func tellLinks() {
     guard testbed.sendersDelay else { return testbed.adopt(network) }
     let working = nodes.indices.filter { nodes[$0].status == .running }
@@ -39,7 +39,7 @@ extension ProcessWorld {
         let key = LinkKey(from: .node(nodes[from].id), to: .node(nodes[to].id))
         let (life, sent) = (nodes[from].lives, now)
         ask(.setLink(update), of: from) { run, answer in
-          // It is told again with the next change.
+          // A failed update is resent with the next change.
           if case .success(.done) = answer { return }
           if run.toldLinks[key] == update { run.toldLinks[key] = nil }
           // A node that was crashed or paused meanwhile gets the update when it runs again.
@@ -59,7 +59,7 @@ extension ProcessWorld {
     }
   }
 
-  /// The present state of a link, unless its sender knows it.
+  /// The current state of a link; nil if its sender already has it.
   private func news(_ from: NetworkEndpoint, _ to: NetworkEndpoint) -> LinkUpdate? {
     let key = LinkKey(from: from, to: to)
     let update = state(key, in: network)
@@ -79,7 +79,7 @@ extension ProcessWorld {
     let (from, to) = (place(key.from), place(key.to))
     let model = network.link(from: from.site, to: to.site)
     let isThere = Int(max(from.endpoint, to.endpoint).rawValue) < network.sites.count
-    // A load knows its links by the node at the other end.
+    // A load process identifies a link by the node at its other end.
     return LinkUpdate(
       peer: to.node ?? from.node!, delay: model.delay, jitter: model.jitter.update,
       lossPerMillion: UInt32((model.loss * 1e6).rounded()), bitsPerSecond: model.bandwidth?.bitsPerSecond,

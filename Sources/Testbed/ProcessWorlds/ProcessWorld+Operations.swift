@@ -84,7 +84,7 @@ extension ProcessWorld {
   }
 
   private func kill(_ id: NodeID, leaving status: ProcessStatus) {
-    // It does nothing from the signal on, although reaping it may take a while.
+    // The process stops at the signal, although reaping it may take a while.
     merger.set(id, running: false, cause: .crash, at: now)
     signal(SIGKILL, to: id)
     nodes[id.slot].status = status

@@ -6,7 +6,7 @@ import RaftWire
 
 /// Monitoring asks real nodes for their status.
 extension ProcessWorld {
-  /// A node's status has no state size, so that of the keys loaded at the start stands in.
+  /// A node's status has no state size, so the size of the initial keys is used instead.
   func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void) {
     guard let leader = memberGroups[group.place].leader, nodes[leader.slot].status == .running else {
       return completion(nil)

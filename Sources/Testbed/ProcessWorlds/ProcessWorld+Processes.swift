@@ -14,9 +14,9 @@ import RaftTraces
 import RaftWire
 import RaftWorkload
 
-/// Starts processes and listens to them.
+/// Starts processes and reads their reports.
 extension ProcessWorld {
-  /// Starts all processes and tells them to begin when all are there: elections begin with the load.
+  /// Starts all processes, and sends the start command once all are up, so that elections begin together with the load.
   func startProcesses(_ isInterrupted: () -> Bool, launchFleet: () throws -> Void) throws {
     try testbed.open(network, in: directory, executable: executable)
     for member in memberGroups.flatMap(\.first) { try start(member, waits: true) }
@@ -54,7 +54,7 @@ extension ProcessWorld {
     }
   }
 
-  /// Starts a node's process; one that waits is told to begin together with the others.
+  /// Starts a node's process. With `waits`, it gets its start command later, together with the others.
   func start(_ id: NodeID, waits: Bool = false) throws {
     // Its directory and its port must be free again.
     nodes[id.slot].child?.end()
@@ -97,7 +97,7 @@ extension ProcessWorld {
     let first = memberGroups[node.group.place].first
     for other in nodes where other.group == node.group {
       let isFirst = first.contains(other.id)
-      // Who creates its log takes the members that it knows for the group's first ones.
+      // A member that creates its log treats the members in its file as the group's initial configuration.
       guard isFirst || (node.wasStarted || !node.role.isMember) && other.id != node.id && other.status.isUp else {
         continue
       }
@@ -110,9 +110,9 @@ extension ProcessWorld {
     KnownNode(node: node.id, role: node.role, site: plan.spec.sites[node.site.slot], address: node.address)
   }
 
-  // MARK: Listening
+  // MARK: Reports
 
-  /// Waits for reports for a time at most, and takes those that came.
+  /// Waits up to `span` for reports, and processes those that arrived.
   func pump(for span: TimeSpan) {
     failures += testbed.drainFailures()
     var descriptors: [pollfd] = []
@@ -195,7 +195,8 @@ extension ProcessWorld {
       merger.ingest(links, ofClientsAt: loads[place].site)
       epochSamples?.ingest(links, ofClientsAt: loads[place].site)
     case .told(let moment):
-      // The offset follows the drift only here, and never so far that a later operation would end before an earlier `told`.
+      // The offset is corrected for drift only here, and never so far that a later operation would end before an
+      // earlier `told`.
       let told = Instant.zero + (moment - (origin ?? moment))
       let correction = min(clock.ahead - ahead, max(.zero, told - loads[place].told))
       (loads[place].clockAhead, loads[place].told) = (ahead + correction, told - correction)
@@ -206,7 +207,7 @@ extension ProcessWorld {
     }
   }
 
-  /// A node listens: it learns what of the network has changed.
+  /// Handles a node that has started listening, and sends it the link changes so far.
   private func handleReady(_ slot: Int) {
     nodes[slot].status = .running
     nodes[slot].failure = nil
@@ -288,7 +289,7 @@ extension ProcessWorld {
   /// Tells all nodes and clients how to reach a node.
   private func introduce(_ slot: Int) {
     let node = nodes[slot]
-    // Only a member knows which storage it has: peers that were told of another would reject it.
+    // Only a member knows its own incarnation. Peers that were given a different one would reject it.
     let address = PeerAddress(
       node: NodeIntroduction(
         node: node.id, incarnation: node.role.isMember ? 0 : 1, role: node.role, locality: Locality(node.site.rawValue),

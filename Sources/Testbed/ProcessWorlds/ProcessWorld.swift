@@ -19,7 +19,7 @@ import RaftWorkload
 ///
 /// Time is the machine's monotonic clock, counted from the moment at which nodes and clients are told to begin.
 final class ProcessWorld: WorldBackend {
-  /// How long reports are held back at least, so that those of several processes are taken in the order of time.
+  /// The minimum time for which reports are buffered, so that those of several processes are merged in time order.
   static let lag = TimeSpan.milliseconds(200)
   /// The least time between two reads of the pipes. Waking for every report would take a CPU core from the nodes.
   static let pumpInterval = TimeSpan.milliseconds(2)
@@ -33,49 +33,49 @@ final class ProcessWorld: WorldBackend {
   let testbed: any Testbed
   let administration = AdministrationQueue()
   let recording: RunRecording
-  /// What the engine has not collected yet.
+  /// The events that the engine has not collected yet.
   var events: [WorldEvent] = []
   var nodes: [ProcessNode] = []
-  /// The load processes, by the site of their clients, and the clock offset with which their times are converted, and up to when
-  /// each has told what ended.
+  /// Each load process, with its site, the clock offset that converts its times, and the time up to which it has
+  /// reported all completed operations.
   var loads: [(site: SiteID, child: PipedProcess, clockAhead: TimeSpan, isDone: Bool, told: Instant)] = []
   var network: Network
-  /// What each pair of ends was told of the link between them.
+  /// The last update sent for each link.
   var toldLinks: [LinkKey: LinkUpdate] = [:]
   /// The first link update that each running node did not get, as a remark.
   var missedLinkUpdates: [NodeID: String] = [:]
-  /// What is to be done with answers that have not come.
+  /// The handlers of outstanding admin requests.
   var awaited: [Int: (ProcessWorld, AdministrationQueue.Answer) -> Void] = [:]
   var adminCommandCount = 0
   var leaseSites: Set<SiteID>? { didSet { sendLeaseSites() } }
 
-  /// The groups that there are or were, by number.
+  /// All groups, including removed ones, by ID.
   var memberGroups: [ProcessGroup]
-  /// Keys that are being moved between groups, and the answers that came of it.
+  /// The key move between groups that is in progress, if any.
   var move: ProcessKeyMove?
   let moverReplies = MoverReplies()
 
   var merger: ReportMerger
   /// Nil without a policy, and after the run: the bill counts the bytes of `traffic.csv`.
   var epochSamples: EpochSamples?
-  /// The moment from which the run counts, by the machine's clock; nil before it began.
+  /// Time zero of the run on the machine's clock; nil before the start.
   var origin: Instant?
-  /// What real providers said of machines that they take back, a sentence each.
+  /// Revocation notices from real providers, a sentence each.
   var notices: [String] = []
-  /// What nodes and loads said of their failing.
+  /// The failures of nodes and load processes.
   var failures: [String] = []
   var harness = HarnessDelays()
   /// When the pipes were last read, by the machine's clock.
   var lastPump = Instant.zero
 
-  /// When the run ended; nil while it goes on.
+  /// When the run ended; nil while it is in progress.
   private var stopped: Instant?
 
   init(_ plan: RunPlan, executable: String, keepsFiles: Bool, openRecording: () throws -> RunRecording) throws {
     let spec = plan.spec
     var generator = SystemRandomNumberGenerator()
     let cluster = ClusterID(high: generator.next(), low: generator.next())
-    // Before any file: where descriptors are short, it is known now.
+    // Before any file is created, so that a shortage of file descriptors is detected first.
     let testbed = try Self.testbed(of: plan, cluster: cluster, executable: executable)
     recording = try openRecording()
     let ends = plan.nodes.map(\.site) + spec.sites.indices.map { SiteID(UInt16($0)) }
@@ -114,7 +114,7 @@ final class ProcessWorld: WorldBackend {
     if let congestion = testbed.congestion { traces.recordCongestionControl(congestion.rawValue) }
   }
 
-  /// Where the processes of a world stand.
+  /// Creates the testbed that hosts the world's processes.
   private static func testbed(of plan: RunPlan, cluster: ClusterID, executable: String) throws -> any Testbed {
     if plan.spec.world == .remote {
       return try RemoteTestbed(plan.spec.hosts, cluster: cluster, executable: executable)
@@ -135,7 +135,8 @@ final class ProcessWorld: WorldBackend {
     WorldProgress(known: known, hasOperationsInFlight: !loads.allSatisfy(\.isDone), events: UInt64(merger.count))
   }
 
-  /// Up to when everything is known: on a busy machine a load may fall behind, and operations must be taken in their order.
+  /// The time up to which all reports are complete. On a busy machine a load process may lag, and operations must be
+  /// recorded in order.
   private var known: Instant {
     guard stopped == nil else { return .distantFuture }
     let sampled = min(now - Self.lag, epochSamples?.known ?? .distantFuture)
@@ -197,7 +198,7 @@ final class ProcessWorld: WorldBackend {
     return (report, missed + notices + testbed.remarks + harness.remarks)
   }
 
-  /// Ends all processes and removes what they left.
+  /// Terminates all processes and cleans up after them.
   func tearDown() {
     for node in nodes {
       if let child = node.child { testbed.signal(SIGKILL, to: child, of: .node(node.id)) }

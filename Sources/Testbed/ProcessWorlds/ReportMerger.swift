@@ -12,9 +12,8 @@ import RaftTraces
 import RaftVerification
 import RaftWorkload
 
-/// Puts the reports of all processes into one order, that of time, and turns them into traces and checks.
+/// Merges the reports of all processes in time order, and turns them into traces and checks.
 struct ReportMerger {
-  /// Something that happened, and when.
   private struct ReportedEvent: Comparable {
     enum What {
       case report(NodeID, NodeReport)
@@ -22,7 +21,7 @@ struct ReportMerger {
       case record(OperationRecord)
       case status(NodeID, running: Bool, cause: LeaderLoss)
       case network(Network)
-      /// A group came or went, and why it came.
+      /// A group was added or removed, with the reason for an addition.
       case group(GroupID, isThere: Bool, reason: String)
     }
 
@@ -35,7 +34,7 @@ struct ReportMerger {
     static func == (left: Self, right: Self) -> Bool { left.sequence == right.sequence }
   }
 
-  /// What is followed of a group.
+  /// The tracked state of a group.
   private struct FollowedGroup {
     var membership: MembershipTracker
     var watch: LeadershipMonitor
@@ -44,9 +43,9 @@ struct ReportMerger {
 
   /// The network as it was when the run began.
   let firstNetwork: Network
-  /// Which group has which keys.
+  /// The routing of keys to groups.
   var router = KeyRouter()
-  /// How much has been reported.
+  /// The number of reports received.
   private(set) var count = 0
   /// The sites whose clients were lost with their machine, so that their last requests are unknown.
   var lostClients: [String] = []
@@ -55,7 +54,7 @@ struct ReportMerger {
 
   private let plan: RunPlan
   private var groups: [FollowedGroup] = []
-  /// The group of each node, by its number.
+  /// The group of each node, by node ID.
   private var groupOfNode: [GroupID] = []
   private var origin = Instant.zero
   private var pending = Heap<ReportedEvent>()
@@ -78,7 +77,8 @@ struct ReportMerger {
 
   // MARK: Groups
 
-  /// Follows one more group, which has the next number; `decidedBy` says who wanted one that comes while the run goes on.
+  /// Tracks one more group, which has the next ID. `decidedBy` names who requested a group that is added during the
+  /// run.
   mutating func follow(_ configuration: Configuration, network: Network, decidedBy: String = "spec") {
     let plan = plan
     groups.append(
@@ -90,10 +90,10 @@ struct ReportMerger {
   /// Registers a new node's group; nodes are registered in ID order.
   mutating func registerNode(in group: GroupID) { groupOfNode.append(group) }
 
-  /// Reports the members that groups begin with.
+  /// Records each group's initial members.
   func reportInitial(to traces: RunTraces) { for group in groups { group.membership.reportInitial(to: traces) } }
 
-  /// Records that a group came or went.
+  /// Records that a group was added or removed.
   mutating func set(_ group: GroupID, isThere: Bool, reason: String = "", at now: Instant) {
     insert(ReportedEvent(at: now, what: .group(group, isThere: isThere, reason: reason)))
   }
@@ -109,10 +109,10 @@ struct ReportMerger {
   /// Records that a site's client process is running.
   mutating func markClientsUp(_ site: SiteID) { upSites.insert(site) }
 
-  /// The run counts from a moment of the machine's clock.
+  /// Sets time zero of the run on the machine's clock.
   mutating func begin(at origin: Instant) { self.origin = origin }
 
-  // MARK: Taking
+  // MARK: Ingesting
 
   /// Adds a report from the node's `life`-th process.
   mutating func ingest(_ report: NodeReport, of node: NodeID, life: UInt64) {
@@ -173,9 +173,9 @@ struct ReportMerger {
     nextSequence += 1
   }
 
-  // MARK: Settling
+  // MARK: Merging
 
-  /// Turns all that happened until a moment into traces; what became of the leadership.
+  /// Writes all events up to `moment` to the traces, and returns the leadership changes.
   mutating func merge(through moment: Instant, into recording: RunRecording) throws -> [LeadershipChange] {
     let traces = recording.traces
     var changes: [LeadershipChange] = []
@@ -249,20 +249,20 @@ struct ReportMerger {
   /// at most one window, in case a node is paused.
   var nextSample: Instant { samples.isComplete ? nextWindow : nextWindow + plan.spec.record.windows }
 
-  /// A look at these nodes begins.
+  /// Starts a sample of these nodes.
   mutating func beginSample(of nodes: [TrafficSamples.Subject], at now: Instant, into traces: RunTraces) {
     samples.write(into: traces)
     samples.begin(nodes, at: now)
     while nextWindow <= now { nextWindow = nextWindow + plan.spec.record.windows }
   }
 
-  /// Whether all nodes that were looked at have answered.
+  /// Whether all sampled nodes have replied.
   var hasAllSamples: Bool { samples.isComplete }
 
-  /// The last look is over.
+  /// Writes the final sample.
   mutating func endSamples(into traces: RunTraces) { samples.write(into: traces) }
 
-  /// How many bytes went from one site to another, by what nodes counted.
+  /// The bytes sent from one site to another, according to the nodes' counters.
   func bytes(from: SiteID, to: SiteID) -> UInt64 { samples.bytes(from: from, to: to) }
 
   func crossZoneBytes(at site: SiteID) -> UInt64 { samples.crossZoneBytes(at: site) }
@@ -271,7 +271,7 @@ struct ReportMerger {
 
   // MARK: Checking
 
-  /// What the checks find.
+  /// The results of the checks.
   func check(failures: [String]) -> CheckReport {
     var report = CheckReport()
     guard plan.spec.record.checks != .none else { return report }
@@ -298,13 +298,13 @@ struct ReportMerger {
   }
 }
 
-/// Which command stands at each place of the log, by what any node applied there.
+/// The command at each log index, as applied by any node.
 struct AppliedCommands {
   private var commands: ContiguousArray<AppliedCommand?> = []
-  /// Places at which two nodes applied different commands, the first few.
+  /// The first few indexes at which two nodes applied different commands.
   private(set) var disagreements: [String] = []
 
-  /// Takes what a node applied; whether it is news.
+  /// Records a command that a node applied; returns true if it is the first for its index.
   mutating func add(_ command: AppliedCommand, at node: NodeID) -> Bool {
     let place = Int(clamping: command.index.rawValue)
     guard place < 1 << 26 else { return false }

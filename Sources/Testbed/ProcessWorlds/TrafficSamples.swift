@@ -8,9 +8,9 @@ import RaftSimulation
 import RaftTraces
 import RaftVerification
 
-/// Turns what nodes say of themselves at the ends of windows into rows of traffic.
+/// Turns the counters that nodes report at the end of each window into traffic rows.
 struct TrafficSamples {
-  /// A node that is looked at.
+  /// A sampled node.
   struct Subject {
     var node: NodeID
     var group: GroupID
@@ -20,7 +20,7 @@ struct TrafficSamples {
     var nic: Bandwidth?
   }
 
-  /// What a node's process said; the next process of the node counts from nothing.
+  /// A sample from one process of a node. The counters restart from zero in the node's next process.
   private struct Look {
     var sample: NodeSample
     var life: UInt64
@@ -44,7 +44,7 @@ struct TrafficSamples {
   var zones: [NodeID: (index: Int, count: Int)] = [:]
   var transfers = TransferBytes()
   private var crossZone: [SiteID: CrossZoneBytes] = [:]
-  /// What nodes and the clients of each site said to each other, as these counted it from their side.
+  /// The traffic between each site's clients and each node, as counted by the clients.
   private var clients: [SiteID: [NodeID: NodeSample.Link]] = [:]
   private var clientsBefore: [SiteID: [NodeID: NodeSample.Link]] = [:]
   /// Clients send their final totals unasked, and do not reply afterwards.
@@ -53,10 +53,10 @@ struct TrafficSamples {
   private(set) var repliedSites: Set<SiteID> = []
   private var isOpen = false
 
-  /// What the last look found of replicas' states.
+  /// The replicas' state digests in the last sample.
   private(set) var replicas: [ReplicaDigest] = []
 
-  /// Whether all that were looked at have answered.
+  /// Whether all sampled nodes have replied.
   var isComplete: Bool { subjects.allSatisfy { found[$0.node] != nil } }
 
   mutating func begin(_ subjects: [Subject], at now: Instant) {
@@ -73,7 +73,7 @@ struct TrafficSamples {
     if found[node] == nil { found[node] = Look(sample: sample, life: life) }
   }
 
-  /// Takes what the clients of a site sent to nodes and got from them since they began.
+  /// Records the cumulative traffic between a site's clients and the nodes.
   mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
     for link in links { latestClients[site, default: [:]][link.node] = link }
     if repliedSites.insert(site).inserted { clients[site] = latestClients[site] }
@@ -114,8 +114,8 @@ struct TrafficSamples {
     }
   }
 
-  /// What a node did in the window. Its process may have used several CPUs, and the NIC of this machine may be
-  /// faster than the spec's: neither works for longer than the window.
+  /// A node's counters for the window. Busy times are capped at the window's length, since the process may have used
+  /// several cores, and the real NIC may be faster than the spec's.
   private mutating func counters(_ sample: NodeSample, of subject: Subject) -> MachineCounters {
     var counters = MachineCounters()
     counters.until = end
@@ -133,7 +133,7 @@ struct TrafficSamples {
     }
     for (site, links) in clients {
       guard let link = links[subject.node] else { continue }
-      // What went out to clients is what came in to them.
+      // The clients' inbound traffic is the node's outbound traffic.
       let theirs = link.since(clientsBefore[site]?[subject.node])
       var own = theirs
       (own.framesOut, own.bytesOut) = (theirs.framesIn, theirs.bytesIn)
@@ -181,7 +181,7 @@ struct TrafficSamples {
 }
 
 extension NodeSample {
-  /// What was done since another look at the same process.
+  /// The difference from an earlier sample of the same process.
   func since(_ before: NodeSample?) -> NodeSample {
     guard let before else { return self }
     var change = self
@@ -195,7 +195,7 @@ extension NodeSample {
 }
 
 extension NodeSample.Link {
-  /// What was said since another look at the same ends.
+  /// The difference from an earlier sample of the same link.
   func since(_ before: NodeSample.Link?) -> NodeSample.Link {
     guard let before else { return self }
     var change = self
@@ -208,6 +208,6 @@ extension NodeSample.Link {
 }
 
 extension NodeRole {
-  /// Whether the node has a log and is one of its group.
+  /// Whether the node is a voter or learner.
   fileprivate var isMember: Bool { self != .secretary && self != .observer }
 }

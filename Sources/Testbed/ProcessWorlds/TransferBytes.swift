@@ -1,6 +1,7 @@
 import Raft
 
-/// Tells state transfers from other traffic in counters that are only sampled: the first bytes that a process got are its transfer.
+/// Separates state transfers from other traffic in sampled counters: the first bytes that a process receives count as
+/// its transfer.
 struct TransferBytes {
   private var transfers: [NodeID: (counted: Int, total: Int)] = [:]
 

@@ -6,7 +6,7 @@ public struct Action: Codable, Hashable, Sendable {
   public private(set) var action: String
   /// At most 200 bytes.
   public private(set) var reason: String
-  /// What a hire starts.
+  /// The role to hire.
   public private(set) var role: Role?
   /// Nil for the only group.
   public private(set) var group: Int?
@@ -18,7 +18,7 @@ public struct Action: Codable, Hashable, Sendable {
   public private(set) var zone: String?
   /// Its type.
   public private(set) var instance: String?
-  /// How it is bought.
+  /// Spot or on demand.
   public private(set) var market: Market?
   /// The sites that are to hold read leases.
   public private(set) var sites: [String]?

@@ -32,15 +32,15 @@ public struct Observation: Decodable, Sendable {
   public var outcomes: [Outcome]
   /// The spec's `policy.params`, with their names as written there.
   public var params: [String: Parameter]
-  /// What may be spent.
+  /// The spending limits.
   public var budget: Budget
-  /// What was spent.
+  /// The cost so far.
   public var spent: Spent
   /// How long instances take to start, and the notice period.
   public var provider: Provider
-  /// The latencies that count as good.
+  /// The highest latencies that count towards goodput.
   public var slo: ServiceLevel
-  /// What the engine enforces.
+  /// The limits that the engine enforces.
   public var limits: Limits
   /// Whether a site's voters and learners share its reads with its observers.
   public var membersServeReads: Bool
@@ -173,7 +173,7 @@ public struct Node: Decodable, Sendable {
   /// The share of its capacity in use. Size by this: a batching server is busy long before it saturates. Nil in
   /// observations from before 0.4.0.
   public var capacityUsedRatio: Double?
-  /// What it sent.
+  /// Its outbound traffic in the last epoch.
   public var egressBytesPerSecond: Double
   /// The reads that it served.
   public var readsPerSecond: Double
@@ -326,7 +326,7 @@ public struct ServiceLevel: Decodable, Sendable {
   public var writeMs: Double
 }
 
-/// What no policy may exceed.
+/// The limits that apply to every policy.
 public struct Limits: Decodable, Sendable {
   /// The most instances at one site.
   public var instancesPerSite: Int

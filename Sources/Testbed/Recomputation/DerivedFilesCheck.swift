@@ -9,15 +9,14 @@ package struct DerivedFilesCheck {
   private let manifest: Manifest
   private let damaged: Set<String>
 
-  /// Prepares the audit of a run. `damaged` names the files that are not as the manifest says: nothing follows from
-  /// them.
+  /// `damaged` names the files that do not match the manifest; nothing is verified against them.
   package init(directory: String, manifest: Manifest, damaged: Set<String> = []) {
     self.directory = directory
     self.manifest = manifest
     self.damaged = damaged
   }
 
-  /// Goes through all files; `progress` is told how many of the operations in `latency.csv` were read.
+  /// Checks all files. `progress` receives the number of operations read from `latency.csv`.
   package func run(progress: (_ read: Int, _ total: Int) -> Void = { _, _ in }) -> DerivedFilesReport {
     do {
       return run(try RunFacts(manifest, directory: directory), progress)
@@ -30,7 +29,7 @@ package struct DerivedFilesCheck {
     }
   }
 
-  /// Goes through all files of a run whose spec was read before.
+  /// Checks all files of a run whose spec is already parsed.
   func run(_ facts: RunFacts, _ progress: (Int, Int) -> Void = { _, _ in }) -> DerivedFilesReport {
     let why = whyOperationsAreMissing(facts)
     let items = checkRows(facts) + (why.map { checkWithoutOperations(facts, $0) } ?? checkOperations(facts, progress))
@@ -43,8 +42,8 @@ package struct DerivedFilesCheck {
 
   // MARK: Findings
 
-  /// How a file was found that follows from `raw` ones; nil when there is no such file. `gap` says what of it could not be
-  /// recomputed, and why.
+  /// The finding for a file that is derived from the `raw` ones; nil if there is no such file. `gap` says which part
+  /// could not be recomputed, and why.
   private func item(
     _ file: TraceFile, from raw: [TraceFile] = [], gap: String? = nil, _ error: (any Error)?
   ) -> DerivedFilesReport.Item? {
@@ -68,7 +67,7 @@ package struct DerivedFilesCheck {
     }
   }
 
-  // MARK: What follows from other rows, and the bill
+  // MARK: Files derived from other rows, and the bill
 
   private func checkRows(_ facts: RunFacts) -> [DerivedFilesReport.Item?] {
     [
@@ -104,7 +103,7 @@ package struct DerivedFilesCheck {
     facts.billing == nil || isListed(TraceFile.prices.name) ? nil : "cost_usd: the run recorded no prices.csv"
   }
 
-  // MARK: What follows from operations
+  // MARK: Files derived from operations
 
   /// Why `latency.csv` does not have every operation; nil when it does.
   private func whyOperationsAreMissing(_ facts: RunFacts) -> String? {
@@ -126,7 +125,7 @@ package struct DerivedFilesCheck {
 
   private static let rawOfEpochs: [TraceFile] = [.membership, .revocations, .actions, .cost, .prices]
 
-  /// Goes through `latency.csv` once, for all that follows from it.
+  /// Checks all files derived from `latency.csv` in one pass over it.
   private func checkOperations(_ facts: RunFacts, _ progress: (Int, Int) -> Void) -> [DerivedFilesReport.Item?] {
     let total = manifest.files.first { $0.name == TraceFile.latency.name }?.rows ?? 0
     var operations = StoppingCheck { try Operations(path: path(.latency), facts) }
@@ -179,7 +178,7 @@ package struct DerivedFilesCheck {
     ]
   }
 
-  /// Checks what the summary says of intervals; nil when there is none.
+  /// Checks the summary's outage and leaderless times; nil if there is no summary.
   private func finish(
     _ summary: StoppingCheck<SummaryCheck>, gap: String? = nil, _ broken: (any Error)?
   ) -> DerivedFilesReport.Item? {
@@ -191,13 +190,13 @@ package struct DerivedFilesCheck {
   }
 }
 
-/// Why nothing can be said of files that follow from `latency.csv`: what is wrong with that is told with its own name.
+/// The error for files derived from an unreadable `latency.csv`. The cause is reported under that file's own name.
 private struct UnreadableOperations: Error, CustomStringConvertible {
   var description: String { "latency.csv, from which it follows, cannot be read to its end" }
 }
 
 extension DerivedFilesReport.Finding {
-  /// What the end of a check says of the file.
+  /// Converts the outcome of a check to a finding.
   fileprivate init(_ error: (any Error)?, gap: String?) {
     if let difference = error as? Difference {
       self = .differs(difference)

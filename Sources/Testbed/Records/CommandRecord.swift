@@ -11,7 +11,7 @@ package struct CommandRecord: Hashable, Sendable {
   package var sequence: SequenceNumber
   package var site: SiteID
   package var operation: Operation
-  /// How fresh a read had to be.
+  /// The consistency level of a read.
   package var consistency: ReadConsistency
   /// When the first attempt was sent: the command took no effect before.
   package var started: Instant

@@ -2,7 +2,7 @@ import Glibc
 import RaftBase
 import RaftExperiment
 
-/// Reads an input file or pipe in chunks, through `gzip` or `tar` if it is packed.
+/// Reads an input file or pipe in chunks, through `gzip` or `tar` if it is compressed or archived.
 final class SourceStream {
   private static let chunkBytes = 1 << 20
 

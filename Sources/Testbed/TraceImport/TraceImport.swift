@@ -185,7 +185,7 @@ package struct TraceImport {
     return trace
   }
 
-  /// The records of the pools that are wanted; each name that is asked for has to be there.
+  /// The records of the selected pools. Every name in a filter must occur.
   private func chosen(_ history: SpotPriceHistory) throws -> [SpotPriceRecord] {
     guard !history.records.isEmpty else {
       throw ImportProblem(
@@ -224,7 +224,7 @@ package struct TraceImport {
       guard unit != nil else { throw ImportProblem(text: "--unit: found \(name), expected --time-column with it") }
     }
     let series = try reading(source) { try TraceReplay.counts($0, unit: unit, choice: choice, noting: $1) }
-    // Where a trace ends shows only when it repeats; one that lasts no time cannot.
+    // The end is only available as the period of a repeating trace, and a trace of zero length cannot repeat.
     let end = (try? TraceReplay.counts(source.bytes, unit: unit, repeats: true, choice: choice))?.period
     return table(try cut(series, end: end), ["at_s", "count"]) { "\($0)" }
   }
@@ -351,7 +351,7 @@ extension TraceImport {
     return (steps, end.map { min($0, stop ?? $0) - start })
   }
 
-  /// The rows of a series; a last one that changes nothing says where it ends.
+  /// The rows of a series. A final row that repeats the value marks its end.
   private func table<Value>(
     _ part: (steps: [StepSeries<Value>.Step], end: TimeSpan?), _ columns: [String], _ text: (Value) -> String
   ) -> TraceText {

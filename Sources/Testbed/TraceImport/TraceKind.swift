@@ -5,7 +5,7 @@ import RaftNetworkModel
 package enum TraceKind: String, CaseIterable, Sendable {
   case prices, revocations, load, latencies
 
-  /// Where a spec names such a file.
+  /// The spec setting that refers to a file of this kind.
   package func use(of path: String) -> String {
     switch self {
     case .prices: "spot: {price: {model: recorded, file: \(path)}}"
@@ -44,7 +44,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
     }
   }
 
-  /// The kinds that a file may be of by the names at its head; none when it has no names.
+  /// The possible kinds of a file, judging by its column names or keys; empty if it has none.
   static func recognized(in text: String) -> [TraceKind] {
     let isJSON = text.first { !$0.isWhitespace }.map { "{[".contains($0) } ?? false
     let lines = text.prefix(1 << 20).split(separator: "\n").lazy.filter { !$0.hasPrefix("#") }

@@ -1,7 +1,7 @@
 import RaftBase
 
 extension TransferTariff {
-  /// AWS, figures of 2022-12: skyplane-project/skyplane, `skyplane/data/aws_transfer_costs.csv` (Apache-2.0).
+  /// AWS prices as of 2022-12: skyplane-project/skyplane, `skyplane/data/aws_transfer_costs.csv` (Apache-2.0).
   package static let aws2022 = TransferTariff(
     bytesPerGigabyte: 1 << 30,
     regions: [

@@ -1,21 +1,21 @@
 import Raft
 import RaftBase
 
-/// The time of an instance that is paid for: whole seconds from its launch on, each at the price in force when it begins,
-/// or when its hour does where the rule says so.
+/// An instance's billed time: whole seconds from its launch. Each is billed at the price at the start of that second
+/// or, if the rule says so, of its instance-hour.
 package struct BilledTime: Hashable, Sendable {
-  /// When the bill began.
+  /// When billing started.
   package let launched: Instant
-  /// How many seconds are paid for.
+  /// The number of billed seconds.
   package let seconds: Int64
-  /// Up to when prices are known: the one in force then is taken to stay.
+  /// Prices are known up to this instant, and assumed constant after it.
   package var known = Instant.distantFuture
 
-  /// How many seconds have one price.
+  /// The number of consecutive seconds that are billed at one price.
   private let unit: Int64
   private let prices: PriceSeries
 
-  /// The time that a life is billed for. The minimum of billing by the second applies unless the life is free.
+  /// The billed time of an instance's life. The minimum of per-second billing applies unless the life is refunded.
   package init(_ life: InstanceLife, prices: PriceSeries, rule: BillingRule) {
     let hour: Int64 = 3_600
     let length = life.length
@@ -42,19 +42,19 @@ package struct BilledTime: Hashable, Sendable {
     launched = life.launched
   }
 
-  /// How many seconds of a time have begun.
+  /// A duration in seconds, rounded up.
   static func started(in time: TimeSpan) -> Int64 {
     let (count, rest) = max(time.nanoseconds, 0).quotientAndRemainder(dividingBy: 1_000_000_000)
     return count + (rest > 0 ? 1 : 0)
   }
 
-  /// How many of the seconds begin before a moment.
+  /// The number of billed seconds that start before an instant.
   func count(before moment: Instant) -> Int64 {
-    // What is billed fits into 64 bits of nanoseconds; a moment that never comes need not.
+    // The billed time fits in 64 bits of nanoseconds, but the span to `distantFuture` may overflow.
     moment == .distantFuture ? seconds : min(seconds, Self.started(in: moment - launched))
   }
 
-  /// Adds what some of the seconds cost, in billionths of a US dollar times 3,600.
+  /// Adds the cost of a range of billed seconds, in billionths of a US dollar times 3,600.
   func add(_ range: Range<Int64>, to sum: inout ProductSum) {
     var done = range.lowerBound
     while done < range.upperBound {
@@ -70,7 +70,7 @@ package struct BilledTime: Hashable, Sendable {
     }
   }
 
-  /// What the seconds cost that begin from one moment on and before another, rounded up to a billionth of a US dollar.
+  /// The cost of the billed seconds that start in `start ..< end`, rounded up to a billionth of a US dollar.
   package func cost(from start: Instant, to end: Instant) -> Money {
     let (first, last) = (count(before: start), count(before: end))
     guard first < last else { return .zero }

@@ -1,9 +1,9 @@
 import Raft
 import RaftBase
 
-/// How time becomes money.
+/// How instance time is billed.
 package struct BillingRule: Hashable, Sendable {
-  /// What is counted.
+  /// The billing granularity.
   package enum Unit: Hashable, Sendable {
     /// Started seconds, but at least `minimum` (whole seconds, rounded up) per life.
     case second(minimum: TimeSpan)
@@ -13,26 +13,22 @@ package struct BillingRule: Hashable, Sendable {
     case startedHour
   }
 
-  /// What a spot instance does not pay when its provider ends it.
+  /// The time that is not billed when the provider revokes a spot instance.
   package enum Refund: String, Hashable, Sendable, CaseIterable {
-    /// Nothing is given back.
     case none
     /// The whole life, if it ended within its first minute.
     case firstMinute = "first-minute"
     /// The whole life, if it ended within its first hour.
     case firstHour = "first-hour"
-    /// The hour that was begun and not finished.
+    /// The last, incomplete hour.
     case partialHour = "partial-hour"
   }
 
-  /// What is counted.
   package var unit: Unit
-  /// What is given back.
   package var refund: Refund
   /// Whether the price at the start of each instance-hour holds for that hour, even where seconds are billed.
   package var fixesPriceHourly: Bool
 
-  /// Makes a rule.
   package init(unit: Unit, refund: Refund, fixesPriceHourly: Bool = false) {
     self.unit = unit
     self.refund = refund
@@ -50,7 +46,7 @@ package struct BillingRule: Hashable, Sendable {
   /// Azure: completed minutes, and no refund.
   package static let azure = BillingRule(unit: .fullMinute, refund: .none)
 
-  /// The rule for an instance that is still running. It may yet complete its minute, so a budget must count those seconds.
+  /// The rule for a running instance. It may still complete its current minute, so a budget must count those seconds.
   package var whileRunning: BillingRule {
     var rule = self
     if unit == .fullMinute { rule.unit = .second(minimum: .seconds(60)) }

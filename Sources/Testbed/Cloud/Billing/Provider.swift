@@ -7,7 +7,7 @@ package enum Provider: String, Hashable, Sendable, CaseIterable {
   /// Azure Virtual Machines.
   case azure
 
-  /// The provider that names its regions like this (`us-east-1`, `us-east1`, `eastus`); nil for other names.
+  /// Infers the provider from the form of a region name (`us-east-1`, `us-east1`, `eastus`); nil for other names.
   package init?(region: String) {
     let parts = region.split(separator: "-")
     if GoogleContinent(region: region) != nil {
@@ -26,7 +26,7 @@ package enum Provider: String, Hashable, Sendable, CaseIterable {
 enum GoogleContinent {
   case northAmerica, southAmerica, europe, asia, oceania, other
 
-  /// Nil for a name that is not like those of Google's regions.
+  /// Nil if the name does not have the form of a Google region.
   init?(region: String) {
     let parts = region.split(separator: "-")
     guard parts.count == 2, parts[1].first?.isLetter == true, parts[1].last?.isNumber == true else { return nil }

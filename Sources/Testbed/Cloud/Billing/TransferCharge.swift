@@ -1,16 +1,13 @@
 import RaftBase
 import RaftNetworkModel
 
-/// A line of a bill: what the data from one site to another costs.
+/// A line item for the data transfer from one site to another.
 package struct TransferCharge: Hashable, Sendable {
-  /// Where the data came from.
   package let source: SiteID
-  /// Where it went.
   package let destination: SiteID
-  /// How much it was.
   package let bytes: UInt64
-  /// Within a site: how much of it went from one zone to another. The rest is free.
+  /// For traffic within a site, the bytes that crossed zones. The rest is free.
   package let crossZoneBytes: UInt64?
-  /// What it costs, rounded half up to a billionth of a USD.
+  /// Rounded half up to a billionth of a USD.
   package let cost: Money
 }

@@ -3,7 +3,7 @@ import RaftNetworkModel
 
 /// Collects the bytes that a run sends and prices them.
 package struct TransferLedger: Sendable {
-  /// The sites' regions; a site's number is its place in this list.
+  /// The region of each site, indexed by site ID.
   package let regions: [String]
   private let bytesPerGigabyte: Int64
   /// By source and destination.
@@ -27,12 +27,12 @@ package struct TransferLedger: Sendable {
     crossZoneBytes = [UInt64](repeating: 0, count: regions.count)
   }
 
-  /// Enters bytes sent from one site to another, or within one.
+  /// Records bytes sent from one site to another, or within one.
   package mutating func add(bytes count: UInt64, from source: SiteID, to destination: SiteID) {
     bytes[source.slot * regions.count + destination.slot] += count
   }
 
-  /// Enters how many of the bytes sent within a site went from one zone to another.
+  /// Records how many of the bytes sent within a site crossed zones.
   package mutating func add(crossZoneBytes count: UInt64, at site: SiteID) { crossZoneBytes[site.slot] += count }
 
   /// The charges so far, by source and destination.

@@ -1,11 +1,10 @@
 import RaftBase
 import RaftNetworkModel
 
-/// What data costs that leaves a region, billed to the sender; what comes in is free.
+/// The prices of data transfer out of each region, billed to the sender; ingress is free.
 package struct TransferTariff: Hashable, Sendable {
-  /// The price out of one region.
+  /// The egress prices of one region.
   package struct Region: Hashable, Sendable {
-    /// The region's name.
     package var name: String
     /// To any other region without a price of its own.
     package var elsewhere: TransferRate
@@ -14,7 +13,6 @@ package struct TransferTariff: Hashable, Sendable {
     /// From one of its zones to another, sender's and receiver's charge together.
     package var betweenZones: TransferRate
 
-    /// Describes a region's prices.
     package init(
       name: String, elsewhere: TransferRate, exceptions: [String: TransferRate] = [:],
       betweenZones: TransferRate = .free
@@ -28,10 +26,8 @@ package struct TransferTariff: Hashable, Sendable {
 
   /// The size of the gigabyte that the prices refer to.
   package var bytesPerGigabyte: Int64
-  /// The regions.
   package var regions: [Region]
 
-  /// Makes a tariff.
   package init(bytesPerGigabyte: Int64, regions: [Region]) {
     self.bytesPerGigabyte = bytesPerGigabyte
     self.regions = regions
@@ -42,7 +38,7 @@ package struct TransferTariff: Hashable, Sendable {
     TransferTariff(bytesPerGigabyte: 1 << 30, regions: regions.map { Region(name: $0, elsewhere: .free) })
   }
 
-  /// What one gigabyte costs; within a region, that is the price between two of its zones.
+  /// The price per gigabyte; within a region, the cross-zone price.
   ///
   /// Throws ``TariffError`` when a region is not in the tariff.
   package func rate(from source: String, to destination: String) throws(TariffError) -> TransferRate {
@@ -59,9 +55,8 @@ package struct TransferTariff: Hashable, Sendable {
 
 /// A region for which a tariff has no price.
 package struct TariffError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The region's name.
   package let region: String
-  /// The region of the tariff that is probably meant.
+  /// The closest name in the tariff, as a suggestion.
   package let nearest: String?
 
   /// The error in one line.

@@ -1,15 +1,14 @@
 import Raft
 
-/// What a provider says before it takes an instance back. Both signals are best effort.
+/// The warnings that a provider sends before it revokes an instance. Both signals are best effort.
 package struct NoticeRule: Hashable, Sendable {
-  /// A signal that may be lost on its way.
+  /// A warning that may be lost.
   package struct Signal: Hashable, Sendable {
-    /// How long before what it announces it is sent.
+    /// How long before the announced event it is sent.
     package var lead: TimeSpan
     /// The probability, in 0 ... 1, that it is not sent at all.
     package var lost: Double
 
-    /// Makes a signal.
     package init(lead: TimeSpan, lost: Double = 0) {
       self.lead = lead
       self.lost = lost
@@ -22,19 +21,18 @@ package struct NoticeRule: Hashable, Sendable {
   /// of a lost one), or from the kill when the provider gives no notice. Nil: none is sent.
   package var rebalance: Signal?
 
-  /// Makes a rule.
   package init(notice: Signal?, rebalance: Signal? = nil) {
     self.notice = notice
     self.rebalance = rebalance
   }
 
-  /// No word before the kill.
+  /// No warning before the kill.
   package static let none = NoticeRule(notice: nil)
 
-  /// How long before a kill the provider must have made up its mind.
+  /// How long before a kill the revocation must be scheduled, so that both signals can be sent.
   var horizon: TimeSpan { (notice?.lead ?? .zero) + (rebalance?.lead ?? .zero) }
 
-  /// What is wrong with the rule, or nil: leads lie in 0 ... 1 day, probabilities in 0 ... 1.
+  /// The validation error, or nil. Leads must be in 0 ... 1 day, and probabilities in 0 ... 1.
   var fault: String? {
     for (name, signal) in [("notice", notice), ("rebalance signal", rebalance)] {
       guard let signal else { continue }

@@ -1,40 +1,36 @@
 import Raft
 
-/// Something that happened to an instance.
+/// An event in an instance's lifecycle.
 package struct MarketEvent: Hashable, Sendable {
-  /// When.
   package let at: Instant
-  /// To which instance.
   package let instance: InstanceID
-  /// What.
   package let kind: Kind
 
-  /// What happened.
   package enum Kind: Hashable, Sendable {
-    /// The instance exists and its bill begins.
+    /// The instance exists, and billing starts.
     case launched
-    /// It has booted: a node can work on it.
+    /// It has booted, and can run a node.
     case ready
-    /// The pool had none to give; the request is over.
+    /// The pool rejected the request, which is final.
     case refused(RejectionReason)
-    /// The provider says that it may take the instance back soon.
+    /// A rebalance recommendation: the provider may revoke the instance soon.
     case rebalance
-    /// The provider says that it will take the instance back at `kill`.
+    /// A notice: the provider will revoke the instance at `kill`.
     case notice(kill: Instant, RevocationCause)
-    /// The provider has taken the instance back.
+    /// The provider has revoked the instance.
     case killed(RevocationCause)
   }
 }
 
-/// Why an instance was taken back.
+/// Why an instance was revoked.
 package enum RevocationCause: String, Hashable, Sendable, CaseIterable {
-  /// Its lifetime was over.
+  /// Its lifetime expired.
   case lifetime
   /// The market's price rose above the bid.
   case price
-  /// The replayed trace says so.
+  /// The replayed trace revoked it.
   case trace
-  /// A shock that concerned it alone.
+  /// A shock to this instance alone.
   case instanceShock = "instance-shock"
   /// A shock to its pool.
   case poolShock = "pool-shock"

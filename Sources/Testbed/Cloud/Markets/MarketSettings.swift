@@ -2,9 +2,8 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// What a pool of capacity is like.
+/// The configuration of a capacity pool.
 package struct MarketSettings: Hashable, Sendable {
-  /// Which pool it is.
   package var id: MarketID
   /// The name of its site. Random streams are keyed by names, which do not change with the order of a spec's sites.
   package var siteName: String
@@ -12,16 +11,15 @@ package struct MarketSettings: Hashable, Sendable {
   package var onDemand: HourlyRate
   /// The price of a spot instance over time.
   package var spot: PriceSeries
-  /// When spot instances are taken back.
+  /// When spot instances are revoked.
   package var revocation: RevocationModel
-  /// What is said before that.
+  /// The warnings before a revocation.
   package var notice: NoticeRule
-  /// How long an instance takes to be of use.
+  /// How long an instance takes to become usable.
   package var startUp: StartUp
   /// The most spot instances that run at a time; nil for no limit.
   package var capacity: Int?
 
-  /// Describes a pool.
   package init(
     id: MarketID, siteName: String? = nil, onDemand: HourlyRate, spot: PriceSeries, revocation: RevocationModel = .none,
     notice: NoticeRule = .none, startUp: StartUp = .immediate, capacity: Int? = nil
@@ -47,7 +45,7 @@ package struct MarketSettings: Hashable, Sendable {
     }
   }
 
-  /// What is wrong with the settings, or nil.
+  /// The validation error, or nil.
   var fault: String? {
     let rates = [onDemand] + spot.steps.map(\.value)
     if let rate = rates.first(where: { $0 < .free || $0 > .highest }) {
@@ -57,7 +55,7 @@ package struct MarketSettings: Hashable, Sendable {
   }
 }
 
-/// What a caller of ``SpotMarkets`` got wrong.
+/// Invalid input to ``SpotMarkets``.
 package enum MarketError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Two settings name one pool.
   case repeatedMarket(MarketID)

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 
 extension SpotMarkets {
-  /// Does what is due now; nil when it came to nothing or concerns no instance by itself.
+  /// Executes a due task; nil if it is obsolete or produces no instance event of its own.
   mutating func perform(_ task: MarketTask) -> MarketEvent? {
     switch task {
     case .launch(let id): return launch(id)
@@ -35,7 +35,7 @@ extension SpotMarkets {
     return MarketEvent(at: now, instance: id, kind: .launched)
   }
 
-  /// Why a market gives out no spot instance now, after `pending` others; nil when it does.
+  /// Why a market would reject a spot request now, after granting `pending` others; nil if it would accept it.
   func refusal(of index: Int, pending: Int = 0) -> RejectionReason? {
     let count = pools[index].running.count + pending
     let market = settings[index]
@@ -68,7 +68,7 @@ extension SpotMarkets {
     return MarketEvent(at: now, instance: id, kind: .killed(scheduled.cause))
   }
 
-  // A signal is sent once, also when an earlier kill that replaced another plans it for the same instant.
+  // Each signal is sent once, even if a kill was rescheduled and both schedules put the signal at the same instant.
   private mutating func rebalance(_ id: InstanceID) -> MarketEvent? {
     guard let scheduled = scheduled(of: id), scheduled.rebalance == now else { return nil }
     spotStates[id.slot].scheduled?.rebalance = nil
@@ -81,12 +81,12 @@ extension SpotMarkets {
     return MarketEvent(at: now, instance: id, kind: .notice(kill: scheduled.kill, scheduled.cause))
   }
 
-  /// What was decided about an instance that is alive. Tasks of a decision that an earlier kill replaced do not fit it.
+  /// A live instance's scheduled revocation. Tasks left over from a superseded schedule do not match its times.
   private func scheduled(of id: InstanceID) -> SpotInstanceState.ScheduledRevocation? {
     instances[id.slot].phase.isAlive ? spotStates[id.slot].scheduled : nil
   }
 
-  /// Decides now that an instance is killed, unless it is to be killed by then anyway.
+  /// Schedules an instance's revocation, unless one is already scheduled at or before `kill`.
   mutating func condemn(_ id: InstanceID, kill: Instant, cause: RevocationCause) {
     let market = spotStates[id.slot].market
     let rule = settings[market].notice

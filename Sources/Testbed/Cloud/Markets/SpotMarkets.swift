@@ -12,16 +12,16 @@ import RaftBase
 package struct SpotMarkets: Sendable {
   /// The markets, in the order in which they were given.
   package let settings: [MarketSettings]
-  /// The present.
+  /// The current time.
   package private(set) var now: Instant = .zero
-  /// Every instance ever asked for; an instance's place is its number.
+  /// Every instance ever requested, indexed by ID.
   package internal(set) var instances: [Instance] = []
 
   var spotStates: [SpotInstanceState] = []
   var pools: [SpotPool]
   var shocks: [ShockProcess]
   var queue = MarketQueue()
-  /// By market: how often its model's lifetimes end.
+  /// By market: its lifetime model's interruptions per hour.
   let lifetimeRates: [Double]
 
   /// Opens the markets at time zero.
@@ -50,10 +50,10 @@ package struct SpotMarkets: Sendable {
     for index in settings.indices { planFall(in: index, after: .zero) }
   }
 
-  /// The next instant at which something may happen by itself, or nil when nothing ever will.
+  /// The time of the next scheduled event, or nil if there is none.
   package var nextEvent: Instant? { queue.first?.at }
 
-  /// The place in ``settings`` of the pool that would serve a request now; nil when there is none.
+  /// The index in ``settings`` of the pool that would serve a request now; nil if there is none.
   ///
   /// Without a zone, that is the zone with the fewest of `peers` among those that have capacity; the first wins a tie.
   package func pool(for purchase: Purchase, from market: MarketID, peers: [InstanceID] = []) -> Int? {
@@ -71,7 +71,7 @@ package struct SpotMarkets: Sendable {
     return settings.indices.filter { market.covers(settings[$0].id) }.min { rank($0) < rank($1) }
   }
 
-  /// Asks for an instance; what comes of it is told by events. See ``pool(for:from:peers:)`` for a market without a zone.
+  /// Requests an instance; events report the outcome. See ``pool(for:from:peers:)`` for a market without a zone.
   ///
   /// Throws ``MarketError/unknownMarket(_:)``.
   package mutating func request(
@@ -85,12 +85,12 @@ package struct SpotMarkets: Sendable {
     return id
   }
 
-  /// Ends the run: every instance that is left ends now.
+  /// Ends the run, and terminates all remaining instances.
   package mutating func finish() {
     for instance in instances { end(instance.id, by: .endOfRun) }
   }
 
-  /// Moves time forward and returns what happened until then, that instant included; an earlier time changes nothing.
+  /// Advances time and returns the events up to and including `instant`. An earlier time has no effect.
   package mutating func advance(to instant: Instant) -> [MarketEvent] {
     var events: [MarketEvent] = []
     while let entry = queue.first, entry.at <= instant {
@@ -102,7 +102,7 @@ package struct SpotMarkets: Sendable {
     return events
   }
 
-  /// What an instance costs over time.
+  /// An instance's price over time.
   package func prices(of id: InstanceID) -> PriceSeries {
     settings[spotStates[id.slot].market].prices(instances[id.slot].purchase)
   }
@@ -110,10 +110,10 @@ package struct SpotMarkets: Sendable {
   /// Why the provider has decided to revoke an instance; nil if it has not.
   package func scheduledCause(of id: InstanceID) -> RevocationCause? { spotStates[id.slot].scheduled?.cause }
 
-  /// The lives that are over, in the order of the requests: what there is to bill once the run is finished.
+  /// The lives of the terminated instances, in request order. After the run, these are all that is billed.
   package var lives: [InstanceLife] { instances.compactMap(InstanceLife.init) }
 
-  /// Ends an instance now, or withdraws the request for it; false if it has ended already.
+  /// Terminates an instance, or cancels its request; false if it has already ended.
   @discardableResult
   package mutating func end(_ id: InstanceID, by cause: EndCause) -> Bool {
     switch instances[id.slot].phase {

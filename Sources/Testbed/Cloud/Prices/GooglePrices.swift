@@ -2,14 +2,14 @@ import RaftBase
 
 /// Spot prices of machines from Google's price list (`services/6F81-5844-456A/skus` of the Cloud Billing Catalog).
 ///
-/// The list has a price per vCPU and one per GiB of each family and region; a machine costs what its parts cost. Machines
-/// of the families E2, N1, N2 and N2D with 2 to 16 vCPUs are made of them.
+/// The list has a price per vCPU and one per GiB for each family and region, and a machine's price is the sum of these
+/// parts. Prices are derived for the families E2, N1, N2 and N2D with 2 to 16 vCPUs.
 struct GooglePrices {
   /// A price of a part, in a region, since a time.
   private struct Part {
     var time: CalendarTime
     var price: HourlyRate
-    /// How many regions the item is for: one of a region's own precedes one of a continent.
+    /// How many regions the item covers. A regional item takes precedence over a continental one.
     var regions: Int
     /// The description of its item.
     var item = ""
@@ -94,7 +94,7 @@ struct GooglePrices {
       readAs: "no price", advice: "give all pages of the list")
   }
 
-  /// The prices of the item that is for the fewest regions.
+  /// The prices of the item that covers the fewest regions.
   private static func mostSpecific(_ parts: [Part]) -> [Part] {
     let item = parts.min { $0.regions < $1.regions }?.item
     return parts.filter { $0.item == item }
@@ -119,7 +119,7 @@ struct GooglePrices {
     }
   }
 
-  /// The price in an element of `pricingInfo`; nil when it has none in USD that is a price per hour of something.
+  /// The price in an element of `pricingInfo`; nil if it has no hourly price in USD.
   private static func part(_ reader: inout JSONReader) throws(UserFileError) -> Part? {
     var time: CalendarTime?
     var price: HourlyRate?
@@ -143,7 +143,7 @@ struct GooglePrices {
     return Part(time: time, price: price, regions: 0)
   }
 
-  /// An amount of money in Google's words: whole units and billionths.
+  /// Reads an amount in Google's format: whole units and billionths.
   private static func money(_ reader: inout JSONReader) throws(UserFileError) -> HourlyRate? {
     var (units, nanos, currency) = (Int64(0), Int64(0), "USD")
     try reader.object { reader, key throws(UserFileError) in

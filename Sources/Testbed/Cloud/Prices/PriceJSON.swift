@@ -7,21 +7,21 @@ struct PriceJSON {
   /// The provider, if the file is a price list.
   private(set) var provider: String?
 
-  /// Reads prices in JSON, one page or several behind each other or in a list:
+  /// Reads prices in JSON: one page, several concatenated pages, or a list of pages.
   ///
   /// * what `aws ec2 describe-spot-price-history` prints, or the list in it:
   ///   `{"SpotPriceHistory": [{"Timestamp": "2016-04-25T12:06:56.000Z", "ProductDescription": "Linux/UNIX",
   ///   "InstanceType": "m3.medium", "SpotPrice": "0.009400", "AvailabilityZone": "us-east-1b"}]}`;
   /// * Azure's retail prices and Google's price list.
   ///
-  /// Other keys are skipped. Throws `UserFileError` at the first fault.
+  /// Other keys are skipped. Throws `UserFileError` at the first error.
   init(_ text: UserText) throws(UserFileError) {
     var reader = JSONReader(text)
     repeat { try read(&reader) } while reader.peek().map { "{[".utf8.contains($0) } ?? false
     try reader.end()
   }
 
-  /// Reads a page, a record, or a list of such.
+  /// Reads a page, a record, or a list of either.
   private mutating func read(_ reader: inout JSONReader) throws(UserFileError) {
     if reader.peek() == UInt8(ascii: "[") {
       return try reader.array { reader throws(UserFileError) in try read(&reader) }
@@ -66,7 +66,7 @@ private struct AWSPrice {
   private var price: HourlyRate?
   private var zone: String?
 
-  /// Whether nothing of a record was there.
+  /// Whether no field of a record was found.
   var isEmpty: Bool { time == nil && product == nil && type == nil && price == nil && zone == nil }
 
   mutating func readMember(_ key: String, _ reader: inout JSONReader) throws(UserFileError) {
@@ -95,7 +95,7 @@ private struct AWSPrice {
 }
 
 extension JSONReader {
-  /// Reads a point of the calendar.
+  /// Reads a timestamp.
   mutating func time() throws(UserFileError) -> CalendarTime {
     let text = try scalar()
     guard let time = CalendarTime(text) else {

@@ -128,6 +128,6 @@ enum PriceTable {
 }
 
 extension HourlyRate {
-  /// What a text must be to be a rate, for errors.
+  /// The expected form of a rate, for error messages.
   static let expectation = "USD per hour in 1e-9 ... 1000, or 0"
 }

@@ -1,11 +1,11 @@
 import Raft
 import RaftBase
 
-/// What a file of spot prices says, whatever its form.
+/// The contents of a spot price file, in any format.
 package enum RecordedPrices: Hashable, Sendable {
   /// The prices of one market.
   case series(PriceSeries)
-  /// The prices of several pools, on the calendar.
+  /// The prices of several pools, with wall-clock timestamps.
   case history(SpotPriceHistory)
 }
 
@@ -26,7 +26,7 @@ package struct PricePage: Sendable {
   /// | a table with a `zone`, or several regions | a history: `timestamp,zone,instance,product,usd_per_hour`, under these names or AWS's |
   /// | another table | a series: `at_s,usd_per_hour` or `timestamp,usd_per_hour` |
   ///
-  /// `noting` is told what was ignored or assumed. Throws `UserFileError` at the first fault.
+  /// `noting` receives a note on anything ignored or assumed. Throws `UserFileError` at the first error.
   package init(
     _ bytes: some Collection<UInt8>, choice: ColumnChoice = ColumnChoice(), noting: (TableNote) -> Void = { _ in }
   ) throws(UserFileError) {

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// A quantity that keeps its value until it changes, over the time of a run.
+/// A piecewise constant function of a run's time.
 ///
 /// Before its first step it has the first value. After its last one it keeps the last value or, with a `period`, starts
 /// again from the beginning.
@@ -10,10 +10,8 @@ package struct StepSeries<Value: Hashable & Sendable>: Hashable, Sendable {
   package struct Step: Hashable, Sendable {
     /// When the value comes into force.
     package var at: TimeSpan
-    /// The value.
     package var value: Value
 
-    /// Makes a step.
     package init(at: TimeSpan, value: Value) {
       self.at = at
       self.value = value
@@ -82,7 +80,7 @@ package struct StepSeries<Value: Hashable & Sendable>: Hashable, Sendable {
   package func first(from instant: Instant, where accepts: (Value) -> Bool) -> Instant? {
     if accepts(value(at: instant)) { return instant }
     var latest = instant
-    // One round through a repeating series sees every value.
+    // One period of a repeating series covers every value.
     for _ in 0...steps.count {
       guard let change = change(after: latest) else { return nil }
       if accepts(change.value) { return change.at }
@@ -91,14 +89,14 @@ package struct StepSeries<Value: Hashable & Sendable>: Hashable, Sendable {
     return nil
   }
 
-  /// The series as seen from a later start: what held at `offset` holds at zero.
+  /// The series shifted so that `offset` becomes time zero.
   package func shifted(by offset: TimeSpan) -> StepSeries {
     guard offset > .zero else { return self }
     let start = self.offset(of: .zero + offset)
     let first = index(at: start)
     var later = steps[first...].map { Step(at: max($0.at, start) - start, value: $0.value) }
     if let period { later += steps[...first].map { Step(at: $0.at + period - start, value: $0.value) } }
-    // What was in order stays so, and no step lies beyond the period.
+    // Shifting preserves the order, and no step lies beyond the period.
     return StepSeries(later.filter { step in period.map { step.at < $0 } ?? true }, period: period) ?? self
   }
 

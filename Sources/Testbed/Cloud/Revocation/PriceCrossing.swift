@@ -3,8 +3,8 @@ import RaftBase
 
 /// `price-crossing`: an instance runs while the market's price is at most its bid. Historical mode only.
 ///
-/// So AWS worked until late 2017; since then it moves prices gradually and interrupts on capacity, not on price. All
-/// instances of a market with the same bid die together.
+/// AWS worked this way until late 2017; since then it changes prices gradually and interrupts on capacity, not on
+/// price. All instances of a market with the same bid are revoked together.
 package struct PriceCrossing: RevocationRule {
   package static let kind = RevocationKind(
     name: "price-crossing", summary: "runs while the price is at most a bid (AWS before late 2017 only)")

@@ -10,7 +10,7 @@ package protocol RevocationRule: Hashable, Sendable {
   /// The value into which the parameters are read.
   static var blank: Self { get }
 
-  /// What is wrong with the parameters, or nil.
+  /// The validation error for the parameters, or nil.
   var fault: String? { get }
   var cause: RevocationCause { get }
   /// When an instance launched at `start` is revoked; nil for never.

@@ -4,14 +4,14 @@ import RaftBase
 extension TraceReplay {
   /// The unit of the times of a trace of counts.
   package enum TimeUnit: String, Hashable, Sendable, CaseIterable {
-    /// Milliseconds, as Parcae's traces have them.
+    /// Used by Parcae's traces.
     case milliseconds
-    /// Seconds, as Bamboo's of g4dn have them.
+    /// Used by Bamboo's g4dn traces.
     case seconds
-    /// Hours, as Bamboo's of p2 have them.
+    /// Used by Bamboo's p2 traces.
     case hours
 
-    /// One of them.
+    /// The length of one unit.
     var span: TimeSpan {
       switch self {
       case .milliseconds: .milliseconds(1)
@@ -28,12 +28,12 @@ extension TraceReplay {
   ///
   /// * A table has the columns `at_s` or `timestamp`, and `count`; without a header they are a time in `unit` and a count, as
   ///   Bamboo (Thorpe and others, NSDI 2023) and Parcae (Duan and others, NSDI 2024) publish them. Rows are sorted by time;
-  ///   such files draw steps, and of several rows of one instant the last holds.
-  /// * The JSON is `{"metadata": {"gap_seconds": 600}, "data": [4, 3, 0]}`: how many instances could be had, of as many as
-  ///   the recorder asked for, once per gap.
+  ///   such files describe steps, and of several rows with the same time the last applies.
+  /// * The JSON is `{"metadata": {"gap_seconds": 600}, "data": [4, 3, 0]}`: how many of the requested instances were
+  ///   available, sampled once per gap.
   ///
-  /// With `repeats` the trace starts again at the instant of the table's last row, or after the last gap. `noting` is told
-  /// what was ignored or assumed. Throws `UserFileError` at the first fault.
+  /// With `repeats` the trace restarts at the time of the table's last row, or after the last gap. `noting` receives a
+  /// note on anything ignored or assumed. Throws `UserFileError` at the first error.
   package static func counts(
     _ bytes: some Collection<UInt8>, unit: TimeUnit? = nil, repeats: Bool = false,
     choice: ColumnChoice = ColumnChoice(),

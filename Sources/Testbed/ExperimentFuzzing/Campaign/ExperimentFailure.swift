@@ -3,7 +3,7 @@ import RaftFuzzing
 
 /// A spec that violates a property.
 package struct ExperimentFailure: Sendable {
-  /// Their defaults make a run larger, or change what the properties vary.
+  /// Shrinking keeps these keys: their defaults make a run larger, or change what the properties vary.
   private static let keptKeys = [
     "seed", "duration", "workload[0].think", "workload[0].keys.count", "slo", "warmup", "resources.preset",
   ]
@@ -18,7 +18,7 @@ package struct ExperimentFailure: Sendable {
     (self.seed, self.property, self.mutant, self.draft, self.violation) = (seed, property, mutant, draft, violation)
   }
 
-  /// A file that `eraft run` takes.
+  /// The spec as a file for `eraft run`.
   package var yaml: String {
     let condition = mutant.map { "\nwith the mutant \($0.rawValue), which eraft run does not have" } ?? ""
     let lines = "\(property.rawValue): \(violation)\(condition)".split(separator: "\n")

@@ -5,7 +5,7 @@ import RaftExperimentEngine
 struct CauseScenario {
   /// A site without clients or voters, for decoys.
   private static let bystander = "ca-central-1"
-  /// What is kept of a generated spec. Markets and policies would add causes of their own.
+  /// The keys kept from a generated spec. Markets and policies would add causes of their own.
   private static let keptPrefixes = [
     "system", "sites", "zones", "group.", "fleet.", "resources", "links.", "clients.", "budget.", "costs.",
     "workload[0].",

@@ -7,9 +7,9 @@ import RaftTraces
 package struct CauseTrial: Sendable {
   package enum Verdict: Equatable, Sendable {
     case named
-    /// With what was found instead.
+    /// The string describes the cause that was found instead.
     case missed(String)
-    /// The plant did not double the highest latency, so it need not be the main cause of any.
+    /// The planted cause did not double the highest latency, so it need not dominate any operation's latency.
     case noEffect
   }
 
@@ -18,7 +18,7 @@ package struct CauseTrial: Sendable {
   package internal(set) var verdict = Verdict.noEffect
   /// How many decoy faults the spec has, and how many were left out because they were not harmless.
   package private(set) var decoys = (kept: 0, dropped: 0)
-  /// A file that `eraft run` takes.
+  /// The spec as a file for `eraft run`.
   package private(set) var yaml = ""
 
   init(seed: UInt64) {
@@ -27,7 +27,7 @@ package struct CauseTrial: Sendable {
     do { try run(scenario) } catch { verdict = .missed("an error: \(error)") }
   }
 
-  /// Recorded latencies alone decide on skipping and on decoys, before anything is explained.
+  /// Whether to skip the trial, and which decoys to keep, is decided from recorded latencies before any explanation.
   private mutating func run(_ scenario: CauseScenario) throws {
     let trial = Trial(scenario.base, mutant: nil)
     // The trial deletes its runs when it is released.

@@ -14,7 +14,7 @@ package enum PlantedCause: String, CaseIterable, Sendable {
   case busyCPU = "busy-cpu"
   case catchUp = "catch-up"
 
-  /// The only answer of `eraft explain` that counts.
+  /// The only result of `eraft explain` that counts as correct.
   package var expected: DelayPart {
     switch self {
     case .partition: .partition

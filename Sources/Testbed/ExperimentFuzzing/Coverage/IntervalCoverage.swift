@@ -4,7 +4,7 @@ import Synchronization
 
 /// How often the intervals of sampled runs cover the full run. It is a property of many specs, since any one may miss by chance.
 package struct IntervalCoverage: Sendable {
-  /// For each metric, this many pairs in a hundred must be covered or have a remark.
+  /// For each metric, this percentage of pairs must be covered or have a remark.
   package static let requiredPercent = 90
 
   package struct Count: Sendable {

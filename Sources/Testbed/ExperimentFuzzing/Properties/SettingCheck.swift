@@ -40,8 +40,8 @@ struct SettingCheck {
     "spot.notice_lost": "100%", "spot.rebalance": "9s", "workload[0].keys.theta": "0.5",
   ]
 
-  /// A group that loses its quorum after fewer operations may have sent too little for a probe to act: 5 % loss spares their
-  /// 200 messages once in 30,000 runs.
+  /// A group that loses its quorum after fewer operations may have sent too little for a probe to have an effect. These
+  /// operations send 200 messages, and 5 % loss drops none of them once in 30,000 runs.
   private static let fewestOperations = 100
 
   private let trial: Trial

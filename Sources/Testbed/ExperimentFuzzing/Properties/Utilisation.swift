@@ -16,7 +16,7 @@ struct Utilisation {
 
   private var reads = 0.0
   private var replication = 0.0
-  /// How long the state takes over the narrowest NIC or link.
+  /// How long a state transfer takes over the narrowest NIC or link.
   private(set) var transferSeconds = 0.0
 
   init(_ run: FinishedRun) throws {
@@ -36,7 +36,7 @@ struct Utilisation {
   }
 
   var hasSpareCapacity: Bool { reads + replication < 0.5 }
-  /// Whether the log alone may saturate the leader, so that no replica can gain on it.
+  /// Whether log replication alone may saturate the leader, so that no replica can catch up.
   var isWriteBound: Bool { replication >= 0.5 }
 
   private static func largest(_ size: ValueSize) -> Int {

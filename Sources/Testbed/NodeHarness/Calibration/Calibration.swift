@@ -25,7 +25,7 @@ package struct Calibration: Sendable {
   /// Operations per second of each load.
   package private(set) var rates: [(load: String, perSecond: Double)]
 
-  /// A load, and how it differs.
+  /// The parameters of one benchmark load.
   private struct Load {
     var name: String
     var mix: OperationMix

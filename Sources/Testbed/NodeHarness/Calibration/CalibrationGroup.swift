@@ -49,7 +49,6 @@ struct CalibrationGroup {
     return false
   }
 
-  /// Stops the nodes.
   func stop() async {
     for node in nodes { await node.stop() }
   }
@@ -90,7 +89,7 @@ struct CalibrationGroup {
   }
 }
 
-/// Sends pings over one connection, each after the answer to the one before. Confined to its loop.
+/// Sends pings over one connection, each after the reply to the previous one. Confined to its loop.
 private final class Pinger: @unchecked Sendable {
   let done: EventLoopPromise<TimeSpan>
   private let loop: any EventLoop

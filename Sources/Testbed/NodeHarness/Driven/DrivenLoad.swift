@@ -20,10 +20,10 @@ package struct DrivenLoad: Sendable {
   private let duration: TimeSpan
   private let seed: UInt64
   private let reports: LoadReportWriter
-  /// How often the driver is told up to which time the reports are complete.
+  /// The interval between reports of the watermark: the time up to which all operations have been reported.
   private static let beat = Duration.milliseconds(20)
 
-  /// Makes the load of a generator's site; without `reportsValues` its commands are reported without their values.
+  /// Without `reportsValues`, commands are reported without their values.
   package init(_ generator: LoadGenerator, for duration: TimeSpan, seed: UInt64, reportsValues: Bool) {
     reports = LoadReportWriter(reportsValues: reportsValues)
     self.generator = generator
@@ -31,7 +31,7 @@ package struct DrivenLoad: Sendable {
     self.seed = seed
   }
 
-  /// Runs the clients to their end; what goes wrong is reported.
+  /// Runs the clients to completion, and reports any failure to the driver.
   package func run(_ clients: SiteClients) async {
     let pipe = DriverPipe()
     defer { DriverPipe.drain() }

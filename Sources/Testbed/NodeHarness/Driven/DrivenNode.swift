@@ -24,7 +24,7 @@ package struct DrivenNode: Sendable {
     self.log = log
   }
 
-  /// Runs the node until it is told to stop or fails; what goes wrong is reported.
+  /// Runs the node until it is told to stop or fails, and reports any failure to the driver.
   package func run() async {
     let pipe = DriverPipe()
     defer { DriverPipe.drain() }
@@ -58,7 +58,7 @@ package struct DrivenNode: Sendable {
     }
   }
 
-  /// Ends the process with the node.
+  /// Exits the process when the node stops.
   private static func end(_ node: RunningNode, _ reports: ReportWriter) async {
     if let reason = await node.waitForEnd().failure { reports.send(on: node) { _ in .failed(reason) } }
     await node.stop()

@@ -8,7 +8,7 @@ import RaftWire
 extension NodeHost {
   var process: ReplicaProcess<Store> { (replica as! ReplicaHost<KeyValueService>).process }
 
-  /// What the node did so far.
+  /// The node's current counters and log indexes.
   var sample: NodeSample {
     let status = replica.status
     let digest: UInt64?

@@ -10,7 +10,7 @@ package enum NodeReport: Sendable, Hashable {
   case ready(at: Instant)
   /// It has caught up for the first time, after receiving this many bytes from its peers.
   case caughtUp(bytesReceived: Int, at: Instant)
-  /// It could not start, or stopped rather than risk what was committed.
+  /// It could not start, or stopped to protect committed data.
   case failed(String)
   /// Its role changed.
   case role(Role, term: Term, at: Instant)
@@ -217,7 +217,7 @@ extension NodeSample.Link {
     for count in [framesOut, bytesOut, framesIn, bytesIn] { line.number(count) }
   }
 
-  /// All links that the rest of a line holds; nil when it holds anything else.
+  /// Parses the rest of a line as links; nil if it contains anything else.
   static func all(_ words: inout ReportWords) -> [NodeSample.Link]? {
     var links: [NodeSample.Link] = []
     while let node = words.number() {

@@ -4,7 +4,7 @@ import RaftBase
 import RaftKeyValue
 import RaftRuntime
 
-/// Gathers what happens to a driven node in a turn, and writes it at the turn's end. Confined to the node's loop.
+/// Buffers a driven node's events during a turn, and writes them at its end. Confined to the node's loop.
 final class ReportWriter: NodeObserver, @unchecked Sendable {
   /// Whether every applied command is reported, for the audit.
   let reportsApplied: Bool
@@ -44,7 +44,7 @@ final class ReportWriter: NodeObserver, @unchecked Sendable {
 
   func record(_ report: NodeReport) { report.write(to: &line) }
 
-  /// Sends a report from any thread, in order with what happens to the node.
+  /// Sends a report from any thread, in order with the node's events.
   func send(on node: RunningNode, _ report: @escaping @Sendable (NodeHost) -> NodeReport) {
     node.host.loop.execute {
       self.record(report(node.host))

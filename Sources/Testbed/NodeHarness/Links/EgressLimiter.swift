@@ -9,10 +9,10 @@ struct EgressLimiter<Payload> {
   private let rate: Bandwidth
   private var queue = InterfaceQueue<Payload>()
   private var transmitting: InterfaceQueue<Payload>.Part?
-  /// When the last part that was started has left.
+  /// When the most recently started part finishes transmission.
   private var free = Instant.zero
   private var bytesSent = 0
-  /// The bytes of the replies to clients that wait; the host keeps count.
+  /// The bytes of queued client replies, maintained by the host.
   var replyBytes = 0
 
   init(rate: Bandwidth) { self.rate = rate }
@@ -44,7 +44,7 @@ struct EgressLimiter<Payload> {
     if hasCapacity { queue.append(payload, bytes: bytes, connection: connection, isUrgent: isUrgent, ready: now) }
   }
 
-  /// Removes the next frame that has left the NIC, or does within a millisecond.
+  /// Removes the next frame that has left the NIC, or will within a millisecond.
   mutating func popDeparting(at now: Instant) -> (payload: Payload, departure: Instant)? {
     while true {
       if transmitting == nil {

@@ -67,7 +67,7 @@ package final class NodeShaper: FrameShaper {
     }
   }
 
-  /// The site of a locality; one that a peer made up counts as the last.
+  /// The site of a locality. An unknown locality from a peer maps to the last site.
   private func siteID(_ locality: Locality) -> SiteID {
     SiteID(min(locality.rawValue, UInt16(clamping: host.configuration.sites.count - 1)))
   }
@@ -110,7 +110,7 @@ package final class NodeShaper: FrameShaper {
     egress!.replyBytes += bytes
   }
 
-  /// Moves what NIC and links let through by now to the connections.
+  /// Writes the frames that have passed the NIC and their link to the connections.
   package func sendDueFrames() {
     let now = MonotonicClock.now
     drainEgress(at: now)
@@ -160,7 +160,7 @@ extension NodeStartup {
 }
 
 extension RunningNode {
-  /// Starts such a node.
+  /// Starts a node of the key-value service, with its configured emulation.
   package static func start(_ configuration: NodeConfiguration, creates: Bool = false, log: Logger)
     async throws(NodeStartError) -> RunningNode
   {

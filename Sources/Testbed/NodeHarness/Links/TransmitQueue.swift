@@ -17,9 +17,9 @@ struct TransmitQueue<Payload> {
     var ready: Instant
   }
 
-  /// How long before its departure a frame is handed out, so that an idle medium needs no timer.
+  /// How long before its departure a frame is released, so that an idle medium needs no timer.
   static var horizon: TimeSpan { .milliseconds(1) }
-  /// The most bytes that wait. Beyond that frames are dropped, and Raft and the clients retry.
+  /// The limit on queued bytes. Beyond it frames are dropped, and Raft and the clients retry.
   static var byteLimit: Int { 256 << 20 }
 
   private var urgent = Deque<Frame>()

@@ -13,9 +13,8 @@ import RaftWorkload
 
 /// Drives the nodes of a real group with the clients of one site, the same clients as in the simulation.
 package struct LoadGenerator: Sendable {
-  /// The cluster.
   package var cluster: ClusterID
-  /// The nodes that clients may ask, nearest first.
+  /// The nodes that clients may contact, nearest first.
   package var nodes: [KnownNode]
   /// The clients' site.
   package var site: String
@@ -25,7 +24,7 @@ package struct LoadGenerator: Sendable {
   package var links: LinkPlan?
   /// The file through which the processes of a run share the links' bandwidth; nil for none.
   package var sharedLinks: String?
-  /// The certificate, when the nodes want one.
+  /// The certificate, if the nodes require one.
   package var tls: TLSFiles?
 
   package init(
@@ -41,11 +40,12 @@ package struct LoadGenerator: Sendable {
     self.tls = tls
   }
 
-  /// Runs the clients for a time and until their last operations have ended, or until `stop` is called on the handle that `started` is given.
+  /// Runs the clients for `duration` and until their last operations complete, or until `stop` is called on the handle
+  /// passed to `started`.
   ///
-  /// The run counts from `origin`, by the machine's monotonic clock, or from now. `observe` is called with each operation
-  /// that ended, `hear` with each command, and `ended` at last with what went to each node and came from it, on the
-  /// generator's own thread. Throws ``NodeStartError`` when it cannot begin.
+  /// Time zero is `origin` on the machine's monotonic clock, or else now. `observe` is called with each completed
+  /// operation, `hear` with each command, and finally `ended` with the traffic to and from each node, all on the
+  /// generator's own thread. Throws ``NodeStartError`` if it cannot start.
   package func run(
     _ clients: SiteClients, for duration: TimeSpan, from origin: Instant? = nil, seed: UInt64,
     started: (LoadHandle) -> Void = { _ in }, hear: @escaping @Sendable (CommandRecord) -> Void = { _ in },
@@ -74,7 +74,7 @@ package struct LoadGenerator: Sendable {
   }
 }
 
-/// Ends a load before its time.
+/// Controls a running load.
 package struct LoadHandle: Sendable {
   fileprivate let host: LoadHost
 
@@ -92,10 +92,10 @@ package struct LoadHandle: Sendable {
   /// Reports a time on the generator's own thread: everything that completed before it has been observed.
   func catchUp(_ tell: @escaping @Sendable (Instant) -> Void) { host.loop.execute { tell(host.catchUp()) } }
 
-  /// Adds nodes that may be asked, or replaces where they are.
+  /// Adds a node that clients may contact, or updates its address.
   package func introduce(_ node: KnownNode) { host.loop.execute { host.introduce(node) } }
 
-  /// Replaces a group's members to ask, nearest first.
+  /// Replaces the members of a group that clients contact, nearest first.
   package func setServers(_ nodes: [NodeID], of group: GroupID = .first) {
     host.loop.execute { host.change { $0.setServers(nodes, of: group) } }
   }
@@ -106,7 +106,7 @@ package struct LoadHandle: Sendable {
   /// Replaces the observers that reads go to first.
   package func setReaders(_ nodes: [NodeID]) { host.loop.execute { host.change { $0.setReaders(nodes) } } }
 
-  /// Sets the link to a node anew, or the one back from it.
+  /// Updates the link to a node or, with `isBack`, from it.
   package func setLink(_ update: LinkUpdate, isBack: Bool) {
     host.loop.execute { host.setLink(update, isBack: isBack) }
   }
@@ -134,9 +134,9 @@ final class LoadHost: @unchecked Sendable {
   private var timerDue = Instant.distantFuture
   private let done: EventLoopPromise<Void>
   private var isDone = false
-  /// When no further operation begins.
+  /// No operation starts after this time.
   private var endsAt = Instant.distantFuture
-  /// When operations that have not ended are given up, once the load was stopped.
+  /// When in-flight operations are abandoned, once the load has been stopped.
   private var stopsAt: Instant?
 
   init(
@@ -206,7 +206,7 @@ final class LoadHost: @unchecked Sendable {
     scheduleTurn()
   }
 
-  // MARK: What drivers change
+  // MARK: Control by the driver
 
   func change(_ body: (inout SiteClients) -> Void) {
     body(&clients)
@@ -236,7 +236,7 @@ final class LoadHost: @unchecked Sendable {
     loop.execute { self.turn() }
   }
 
-  /// Reports all that has ended; returns the moment up to which that is.
+  /// Reports all completed operations, and returns the time up to which the reports are complete.
   func catchUp() -> Instant {
     let now = MonotonicClock.now
     turn()

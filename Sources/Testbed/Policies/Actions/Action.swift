@@ -3,28 +3,28 @@ import RaftBase
 
 /// One step that a policy may ask for.
 package enum Action: Hashable, Sendable {
-  /// Book an instance and start a secretary or an observer of a group on it.
+  /// Request an instance and start a secretary or an observer of a group on it.
   case hire(FleetRole, group: GroupID, at: Placement)
-  /// Retire a secretary or an observer and give its instance back.
+  /// Retire a secretary or an observer and terminate its instance.
   case dismiss(NodeID)
-  /// Book an instance and make its node a voter of a group once it has caught up.
+  /// Request an instance and make its node a voter of a group once it has caught up.
   case addVoter(group: GroupID, at: Placement)
-  /// Remove a voter from its group and give its instance back.
+  /// Remove a voter from its group and terminate its instance.
   case removeVoter(NodeID)
-  /// Book an instance and make its node a learner of a group.
+  /// Request an instance and make its node a learner of a group.
   case addLearner(group: GroupID, at: Placement)
-  /// Remove a learner from its group and give its instance back.
+  /// Remove a learner from its group and terminate its instance.
   case removeLearner(NodeID)
   /// Make a learner a voter once it has caught up.
   case promote(NodeID)
   /// Make a voter a learner.
   case demote(NodeID)
-  /// Book an instance and, once its node has caught up, swap it for a voter, which may be alive or lost.
+  /// Request an instance and, once its node has caught up, swap it for a voter, which may be alive or lost.
   case replaceVoter(NodeID, at: Placement)
-  /// Hand a group's leadership to one of its voters.
+  /// Transfer a group's leadership to one of its voters.
   case transferLeadership(group: GroupID, to: NodeID)
-  /// Add a group, its voters on on-demand instances of this type where ``Limits/newGroupSites`` says, and give it its
-  /// share of the keys.
+  /// Add a group, with voters on on-demand instances of this type at ``Limits/newGroupSites``, and move its share of
+  /// the keys to it.
   case addGroup(InstanceTypeName)
   /// Move a group's keys to the others and remove it.
   case removeGroup(GroupID)
@@ -61,7 +61,6 @@ package enum Action: Hashable, Sendable {
     case setLeaseSites = "set-lease-sites"
   }
 
-  /// Which kind it is.
   package var kind: Kind {
     switch self {
     case .hire: .hire
@@ -81,17 +80,15 @@ package enum Action: Hashable, Sendable {
   }
 }
 
-/// An action and why it is wanted.
+/// An action and the policy's reason for it.
 package struct ProposedAction: Hashable, Sendable {
-  /// The longest reason, in bytes of UTF-8, that is accepted from outside.
+  /// The maximum length of a reason from an external policy, in UTF-8 bytes.
   package static let longestReason = 200
 
-  /// What to do.
   package var action: Action
-  /// Why, in words for the `reason` column of `actions.csv`.
+  /// The text for the `reason` column of `actions.csv`.
   package var reason: String
 
-  /// Creates a proposal.
   package init(_ action: Action, because reason: String) {
     self.action = action
     self.reason = reason

@@ -8,7 +8,8 @@ import RaftBase
 ///   such pools remain, all become eligible again.
 /// * While only `S` spot nodes are ready, `min(N, N + extra - S)` on-demand nodes run.
 ///
-/// Unlike a model server, a replica loads its source. So nodes beyond `N` are requested only while that can feed them.
+/// Unlike a model server, a replica adds load to its source, so nodes beyond `N` are requested only while the source
+/// can feed them.
 struct SpotHedgePolicy: MembershipPolicy {
   private let values: PolicyParameters
   private let isOriginal: Bool
@@ -114,7 +115,8 @@ struct SpotHedgePolicy: MembershipPolicy {
     let isShort = secretaryPools.isShort(site, in: observation)
     var room = max(target, demand.limitWithSpares) - spot.count - onDemand.count
     let reserved = max(0, (isShort ? fallback : base) - onDemand.count)
-    // SkyServe probes without pause. Here that would end fast-forward for a whole drought, so a rejection waits an epoch.
+    // SkyServe retries continuously. Here that would disable fast-forward for a whole shortage, so a retry waits for
+    // the end of the epoch.
     if observation.trigger == nil || !isShort {
       var used = spot.map(\.placement)
       while used.count < spotTarget, room > reserved, let offer = nextPool(at: site, used: used, observation) {
@@ -131,7 +133,7 @@ struct SpotHedgePolicy: MembershipPolicy {
   private mutating func nextPool(at site: SiteID, used: [Placement], _ observation: Observation) -> Offer? {
     let offers = observation.spotOffers(at: site)
     if offers.count(where: { !preempting.contains($0.placement) }) < 2 { preempting.subtract(offers.map(\.placement)) }
-    // SkyServe only tells used pools from unused ones. The cheapest wins a tie.
+    // SkyServe only distinguishes used from unused pools. The cheapest wins a tie.
     func use(_ offer: Offer) -> Int { min(used.count { $0 == offer.placement }, isOriginal ? 1 : .max) }
     return offers.filter { !preempting.contains($0.placement) }.min { use($0) < use($1) }
   }

@@ -31,7 +31,7 @@ package struct VoterKeeper {
   private let market: VoterMarket
   private var pools: PoolHistory
   private var staged = StagedReplacements()
-  /// A lost voter is in no observation.
+  /// Each voter's last placement, since observations omit lost voters.
   private var lastSeen: [NodeID: Placement] = [:]
   private var firstMarket: Purchase?
   private var firstEgress: Double?
@@ -149,7 +149,7 @@ package struct VoterKeeper {
   }
 
   private func migration(of voters: [NodeObservation], _ observation: Observation) -> [ProposedAction] {
-    // A state transfer would take its minimum rate from the clients.
+    // A state transfer's minimum rate would take bandwidth from the clients.
     guard observation.groups.first.flatMap(observation.leader)?.isSaturated != true else { return [] }
     for voter in voters {
       let isSpot = voter.placement.market == .spot

@@ -1,41 +1,39 @@
 import Raft
 
-/// `external`: a policy in any language. A command reads one observation a line as JSON from its standard input and
-/// answers each with its actions, a JSON list on one line, on its standard output.
+/// `external`: a policy in any language. A command reads one JSON observation per line from standard input, and replies
+/// to each with a one-line JSON list of actions on standard output.
 ///
-/// The simulation waits for the answer, in wall-clock time, up to ``Settings/timeout``. What goes wrong is a
-/// ``PolicyFault`` of that epoch, the epoch has no actions, and the run goes on:
+/// The simulation waits for the reply up to ``Settings/timeout``, in wall-clock time. A failure is recorded as a
+/// ``PolicyFault`` of that epoch, the epoch has no actions, and the run continues:
 ///
-/// * no answer in time, an answer that is too long or that ``ActionJSON`` does not take: after the third such epoch in
-///   a row the command is killed, and started again for the next epoch;
-/// * a command that has ended or cannot be started is started again for the next epoch;
-/// * there is one restart in a run. When it is used up and either happens again, the command is left off: no more
-///   epochs are sent to it, and ``PolicyFault/leftOff`` is the last fault.
+/// * after three consecutive epochs whose reply is late, too long or rejected by ``ActionJSON``, the command is killed,
+///   and restarted for the next epoch;
+/// * a command that has exited or cannot be started is restarted for the next epoch;
+/// * a run allows one restart. If another is needed, the command is disabled: it gets no more observations, and
+///   ``PolicyFault/leftOff`` is the last fault.
 ///
-/// Standard error goes to ``errorSink``, and its last line is reported when the command ends. The command and all that it
-/// started end with this object.
+/// Standard error goes to ``errorSink``, and its last line is reported when the command exits. The command and its
+/// child processes are terminated when this object is released.
 ///
-/// A run with an external policy can be repeated only as far as the command answers alike and in time.
+/// A run with an external policy is reproducible only if the command replies deterministically and in time.
 package final class ExternalPolicy: MembershipPolicy {
   /// The name that specs use.
   package static let name = "external"
   /// What it does, in one line.
   package static let summary = "runs a command that reads observations and writes actions as JSON lines"
 
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
     /// The command and its arguments; it is looked up in `PATH`.
     package var command: [String]
-    /// How long an answer may take; by default 5 s.
+    /// The reply timeout; by default 5 s.
     package var timeout: TimeSpan
-    /// How many epochs to come the command is told about; by default none.
+    /// How many future epochs the command is told about; by default none.
     package var lookahead: Lookahead
-    /// The longest answer that is read, in bytes; by default ``ActionJSON/longestAnswer``.
+    /// The maximum length of a reply, in bytes; by default ``ActionJSON/longestAnswer``.
     package var longestAnswer: Int
     /// The events that the command is woken for; by default none.
     package var wakeUps: Set<PolicyEvent.Kind> = []
 
-    /// Makes settings.
     package init(
       command: [String], timeout: TimeSpan = .seconds(5), lookahead: Lookahead = .epochs(0),
       longestAnswer: Int = ActionJSON.longestAnswer
@@ -47,7 +45,7 @@ package final class ExternalPolicy: MembershipPolicy {
     }
   }
 
-  /// Epochs in a row without a useful answer after which the command is started again.
+  /// The command is restarted after this many consecutive epochs without a valid reply.
   package static let failuresBeforeRestart = 3
 
   private enum State {
@@ -56,9 +54,8 @@ package final class ExternalPolicy: MembershipPolicy {
     case leftOff
   }
 
-  /// The settings.
   package let settings: Settings
-  /// Takes the command's standard error.
+  /// Receives the command's standard error.
   package var errorSink: (ArraySlice<UInt8>) -> Void = { _ in }
   /// Called before each decision of the command with what it is sent, which wrappers may have changed.
   package var observationSink: (Observation) -> Void = { _ in }
@@ -82,7 +79,6 @@ package final class ExternalPolicy: MembershipPolicy {
     if case .atWork(let conversation) = state { conversation.end() }
   }
 
-  /// As the settings say.
   package var lookahead: Lookahead { settings.lookahead }
 
   package var wakeUps: Set<PolicyEvent.Kind> { settings.wakeUps }
@@ -101,7 +97,7 @@ package final class ExternalPolicy: MembershipPolicy {
     return actions
   }
 
-  /// Starts the command without asking it, to set ``startFailure`` if it or its script is missing.
+  /// Starts the command without sending an observation, to set ``startFailure`` if it or its script is missing.
   ///
   /// Its input stays open meanwhile, because a working policy may exit with an error at the end of its input.
   package func probe() {
@@ -123,13 +119,13 @@ package final class ExternalPolicy: MembershipPolicy {
     }
   }
 
-  /// What went wrong since the last call.
+  /// The faults since the last call.
   package func takeFaults() -> [PolicyFault] {
     defer { faults.removeAll() }
     return faults
   }
 
-  /// The command at work, started when need be; nil when it has been left off.
+  /// The running command, which is started on demand; nil once it has been disabled.
   private func conversation() throws(PolicyFault) -> LineExchange? {
     switch state {
     case .leftOff: return nil

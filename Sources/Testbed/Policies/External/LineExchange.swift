@@ -2,14 +2,14 @@ import Glibc
 import Raft
 import RaftBase
 
-/// Lines to a command and lines back, one for one, each within a time limit.
+/// A line-based request-reply protocol with a child process, with a timeout per request.
 ///
-/// An answer that comes after its time is thrown away when it comes, so that it is not taken for that of a later
-/// observation. What the command says unasked before an observation is thrown away, too.
+/// A late reply is discarded on arrival, so that it is not mistaken for the reply to a later observation. Unsolicited
+/// output before an observation is discarded too.
 final class LineExchange {
-  /// The bytes of standard error that are kept: the last ones.
+  /// How many trailing bytes of standard error are kept.
   static let mostLastWords = 2_048
-  /// How long a command that has closed its output may take to end by itself.
+  /// How long a command that has closed its output may take to exit.
   static let grace = TimeSpan.milliseconds(200)
 
   private let child: PipedProcess
@@ -18,10 +18,10 @@ final class LineExchange {
   private var outgoing: [UInt8] = []
   private var incoming: [UInt8] = []
   private var lastWords: [UInt8] = []
-  /// Lines that the command still has to say.
+  /// The number of outstanding replies.
   private var owed = 0
 
-  /// Starts the command; no answer may have more than `longestLine` bytes.
+  /// Starts the command. Replies are limited to `longestLine` bytes.
   init(_ command: [String], longestLine: Int, errorSink: @escaping (ArraySlice<UInt8>) -> Void) throws(PolicyFault) {
     self.longestLine = longestLine
     self.errorSink = errorSink
@@ -47,7 +47,7 @@ final class LineExchange {
     return child.finish(within: Self.grace)
   }
 
-  /// Sends nothing, and throws if the command ends by itself within this time.
+  /// Sends nothing, and throws if the command exits within this time.
   func requireRunning(milliseconds: Int) throws(PolicyFault) {
     let deadline = ContinuousClock.now + .milliseconds(milliseconds)
     while ContinuousClock.now < deadline {
@@ -58,12 +58,12 @@ final class LineExchange {
     }
   }
 
-  /// Sends a line and waits for the line that answers it.
+  /// Sends a line and waits for the reply.
   func ask(_ line: [UInt8], milliseconds: Int) throws(PolicyFault) -> [UInt8] {
     let clock = ContinuousClock()
     let deadline = clock.now + .milliseconds(milliseconds)
     if owed == 0 {
-      // All that is there, however much; for one that never stops talking it ends with its time.
+      // Discard all unsolicited output. The deadline ends the loop if the command never stops writing.
       repeat {
         incoming.removeAll()
         if !readOutput() { throw endOfChild() }
@@ -85,7 +85,7 @@ final class LineExchange {
     }
   }
 
-  /// The answer to the last line, when it is there; those that come too late are dropped on the way.
+  /// The reply to the last request, if it has arrived. Late replies to earlier requests are dropped.
   private func nextAnswer() throws(PolicyFault) -> [UInt8]? {
     while let end = incoming.firstIndex(of: UInt8(ascii: "\n")) {
       let line = Array(incoming[..<end])
@@ -97,7 +97,7 @@ final class LineExchange {
     }
     guard incoming.count > longestLine else { return nil }
     incoming.removeAll()
-    // The end of the line is still owed: what comes before it is dropped as a late answer is.
+    // The newline is still outstanding, so the rest of this line will be dropped as a late reply.
     if owed == 1 { throw .answerTooLong(limit: longestLine) }
     return nil
   }
@@ -112,11 +112,11 @@ final class LineExchange {
     }
   }
 
-  /// Takes in what the command has said; whether it may say more.
+  /// Reads the command's available output; returns false at EOF.
   private func readOutput() -> Bool {
     guard let output = child.output else { return false }
     var buffer = [UInt8](repeating: 0, count: 16 << 10)
-    // A bounded number of turns: one that never stops talking must not keep the time limit from being looked at.
+    // Bounded, so that the timeout is checked even if the command never stops writing.
     for _ in 0..<16 {
       switch buffer.withUnsafeMutableBytes({ Descriptor.read(output, into: $0) }) {
       case .bytes(let count): incoming += buffer[..<count]
@@ -150,7 +150,7 @@ final class LineExchange {
     return .ended(end, lastWords: String(words.suffix(200)))
   }
 
-  /// Waits until there is something to do, at most so long.
+  /// Waits until a pipe is ready, or until the timeout.
   private func wait(milliseconds: Int) {
     var polled: [pollfd] = []
     if let output = child.output { polled.append(pollfd(fd: output, events: Int16(POLLIN), revents: 0)) }

@@ -9,12 +9,12 @@ import RaftBase
 ///
 /// `group` may be left out while there is one group, and `zone` always. An empty list means that nothing should change.
 package enum ActionJSON {
-  /// The longest answer that is read, in bytes.
+  /// The maximum length of a reply, in bytes.
   package static let longestAnswer = 64 << 10
-  /// The most actions in an answer.
+  /// The maximum number of actions in a reply.
   package static let mostActions = 256
 
-  /// The line for a list of actions, without its end.
+  /// The line for a list of actions, without the newline.
   package static func encode(_ actions: [ProposedAction], in observation: Observation) -> [UInt8] {
     var writer = JSONWriter()
     writer.array(nil, actions) { json, proposal in
@@ -30,7 +30,7 @@ package enum ActionJSON {
     json.string(ActionKey.reason.rawValue, proposal.reason)
   }
 
-  /// The actions that a line spells. Everything that is not wholly understood is an error.
+  /// Parses a line of actions. Anything unrecognized is an error.
   package static func decode(
     _ line: [UInt8], in observation: Observation
   ) throws(ActionDecodingError) -> [ProposedAction] {

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// Reads one action out of a JSON object, and says exactly what is wrong with it.
+/// Parses one action from a JSON object, with precise error messages.
 struct ActionReader {
   private let place: Int
   private let observation: Observation
@@ -95,7 +95,7 @@ struct ActionReader {
   }
 
   private func node() throws(ActionDecodingError) -> NodeID {
-    // Instances that have no node yet have numbers beyond those of nodes.
+    // Instances that have no node yet have IDs above the range of node IDs.
     let most = observation.nodes.reduce(NodeID.largest) { max($0, $1.id) }
     return NodeID(try number(.node, most: most.rawValue))
   }

@@ -1,9 +1,9 @@
 import Raft
 import RaftBase
 
-/// An observation as one line of JSON for an external policy: what `docs/policy-protocol.md` describes.
+/// An observation as one line of JSON for an external policy, as described in `docs/policy-protocol.md`.
 package enum ObservationJSON {
-  /// The line, without its end. Sites go by name, times are seconds, money is whole micro-USD, unknown is null.
+  /// The line, without the newline. Sites are names, times are seconds, money is whole micro-USD, unknown is null.
   package static func encode(_ observation: Observation) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { json in

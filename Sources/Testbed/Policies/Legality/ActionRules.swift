@@ -14,7 +14,6 @@ import Raft
 ///   under notice count towards neither. An existing excess only blocks new instances.
 /// - A node must exist to be dismissed, removed or made leader.
 package struct ActionRules: Sendable {
-  /// Creates the layer.
   package init() {}
 
   /// The decision about every proposal, in the order of the proposals.

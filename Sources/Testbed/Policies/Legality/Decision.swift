@@ -1,16 +1,16 @@
-/// Why a proposal may not happen now.
+/// Why a proposal is skipped.
 package enum SkipReason: String, Hashable, Sendable, CaseIterable {
-  /// The system that is run has no such thing.
+  /// The system under test does not support this action or role.
   case notInThisSystem = "not-in-this-system"
   /// There is no such group.
   case noSuchGroup = "no-such-group"
-  /// There is no such node, or an earlier action of this epoch takes it away.
+  /// There is no such node, or an earlier action of this epoch removes it.
   case noSuchNode = "no-such-node"
-  /// The node is no secretary or observer.
+  /// The node is not a secretary or observer.
   case notInFleet = "not-in-fleet"
-  /// The node is no voter of the group.
+  /// The node is not a voter of the group.
   case notAVoter = "not-a-voter"
-  /// The node is no learner, or is about to become a voter or to be removed.
+  /// The node is not a learner, or is about to become a voter or to be removed.
   case notALearner = "not-a-learner"
   /// The voter has a successor already.
   case alreadyReplaced = "already-replaced"
@@ -18,13 +18,13 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case alreadyLeader = "already-leader"
   /// The group has no known leader.
   case noLeader = "no-leader"
-  /// The node does not run, or its instance is about to be taken away.
+  /// The node is not running, or its instance is about to be revoked.
   case notReady = "not-ready"
   /// A change of the group, or of the set of groups, is in progress or was decided in this epoch.
   case changePending = "change-pending"
   /// Too few voters are alive to carry out a change, or would be after it.
   case noQuorum = "no-quorum"
-  /// The group would have fewer voters than wished.
+  /// The group would have fewer voters than configured.
   case belowWishedVoters = "below-wished-voters"
   /// The group would have more voters than allowed.
   case aboveMostVoters = "above-most-voters"
@@ -34,11 +34,11 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case notForVoters = "not-for-voters"
   /// No such capacity is on offer.
   case notOffered = "not-offered"
-  /// The site, or all of it, would have too many instances.
+  /// The site, or the whole run, would have too many instances.
   case instanceLimit = "instance-limit"
   /// The number of groups would leave its range.
   case groupLimit = "group-limit"
-  /// The next epoch would cost more than may be spent.
+  /// The next epoch's cost would exceed the budget.
   case overBudget = "over-budget"
   /// The spec has no `group.read_leases`.
   case noReadLeases = "no-read-leases"
@@ -46,22 +46,17 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case unchanged
 }
 
-/// What may happen with a proposal.
+/// Whether a proposal is allowed.
 package enum ActionVerdict: Hashable, Sendable {
-  /// It may be carried out now.
   case allowed
-  /// It may not.
   case skipped(SkipReason)
 }
 
-/// A proposal and what may happen with it.
+/// A proposal and its verdict.
 package struct Decision: Hashable, Sendable {
-  /// What was proposed.
   package var proposal: ProposedAction
-  /// What may happen.
   package var verdict: ActionVerdict
 
-  /// Creates a decision.
   package init(proposal: ProposedAction, verdict: ActionVerdict) {
     self.proposal = proposal
     self.verdict = verdict

@@ -1,7 +1,7 @@
 import Raft
 
 extension PlannedWorld {
-  /// Why an action may not happen now; nil when it may.
+  /// Why an action must be skipped; nil if it is allowed.
   func refusal(of action: Action) -> SkipReason? {
     switch action {
     case .hire(let role, let group, let placement):
@@ -49,7 +49,7 @@ extension PlannedWorld {
     return voter.isAlive && !voter.isLeaving ? nil : .notReady
   }
 
-  /// Carries out an action that may happen.
+  /// Applies an allowed action.
   mutating func apply(_ action: Action) {
     switch action {
     case .hire(_, _, let placement), .addLearner(_, let placement): book(placement)
@@ -86,7 +86,7 @@ extension PlannedWorld {
       newGroups += 1
       isGroupChangePending = true
     case .removeGroup(let id):
-      // Its instances stay until its keys have moved, so neither money nor room is free yet.
+      // Its instances stay until its keys have moved, so they still count towards the budget and the instance limits.
       groups.removeAll { $0.id == id }
       fleet.removeAll { $0.group == id }
       isGroupChangePending = true

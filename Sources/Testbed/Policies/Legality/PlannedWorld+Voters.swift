@@ -16,7 +16,7 @@ extension PlannedWorld {
     func concentrates(at place: Placement) -> Bool {
       Self.isConcentrated(group.voters + [Voter(id: nil, placement: place, isAlive: true, isLeaving: false)])
     }
-    // A replacement does not make a group worse that is in one pool by design.
+    // If the group already has a quorum in one pool by design, a replacement does not make it worse.
     if isReplacement, Self.isConcentrated(group.voters) { return nil }
     if isReplacement, group.voters.contains(where: { isFailing($0) && isSafer(placement, than: $0) }) { return nil }
     guard concentrates(at: placement) else { return nil }

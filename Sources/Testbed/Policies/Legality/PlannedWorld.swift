@@ -1,21 +1,21 @@
 import Raft
 import RaftBase
 
-/// The observed world with the allowed actions carried out.
+/// The observed world with the allowed actions applied.
 struct PlannedWorld {
   /// A voter of a configuration, with its pool while its instance exists.
   struct Voter {
-    /// Unknown for a voter that is only just allowed.
+    /// Nil for a voter that is only planned.
     var id: NodeID?
     /// Nil when its instance is gone.
     var placement: Placement?
     /// Whether it runs, or will once it is started.
     var isAlive: Bool
-    /// Whether its instance is about to be taken away.
+    /// Whether its instance is about to be revoked.
     var isLeaving: Bool
   }
 
-  /// A group's voters and what goes on with it.
+  /// A group's voters and pending changes.
   struct Group {
     var id: GroupID
     var voters: [Voter]
@@ -35,7 +35,7 @@ struct PlannedWorld {
   var learners: Set<NodeID>
   /// The voters whose replacement is in progress.
   var replaced: Set<NodeID>
-  /// Groups that are only just allowed; they have no numbers yet.
+  /// The number of planned groups, which have no IDs yet.
   var newGroups = 0
   var isGroupChangePending: Bool
   var cost: Money
@@ -70,7 +70,7 @@ struct PlannedWorld {
 
   func groupIndex(_ id: GroupID) -> Int? { groups.firstIndex { $0.id == id } }
 
-  /// Why no more instances of these pools may be booked, for voters or for the fleet; nil when they may.
+  /// Why instances with these placements may not be requested, for voters or for the fleet; nil if they may.
   func refusalToBook(_ placements: [Placement], forVoters: Bool) -> SkipReason? {
     var total = cost
     var bySite = instancesBySite

@@ -1,17 +1,16 @@
 import Raft
 import RaftBase
 
-/// The stateless roles that come and go.
+/// The roles of the diskless nodes that policies hire and dismiss.
 package enum FleetRole: String, Hashable, Sendable, CaseIterable {
-  /// Takes log replication off the leader.
+  /// Offloads log replication from the leader.
   case secretary
-  /// Takes reads off the voters.
+  /// Offloads reads from the voters.
   case observer
 }
 
 /// One node on one instance, as it was in the last epoch.
 package struct NodeObservation: Hashable, Sendable {
-  /// What a node is there for.
   package enum Role: String, Hashable, Sendable, CaseIterable {
     /// Votes, leads and follows.
     case voter
@@ -23,9 +22,9 @@ package struct NodeObservation: Hashable, Sendable {
     case observer
   }
 
-  /// How far a node is.
+  /// A node's lifecycle state.
   package enum State: String, Hashable, Sendable, CaseIterable {
-    /// Its instance is booked and does not serve yet.
+    /// Its instance has been requested, and does not serve yet.
     case starting
     /// It serves.
     case running
@@ -33,17 +32,13 @@ package struct NodeObservation: Hashable, Sendable {
     case down
   }
 
-  /// The node.
   package var id: NodeID
-  /// Its group.
   package var group: GroupID
-  /// What it is there for.
   package var role: Role
-  /// How far it is.
   package var state: State
-  /// Where its instance comes from.
+  /// The pool and market of its instance.
   package var placement: Placement
-  /// What its instance costs now.
+  /// The current price of its instance.
   package var price: HourlyRate
   /// The share of the epoch in which its CPU was busy, in 0 ... 1.
   package var cpuBusyRatio: Double
@@ -55,17 +50,17 @@ package struct NodeObservation: Hashable, Sendable {
   package var transferShare = 0.0
   /// Bytes sent per second.
   package var egressBytesPerSecond: Double
-  /// Reads it answered per second.
+  /// Reads served per second.
   package var readsPerSecond: Double
   /// The mean duration of its durable writes; nil if it started none, and with real processes.
   package var diskSync: TimeSpan?
-  /// How long its instance has been booked.
+  /// The time since its instance was requested.
   package var age: TimeSpan
-  /// When its instance will be taken away, when that has been announced.
+  /// When its instance will be revoked, if that has been announced.
   package var revokedAt: Instant?
   /// When its provider sent a rebalance recommendation: the instance is at risk, and a notice is likely to follow.
   package var rebalanceAt: Instant?
-  /// The number of its instance. Unlike ``id``, it does not change at boot and is never reused.
+  /// The ID of its instance. Unlike ``id``, it does not change at boot and is never reused.
   package var instanceID: Int
   /// The reason of the action that requested it, which a policy can use as a tag.
   package var reason = ""
@@ -73,7 +68,7 @@ package struct NodeObservation: Hashable, Sendable {
   package var isCatchingUp = false
   /// How long it took from the request until it served; nil before that, and for the initial members.
   package var readyAfter: TimeSpan?
-  /// Whether it was dismissed or removed, and only hands its work over.
+  /// Whether it was dismissed or removed, and is only draining.
   package var isDismissed = false
   /// The voter that it is about to replace.
   package var replaces: NodeID?
@@ -100,7 +95,6 @@ package struct NodeObservation: Hashable, Sendable {
     revokedAt = nil
   }
 
-  /// Where it is.
   package var site: SiteID { placement.site }
   /// Whether its instance has received a notice or a rebalance recommendation.
   package var isLeaving: Bool { revokedAt != nil || rebalanceAt != nil }

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// All that a policy is told for one decision. The same in every world.
+/// A policy's input for one decision. It has the same form in every world.
 ///
 /// Between epochs, loads and busy ratios are those of the last complete epoch.
 package struct Observation: Hashable, Sendable {
@@ -9,27 +9,25 @@ package struct Observation: Hashable, Sendable {
   package var epoch: Int
   /// Time since the start of the run.
   package var at: Instant
-  /// How long an epoch is.
   package var epochLength: TimeSpan
-  /// What is being run.
+  /// The system under test.
   package var system: SystemKind
-  /// The sites, by number.
+  /// The sites, ordered by ID.
   package var sites: [SiteObservation]
-  /// The instances that exist, by number of their nodes.
+  /// The existing instances, ordered by node ID.
   package var nodes: [NodeObservation]
-  /// The groups, by number.
+  /// The groups, ordered by ID.
   package var groups: [GroupObservation]
   /// Whether a group is being added or removed, which moves keys.
   package var isGroupChangePending: Bool
   /// The capacity on offer now, in the order of placements.
   package var offers: [Offer]
-  /// The epochs to come, as many as the policy asked for and the run still has.
+  /// Future epochs: as many as the policy requested, up to the end of the run.
   package var forecasts: [EpochForecast]
-  /// What may be spent.
   package var budget: Budget
-  /// The longest latencies that count as good.
+  /// The SLO: the highest latencies that count towards goodput.
   package var serviceLevel: ServiceLevel
-  /// What no policy may exceed.
+  /// The limits that apply to every policy.
   package var limits: Limits
   /// How many decisions came before this one.
   package var decision = 0
@@ -41,9 +39,9 @@ package struct Observation: Hashable, Sendable {
   package var outcomes: [ActionOutcome] = []
   /// The spec's `policy.params`.
   package var parameters: [JSONValue.Member] = []
-  /// What instances were billed for so far.
+  /// The instance cost so far.
   package var spentOnInstances = Money.zero
-  /// What data between sites and zones was billed for so far.
+  /// The cost of data transfer between sites and zones so far.
   package var spentOnTransfer = Money.zero
   package var provider = ProviderTimes()
   /// Whether a site's voters and learners share its reads with its observers.
@@ -55,7 +53,7 @@ package struct Observation: Hashable, Sendable {
   /// The sites whose replicas request read leases; nil if leases are off.
   package var leaseSites: Set<SiteID>?
 
-  /// Creates an observation; nodes, groups, sites and offers are put in order.
+  /// Sorts the nodes, groups, sites and offers.
   package init(
     epoch: Int, at: Instant, epochLength: TimeSpan, system: SystemKind, sites: [SiteObservation],
     nodes: [NodeObservation], groups: [GroupObservation], isGroupChangePending: Bool = false, offers: [Offer],
@@ -78,13 +76,12 @@ package struct Observation: Hashable, Sendable {
 }
 
 extension Observation {
-  /// The node with that number, when its instance exists.
+  /// The node with that ID, if its instance exists.
   package func node(_ id: NodeID) -> NodeObservation? { nodes.first { $0.id == id } }
-  /// The group with that number.
   package func group(_ id: GroupID) -> GroupObservation? { groups.first { $0.id == id } }
-  /// The site's name; its number when it has none.
+  /// The site's name, or its ID if it has none.
   package func name(of site: SiteID) -> String { sites.first { $0.id == site }?.name ?? "site \(site.rawValue)" }
-  /// What is on offer in a pool. For a placement without a zone, the dearest of the offers that may serve it.
+  /// A pool's offer. For a placement without a zone, the most expensive of the offers that may serve it.
   package func offer(for placement: Placement) -> Offer? {
     guard var offer = offers.filter({ placement.covers($0.placement) }).max(by: { $0.price < $1.price }) else {
       return nil
@@ -112,17 +109,17 @@ extension Observation {
       .min { ($0.price, $0.placement) < ($1.price, $1.placement) }
   }
 
-  /// The nodes of a group with a role at a site that are not about to be taken away, also those that are starting.
+  /// A group's nodes with a role at a site that are not about to be revoked, including those that are starting.
   package func staying(_ role: NodeObservation.Role, at site: SiteID, in group: GroupID) -> [NodeObservation] {
     nodes.filter { $0.role == role && $0.site == site && $0.group == group && !$0.isLeaving }
   }
 
-  /// What the nodes that stay cost in one epoch at the prices now.
+  /// The cost of one epoch at current prices, for the nodes that are not about to be revoked.
   package var standingCost: Money {
     nodes.filter { !$0.isLeaving }.reduce(.zero) { $0 + $1.price.cost(of: epochLength) }
   }
 
-  /// The next epoch as one would guess it without foresight: like the last one.
+  /// The persistence forecast: the next epoch has the same loads and offers as the last one.
   package var persistence: EpochForecast {
     EpochForecast(
       loads: sites.map {

@@ -1,18 +1,15 @@
 import Raft
 import RaftBase
 
-/// A pool of like capacity, from which an instance is taken: one fault domain.
+/// A capacity pool that instances come from: one fault domain.
 package struct Placement: Hashable, Comparable, Sendable {
-  /// Where.
   package var site: SiteID
   /// The availability zone; nil at a site without zones. In an action, nil spreads nodes over the site's zones.
   package var zone: String?
-  /// On what kind of machine.
   package var instance: InstanceTypeName
-  /// How it is bought.
+  /// Spot or on demand.
   package var market: Purchase
 
-  /// Creates a placement.
   package init(site: SiteID, zone: String? = nil, instance: InstanceTypeName, market: Purchase) {
     self.site = site
     self.zone = zone
@@ -20,7 +17,7 @@ package struct Placement: Hashable, Comparable, Sendable {
     self.market = market
   }
 
-  /// Whether a node at `other` is one that was asked for with this placement.
+  /// Whether a node at `other` satisfies a request with this placement.
   package func covers(_ other: Placement) -> Bool {
     site == other.site && instance == other.instance && market == other.market && (zone == nil || zone == other.zone)
   }
@@ -33,11 +30,10 @@ package struct Placement: Hashable, Comparable, Sendable {
   }
 }
 
-/// Capacity that can be had now, and what it costs.
+/// Currently available capacity and its price.
 package struct Offer: Hashable, Sendable {
-  /// The pool.
   package var placement: Placement
-  /// The price now.
+  /// The current price.
   package var price: HourlyRate
   /// The estimated rate at which an instance of this pool is revoked, per hour; zero for on-demand capacity.
   package var interruptionsPerHour: Double
@@ -48,7 +44,6 @@ package struct Offer: Hashable, Sendable {
   /// The NIC of the instance type; nil when it is unlimited.
   package var egressBytesPerSecond: Double?
 
-  /// Creates an offer.
   package init(
     placement: Placement, price: HourlyRate, interruptionsPerHour: Double = 0, takesVoters: Bool = true
   ) {

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// What the clients of one site asked and got in the last epoch, for one kind of operation.
+/// The load and latency of one site's clients in the last epoch, for one kind of operation.
 package struct OperationObservation: Hashable, Sendable {
   /// Operations offered per second.
   package var offeredPerSecond: Double
@@ -11,12 +11,11 @@ package struct OperationObservation: Hashable, Sendable {
   package var failedPerSecond: Double
   /// Operations that succeeded within the SLO, per second.
   package var goodputPerSecond: Double
-  /// The median latency of what succeeded; nil when nothing did.
+  /// The median latency of successful operations; nil if there were none.
   package var median: TimeSpan?
-  /// The 95th percentile of the latency of what succeeded; nil when nothing did.
+  /// The 95th percentile latency of successful operations; nil if there were none.
   package var p95: TimeSpan?
 
-  /// Creates an observation.
   package init(
     offeredPerSecond: Double, okPerSecond: Double, failedPerSecond: Double, goodputPerSecond: Double,
     median: TimeSpan?, p95: TimeSpan?
@@ -30,9 +29,8 @@ package struct OperationObservation: Hashable, Sendable {
   }
 }
 
-/// What the clients of one site asked and got in the last epoch.
+/// The load and latency of one site's clients in the last epoch.
 package struct SiteObservation: Hashable, Sendable {
-  /// The site's number.
   package var id: SiteID
   /// The site's name, such as `us-east-1`.
   package var name: String
@@ -45,7 +43,6 @@ package struct SiteObservation: Hashable, Sendable {
   /// The round-trip time to each site, without jitter and queueing.
   package var roundTrips: [SiteID: TimeSpan] = [:]
 
-  /// Creates an observation.
   package init(id: SiteID, name: String, reads: OperationObservation, writes: OperationObservation) {
     self.id = id
     self.name = name

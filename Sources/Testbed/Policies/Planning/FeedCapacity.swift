@@ -3,14 +3,14 @@ import RaftBase
 
 /// How many observers a leader can feed, if it sends the log to each of them itself. All sites share that capacity.
 struct FeedCapacity {
-  /// The share of the leader that the log may take for observers that only add headroom.
+  /// The share of the leader's capacity that replication may use for observers that only add headroom.
   private static let comfortable = 0.7
-  /// The share for those without which reads would fail.
+  /// The same share for observers without which reads would fail.
   private static let highest = 0.9
 
   private let observation: Observation
   private let leader: NodeObservation
-  /// The share of the leader that one reply or entry per second takes.
+  /// The share of the leader's capacity that one reply or entry per second uses.
   private let costOfMessage: Double
   /// The share that one copy of the log takes. Hiring assumes the upper bound, and dismissing the lower one.
   private let costOfCopy: ClosedRange<Double>
@@ -53,7 +53,7 @@ struct FeedCapacity {
     return min(max(withHeadroom, min(essential, atMost)), limitNextToReads(at: site, reads: reads))
   }
 
-  /// The most observers for a site that fit next to the leader's other work. Spares take none of that work off it.
+  /// The most observers for a site that fit in addition to the leader's other work. Spares offload none of that work.
   func limitWithSpares(at site: SiteID) -> Int {
     let unmeasured = observers.count { !observation.servedWholeEpoch($0) }
     let room = min(
@@ -61,8 +61,8 @@ struct FeedCapacity {
     return apportion(max(0, room) - surplus, to: site)
   }
 
-  /// A leader that shares its site's reads keeps a part of them. A copy that does not fit next to that part must gain more
-  /// than it costs.
+  /// A leader that shares its site's reads always serves some of them. A copy that does not fit in addition to those
+  /// reads must gain more than it costs.
   private func limitNextToReads(at site: SiteObservation, reads: Double) -> Int {
     guard observation.membersServeReads, let home = observation.sites.first(where: { $0.id == leader.site }) else {
       return .max
@@ -82,9 +82,10 @@ struct FeedCapacity {
 
   private var logLoad: Double { costOfCopy.upperBound * copyCount }
 
-  /// The copies that must go because the log saturates the leader.
+  /// The number of copies to remove because replication saturates the leader.
   private var surplus: Int {
-    // A state transfer saturates the leader too. Only the cost of an observer's reads tells it from the log.
+    // A state transfer saturates the leader too. Only the cost of an observer's reads distinguishes it from
+    // replication.
     let isMeasured = observers.allSatisfy(observation.servedWholeEpoch) || observers.contains { $0.readsPerSecond > 0 }
     guard observation.trigger == nil, isMeasured, leader.isSaturated, costOfCopy.lowerBound * copyCount > Self.highest
     else { return 0 }

@@ -1,13 +1,13 @@
 import Raft
 import RaftBase
 
-/// A secretary or observer that a plan wants.
+/// A secretary or observer in a plan.
 struct PlannedUnit: Hashable {
   /// Where the instance comes from.
   enum Source: Hashable {
-    /// It is at work already.
+    /// Keep an existing node.
     case keep(NodeID)
-    /// It is to be booked.
+    /// Request a new instance.
     case hire(Placement)
   }
 
@@ -27,16 +27,16 @@ struct PlannedUnit: Hashable {
 struct FleetPlanner {
   let writeCapacity: WriteCapacity
   let demands: [SiteID: ReadDemand]
-  /// The highest utilisation wanted.
+  /// The target utilisation.
   let target: Double
   var layout: GroupLayout
   var limits: Limits
   var epochLength: TimeSpan
-  /// The market to book in; nil means the cheapest.
+  /// The market to hire in; nil means the cheapest.
   var market: Purchase?
   /// A unit that adds less than this many operations per second is not worth an instance.
   var leastGain: Double
-  /// Instances that are no part of this fleet, by site.
+  /// The number of instances outside this fleet, by site.
   var others: [SiteID: Int]
 
   init(
@@ -61,9 +61,9 @@ struct FleetPlanner {
     }
   }
 
-  /// The units for an epoch, best first, none of which would take their sum beyond `cap`.
+  /// The units for an epoch, best first, with a total cost of at most `cap`.
   ///
-  /// `reusing` are nodes at work that may be kept at their present price; they go before new ones.
+  /// `reusing` lists existing nodes that may be kept at their current price; they are preferred to new ones.
   func plan(_ forecast: EpochForecast, cap: Money?, reusing: [NodeObservation]) -> [PlannedUnit] {
     let writes = forecast.writesPerSecond
     var copies = layout.copies { _ in 0 }
@@ -104,7 +104,7 @@ struct FleetPlanner {
     }
   }
 
-  /// More gain for the money; the one that came first wins a tie.
+  /// Compares gain per unit of cost; the earlier unit wins a tie.
   static func isBetter(_ left: PlannedUnit, than right: PlannedUnit) -> Bool {
     left.gain * Double(max(1, right.cost.microUSD)) > right.gain * Double(max(1, left.cost.microUSD))
   }

@@ -4,13 +4,13 @@ import RaftBase
 /// Turns a desired fleet into actions. Missing nodes are hired immediately. Surplus nodes are dismissed only after
 /// several consecutive epochs, unless their budget is needed.
 struct FleetReconciler: Hashable, Sendable {
-  /// Epochs in a row in which a node must not be wished before it is dismissed.
+  /// For how many consecutive epochs a node must be surplus before it is dismissed.
   var patience: Int
   private var unwished: [NodeID: Int] = [:]
 
   init(patience: Int) { self.patience = patience }
 
-  /// The actions, dismissals first, so that they free money and room for what follows.
+  /// The actions, dismissals first, so that they free budget and instance slots for the hires.
   mutating func reconcile(
     _ units: [PlannedUnit], of group: GroupID, layout: GroupLayout, cap: Money?, in observation: Observation,
     because reason: (PlannedUnit) -> String
@@ -18,7 +18,7 @@ struct FleetReconciler: Hashable, Sendable {
     let epochLength = observation.epochLength
     var wished = Set<NodeID>()
     for unit in units { if case .keep(let id) = unit.source { wished.insert(id) } }
-    // Dear ones first: they are the first to go when money is short.
+    // Most expensive first: they are dismissed first when the budget is short.
     let surplus = layout.fleet.filter { !wished.contains($0.id) }
       .sorted { $0.price != $1.price ? $0.price > $1.price : $0.isNewer(than: $1) }
     var streaks: [NodeID: Int] = [:]

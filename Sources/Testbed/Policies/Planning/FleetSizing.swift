@@ -5,7 +5,7 @@ import RaftBase
 package struct FleetSizing: Hashable, Sendable {
   /// The utilisation that servers and leader should not exceed, in 0 ... 1; by default 0.7.
   package var target: Double
-  /// Reads per second of one saturated server while none has been busy enough to tell; by default 10,000.
+  /// The assumed reads per second of a saturated server, until one is busy enough to be measured; by default 10,000.
   package var readsPerServer: Double
   /// The market to hire in; nil means the cheapest; by default spot.
   package var market: Purchase?
@@ -14,7 +14,6 @@ package struct FleetSizing: Hashable, Sendable {
   /// Epochs in a row in which a node must not be worth its price before it is dismissed; by default 3.
   package var patience: Int
 
-  /// Creates a sizing.
   package init(
     target: Double = 0.7, readsPerServer: Double = 10_000, market: Purchase? = .spot, leastGain: Double = 1,
     patience: Int = 3
@@ -56,7 +55,8 @@ struct FleetController {
     }
     let planned = HorizonPlanner.firstEpoch(of: forecasts, planner: planner, cap: cap, allowance: allowance)
     let units = planner.droppingPartialSteps(planned, for: forecasts.first?.loads ?? [])
-    // One known epoch has its share of what is left as a cap; in several, money may be moved between them.
+    // A single known epoch is capped at its share of the remaining budget. Several epochs may shift budget between
+    // them.
     let firm = forecasts.count == 1 ? [cap, allowance].compactMap { $0 }.min() : cap
     return reconciler.reconcile(
       units, of: group.id, layout: planner.layout, cap: firm, in: observation

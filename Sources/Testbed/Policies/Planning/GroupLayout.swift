@@ -1,11 +1,11 @@
 import Raft
 import RaftBase
 
-/// Where a group's members and its fleet are: what the size of a fleet depends on.
+/// The locations of a group's members and fleet, on which the fleet's size depends.
 struct GroupLayout {
   /// How many followers and learners of the group stay at each site; the leader ships the log to them.
   var followers: [SiteID: Int] = [:]
-  /// The secretaries and observers that stay, also those that are starting, by number.
+  /// The secretaries and observers that stay, including those that are starting, ordered by ID.
   var fleet: [NodeObservation]
 
   init(_ group: GroupObservation, in observation: Observation) {
@@ -18,7 +18,7 @@ struct GroupLayout {
   /// How many copies of the log leave the leader: one for every follower without a secretary, one for every secretary
   /// (paper 1.2: `F_rest + S`).
   func copies(secretaries: (SiteID) -> Int) -> Int {
-    // A sum of whole numbers: the order of a dictionary does not show.
+    // An integer sum does not depend on the dictionary's order.
     followers.reduce(0) { sum, entry in
       let here = secretaries(entry.key)
       return sum + (here > 0 ? min(here, entry.value) : entry.value)

@@ -46,7 +46,8 @@ extension PoolHistory {
     // A node and its successor both need the log, so a move waits until the leader can feed both.
     let feeds = role == .observer && !others.isEmpty ? FeedCapacity(observation) : nil
     let overlap = min(others.count, max(0, (feeds?.limitWithSpares(at: site) ?? .max) - count))
-    // Moving to the preferred market waits for the end of an epoch, so that an empty site is not asked without pause.
+    // Moving to the preferred market waits for the end of an epoch, to avoid continuous retries at a site without
+    // capacity.
     for _ in 0..<max(0, observation.trigger == nil ? missing + overlap : missing) {
       let offer = offers.min { score($0) < score($1) }
       zones.append(offer?.placement.zone)

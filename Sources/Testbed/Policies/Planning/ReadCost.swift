@@ -5,9 +5,9 @@ import RaftBase
 ///
 /// Every replica has other work too, so the lowest utilisation per read is the best estimate.
 struct ReadCost {
-  /// Below this share of a node, load cannot be told from heartbeats.
+  /// Below this utilisation, load is indistinguishable from heartbeats.
   static let noiseFloor = 0.05
-  /// The most by which the offered load is taken to exceed the served load.
+  /// The upper bound on the assumed ratio of offered to served load.
   private static let largestShortfall = 16.0
 
   /// Nil if nothing was measured or assumed.

@@ -10,7 +10,7 @@ struct ReadDemand {
   let members: Double
   /// The observers that stay, including those that are starting.
   let present: Int
-  /// The load that is not due to the site's reads: of all replicas, and of the one that has most.
+  /// The load that is not due to the site's reads: the sum and the maximum over its replicas.
   let overhead: (total: Double, peak: Double)
   /// Whether operations are stalled, so that the measured load is too low.
   let hasOutage: Bool
@@ -148,14 +148,14 @@ struct ReadDemand {
     let servers = [server] + readers.filter { $0.id != server.id && observation.sharesReads($0, at: server.site) }
     let served = min(site.reads.okPerSecond, servers.reduce(0) { $0 + $1.readsPerSecond })
     let growth = load(reads - served) / cost.capacity(of: server)
-    // By an assumed capacity, a server may be full while it measures as idle.
+    // With an assumed capacity, a server may count as saturated although it measures as idle.
     let used = servers.reduce(growth) { $0 + max($1.utilisation, load($1.readsPerSecond) / cost.capacity(of: $1)) }
     return used > target * Double(servers.count)
       && benefitsFromObserver(for: reads, at: target)
   }
 
-  /// False if the replicas are busy with something else, or if an overloaded leader would have to send a new replica
-  /// more entries than that takes reads.
+  /// False if the replicas are busy with other work, or if an overloaded leader would send a new replica more entries
+  /// than the replica would serve reads.
   private func benefitsFromObserver(for reads: Double, at target: Double) -> Bool {
     guard load(reads) >= ReadCost.noiseFloor * target else { return false }
     // Reads that fail at idle replicas wait for the leader or the log.
@@ -178,7 +178,7 @@ extension Observation {
     nodes.contains { $0.site == site && $0.state == .running && $0.isCatchingUp && $0.age < Self.longestWarmUp }
   }
 
-  /// After this time a node that does not serve no longer holds scaling up.
+  /// After this time, a node that is not serving stops blocking scale-out.
   private static let longestWarmUp = TimeSpan.seconds(1_800)
 
   /// Whether a node's measurements cover a whole epoch of service.

@@ -5,10 +5,10 @@ import RaftBase
 ///
 /// A secretary relays the log to the followers at its site and feeds the observers there, unless the leader must.
 struct SecretaryRule {
-  /// A secretary is hired only if it can take this share of a node's time off a member.
+  /// A secretary is hired only if it lowers a member's utilisation by at least this much.
   private static let leastRelief = 0.15
 
-  /// The highest utilisation wanted.
+  /// The target utilisation.
   private let target: Double
   /// A site with this many followers and observers always has a secretary, since each write is a burst of that many
   /// copies.

@@ -1,22 +1,22 @@
 import Raft
 import RaftBase
 
-/// One site while a plan for an epoch grows.
+/// A site's state while the plan for an epoch is built.
 struct SiteState {
-  /// An instance that can be had, and what it costs in the epoch.
+  /// An available instance, and its cost for the epoch.
   struct Supply {
     var source: PlannedUnit.Source
     var cost: Money
   }
 
   let site: SiteID
-  /// How many more instances there may be here.
+  /// How many more instances the site may have.
   private(set) var room: Int
   private let followers: Int
   /// The reads per second that each further observer adds, the next one last.
   private var observerGains: [Double]
   private var hasSecretary = false
-  /// Nodes at work that may be kept, the cheapest last, of two that cost alike the older one.
+  /// Existing nodes that may be kept, in reverse order of preference: cheapest last, and at equal prices oldest last.
   private var keptSecretaries: [Supply]
   private var keptObservers: [Supply]
   private let hired: Supply?
@@ -60,7 +60,7 @@ struct SiteState {
     }
   }
 
-  /// The next instance for a role: one that is at work already, else a new one.
+  /// The next instance for a role: an existing one if there is any, else a new one.
   func supply(of role: FleetRole) -> Supply? {
     switch role {
     case .secretary: keptSecretaries.last ?? hired
@@ -68,7 +68,7 @@ struct SiteState {
     }
   }
 
-  /// Takes that instance.
+  /// Adds the next instance for a role to the plan.
   mutating func addInstance(_ role: FleetRole) {
     room -= 1
     switch role {

@@ -7,7 +7,7 @@ struct WriteCapacity {
   private var copiesPerSecond = Double.infinity
   private let observers: Int
 
-  /// `target` is the highest utilisation wanted.
+  /// `target` is the target utilisation.
   init(_ observation: Observation, group: GroupObservation, target: Double) {
     observers = observation.observersFedByLeader
     guard let leader = observation.leader(of: group), leader.utilisation >= ReadCost.noiseFloor else { return }
@@ -20,7 +20,7 @@ struct WriteCapacity {
 }
 
 extension Observation {
-  /// The writes that succeeded, at all sites.
+  /// Successful writes per second, over all sites.
   var writesPerSecond: Double { sites.reduce(0) { $0 + $1.writes.okPerSecond } }
 
   /// The observers that get the log from the leader because they must.

@@ -6,22 +6,22 @@
 /// }
 /// ```
 ///
-/// A policy proposes; ``ActionRules`` says what may happen. It must depend on nothing but the observations it has seen, so
-/// that a run can be repeated.
+/// A policy proposes actions, and ``ActionRules`` decides which are allowed. A policy must depend only on the
+/// observations it has seen, so that runs are reproducible.
 package protocol MembershipPolicy {
-  /// How many epochs to come it wants to be told about in ``Observation/forecasts``; none unless it says otherwise.
+  /// How many future epochs it needs in ``Observation/forecasts``; none by default.
   var lookahead: Lookahead { get }
 
-  /// What should change now, most wanted first.
+  /// The proposed actions, in order of priority.
   mutating func decide(_ observation: Observation) -> [ProposedAction]
 
-  /// The events for which ``react(to:)`` is called; none unless the policy says so.
+  /// The events for which ``react(to:)`` is called; none by default.
   var wakeUps: Set<PolicyEvent.Kind> { get }
 
-  /// What should change before the epoch ends. Events that coincide with the end of an epoch go to ``decide(_:)``.
+  /// The actions proposed during an epoch. Events that coincide with the end of an epoch go to ``decide(_:)``.
   mutating func react(to observation: Observation) -> [ProposedAction]
 
-  /// What went wrong inside the policy since the last call; a policy written in Swift has nothing to tell.
+  /// The policy's internal faults since the last call; a policy written in Swift has none.
   mutating func takeFaults() -> [PolicyFault]
 
   /// The external policy that this is or wraps.
@@ -29,14 +29,12 @@ package protocol MembershipPolicy {
 }
 
 extension MembershipPolicy {
-  /// None.
   package var lookahead: Lookahead { .epochs(0) }
 
   package var wakeUps: Set<PolicyEvent.Kind> { [] }
 
   package mutating func react(to observation: Observation) -> [ProposedAction] { [] }
 
-  /// Nothing.
   package mutating func takeFaults() -> [PolicyFault] { [] }
 
   package var external: ExternalPolicy? { nil }

@@ -56,7 +56,7 @@ package struct OnDemandFallback: PolicyWrapper {
     observation.nodes.filter { $0.reason.hasPrefix(Self.standInTag) && !$0.isDismissed }
   }
 
-  /// Whether a pool that the placement covers rejected a request lately.
+  /// Whether a pool that the placement covers recently rejected a request.
   private func isEmpty(_ placement: Placement, _ observation: Observation) -> Bool {
     let retry = max(Self.retry, observation.epochLength)
     return observation.offers.contains { offer in

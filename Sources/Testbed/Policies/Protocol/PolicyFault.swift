@@ -2,15 +2,15 @@ import RaftBase
 
 /// Why a policy gave no response for an epoch. The run continues as if it had proposed nothing.
 package enum PolicyFault: Error, Hashable, Sendable {
-  /// The command could not be started; the system's words.
+  /// The command could not be started, with the system's error message.
   case notStarted(String)
-  /// No whole answer came within the limit, in milliseconds.
+  /// No complete reply arrived within the timeout.
   case timedOut(milliseconds: Int)
-  /// The command ended by itself, with this exit code, or killed by this signal.
+  /// The command exited or was killed by a signal; `lastWords` is the last line of its standard error.
   case ended(ProcessEnd, lastWords: String)
-  /// The answer was longer than the limit, in bytes.
+  /// The reply was longer than the limit, in bytes.
   case answerTooLong(limit: Int)
-  /// The answer is no list of actions.
+  /// The reply is not a valid list of actions.
   case badAnswer(ActionDecodingError)
   /// The command used up its restart and failed again; it is not called again.
   case leftOff

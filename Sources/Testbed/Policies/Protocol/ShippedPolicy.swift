@@ -1,20 +1,20 @@
-/// A policy that comes with eraft, and its settings.
+/// A built-in policy and its settings.
 package enum ShippedPolicy: Hashable, Sendable {
-  /// A fixed fleet, kept up.
+  /// Maintains a fixed fleet.
   case fixed(StaticPolicy.Settings)
   /// Thresholds on utilisation.
   case reactive(ReactivePolicy.Settings)
-  /// Most goodput for the money of an epoch.
+  /// Maximizes goodput within an epoch's budget.
   case budget(BudgetPolicy.Settings)
-  /// The same with foresight.
+  /// Like `budget`, with knowledge of future epochs.
   case peek(PeekPolicy.Settings)
-  /// The same for a forecast load.
+  /// Like `budget`, for a forecast load.
   case predictive(PredictivePolicy.Settings)
   /// A fleet spread over spot pools.
   case spotDiversified(SpotDiversifiedPolicy.Settings)
-  /// Leadership where writes come from.
+  /// Moves leadership to the site that writes come from.
   case followLoad(FollowLoadPolicy.Settings)
-  /// Whole groups at all sites.
+  /// Adds and removes whole groups that span all sites.
   case multiRaft(MultiRaftPolicy.Settings)
   /// One that takes its settings from `policy.params`.
   case tunable(TunablePolicy, PolicyParameters)

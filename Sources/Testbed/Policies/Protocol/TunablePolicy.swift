@@ -76,7 +76,7 @@ extension PolicyParameter {
   /// A site grows by at most the larger of these in 15 s; without limit if both are 0.
   static let scaleUpPods = PolicyParameter("scale_up_pods", .count(0...1_000, default: 0))
   static let scaleUpPercent = PolicyParameter("scale_up_percent", .count(0...10_000, default: 0))
-  /// Whether an autoscaler follows its source in the rules that have no parameter of their own.
+  /// Whether an autoscaler follows the original algorithm in the rules that have no parameter of their own.
   static let algorithm = PolicyParameter("algorithm", .word(["simplified", "original"]))
   /// Whether crashed nodes and zones, and lagging candidates for leadership, are avoided.
   static let unhealthy = PolicyParameter("unhealthy", .word(["ignore", "avoid"]))

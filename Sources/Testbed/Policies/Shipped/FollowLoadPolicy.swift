@@ -3,18 +3,16 @@ import RaftBase
 
 /// `follow-load`: moves leadership to the site that most writes come from, so that they start near their leader.
 ///
-/// A site must offer `margin` times the writes of the leader's site for `patience` epochs in a row, and have a running
-/// voter that is not about to go; of these the least busy one is chosen. Loads are known by site and not by group, so
-/// with several groups all of their leaders move, each by the same rule.
+/// A site must offer `margin` times the writes of the leader's site for `patience` consecutive epochs, and have a
+/// running voter that is not about to leave; the least busy such voter is chosen. Loads are known per site, not per
+/// group, so with several groups every leader moves by the same rule.
 package struct FollowLoadPolicy: MembershipPolicy {
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
     /// How many times as many writes another site must offer; by default 1.5.
     package var margin: Double
     /// For how many epochs in a row; by default 3.
     package var patience: Int
 
-    /// Makes settings.
     package init(margin: Double = 1.5, patience: Int = 3) {
       self.margin = max(1, margin)
       self.patience = max(1, patience)
@@ -26,14 +24,12 @@ package struct FollowLoadPolicy: MembershipPolicy {
     var streak: Streak
   }
 
-  /// The settings.
   package let settings: Settings
   private var rivals: [GroupID: Rival] = [:]
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
-  /// At most one transfer a group.
+  /// Proposes at most one transfer per group.
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     observation.groups.compactMap { follow($0, observation) }
   }

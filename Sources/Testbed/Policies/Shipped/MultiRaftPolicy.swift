@@ -1,14 +1,13 @@
 import Raft
 import RaftBase
 
-/// `multi-raft`: adds a whole group at all sites when one node is exhausted anywhere, and removes one when all are idle
-/// (paper 3.2): the coarse step that the elastic roles are compared with.
+/// `multi-raft`: adds a whole group at all sites when any node is overloaded, and removes one when all are idle (paper
+/// 3.2). This is the coarse-grained baseline for the elastic roles.
 ///
 /// A group is added when the busiest running voter is above `high`. The youngest group is removed when the busiest has
 /// been below `low` for `patience` epochs and would stay below `high` with one group less. Nothing happens while keys
 /// are moving, and the load of a move does not count towards `high`.
 package struct MultiRaftPolicy: MembershipPolicy {
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
     /// The instance type of new groups; nil (the default) means the type that is cheapest summed over all sites.
     package var instance: InstanceTypeName?
@@ -16,10 +15,9 @@ package struct MultiRaftPolicy: MembershipPolicy {
     package var high: Double
     /// The utilisation below which a group is removed, in 0 ... 1; by default 0.3.
     package var low: Double
-    /// Epochs in a row below `low` before that; by default 3.
+    /// Consecutive epochs below `low` before a group is removed; by default 3.
     package var patience: Int
 
-    /// Makes settings.
     package init(instance: InstanceTypeName? = nil, high: Double = 0.7, low: Double = 0.3, patience: Int = 3) {
       self.instance = instance
       self.high = high
@@ -28,17 +26,15 @@ package struct MultiRaftPolicy: MembershipPolicy {
     }
   }
 
-  /// The settings.
   package let settings: Settings
   private var idle = Streak()
   private var groupCount: Int?
-  /// The epochs to come that the last move distorts: the one in which it ends, and the next, which serves its backlog.
+  /// How many more epochs the last key move distorts: the one in which it ends, and the next, which serves its backlog.
   private var distortedEpochs = 0
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
-  /// At most one group more or less.
+  /// Adds or removes at most one group.
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     let count = observation.groups.count
     if observation.isGroupChangePending || count != groupCount ?? count { distortedEpochs = 2 }

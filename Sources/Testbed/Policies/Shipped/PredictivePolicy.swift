@@ -1,34 +1,30 @@
 import RaftBase
 
-/// `predictive`: plans as `budget` does for a load that it forecasts from the epochs it has seen, site by site and for
-/// reads and writes apart. Prices are taken to stay.
+/// `predictive`: plans like `budget`, for a load that it forecasts from past epochs, per site and separately for reads
+/// and writes. Prices are assumed constant.
 package struct PredictivePolicy: MembershipPolicy {
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
     /// How the next epoch's load is forecast; by default with a season of 24 epochs.
     package var forecast: HoltWinters.Settings
     /// How the fleet is sized.
     package var sizing: FleetSizing
 
-    /// Makes settings.
     package init(forecast: HoltWinters.Settings = HoltWinters.Settings(), sizing: FleetSizing = FleetSizing()) {
       self.forecast = forecast
       self.sizing = sizing
     }
   }
 
-  /// The settings.
   package let settings: Settings
   private var controller: FleetController
   private var series: [SiteID: Pair] = [:]
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) {
     self.settings = settings
     controller = FleetController(settings.sizing)
   }
 
-  /// Takes the last epoch's load in and plans for the next.
+  /// Updates the forecast with the last epoch's load, and plans the next epoch.
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     let loads = observation.sites.map { site in
       var pair = series[site.id] ?? Pair(settings.forecast)

@@ -10,23 +10,21 @@ import RaftBase
 /// * A site's replicas (see ``ReadDemand``) above `high` on average: one observer there. Below `low` for `patience` epochs: one
 ///   less, the newest, unless the rest would then be above `high`.
 ///
-/// A node that is starting counts as if it served already, so one overload does not book twice; a node under notice
-/// does not count any more.
+/// A starting node counts as already serving, so that one overload does not cause two hires. A node under notice does
+/// not count.
 package struct ReactivePolicy: MembershipPolicy {
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
-    /// The utilisation above which help is hired, in 0 ... 1; by default 0.7.
+    /// The utilisation above which a node is hired, in 0 ... 1; by default 0.7.
     package var high: Double
-    /// The utilisation below which help is dismissed, in 0 ... 1; by default 0.3.
+    /// The utilisation below which a node is dismissed, in 0 ... 1; by default 0.3.
     package var low: Double
-    /// Epochs in a row below `low` before help is dismissed; by default 3.
+    /// Consecutive epochs below `low` before a node is dismissed; by default 3.
     package var patience: Int
     /// The market to hire in; nil means the cheapest; by default spot.
     package var market: Purchase?
     /// Followers that one secretary serves; by default 8.
     package var followersPerSecretary: Int
 
-    /// Makes settings.
     package init(
       high: Double = 0.7, low: Double = 0.3, patience: Int = 3, market: Purchase? = .spot,
       followersPerSecretary: Int = 8
@@ -39,12 +37,10 @@ package struct ReactivePolicy: MembershipPolicy {
     }
   }
 
-  /// The settings.
   package let settings: Settings
   private var idleLeader: [GroupID: Streak] = [:]
   private var idleReads: [SiteID: Streak] = [:]
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
   /// Relieves each leader, then sizes each site for its reads.

@@ -57,7 +57,7 @@ struct RiskAwarePolicy: MembershipPolicy {
   mutating func react(to observation: Observation) -> [ProposedAction] {
     pools.record(observation)
     let times = LeadTime(observation)
-    // A move costs a boot and a transfer, and is taken to pay off for an hour.
+    // A move costs a boot and a state transfer, and its saving is assumed to last an hour.
     let preference = PoolPreference(
       crowding: times.uncovered > 0 ? 0.1 : 0,
       migrationSaving: 0.05 + (times.total + Self.transferPatience * times.transfer) / 3_600)

@@ -1,23 +1,21 @@
 import Raft
 import RaftBase
 
-/// `spot-diversified`: as many secretaries and observers as the load asks for, spread over each site's zones and types.
+/// `spot-diversified`: as many secretaries and observers as the load needs, spread over each site's zones and types.
 ///
-/// There is one secretary where a site has at least two followers (paper 3.4), and as many
-/// observers as ``ReadDemand`` asks for. What is more than that goes when it has been
-/// too much for `patience` epochs even for a load higher by `slack`, so that a load at the edge books nothing twice. A
-/// new instance goes to the pool with the lowest
+/// A site has one secretary if it has at least two followers (paper 3.4), and as many observers as ``ReadDemand``
+/// requires. A node is dismissed once it has been surplus for `patience` epochs even at a load higher by `slack`, so
+/// that a load near the threshold does not cause flapping. A new instance goes to the pool with the lowest
 ///
 /// `(price + interruptions per hour × cost of an interruption) × (1 + crowding × instances of this fleet there)`
 ///
-/// in which on-demand pools take part with no interruptions. A node with a notice or a rebalance
-/// recommendation is replaced before it is gone.
+/// where on-demand pools have no interruptions. A node with a notice or a rebalance recommendation is replaced before
+/// it is revoked.
 package struct SpotDiversifiedPolicy: MembershipPolicy {
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
-    /// What an interruption is taken to cost; by default 10,000 micro-USD, a cent.
+    /// The assumed cost of an interruption; by default 10,000 micro-USD, a cent.
     package var interruption: Money
-    /// How much dearer a pool seems with each instance that is in it already, as a ratio; by default 0.5.
+    /// The price penalty for each instance that is already in a pool, as a ratio; by default 0.5.
     package var crowding: Double
     /// Whether on-demand pools are used, too; by default they are.
     package var usesOnDemand: Bool
@@ -25,16 +23,15 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
     package var keepsSecretaries: Bool
     /// The utilisation that servers should not exceed, in 0 ... 1; by default 0.7.
     package var target: Double
-    /// Reads per second of one saturated server while none has been busy enough to tell; by default 10,000.
+    /// The assumed reads per second of a saturated server, until one is busy enough to be measured; by default 10,000.
     package var readsPerServer: Double
-    /// By how much the load may grow before a dismissed node would be missed, as a ratio; by default 0.1.
+    /// How much the load may grow before a dismissed node would be needed again, as a ratio; by default 0.1.
     package var slack: Double
     /// Epochs in a row with too many nodes before one is dismissed; by default 3.
     package var patience: Int
     /// The most observers that are hired at a site in one epoch, unless so few would lower its throughput; by default 3.
     package var step: Int
 
-    /// Makes settings.
     package init(
       interruption: Money = Money(microUSD: 10_000), crowding: Double = 0.5, usesOnDemand: Bool = true,
       keepsSecretaries: Bool = true, target: Double = 0.7, readsPerServer: Double = 10_000, slack: Double = 0.1,
@@ -57,14 +54,12 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
     var role: FleetRole
   }
 
-  /// The settings.
   package let settings: Settings
   private var tooMany: [Post: Streak] = [:]
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
-  /// Dismissals first, then what is missing, site by site.
+  /// Proposes dismissals first, then hires, site by site.
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     guard let group = observation.groups.first else { return [] }
     let layout = GroupLayout(group, in: observation)
@@ -127,7 +122,7 @@ package struct SpotDiversifiedPolicy: MembershipPolicy {
     return (Double(offer.price.microUSDPerHour) + risk) * (1 + settings.crowding * company)
   }
 
-  /// Whether `left` is the one to let go rather than `right`: the worse pool, then the newer node.
+  /// Whether to dismiss `left` before `right`: the worse pool first, then the newer node.
   private func dearer(
     _ left: NodeObservation, than right: NodeObservation, _ nodesByPool: [Placement: Int], _ observation: Observation
   ) -> Bool {

@@ -1,24 +1,19 @@
 import Raft
 import RaftBase
 
-/// `static`: keeps the spec's nodes up. Secretaries and observers are replaced at the end of an epoch.
+/// `static`: maintains the spec's nodes. Secretaries and observers are replaced at the end of an epoch.
 ///
 /// A voter or learner is replaced from its notice on, or from its revocation if there is no notice. A voter's successor
 /// goes to the same pool (if that is not on offer, to the site's cheapest, preferably in the same market), and the old
 /// voter is removed once the successor votes. A voter that is only down is left alone: its disk is still there.
 package struct StaticPolicy: MembershipPolicy {
-  /// A number of like secretaries or observers.
+  /// A number of secretaries or observers with the same role, group and placement.
   package struct Post: Hashable, Sendable {
-    /// What they are.
     package var role: FleetRole
-    /// Their group.
     package var group: GroupID
-    /// Where they are.
     package var placement: Placement
-    /// How many.
     package var count: Int
 
-    /// Creates a post.
     package init(role: FleetRole, group: GroupID = GroupID(0), placement: Placement, count: Int) {
       self.role = role
       self.group = group
@@ -27,31 +22,27 @@ package struct StaticPolicy: MembershipPolicy {
     }
   }
 
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
-    /// The fleet to keep up; by default there is none. Nodes that belong to no post are left alone.
+    /// The fleet to maintain; empty by default. Nodes that belong to no post are left alone.
     package var fleet: [Post]
-    /// The learners to keep up, an entry for each.
+    /// The placement of each learner to maintain.
     package var learners: [Placement] = []
     /// Whether lost voters are replaced; by default they are.
     package var replacesVoters: Bool
 
-    /// Makes settings.
     package init(fleet: [Post] = [], replacesVoters: Bool = true) {
       self.fleet = fleet
       self.replacesVoters = replacesVoters
     }
   }
 
-  /// The settings.
   package let settings: Settings
-  /// Where voters were when they were last seen: a lost one cannot be asked any more.
+  /// Each voter's last placement, since observations omit lost voters.
   private var lastSeen: [NodeID: Placement] = [:]
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) { self.settings = settings }
 
-  /// Dismisses and hires until every post has its number, and mends groups that have lost a voter.
+  /// Dismisses and hires until every post has its count, and repairs groups that have lost a voter.
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     var actions: [ProposedAction] = []
     for post in settings.fleet { actions += fill(post, observation) }
@@ -118,7 +109,7 @@ package struct StaticPolicy: MembershipPolicy {
     var actions: [ProposedAction] = []
     var count = voters.count
     while count > observation.limits.votersPerGroup, !doomed.isEmpty {
-      // The voter whose site has a successor goes, so that the sites keep their numbers of voters.
+      // Remove the voter whose site has a successor, so that each site keeps its number of voters.
       let newest = voters.filter { !doomed.contains($0) }.compactMap(observation.node).min { $0.isNewer(than: $1) }?
         .site
       let replaced = doomed.remove(at: doomed.firstIndex { lastSeen[$0]?.site == newest } ?? 0)
@@ -134,7 +125,8 @@ package struct StaticPolicy: MembershipPolicy {
       guard let site = lastSeen[voter]?.site ?? observation.vacantSite(in: group),
         let offer = offer(at: site, like: voter, observation)
       else { continue }
-      // Next to a lost voter, a fourth one raises the quorum to three: its revocation would stop the group.
+      // While a voter is lost, adding a fourth raises the quorum to three, so revoking the new one would stop the
+      // group.
       let (action, event): (Action, String) =
         observation.node(voter) == nil
         ? (.replaceVoter(voter, at: offer.placement), "has lost")

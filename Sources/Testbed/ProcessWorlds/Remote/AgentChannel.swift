@@ -10,7 +10,7 @@ import Synchronization
 /// driver's own thread cannot: it would timestamp a reply only when it next polls.
 final class AgentChannel: Sendable {
   private static let clockInterval = TimeSpan.milliseconds(100)
-  /// The most unread lines that are kept, and the longest line. Only a login script comes near either.
+  /// The limits on buffered lines and on line length. Only a login script's output comes near either.
   private static let (lineLimit, byteLimit) = (4_096, 1 << 16)
 
   private struct State {
@@ -57,7 +57,7 @@ final class AgentChannel: Sendable {
     requestClock()
   }
 
-  /// Writes nothing more: the descriptor is about to be closed.
+  /// Stops all writes, because the descriptor is about to be closed.
   func endWriting() { input.withLock { $0 = nil } }
 
   private func requestClock() { write(Array("clock \(MonotonicClock.now.nanoseconds)\n".utf8)) }

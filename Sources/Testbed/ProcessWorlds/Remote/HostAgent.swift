@@ -9,7 +9,7 @@ import RaftBase
 /// driver is considered lost: all processes of the run are killed and its directory is removed. Each process runs in its own
 /// subdirectory, with its PID in the file `pid`.
 package final class HostAgent {
-  /// How long a driver may say nothing.
+  /// How long the driver may be silent before it is considered lost.
   static let silence = TimeSpan.seconds(30)
   /// The file whose modification time shows that a run's directory is in use, and how often it is touched.
   private static let heartbeat = "heartbeat"
@@ -23,13 +23,13 @@ package final class HostAgent {
   /// The port of a node that has not started yet, or has crashed, looks free.
   private var assignedPorts: Set<UInt16> = []
 
-  /// Makes the run's directory, which must not be there yet.
+  /// Creates the run's directory, which must not exist yet.
   private init(_ directory: String) throws(SystemError) {
     self.directory = directory
     guard mkdir(directory, 0o700) == 0 else { throw SystemError(directory) }
   }
 
-  /// Does what the driver says until it is gone, and then leaves nothing behind.
+  /// Executes the driver's commands until the driver is lost, and then cleans up.
   package static func run(in directory: String) throws(SystemError) {
     for number in [SIGHUP, SIGPIPE, SIGINT] { signal(number, SIG_IGN) }
     let agent = try HostAgent(directory)
@@ -170,7 +170,7 @@ package final class HostAgent {
     return true
   }
 
-  /// Ends all that the run has here.
+  /// Kills the run's processes on this machine and removes its directory.
   private func leave() {
     for place in (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? [] { _ = end(place) }
     try? FileManager.default.removeItem(atPath: directory)
@@ -186,8 +186,8 @@ package final class HostAgent {
 
   /// Removes the directories of runs whose agents died without doing so, for example by power loss.
   ///
-  /// Machines may share the parent directory, so a process ID proves nothing. Ages are relative to this run's heartbeat, which
-  /// has its time from the same file server.
+  /// Machines may share the parent directory, so a process ID proves nothing. Ages are relative to this run's
+  /// heartbeat, whose timestamp comes from the same file server.
   private func removeAbandonedRuns() {
     func heartbeatTime(of run: String) -> Int? {
       var facts = stat()

@@ -11,18 +11,18 @@ import RaftRuntime
 /// The machine's agent owns the connection. When the driver exits, the agent reads EOF, kills the run's processes and
 /// exits, which closes the connection.
 final class HostConnection {
-  /// How long `ssh` may take to connect, and a machine to answer.
+  /// The timeout for `ssh` to connect, and for a machine to reply.
   static let timeout = TimeSpan.seconds(20)
-  /// How often a login is tried that a busy sshd drops before authentication.
+  /// The number of login attempts if a busy sshd drops the connection before authentication.
   private static let loginAttempts = 4
 
   let machine: HostMachine
-  /// Where the other machines reach it.
+  /// The address at which the other machines reach it.
   private(set) var address = ""
   /// Where processes there listen, and a port on which the agent accepts connections.
   private(set) var listeningAddress = ""
   private(set) var probePort: UInt16 = 0
-  /// Why it is not reached any more; nil while it is.
+  /// Why the machine became unreachable; nil while it is reachable.
   private(set) var loss: String?
 
   private let configuration: String?
@@ -34,9 +34,9 @@ final class HostConnection {
   private let login: [String]
   private var master: PipedProcess
   private var channel: AgentChannel
-  /// The directory there that holds the program and the run, and its free bytes; nil before the login.
+  /// The remote directory that holds the program and the run, and its free bytes; nil before the login.
   private var base: (path: String, freeBytes: Int)?
-  /// Which C library the program uses there, as ``HostScript/start`` wants it.
+  /// Which C library the program uses on the machine, as an argument for ``HostScript/start``.
   private var libc = ""
   /// The number of replies in flight that will be discarded.
   private var owed = 0
@@ -57,7 +57,7 @@ final class HostConnection {
 
   var clock: HostClock { channel.clock }
 
-  /// Begins to connect; `scratch` is a directory with a short path, and `number` tells this machine from others.
+  /// Starts connecting. `scratch` is a directory with a short path, and `number` identifies this machine.
   init(_ machine: HostMachine, _ plan: HostPlan, _ program: RemoteProgram, run: String, scratch: String, number: Int)
     throws
   {
@@ -78,7 +78,7 @@ final class HostConnection {
     ] + options
   }
 
-  // MARK: Arriving
+  // MARK: Setup
 
   /// Waits until the machine has accepted the login and described itself.
   func awaitLogin() throws {
@@ -112,7 +112,7 @@ final class HostConnection {
   /// Copies the program if the machine has none, starts the agent, and checks that nodes there can be administered.
   func arrive(with program: RemoteProgram) throws {
     try awaitLogin()
-    // Machines may share the directory: only now does it hold what the one before was given.
+    // Machines may share the directory, so only check for the program once the previous machine has received it.
     try send("go")
     if try nextLine(within: Self.timeout) == "lacks", let base {
       guard base.freeBytes > program.size + 64 << 20 else {
@@ -213,19 +213,19 @@ final class HostConnection {
     }
   }
 
-  /// Looks whether the machine is still reached.
+  /// Checks whether the connection is still open.
   func check() {
     guard loss == nil else { return }
     while owed > 0, channel.nextLine() != nil { owed -= 1 }
     if channel.isClosed { loss = "the connection ended: \(said)" }
   }
 
-  /// A reason with the place in the spec and the machine's name.
+  /// An error, prefixed with the machine's location in the spec and its address.
   func refusal(_ reason: String) -> RunError {
     RunError("\(machine.origin.text): \(machine.address): \(reason)")
   }
 
-  /// What `ssh` and the machine's shell said last.
+  /// The last error output of `ssh` and the remote shell.
   private var said: String { Self.lastLines(ofFile: log) }
 
   private var log: String { "\(scratch)/\(number).log" }
@@ -241,14 +241,14 @@ final class HostConnection {
 
   // MARK: Processes
 
-  /// Writes a file into the run's directory there.
+  /// Writes a file into the run's remote directory.
   func write(_ bytes: [UInt8], to name: String) throws {
     var digits: [UInt8] = []
     Hexadecimal.append(bytes, to: &digits)
     _ = try ask("file \(name) \(bytes.isEmpty ? "-" : String(decoding: digits, as: UTF8.self))")
   }
 
-  /// Starts the program with arguments in a place of the run's directory; its standard streams are those of the result.
+  /// Starts the program in a subdirectory of the run's directory. The returned process carries its standard streams.
   func start(_ arguments: [String], in place: String, errors: String) throws -> PipedProcess {
     let command = HostScript.line(
       HostScript.start, ["\(base?.path ?? ".")/\(run)/\(place)", "../../\(programName)", libc] + arguments)
@@ -267,7 +267,7 @@ final class HostConnection {
             + "(\(Self.lastLines(ofFile: errors)))")
       }
       sessions[connection].limit = sessions[connection].started.count
-      // The rejection is not to be quoted later as the process's last words.
+      // Keep the rejection from being quoted later as the process's last error output.
       truncate(errors, logged)
     }
   }
@@ -321,19 +321,19 @@ final class HostConnection {
     return sessions.count - 1
   }
 
-  /// Where sshd there reaches a process that listens on a port.
+  /// The address at which the remote sshd reaches a process that listens on a port.
   private func forwardingTarget(_ port: UInt16) -> NetworkAddress {
     NetworkAddress(host: machine.reachedAt == nil ? address : "127.0.0.1", port: port)
   }
 
-  /// Has a port of this machine lead to one that a process there listens on.
+  /// Forwards a local port to a remote process's port.
   func forward(_ port: UInt16, to target: UInt16) throws {
     let result = try ChildProcess.run(
       client(of: 0, ["-O", "forward", "-L", "127.0.0.1:\(port):\(forwardingTarget(target))"]))
     guard result.end == .exit(code: 0) else { throw refusal("it forwards no port: \(result.errors)") }
   }
 
-  /// Ends all that the run has there, and the connection.
+  /// Ends the run on the machine, and closes the connection.
   func end() {
     channel.endWriting()
     master.finish(within: loss == nil && base != nil ? .seconds(20) : .zero)

@@ -1,6 +1,6 @@
 import RaftBase
 
-/// What a machine's shell does before the program is there, and when it starts one of a run's processes.
+/// The shell scripts that install the program on a remote machine and start a run's processes.
 enum HostScript {
   /// The line with which both scripts' output begins. What precedes it comes from a login script, such as `.bashrc`.
   static let marker = "eraft-session-begins"

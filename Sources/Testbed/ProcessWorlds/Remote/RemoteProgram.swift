@@ -3,9 +3,9 @@ import Glibc
 import RaftBase
 import RaftExperimentEngine
 
-/// This program as other machines need it: with all its libraries, and the loader.
+/// This program, bundled for remote machines with all its libraries and the dynamic loader.
 struct RemoteProgram {
-  /// A file that is copied, under the name that it has there.
+  /// A file to copy, under its remote name.
   struct File {
     var name: String
     var path: String
@@ -16,20 +16,21 @@ struct RemoteProgram {
   let files: [File]
   /// The checksums of the files, as `sha256sum` writes and checks them.
   let checksums: String
-  /// What the whole is called: the checksum of the program or, where it comes with libraries, of ``checksums``.
+  /// The bundle's name: the checksum of the program or, if it comes with libraries, of ``checksums``.
   let name: String
-  /// How many bytes it has.
+  /// The total size in bytes.
   var size: Int { files.reduce(0) { $0 + $1.size } }
 
   /// The name of the copy of the driver's loader.
   static let loader = "libc/ld.so"
-  /// The parts of the C library, which fit its loader and no other. They go to `libc/`, outside the usual library path.
+  /// The parts of the C library, which work only with its own loader. They go to `libc/`, outside the usual library
+  /// path.
   private static let system = ["libc.", "libm.", "libdl.", "libpthread.", "librt.", "libresolv.", "libutil."]
 
-  /// Finds out what a program needs.
+  /// Resolves an executable's shared libraries.
   init(_ executable: String) throws {
     var paths = [("eraft", executable)]
-    // A program that needs nothing makes ldd fail.
+    // ldd fails for a statically linked program.
     let needs = try ChildProcess.run(["ldd", executable]).output
     for line in needs.split(separator: "\n") {
       // `name => /path (0x...)`, or `/path (0x...)` for the loader.

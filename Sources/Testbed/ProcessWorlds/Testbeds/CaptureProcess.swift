@@ -6,7 +6,7 @@ import RaftRuntime
 
 /// The process that captures the packets of a run.
 final class CaptureProcess {
-  /// How long it may take to begin, and to write what it still has.
+  /// The timeout for starting, and for flushing at the end.
   private static let timeout = TimeSpan.seconds(10)
 
   private let child: PipedProcess
@@ -25,7 +25,7 @@ final class CaptureProcess {
     throw RunError("the capture did not begin within \(Self.timeout)")
   }
 
-  /// What went wrong since the last call.
+  /// The failures since the last call.
   func drainFailures() -> [String] {
     if !hasEnded {
       _ = child.takeLines()
@@ -38,7 +38,7 @@ final class CaptureProcess {
     return failures
   }
 
-  /// Has it write what it still has, and waits for its end.
+  /// Tells the process to flush its capture, and waits for it to exit.
   func end() {
     guard !hasEnded else { return }
     hasEnded = true

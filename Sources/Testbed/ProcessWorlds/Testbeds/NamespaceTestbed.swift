@@ -12,16 +12,16 @@ import RaftRuntime
 final class NamespaceTestbed: Testbed {
   /// The port on which nodes listen; each has a namespace to itself.
   private static let port: UInt16 = 7_000
-  /// How many namespaces are made at a time once the run goes on.
+  /// How many namespaces are created at a time during the run.
   private static let reserve = 4
 
   private let cluster: ClusterID
   private let seed: UInt64
   private let capturesPackets: Bool
   private let algorithm: CongestionControl
-  /// What this machine cannot do as the spec asks.
+  /// The parts of the spec that this machine does not support.
   private let limitations: [String]
-  /// The NICs that nodes emulate themselves because the kernel would not, and why it would not.
+  /// The NICs that nodes emulate themselves because the kernel could not.
   private var egressInNodes: [NetworkEndpoint: Bandwidth] = [:]
   private var egressFailure: NamespaceError?
   private let namespaces: NamespaceNetwork
@@ -31,7 +31,7 @@ final class NamespaceTestbed: Testbed {
 
   private var wan: RecordedSwitch?
   private var capture: CaptureProcess?
-  /// What the switch was told last.
+  /// The link models last sent to the switch.
   private var links: [LinkModel] = []
   private var cuts: Set<Direction> = []
 
@@ -40,7 +40,7 @@ final class NamespaceTestbed: Testbed {
     var to: EndpointID
   }
 
-  /// Makes namespaces for as many as will be there at the start.
+  /// Creates namespaces for the initial endpoints.
   init(cluster: ClusterID, hosts count: Int, for spec: ExperimentSpec) throws {
     self.cluster = cluster
     seed = spec.seed
@@ -53,7 +53,7 @@ final class NamespaceTestbed: Testbed {
 
   deinit { close() }
 
-  // MARK: Places
+  // MARK: Endpoints
 
   var sendersDelay: Bool { false }
 
@@ -90,7 +90,7 @@ final class NamespaceTestbed: Testbed {
   func administrator(of node: NodeID) throws -> Administrator {
     if let administrator = administrators[node] { return administrator }
     guard let host = hosts[.node(node)] else { throw RunError("\(node) has no place in the network") }
-    // What the driver says goes over the node's own loopback: it is in no capture, and no partition stops it.
+    // Admin requests use the node's own loopback, so they are neither captured nor affected by partitions.
     let administrator = try namespaces.run(in: .host(host.number)) {
       try Administrator.inThisNamespace(of: cluster)
     }
@@ -98,7 +98,7 @@ final class NamespaceTestbed: Testbed {
     return administrator
   }
 
-  // MARK: The way between them
+  // MARK: Links
 
   func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws {
     if capturesPackets {
@@ -147,7 +147,7 @@ final class NamespaceTestbed: Testbed {
     }
   }
 
-  // MARK: The end
+  // MARK: Teardown
 
   func drainFailures() -> [String] { (wan?.drainFailures() ?? []) + (capture?.drainFailures() ?? []) }
 
@@ -178,7 +178,8 @@ final class NamespaceTestbed: Testbed {
 }
 
 extension ExperimentSpec {
-  /// What this machine, unlike others, cannot do as the spec asks. Each is a warning at the start and a remark in the manifest.
+  /// The parts of the spec that this particular machine does not support. Each is a warning at the start and a remark
+  /// in the manifest.
   package var machineLimitations: [String] {
     guard world == .netns, links.congestion == .cubic, NamespaceNetwork.congestionControl(for: .cubic) != .cubic else {
       return []

@@ -20,13 +20,13 @@ struct LinkKey: Hashable {
 /// A node or client process that needs a network address.
 struct NewEndpoint {
   var end: NetworkEndpoint
-  /// What people call it.
+  /// Its human-readable name.
   var name: String
   var site: SiteID
   var siteName: String
-  /// What it is.
+  /// Its role, which determines the hosts that accept it.
   var guest: HostMachine.Guest
-  /// Its number in the network of the run.
+  /// Its ID in the run's network model.
   var endpoint: EndpointID
   /// The rate of its NIC; nil: unlimited.
   var egress: Bandwidth?

@@ -3,15 +3,15 @@ import RaftBase
 import RaftExperimentEngine
 import RaftNetns
 
-/// The switch of a run, and the record of what it was told.
+/// A run's switch, with a log of the control commands sent to it.
 final class RecordedSwitch {
   private let process: SwitchProcess
   private var told: [(at: Instant, order: SwitchCommand)] = []
   private var origin: Instant?
   private var hasEnded = false
-  /// With which class its thread runs; nil before it began.
+  /// The scheduling class of its thread; nil before it starts.
   private(set) var scheduling: SchedulingClass?
-  /// What went through it; nil before its end.
+  /// Its traffic totals; nil until it has stopped.
   private(set) var totals: SwitchTotals?
 
   /// Starts `eraft wan` in the network namespace of this thread.
@@ -19,35 +19,35 @@ final class RecordedSwitch {
     process = try SwitchProcess(command: [executable, "wan", "--seed", "\(seed)"], errors: .file(errors))
   }
 
-  /// What it was told, by the run's time.
+  /// The commands sent to it, with times on the run's clock.
   var orders: [(at: Instant, order: String)] {
     let origin = origin ?? MonotonicClock.now
     return told.map { (.zero + ($0.at - origin), $0.order.line) }
   }
 
-  /// Tells it something.
+  /// Sends and logs a control command.
   func order(_ order: SwitchCommand) {
     told.append((MonotonicClock.now, order))
     process.give([order])
   }
 
-  /// Has it forward packets, and waits until it does.
+  /// Starts packet forwarding, and waits for confirmation.
   func begin() throws(SwitchProcess.Failure) {
     told.append((MonotonicClock.now, .go))
     scheduling = try process.go()
   }
 
-  /// Records that the run counts from now.
+  /// Sets time zero of the run to now.
   func setOrigin() {
     let timeOfDay = MonotonicClock.timeOfDay
     origin = MonotonicClock.now
     order(.origin(timeOfDay.nanoseconds))
   }
 
-  /// What went wrong since the last call.
+  /// The failures since the last call.
   func drainFailures() -> [String] { hasEnded ? [] : process.drainFailures().map(\.description) }
 
-  /// Asks what went through, and ends it.
+  /// Fetches its traffic totals, and stops it.
   func end() {
     guard !hasEnded else { return }
     hasEnded = true

@@ -10,15 +10,15 @@ import RaftNodeConfig
 import RaftRuntime
 import RaftWire
 
-/// Nodes and clients stand on machines that are reached over ssh, with the links that lie between those.
+/// Runs nodes and clients on machines that are reached over ssh, and uses the real network between them.
 ///
-/// Who sends keeps partitions, as on loopback; the links of the spec are added to the real ones only if it says so. Nodes know
-/// each other by certificates that are made for the run, and admin requests use the machine's connection: the driver
-/// needs no other way to them.
+/// Senders enforce partitions, as on loopback. The spec's links are emulated on top of the real ones only if the spec
+/// says so. Nodes authenticate each other with certificates issued for the run. Admin requests use the machine's ssh
+/// connection, so the driver needs no other route to the nodes.
 final class RemoteTestbed: Testbed {
-  /// How often the way between two machines is measured.
+  /// The number of round trips measured between two machines.
   private static let measurements = 9
-  /// The file of the run directory that has the median for each pair of sites.
+  /// The file in the run directory with the median round trip for each pair of sites.
   private static let matrix = "measured-links.csv"
 
   /// How many connections may be unauthenticated at a time. An sshd, such as a jump host's, drops some beyond ten (`MaxStartups`).
@@ -31,41 +31,40 @@ final class RemoteTestbed: Testbed {
   private let authority: CertificateAuthority
   private let administrator: Administrator
   private let hosts: [HostConnection]
-  /// The median for each pair of sites, in nanoseconds.
+  /// The median round trip for each pair of sites, in nanoseconds.
   private let roundTrips: [(key: SitePair, value: Int64)]
   private var ports = PortPool()
   private var places: [NetworkEndpoint: Place] = [:]
   private var ways: [String] = []
   private var drifts: [String] = []
-  /// What became of machines that are not reached any more, by their places.
+  /// Why each unreachable machine was lost, by host index.
   private var losses: [Int: String] = [:]
   /// When the run began; nil before.
   private var origin: Instant?
   /// The machines' clocks at that time.
   private var firstClocks: [HostClock] = []
 
-  /// Two sites, of which machines measured the way.
+  /// An unordered pair of sites whose round trip was measured.
   private struct SitePair: Hashable {
     var from: String
     var to: String
 
-    /// In either direction it is the same.
     init(from: String, to: String) { (self.from, self.to) = (min(from, to), max(from, to)) }
   }
 
   /// Where an endpoint runs.
   private struct Place {
     var host: Int
-    /// The directory below that of the run.
+    /// Its subdirectory of the run's directory.
     var directory: String
     var address: NetworkAddress
-    /// Where this machine reaches it.
+    /// The local address that is forwarded to it.
     var forwarded: NetworkAddress
     var hasFiles = false
     var egress: Bandwidth?
   }
 
-  /// Connects to all machines of a plan, and brings them the program.
+  /// Connects to all machines of a plan, and copies the program to them.
   init(_ plan: HostPlan, cluster: ClusterID, executable: String) throws {
     (self.cluster, self.executable, interruption) = (cluster, executable, plan.interruption)
     let scratch = try GuardedDirectory.temporary()
@@ -114,13 +113,13 @@ final class RemoteTestbed: Testbed {
     return files
   }
 
-  /// Makes a certificate: the files that ``files(in:)`` names, and what is in them.
+  /// Issues a certificate, and returns the names and contents of the files that ``files(in:)`` refers to.
   private static func makeFiles(for name: String, by authority: CertificateAuthority) throws -> [(String, String)] {
     let own = try authority.make(name)
     return [("certificate.pem", own.certificate), ("key.pem", own.key), ("authority.pem", authority.authority)]
   }
 
-  // MARK: Places
+  // MARK: Endpoints
 
   var sendersDelay: Bool { true }
 
@@ -195,7 +194,7 @@ final class RemoteTestbed: Testbed {
       place.hasFiles = true
       places[end] = place
     }
-    // What the command names is on this machine, and is to be on that one.
+    // Copy the local files that the arguments name to the remote machine.
     let arguments = try command.dropFirst().map { argument in
       guard argument.hasPrefix("/"), let data = FileManager.default.contents(atPath: argument) else { return argument }
       let name = URL(fileURLWithPath: argument).lastPathComponent
@@ -223,11 +222,11 @@ final class RemoteTestbed: Testbed {
     places[.node(node)]?.forwarded ?? address
   }
 
-  // MARK: The way between them
+  // MARK: Links
 
   /// Throws if a machine cannot reach another.
   private static func measureRoundTrips(between hosts: [HostConnection]) throws -> [(key: SitePair, value: Int64)] {
-    // All machines measure at the same time, each one way after the other.
+    // All machines measure concurrently, each one path at a time.
     for (number, host) in hosts.enumerated() {
       for other in number + 1..<hosts.endIndex {
         try host.send("reach \(hosts[other].address) \(hosts[other].probePort) \(Self.measurements)")
@@ -267,11 +266,11 @@ final class RemoteTestbed: Testbed {
 
   private static func milliseconds(_ nanoseconds: Int64) -> String { String(format: "%.3f", Double(nanoseconds) / 1e6) }
 
-  // MARK: The end
+  // MARK: Teardown
 
   var switchCommands: [(at: Instant, order: String)] { [] }
 
-  /// A machine that is lost ends no run, but that it cannot begin without it.
+  /// A lost machine is a failure only before the run has started.
   func drainFailures() -> [String] {
     var failures: [String] = []
     for (number, host) in hosts.enumerated() where losses[number] == nil {
@@ -291,7 +290,7 @@ final class RemoteTestbed: Testbed {
   func isLost(_ end: NetworkEndpoint) -> Bool {
     guard origin != nil, let place = places[end] else { return false }
     let host = hosts[place.host]
-    // The processes' own ends may come before that of the connection that they share.
+    // A process may be seen to exit before the shared connection is seen to close.
     let deadline = MonotonicClock.now + .milliseconds(300)
     host.check()
     while host.loss == nil, MonotonicClock.now < deadline {

@@ -6,12 +6,12 @@ import RaftKeyValueNode
 import RaftNetworkModel
 import RaftRuntime
 
-/// Where the processes of a run stand, and what lies between them.
+/// The hosts of a run's processes, and the network between them.
 protocol Testbed: AnyObject {
   /// Whether senders emulate the spec's link delays; otherwise the testbed does.
   var sendersDelay: Bool { get }
 
-  /// Whether all processes see the files of the run, and the loopback of the first.
+  /// Whether all processes can access the run's files and the first process's loopback.
   var sharesFiles: Bool { get }
 
   /// The TCP congestion control that the testbed set; nil if it sets none.
@@ -20,11 +20,11 @@ protocol Testbed: AnyObject {
   /// Allocates an address for a new endpoint; nodes listen on it.
   func allocateAddress(_ endpoint: NewEndpoint) throws -> NetworkAddress
 
-  /// Makes the way between those who are there, with the links as they are now; `directory` is that of the run, and
-  /// `executable` this program.
+  /// Connects the existing endpoints with the current links. `directory` is the run's, and `executable` is this
+  /// program.
   func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws
 
-  /// Says in a node's file how it is to use the network.
+  /// Sets the network options in a node's configuration.
   func adapt(_ configuration: inout NodeConfiguration, to links: LinkPlan)
 
   /// Starts a program on an endpoint's host.
@@ -45,29 +45,29 @@ protocol Testbed: AnyObject {
   /// The admin client for a node.
   func administrator(of node: NodeID) throws -> Administrator
 
-  /// Where that one reaches it.
+  /// The address at which the admin client reaches a node.
   func administeredAddress(of node: NodeID, listeningAt address: NetworkAddress) -> NetworkAddress
 
-  /// The links are others, or some are cut.
+  /// Applies changed links and partitions.
   func adopt(_ network: Network)
 
-  /// The run counts from now.
+  /// Sets time zero of the run to now.
   func begin()
 
-  /// What the switch between the processes was told, by the run's time; nothing where there is none.
+  /// The commands sent to the switch, with times on the run's clock; empty if there is no switch.
   var switchCommands: [(at: Instant, order: String)] { get }
 
-  /// What went wrong since the last call.
+  /// The failures since the last call.
   func drainFailures() -> [String]
 
   /// Caveats about the links, a sentence each; complete after closing.
   var remarks: [String] { get }
 
-  /// Gives back all that was made, once those who stood there have ended.
+  /// Releases all resources. Call it after the processes have exited.
   func close()
 }
 
-/// On one machine.
+/// Defaults for testbeds on one machine.
 extension Testbed {
   var sharesFiles: Bool { true }
 

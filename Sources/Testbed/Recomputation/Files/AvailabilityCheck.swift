@@ -5,7 +5,7 @@ import RaftTraces
 final class AvailabilityCheck {
   private static let raw = "latency.csv"
 
-  /// What became of the operations of a site and a kind.
+  /// The outcome counts of one site and kind of operation.
   private struct Outcomes {
     var ok: Int64 = 0
     var failed: Int64 = 0
@@ -23,7 +23,6 @@ final class AvailabilityCheck {
     windows = Windows(facts)
   }
 
-  /// Adds an operation.
   func accumulate(_ operation: RecordedOperation) {
     let window = windows.window(at: operation.intended).simulated.lowerBound
     let cell = table.cell(of: operation)
@@ -38,7 +37,7 @@ final class AvailabilityCheck {
     count(&outcomes[window, default: Array(repeating: Outcomes(), count: table.cellCount)][cell])
   }
 
-  /// There are no more operations.
+  /// Completes the check after the last operation.
   func finish() throws {
     let rows = table.rows
     while let window = windows.next() {

@@ -1,10 +1,10 @@
 import RaftTraces
 
-/// `cost.csv`: what an instance costs is the sum over its billed seconds of the price in force, what data costs is its
-/// bytes times the tariff of the two regions, and a site sent as much as its nodes and clients did. Every node had an instance.
+/// `cost.csv`: an instance costs the sum of the prices of its billed seconds, a transfer costs its bytes times the
+/// tariff between the two regions, and a site's bytes are those that its nodes and clients sent. Every node had an
+/// instance.
 enum CostCheck {
-  /// `nodes` are those that were there at some time. Nil for `prices` when there are none, so that only the billed time of
-  /// instances is checked.
+  /// `nodes` lists all nodes that ever existed. If `prices` is nil, only the billed time of instances is checked.
   static func check(path: String, traffic: String, nodes: [String], prices: Prices?, _ facts: RunFacts) throws {
     guard let billing = facts.billing else { return try FieldReader(path: path).expectEnd(by: "costs: none") }
     let rows = try FieldReader(path: path)
@@ -59,7 +59,7 @@ enum CostCheck {
     try rows.expect("cost_usd", Decimals.quotient(sum, times: 1, by: 3_600), by: "prices.csv")
   }
 
-  /// Returns the place of the pair of sites, by source and destination.
+  /// Returns the index of the pair of sites, by source and destination.
   private static func checkTransfer(
     _ rows: FieldReader, _ billing: RunFacts.Billing, after last: Int, _ facts: RunFacts
   ) throws -> Int {
@@ -135,7 +135,7 @@ private struct SentBytes {
     }
   }
 
-  /// Subtracts what a row of `cost.csv` says; no row may say more than was sent.
+  /// Subtracts the bytes of a row of `cost.csv`. No row may bill more than was sent.
   mutating func subtractBilled(_ rows: FieldReader) throws {
     let site = sites.firstIndex(of: try rows.text("site")) ?? 0
     let bytes = Int128(try rows.number("bytes"))
@@ -150,10 +150,10 @@ private struct SentBytes {
     }
   }
 
-  /// The most that the rows of a site may be off together: each is rounded by itself in sampled runs.
+  /// The tolerance for the sum of a site's rows, each of which is rounded separately in sampled runs.
   private var rounding: Int128 { scale.epoch % scale.window == 0 ? 0 : Int128(sites.count) }
 
-  /// All that was sent has to be on the bill.
+  /// Checks that all bytes sent were billed.
   func finish(_ rows: FieldReader) throws {
     func difference(_ expected: String) -> Difference {
       Difference(

@@ -3,7 +3,7 @@ import RaftTraces
 /// The disks of `cost.csv`: one for the instance of each voter and learner, in the same order.
 struct DiskCheck {
   private let billing: RunFacts.Billing
-  /// The instances whose disks are still to come.
+  /// The instances whose disk rows have not been read yet.
   private var due: ArraySlice<(item: String, site: String, seconds: Int64)> = []
   private static let source = "the instances and costs.disk"
 

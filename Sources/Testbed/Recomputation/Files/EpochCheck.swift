@@ -1,8 +1,8 @@
 import RaftBase
 import RaftTraces
 
-/// `epochs.csv`: of each epoch, its operations, who was there at its end, what
-/// providers took back, what its billed seconds cost, and what policies asked for.
+/// `epochs.csv`: each epoch's operations, node counts at its end, revocations, cost of billed seconds, and policy
+/// actions.
 final class EpochCheck {
   private static let raw = "latency.csv"
   private let facts: RunFacts
@@ -24,7 +24,7 @@ final class EpochCheck {
   /// Adds the next operation in completion order.
   func accumulate(_ operation: RecordedOperation) { operations?.add(operation) }
 
-  /// There are no more operations.
+  /// Completes the check after the last operation.
   func finish() throws {
     while try rows.next() { try checkRow() }
   }

@@ -8,7 +8,7 @@ struct InstanceCheck {
   private var initialMembers: Set<String> = []
   /// The first row of `membership.csv` of every other node.
   private var arrivals: [String: (at: Int64, site: String)] = [:]
-  /// The secretaries and observers that `membership.csv` has at its end.
+  /// The secretaries and observers that remain at the end of `membership.csv`.
   private var hired: Set<String> = []
 
   /// `guests` have no instance of their own.

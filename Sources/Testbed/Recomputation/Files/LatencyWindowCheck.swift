@@ -1,8 +1,8 @@
 import RaftTraces
 
-/// `latency_windows.csv`: an operation belongs to the window in which it ended, start < end of operation ≤ end. Of the
-/// successes, their number, their percentiles and histogram, and goodput = good ÷ length of the window; of the
-/// failures, how many were shed.
+/// `latency_windows.csv`: an operation belongs to the window in which it ended, start < end of operation ≤ end. Checks
+/// the count, percentiles and histogram of the successes, goodput = good ÷ length of the window, and the number of shed
+/// operations.
 final class LatencyWindowCheck {
   private static let raw = "latency.csv"
   private let table: WindowRows
@@ -37,7 +37,7 @@ final class LatencyWindowCheck {
     if operation.isGood { good[table.cell(of: operation)] += operation.count }
   }
 
-  /// There are no more operations.
+  /// Completes the check after the last operation.
   func finish() throws {
     while let window { try close(window) }
     try table.rows.expectEnd(by: "the end of the run")

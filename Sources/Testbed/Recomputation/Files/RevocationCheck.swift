@@ -1,9 +1,10 @@
 import RaftBase
 import RaftTraces
 
-/// `revocations.csv` has one row for each instance that another file says its provider ended or warned, and agrees with that file.
+/// `revocations.csv` has one row for each instance that another file records as revoked or warned, and agrees with that
+/// file.
 struct RevocationCheck {
-  /// What another file says of an instance.
+  /// Another file's record of an instance.
   private struct Claim {
     var file: String
     var site: String
@@ -78,7 +79,7 @@ struct RevocationCheck {
     // A real process is terminated slightly after the market's event.
     if !facts.isReal { try rows.expect("at_s", claim.end, by: claim.file) }
     guard let launched = claim.launched else { return }
-    // Each of the three times is rounded by itself.
+    // Each of the three times is rounded separately.
     let age = try rows.number("at_s") - launched
     try rows.require(
       abs(rows.number("age_s") - age) <= 1, "age_s", FixedDecimals.text(age, decimals: 6), by: claim.file)

@@ -1,11 +1,10 @@
 import RaftBase
 import RaftTraces
 
-/// The table that ended a run, the `summary` of its manifest. It counts the operations meant to start after the
-/// warm-up.
+/// Checks the `summary` in a run's manifest, which counts the operations whose intended start is after the warm-up.
 ///
-/// goodput = good ÷ (end of the load − end of the warm-up). Lengths there are exact to the nanosecond, and the files to
-/// the microsecond: so much they may be off for each interval that they add up.
+/// goodput = good ÷ (end of the load − end of the warm-up). The summary's durations have nanosecond precision and the
+/// files microsecond precision, so they may differ by a microsecond for each interval in a sum.
 final class SummaryCheck {
   private static let raw = "latency.csv"
 
@@ -31,7 +30,6 @@ final class SummaryCheck {
     cells = Array(repeating: Cell(), count: facts.sites.count * Operations.kinds.count)
   }
 
-  /// Adds an operation.
   func accumulate(_ operation: RecordedOperation) {
     guard operation.intended >= facts.warmup else { return }
     let place = operation.site * kinds.count + operation.kind
@@ -43,7 +41,7 @@ final class SummaryCheck {
     }
   }
 
-  /// Holds the table's operations against those taken.
+  /// Compares the summary's operations with the accumulated ones.
   func finish() throws {
     var listed: Set<Int> = []
     var place = 0
@@ -87,7 +85,7 @@ final class SummaryCheck {
     try expect("\(path).max_ms", longest, within: 1, decimals: 6, by: Self.raw)
   }
 
-  /// Holds what the table says of outages and elections against their files.
+  /// Compares the summary's outages and elections with their files.
   func checkIntervals(outages: String, elections: String) throws {
     var rows = try FieldReader(path: elections)
     var (won, leaderless, rounding) = (Int64(0), Int64(0), Int64(0))
@@ -122,7 +120,7 @@ final class SummaryCheck {
       ("reads_unavailable_ms", intervals.reads), ("writes_unavailable_ms", intervals.writes),
       ("unavailable_ms", intervals.reads + intervals.writes),
     ] {
-      // Each moment counts once.
+      // Overlapping intervals count once.
       var covered = MergedIntervals(longestBreak: 0)
       for spell in intervals { covered.add(spell) }
       let length = covered.intervals.reduce(0) { $0 + facts.time.weighted(from: $1.lowerBound, to: $1.upperBound) }
@@ -135,7 +133,7 @@ final class SummaryCheck {
     if found != expected { throw difference(path, found: found, expected: expected, by: source) }
   }
 
-  /// A length, in microseconds.
+  /// Checks a duration, in microseconds.
   private func expect(
     _ path: String, _ expected: Int64, within tolerance: Int64, decimals: Int, by source: String
   ) throws {
@@ -147,7 +145,8 @@ final class SummaryCheck {
       path, found: found, expected: "about \(FixedDecimals.text(expected, decimals: decimals - 3))", by: source)
   }
 
-  /// A duration with the given number of decimals, the last three of which are those of a microsecond; nil when there is none.
+  /// Parses a duration in nanosecond precision with this many decimals, rounded to microseconds; nil if it is missing
+  /// or malformed.
   private func microseconds(_ path: String, decimals: Int) throws -> Int64? {
     guard let text = members[path]?.text else { return nil }
     let digits = text.filter { $0 != "." }

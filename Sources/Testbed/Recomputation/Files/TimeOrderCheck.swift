@@ -1,9 +1,9 @@
 import RaftBase
 import RaftTraces
 
-/// An order that a file promises: times never go back from one row to the next.
+/// Checks that a file's times never decrease from one row to the next.
 struct TimeOrderCheck {
-  /// The columns with the time; of several, the first that says one counts.
+  /// The time columns. The first that is not empty applies.
   private let columns: [String]
   private var last = Int64.min
 
@@ -29,7 +29,7 @@ struct TimeOrderCheck {
     }
   }
 
-  /// Holds all rows of a file against each other.
+  /// Checks the order of all rows of a file.
   static func check(path: String, _ order: TimeOrderCheck) throws {
     let rows = try FieldReader(path: path)
     var order = order

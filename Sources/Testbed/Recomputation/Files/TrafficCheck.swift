@@ -1,20 +1,20 @@
 import RaftTraces
 
-/// `traffic.csv` is raw, but some of it follows from the rest: its windows, `bytes_out` from where they went, and that
-/// a machine works no longer than a window lasts. Each node has one row in a window at most.
+/// `traffic.csv` is raw, but partly checkable: its window boundaries, that `bytes_out` is the sum of WAN and local
+/// bytes, and that no busy time exceeds the window. Each node has at most one row per window.
 enum TrafficCheck {
   static func check(path: String, _ facts: RunFacts) throws {
     let rows = try FieldReader(path: path)
     var windows = Windows(facts)
     var window: (start: Int64, end: Int64) = (0, 0)
-    // Nodes come in the order of their numbers, which do not stand there: but no two neighbours ever change places.
+    // Rows are ordered by node ID, which the file omits, so check only that adjacent nodes never swap places.
     var nodes: [String] = []
     var neighbours: Set<[String]> = []
     while try rows.next() {
       if try window.end == 0 || rows.number("start_s") > window.start {
         nodes = []
         if facts.isReal {
-          // Real processes are looked at when it is time, and answer a little later: so long was the window.
+          // Real processes reply slightly after a sample is due, so the window's end is taken from the file.
           window = (window.end, try rows.number("end_s"))
         } else {
           window = try next(&windows, from: rows.number("start_s")) ?? window

@@ -1,7 +1,7 @@
 import RaftTraces
 
-/// What follows from a file by window itself, for runs of which `latency.csv` holds a share or nothing: its windows,
-/// the sums in the rows with `all`, and ratios of counts.
+/// The internal consistency of a windowed file, for runs whose `latency.csv` has only some operations or none: its
+/// windows, the sums in the rows with `all`, and ratios of counts.
 enum WindowSums {
   static func check(latencyWindows path: String, _ facts: RunFacts) throws {
     try check(path: path, facts, counts: facts.countsShed ? ["count", "shed"] : ["count"]) { _ in }

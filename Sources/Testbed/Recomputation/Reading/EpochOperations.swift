@@ -10,7 +10,7 @@ struct EpochOperations {
     var reads: [WeightedLatency] = []
     var writes: [WeightedLatency] = []
 
-    /// A count of an epoch in whole operations.
+    /// One of the epoch's counts, rounded to whole operations.
     func rounded(_ count: KeyPath<Sum, Int64>) -> Int64 { (self[keyPath: count] + parts / 2) / parts }
 
     fileprivate mutating func add(_ operation: RecordedOperation, weight: Int64) {

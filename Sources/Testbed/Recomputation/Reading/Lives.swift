@@ -1,7 +1,7 @@
 import RaftBase
 import RaftTraces
 
-/// An instance's life, as `cost.csv` has it, and what it costs by `prices.csv`. Times are in microseconds.
+/// An instance's life according to `cost.csv`, and its cost according to `prices.csv`. Times are in microseconds.
 struct Life {
   var item: Prices.Item
   var start: Int64
@@ -46,7 +46,7 @@ struct Life {
     return max(60, (length + Self.second - 1) / Self.second)
   }
 
-  /// Goes through the billed seconds: when each begins, and its price per hour, in force when it, or its hour, begins.
+  /// Visits each billed second with its start and its hourly price, taken at the start of that second or of its hour.
   func forEachBilledSecond(
     _ billing: RunFacts.Billing, _ prices: Prices.Series, _ body: (_ start: Int64, _ price: Int64) -> Void
   ) {

@@ -12,7 +12,7 @@ extension Manifest {
     try SpecLoader.parse(stored: spec, in: directory, source: "the manifest's spec", policies: policyNames).spec
   }
 
-  /// The spec may name a policy that only the program that ran it knew.
+  /// The spec may name a policy that is known only to the program that ran it.
   private var policyNames: [String] {
     let lines = spec.split(separator: "\n")
     guard let section = lines.firstIndex(of: "policy:") else { return [] }

@@ -1,11 +1,11 @@
 import RaftTraces
 
-/// An operation as `latency.csv` has it, in microseconds of simulated time.
+/// A row of `latency.csv`, in microseconds of simulated time.
 struct RecordedOperation {
-  /// The places of its site and of its kind.
+  /// The indexes of its site and its kind.
   var site: Int
   var kind: Int
-  /// The place of its group among those seen so far.
+  /// The index of its group among those seen so far.
   var group: Int
   var isRead: Bool
   /// When it was meant to start.
@@ -14,13 +14,13 @@ struct RecordedOperation {
   var outcome: Outcome
   /// Whether it succeeded within the spec's `slo` for its kind.
   var isGood: Bool
-  /// For how many operations it stands in simulated time, and in the whole run.
+  /// How many operations it stands for in simulated time, and in the whole run.
   var count: Int64 = 1
   var weight: Int64 = 1
   /// Whether it failed with 0 attempts.
   var isShed = false
 
-  /// What the client knows of the end, in the order of the words.
+  /// The outcome as known to the client, in the order of the column's values.
   enum Outcome: Int {
     case ok, failed, unknown
   }
@@ -32,7 +32,7 @@ struct RecordedOperation {
 
 /// Reads `latency.csv`, operation by operation.
 final class Operations {
-  /// The words of the kinds of operation, in their order.
+  /// The names of the operation kinds, in order.
   static let kinds: [String] = {
     guard case .word(let words) = LatencyRow.schema.columns.first(where: { $0.name == "operation" })?.type else {
       return []
@@ -88,7 +88,7 @@ final class Operations {
     operation.weight = operation.count * facts.time.weight(at: operation.intended)
     if outcome == .failed { operation.isShed = try rows.count(attempts) == 0 }
     if facts.hasWeights { try rows.expect("weight", operation.weight, by: "segments.csv and the summary") }
-    // The schema promises the order in which operations ended.
+    // The schema guarantees completion order.
     try rows.require(
       operation.end >= lastEnd, "latency_ms", "an end no earlier than that of the row before",
       by: "the order of the file")

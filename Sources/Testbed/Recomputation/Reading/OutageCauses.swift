@@ -1,10 +1,10 @@
 import RaftTraces
 
-/// What an outage may be put down to: the faults and revocations of voters when it began, else why the leader was lost, else
-/// `unexplained`.
+/// The possible causes of an outage: the faults and voter revocations at its start, else the reason for the loss of the
+/// leader, else `unexplained`.
 ///
-/// An outage begins with the last success, somewhat before or after what causes it. So what began no later than the
-/// threshold after that, and ended no earlier than the threshold before it, was at work.
+/// An outage starts at the last success, somewhat before or after its cause. So an event counts if it began at most the
+/// threshold after that start, and ended at most the threshold before it.
 struct OutageCauses {
   /// Something that may have caused an outage, in simulated time.
   private struct Cause {
@@ -23,12 +23,12 @@ struct OutageCauses {
     threshold = facts.outageThreshold
     var rows = try FieldReader(path: faults)
     while try rows.next() {
-      // A request that failed was in progress until then.
+      // A failed request was in progress until `until_s`.
       guard try rows.text("outcome") == "injected" || rows.optional("until_s") != nil else { continue }
       let (resolved, target) = (try rows.text("resolved"), try rows.text("target"))
       let object = resolved.isEmpty ? target : resolved
       let start = try rows.number("at_s")
-      // A fault without an end was over at once.
+      // A fault without an end is instantaneous.
       let end = try rows.optional("until_s") ?? start
       self.faults.append(
         Cause(
@@ -52,7 +52,7 @@ struct OutageCauses {
     }
   }
 
-  /// Holds the column `cause` of the current row against the files.
+  /// Compares the current row's `cause` with the files.
   func check(_ rows: FieldReader, start: Int64, group: String) throws {
     func atWork(_ causes: [Cause]) -> Set<String> {
       Set(causes.filter { $0.start <= start + threshold && start <= $0.end + threshold }.map(\.label))

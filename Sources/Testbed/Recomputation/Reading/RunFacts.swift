@@ -19,24 +19,23 @@ struct RunFacts {
   var window: Int64
   /// How long an epoch of markets and policies is.
   var epoch: Int64
-  /// The longest that a good read and a good write take; nil for any time.
+  /// The SLOs for reads and writes; nil for no limit.
   var longestRead: Int64?
   var longestWrite: Int64?
-  /// How many operations of a million have a row in `latency.csv`.
+  /// The share of operations that have a row in `latency.csv`, in parts per million.
   var latencyShare: Int64
   /// How instances are billed; nil when nothing is.
   var billing: Billing?
   /// Whether nodes were real processes, in real time.
   var isReal: Bool
-  /// The name of the policy.
   var policy: String
-  /// Whether instances are there as soon as they are asked for.
+  /// Whether instances are available as soon as they are requested.
   var hiresAtOnce: Bool
-  /// The most that instances may cost in an epoch and in the run; nil for any amount.
+  /// The instance budget per epoch and for the run; nil for no limit.
   var budgetPerEpoch: Int64?
   var budgetTotal: Int64?
 
-  /// How time becomes money, and what data costs.
+  /// The billing rules for instances, data transfer and disks.
   struct Billing {
     /// Whether started hours are billed instead of seconds.
     var isByHour: Bool
@@ -62,13 +61,13 @@ struct RunFacts {
   var hasHistograms = false
   /// Whether the operations of a steady window count in all epochs that it stands for, as they do since format 4.
   var spreadsWindows = false
-  /// For how many operations a simulated one stands.
+  /// How many operations a simulated one stands for.
   var readWeight: Int64 = 1
   var writeWeight: Int64 = 1
   /// The replicas that run on the instance of another one.
   var guests: Set<String> = []
 
-  /// How long nothing must succeed to be an outage.
+  /// The minimum time without a success that counts as an outage.
   let outageThreshold: Int64 = 1_000_000
 }
 

@@ -1,6 +1,6 @@
-/// What AWS took in December 2022 for data that leaves a region for another, in billionths of a US dollar per gigabyte:
-/// the table of skyplane-project/skyplane, `skyplane/data/aws_transfer_costs.csv` (Apache-2.0), by region of the
-/// sender. Google's and Azure's prices are from the same project.
+/// AWS's inter-region transfer prices of December 2022, in billionths of a US dollar per gigabyte, by source region.
+/// They are from skyplane-project/skyplane, `skyplane/data/aws_transfer_costs.csv` (Apache-2.0). Google's and Azure's
+/// prices are from the same project.
 enum TransferPrices {
   private static let elsewhere: [String: Int64] = [
     "af-south-1": 147_000_000, "ap-east-1": 90_000_000, "ap-northeast-1": 90_000_000, "ap-northeast-2": 80_000_000,
@@ -45,7 +45,7 @@ enum TransferPrices {
     ),
   ]
 
-  /// `aws`, `gcp` or `azure`; nil for a name that is not like a region's.
+  /// `aws`, `gcp` or `azure`; nil if the name does not have the form of a region.
   static func provider(of region: String) -> String? {
     if googleArea(of: region) != nil { return "gcp" }
     if azureAreas.contains(where: { $0.regions.contains(region) }) { return "azure" }

@@ -12,7 +12,7 @@ import RaftWorkload
 /// Label,Invocations
 /// ```
 struct CloudWatchHeader {
-  /// The first field of the last row, which stands above the times.
+  /// The first field of the last header row, which heads the time column.
   static let timeColumn = "Label"
 
   /// By column.

@@ -24,7 +24,7 @@ struct LoadSeries {
   var period: TimeSpan?
   /// Whether its times already count from the start of the trace.
   var isRelative = false
-  /// Whether it is a table that specs read too, whose rows may be unevenly spaced.
+  /// Whether it is in the table format that specs also read, whose rows may be unevenly spaced.
   var isNative = false
   /// Whether its name is that of a Prometheus metric.
   var isNamedMetric = false

@@ -4,7 +4,7 @@ import RaftBase
 /// Reads Prometheus range queries and CloudWatch's `get-metric-statistics` and `get-metric-data`: whole responses, several
 /// in a row, or only the lists in them.
 struct MetricJSON {
-  /// What an object holds, of any of the formats.
+  /// The members of an object in any of the formats.
   private struct Members {
     var texts: [String: String] = [:]
     var labels: [String: String] = [:]

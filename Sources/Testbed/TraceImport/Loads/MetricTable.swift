@@ -170,7 +170,7 @@ struct MetricTable {
     return try values.flatMap { try series(at: $0, labels: labels, noting) }
   }
 
-  /// Whether times in nanoseconds, oldest or newest first, have the step back with which daylight saving time ends.
+  /// Whether times in nanoseconds, oldest or newest first, jump back as they do at the end of daylight saving time.
   private static func repeatsAnHour(_ times: [Int64]) -> Bool {
     let direction: Int64 = times.first ?? 0 <= times.last ?? 0 ? 1 : -1
     let stepsBack = zip(times, times.dropFirst()).map { direction * ($0 - $1) / 1_000_000_000 }.filter { $0 > 60 }

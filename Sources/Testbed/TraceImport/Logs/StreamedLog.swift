@@ -9,7 +9,7 @@ struct StreamedLog {
     case worldCup, commonLog
     case alibaba(AlibabaTable.Layout)
 
-    /// Nil if the start of a file is that of no such log.
+    /// Nil if the start of the file matches no known log format.
     init?(head: [UInt8]) {
       let line = head.prefix(16_384).prefix { $0 != 0x0A }
       if WebLogs.isWorldCup(head) {

@@ -1,10 +1,11 @@
 import Raft
 
-/// The method of random groups: simulated time is dealt into groups, whose spread estimates the variance of a total.
+/// The method of random groups: simulated time is partitioned into groups, whose spread estimates the variance of a
+/// total.
 ///
-/// Group *g* has part *g* of every steady window. The time of weight 1 is a second stratum, dealt out second by second: it is
-/// not extrapolated, but a full run draws other random numbers for it. A burst there falls into one group, and so counts as
-/// uncertain by its own size.
+/// Group *g* has part *g* of every steady window. The time of weight 1 is a second stratum, assigned to groups second
+/// by second: it is not extrapolated, but a full run draws different random numbers for it. A burst there falls into
+/// one group, and so adds an uncertainty of its own size.
 package struct RandomGroups: Sendable {
   /// The groups of one stratum.
   package static let count = 8

@@ -2,26 +2,23 @@ import Raft
 import RaftKeyValue
 import RaftRecords
 
-/// A command in the history of a run: what was invoked and what came back.
+/// A command in the history of a run: its invocation and response.
 package struct HistoryEntry: Hashable, Sendable {
-  /// Whose command it was.
   package var client: ClientID
   /// Its number within the client's session.
   package var sequence: SequenceNumber
   /// The client's site.
   package var site: String
-  /// What was asked.
   package var operation: Operation
   /// When the first attempt was sent: the command took no effect before.
   package var invoked: Instant
   /// When the client learnt or gave up on the outcome.
   package var returned: Instant
-  /// How fresh a read had to be; without meaning for writes.
+  /// The consistency level of a read; meaningless for writes.
   package var consistency: ReadConsistency
-  /// What the client knows of the end.
+  /// The outcome as known to the client.
   package var outcome: CommandRecord.Outcome
 
-  /// Makes an entry.
   package init(
     client: ClientID, sequence: SequenceNumber, site: String, operation: Operation, invoked: Instant,
     returned: Instant, consistency: ReadConsistency, outcome: CommandRecord.Outcome
@@ -43,7 +40,7 @@ package struct HistoryEntry: Hashable, Sendable {
       invoked: record.started, returned: record.ended, consistency: record.consistency, outcome: record.outcome)
   }
 
-  /// Makes the entry that tells what a key held when the run began; `number` tells it from other such entries.
+  /// Makes the entry for a key's initial value; `number` distinguishes it from other such entries.
   init(initial entry: KeyedValue, number: Int) {
     let before = Instant(nanoseconds: -1)
     self.init(
@@ -51,7 +48,7 @@ package struct HistoryEntry: Hashable, Sendable {
       invoked: before, returned: before, consistency: .linearizable, outcome: .ok(.stored))
   }
 
-  /// The key and what it held when the run began, when that is what the entry tells.
+  /// The key and its initial value, if this is such an entry.
   package var initial: KeyedValue? {
     guard returned < .zero, case .put(let key, let value) = operation else { return nil }
     return KeyedValue(key, value)
@@ -101,7 +98,7 @@ package struct HistoryEntry: Hashable, Sendable {
 }
 
 extension OperationResult.Rejection {
-  /// The word for the refusal in the history.
+  /// The rejection's name in the history.
   var word: String {
     switch self {
     case .notAnInteger: "not-an-integer"
@@ -112,7 +109,7 @@ extension OperationResult.Rejection {
     }
   }
 
-  /// The refusal that a word stands for.
+  /// Parses a rejection's name.
   init?(word: String) {
     switch word {
     case "not-an-integer": self = .notAnInteger
@@ -126,7 +123,7 @@ extension OperationResult.Rejection {
 }
 
 extension PutCondition {
-  /// The word for the condition in the history.
+  /// The condition's name in the history.
   var word: String {
     switch self {
     case .always: "always"
@@ -135,7 +132,7 @@ extension PutCondition {
     }
   }
 
-  /// The condition that a word stands for.
+  /// Parses a condition's name.
   init?(word: String) {
     guard let found = PutCondition.allCases.first(where: { $0.word == word }) else { return nil }
     self = found

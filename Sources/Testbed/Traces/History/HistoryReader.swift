@@ -3,21 +3,21 @@ import RaftBase
 import RaftKeyValue
 import RaftRecords
 
-/// Reads `history.jsonl` line by line, strictly; members may stand in any order.
+/// Reads `history.jsonl` line by line, strictly; members may appear in any order.
 package struct HistoryReader: ~Copyable {
   private var input: InputBytes
   private let lineLimit: Int
   private var line = 0
-  /// Whether the file ends in a line that was cut off: known once ``next()`` has returned nil.
+  /// Whether the last line is truncated; valid once ``next()`` has returned nil.
   package private(set) var isTruncated = false
 
-  /// Opens a file; lines longer than `lineLimit` bytes are refused.
+  /// Opens a file; lines longer than `lineLimit` bytes are rejected.
   package init(path: String, lineLimit: Int = 1 << 24) throws(TraceError) {
     input = try InputBytes(path: path, limit: lineLimit)
     self.lineLimit = lineLimit
   }
 
-  /// The next entry; nil at the end of the file. A last line that was cut off is no entry.
+  /// The next entry; nil at the end of the file. A truncated last line is ignored.
   package mutating func next() throws(TraceError) -> HistoryEntry? {
     line += 1
     var scanned = 0
@@ -35,7 +35,7 @@ package struct HistoryReader: ~Copyable {
     }
   }
 
-  /// All entries of a file, and whether it was cut off.
+  /// All entries of a file, and whether it is truncated.
   package static func readAll(path: String) throws(TraceError) -> (entries: [HistoryEntry], isTruncated: Bool) {
     var reader = try HistoryReader(path: path)
     var entries: [HistoryEntry] = []
@@ -57,7 +57,7 @@ package struct HistoryReader: ~Copyable {
   }
 }
 
-/// The members of a line as they come.
+/// The members of a line that have been parsed so far.
 private struct HistoryFields {
   /// The member read last, for error messages.
   var member = "line"
@@ -195,7 +195,7 @@ private struct HistoryFields {
     }
   }
 
-  /// The members that tell one op from another.
+  /// The members that differ between ops.
   private struct Members: OptionSet {
     let rawValue: Int
     static let key = Members(rawValue: 1)

@@ -5,7 +5,7 @@ struct OutcomeCell: Hashable, Sendable {
   var ok = 0
   var failed = 0
   var unknown = 0
-  /// How many of the good ones kept the SLO.
+  /// How many of the successes met the SLO.
   var good = 0
 
   mutating func add(_ other: OutcomeCell) {
@@ -39,9 +39,9 @@ struct AvailabilityWindows: Sendable {
   private let empty: [OutcomeCell]
   /// In order, and never empty.
   private var windows: [Window]
-  /// Operations that ended after their window was written; they are counted in the oldest one at hand.
+  /// Operations that ended after their window was written; they are counted in the oldest open one.
   private(set) var late = 0
-  /// From when on the oldest window is final.
+  /// When the oldest window becomes final.
   private(set) var due: Instant
 
   init(_ plan: WindowPlan, horizon: TimeSpan, cells: Int) {
@@ -67,7 +67,7 @@ struct AvailabilityWindows: Sendable {
     windows.append(Window(start: start, end: plan.end(after: start), cells: empty))
   }
 
-  /// Finds the end of the newest window anew, since a steady window may begin before it.
+  /// Recomputes the end of the newest window, since a steady window may begin before it.
   mutating func replan() {
     windows[windows.count - 1].end = plan.end(after: windows[windows.count - 1].start)
     due = windows[0].end + horizon

@@ -2,18 +2,19 @@ import Raft
 
 /// Tracks whether voters catch up with their group's commit index.
 ///
-/// A voter has caught up when, at the end of a window, it has applied all that its group had committed some time before: it
-/// hears of commits only later. It has to catch up when it joins, and again when it comes back from being down.
+/// A voter has caught up when, at the end of a window, it has applied everything that its group had committed some time
+/// earlier, since it learns of commits with a delay. It must catch up when it joins, and again when it recovers from
+/// being down.
 struct CatchUpTracker: Sendable {
   private struct Group: Sendable {
-    /// The window that is looked at: its number from 1, and its end.
+    /// The current window's number, from 1, and its end.
     var window = 0
     var end = Instant.zero
     /// The highest commit index that any voter knew so far.
     var committed = LogIndex.zero
     /// What had been committed at an earlier window's end, and is due next.
     var next = (committed: LogIndex.zero, at: Instant.zero)
-    /// What voters are to have applied.
+    /// The index that voters must have applied.
     var due = LogIndex.zero
 
     mutating func begin(windowTo now: Instant, timeout: TimeSpan) {
@@ -28,7 +29,7 @@ struct CatchUpTracker: Sendable {
 
   private struct Voter: Sendable {
     var group: Int
-    /// The last window in which it worked.
+    /// The last window in which it was running.
     var window = 0
     var applied = LogIndex.zero
     var hasCaughtUp = false
@@ -42,17 +43,17 @@ struct CatchUpTracker: Sendable {
   /// By node.
   private var voters: [Voter?] = []
 
-  /// `timeout` is how long a voter may take at least to apply what was committed.
+  /// `timeout` is the minimum time that a voter is given to apply a committed entry.
   init(timeout: TimeSpan) { self.timeout = timeout }
 
-  /// A node has a vote from now on.
+  /// Starts tracking a voter.
   mutating func add(_ node: NodeID, group: Int) {
     while groups.count <= group { groups.append(Group()) }
     while voters.count <= node.slot { voters.append(nil) }
     voters[node.slot] = Voter(group: group, window: groups[group].window)
   }
 
-  /// A node has no vote any more.
+  /// Stops tracking a node that is no longer a voter.
   mutating func remove(_ node: NodeID) {
     if voters.indices.contains(node.slot) { voters[node.slot] = nil }
   }
@@ -71,7 +72,7 @@ struct CatchUpTracker: Sendable {
     voters[node.slot] = voter
   }
 
-  /// The voters that work at the end, and never caught up since they joined or came back.
+  /// The voters that are running at the end, and have not caught up since they joined or recovered.
   func stragglers(names: NameTable) -> [Summary.Straggler] {
     voters.enumerated().compactMap { slot, voter in
       guard let voter, !voter.hasCaughtUp else { return nil }

@@ -1,6 +1,6 @@
 import Raft
 
-/// Remembers what may have caused an outage for as long as one can still be reported.
+/// Keeps the possible causes of outages for as long as such an outage can still be reported.
 struct CauseFinder: Sendable {
   private struct Fault: Sendable {
     var id: FaultID
@@ -32,7 +32,7 @@ struct CauseFinder: Sendable {
   /// How many past events are held.
   var count: Int { faults.count + losses.count }
 
-  /// Whether it is time to forget what cannot matter any more.
+  /// Whether enough events have accumulated to prune them.
   var wantsPruning: Bool { count >= pruneAt }
 
   mutating func add(_ id: FaultID, label: String, start: Instant, end: Instant?) {
@@ -47,7 +47,7 @@ struct CauseFinder: Sendable {
     losses.append(Loss(interval, group: group, names: names))
   }
 
-  /// Forgets what ended before any outage that may still be reported.
+  /// Drops the events that ended before any outage that may still be reported.
   mutating func prune(before earliest: Instant) {
     func matters(_ end: Instant?) -> Bool { end.map { $0 + threshold >= earliest } ?? true }
     faults.removeAll { !matters($0.end) }
@@ -55,10 +55,10 @@ struct CauseFinder: Sendable {
     pruneAt = max(64, 2 * count)
   }
 
-  /// The cause of an outage that began at `start`; `current` is the loss of leadership that lasts.
+  /// The cause of an outage that began at `start`; `current` is the ongoing loss of leadership, if any.
   ///
-  /// What began within the threshold after the last success may have caused the outage (later than that, it was an
-  /// outage already), and what ended within the threshold before may still have.
+  /// An event is a candidate if it began at most the threshold after the last success (any later, the outage had
+  /// already begun), and ended at most the threshold before it.
   func cause(of start: Instant, group: Int, current: ElectionTracker.Leaderless?, names: NameTable) -> String {
     func touches(_ from: Instant, _ to: Instant?) -> Bool {
       from <= start + threshold && (to.map { start <= $0 + threshold } ?? true)
@@ -77,7 +77,7 @@ struct CauseFinder: Sendable {
   }
 }
 
-/// Names a fault whose end is not known yet.
+/// Identifies a fault whose end is not known yet.
 package struct FaultID: Hashable, Sendable {
   var rawValue: Int
 }

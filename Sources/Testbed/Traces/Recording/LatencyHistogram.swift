@@ -12,7 +12,6 @@ package struct LatencyHistogram: Hashable, Sendable {
   private var largest: Int64 = 0
   private var counts: [Int] = []
 
-  /// Makes an empty histogram.
   package init() {}
 
   /// The largest value; nil when there is none.
@@ -47,7 +46,7 @@ package struct LatencyHistogram: Hashable, Sendable {
     largest = Swift.max(largest, other.largest)
   }
 
-  /// Forgets all values and keeps the memory.
+  /// Removes all values and keeps the capacity.
   package mutating func removeAll() {
     guard count > 0 else { return }
     for bucket in LatencyHistogram.bucket(of: smallest)...LatencyHistogram.bucket(of: largest) { counts[bucket] = 0 }

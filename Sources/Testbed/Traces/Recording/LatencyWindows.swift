@@ -20,7 +20,7 @@ extension OperationKind {
   }
 }
 
-/// Places for every site and kind of operation in one dense array.
+/// Maps each site and kind of operation to an index in one dense array.
 struct CellGrid: Sendable {
   /// How many kinds of operation there are.
   static let kinds = OperationKind.allCases.count
@@ -79,9 +79,9 @@ struct CellGrid: Sendable {
 
 /// Latencies of a window, a site and a kind.
 struct LatencyCell: Sendable {
-  /// Latencies of operations that ended well.
+  /// Latencies of successful operations.
   var latencies = LatencyHistogram()
-  /// How many of them kept the SLO.
+  /// How many of them met the SLO.
   var good = 0
   /// Operations that failed without being sent.
   var shed = 0
@@ -133,7 +133,7 @@ struct LatencyWindows: Sendable {
     replan()
   }
 
-  /// Finds the end of the current window anew, since a steady window may begin before it.
+  /// Recomputes the end of the current window, since a steady window may begin before it.
   mutating func replan() { end = plan.end(after: start) }
 
   /// Writes the last rows of a run that ends at `end`.

@@ -1,13 +1,13 @@
 import Raft
 import RaftBase
 
-/// The names that people gave to sites, nodes and groups: identifiers become names here, on the way to the traces.
+/// Maps the IDs of sites, nodes and groups to the human-readable names used in traces.
 package struct NameTable: Sendable {
-  /// The sites' names by number.
+  /// The sites' names by ID.
   package private(set) var sites: [String]
-  /// The groups' names by number.
+  /// The groups' names by ID.
   package private(set) var groups: [String]
-  /// In pages, since numbers lie far apart, and a table that a writer on another thread has, too, is copied for each new name.
+  /// Paged, because IDs are sparse, and because each new name copies a table that is shared with a writer thread.
   private var pages: [[Node?]] = []
   private static let pageLength = 256
 

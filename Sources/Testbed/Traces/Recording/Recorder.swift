@@ -2,22 +2,21 @@ import Raft
 import RaftKeyValue
 import RaftWorkload
 
-/// Turns what happens in a run into the rows of its trace files. Pure: it is told the time and does no I/O.
+/// Turns a run's events into the rows of its trace files. It reads no clock and does no I/O.
 ///
 /// Operations must be reported in the order in which they ended, each at most ``RecorderSettings/horizon`` after its
 /// intended start, and those still pending at the end of the run as `unknown` before ``finish(at:)``. The caller
 /// takes the rows from ``rows`` and empties it, at the latest when ``hasManyRows`` says so.
 ///
-/// Some rows come later than what they tell of: a window of intended starts when no operation can end in it any more, an
-/// outage when none can end that waited through it.
+/// Some rows are delayed: a window of intended starts until all its operations must have ended, and an outage until all
+/// operations that waited through it must have.
 package struct Recorder: Sendable {
-  /// The rows not taken yet.
+  /// The rows that the caller has not drained yet.
   package var rows = TraceRows()
   /// The names of sites, nodes and groups; nodes may be added while the run goes on.
   package var names: NameTable
-  /// The settings.
   package let settings: RecorderSettings
-  /// The recorder is told simulated time, except in rows that it is given whole.
+  /// The recorder's inputs are in simulated time, except for complete rows that are passed in.
   package let clock: RunClock
 
   private var grid: CellGrid
@@ -36,10 +35,10 @@ package struct Recorder: Sendable {
   private var catchingUp: CatchUpTracker
   private var now = Instant.zero
 
-  /// How many past events are remembered as possible causes of outages: bounded by what is recent.
+  /// How many past events are kept as possible causes of outages. Only recent ones are, so this is bounded.
   var rememberedCauses: Int { causes.count }
 
-  /// Makes a recorder for a run that begins at instant zero with the groups that have names.
+  /// Makes a recorder for a run that begins at instant zero with the groups in `names`.
   package init(names: NameTable, settings: RecorderSettings, clock: RunClock = RunClock()) {
     self.clock = clock
     self.names = names
@@ -56,7 +55,7 @@ package struct Recorder: Sendable {
     catchingUp = CatchUpTracker(timeout: settings.outageThreshold)
   }
 
-  /// Whether enough rows have gathered to be worth taking.
+  /// Whether enough rows have accumulated to be worth draining.
   package var hasManyRows: Bool {
     rows.latency.count >= 1_024 || rows.availability.count >= 1_024 || rows.traffic.count >= 1_024
   }
@@ -111,7 +110,7 @@ package struct Recorder: Sendable {
       }
   }
 
-  /// Tells the time: closes the windows that cannot change any more. Operations tell it too.
+  /// Advances time, and closes the windows that are final. Recording an operation also does this.
   package mutating func advance(to instant: Instant) {
     guard instant > now else { return }
     now = instant
@@ -121,7 +120,8 @@ package struct Recorder: Sendable {
     while availabilityWindows.due < now { availabilityWindows.close(grid: grid, into: &rows.availability) }
   }
 
-  /// Gives a weight to a span of simulated time that begins after all that was recorded. Its borders are whole microseconds.
+  /// Gives a weight to a span of simulated time that begins after all that was recorded. Its boundaries are whole
+  /// microseconds.
   package mutating func beginSteadyWindow(from start: Instant, to end: Instant, weight: Int) {
     clock.addWindow(from: start, to: end, weight: weight)
     rows.segments.append(SegmentRow(start: clock.run(start), end: clock.run(end: end), weight: weight))
@@ -130,11 +130,11 @@ package struct Recorder: Sendable {
     summary.warmup = clock.simulated(.zero + settings.warmup)
   }
 
-  /// Gives the summary of a sampled run the error of the bill, whose rows have just been added.
+  /// Adds the cost's standard error to the summary of a sampled run. Call it right after adding the cost rows.
   package mutating func estimateCost(variance: Double) {
     summary.cost = Estimate(total: Double(rows.cost.reduce(0) { $0 + $1.cost }) / 1e9, variance: variance)
     guard settings.weights != nil else { return }
-    // Weighted runs model the number of protocol messages; their tests hold bytes to a tenth.
+    // Weighted runs model the number of protocol messages; their tests bound the error in bytes at 10 %.
     let transfer = rows.cost.filter { $0.kind == .transfer }.reduce(0) { $0 + $1.cost }
     summary.cost = summary.cost?.widened(by: Double(transfer) / 1e10)
   }
@@ -142,7 +142,7 @@ package struct Recorder: Sendable {
   /// When the load ends, in simulated time.
   private var loadEnd: Instant { settings.load.map { clock.simulated(.zero + $0) } ?? .distantFuture }
 
-  /// Ends the run: writes all windows up to `end`, the outages that last, and the faults that were not ended.
+  /// Ends the run: writes all windows up to `end`, and the ongoing outages and faults.
   package mutating func finish(at end: Instant) -> Summary {
     let end = end.inMicroseconds
     advance(to: end)
@@ -189,7 +189,7 @@ package struct Recorder: Sendable {
   }
 }
 
-// What happens to nodes and groups.
+// Node and group events.
 extension Recorder {
   /// Records that a group begins, which need not have a name.
   package mutating func groupBegan(_ group: Int, at: Instant) {
@@ -213,7 +213,7 @@ extension Recorder {
     elections[group].lost(node, at: at, trigger: cause)
   }
 
-  /// Records that the lost leader works again and leads as before: it was paused or cut off too briefly to be replaced.
+  /// Records that the lost leader has resumed leading: it was paused or partitioned too briefly to be replaced.
   package mutating func leaderResumed(group: Int = 0, node: NodeID, at: Instant) {
     guard let interval = elections[group].resumed(node, at: at) else { return }
     summary.addLeaderless(from: interval.start, to: at)
@@ -221,7 +221,7 @@ extension Recorder {
     pruneCauses()
   }
 
-  /// Records that a node asks for votes, or whether it would get them.
+  /// Records that a node started an election or a pre-vote.
   package mutating func campaignStarted(group: Int = 0, node: NodeID, term: Term, at: Instant, campaign: Campaign) {
     elections[group].campaignStarted(campaign, term: term, at: at)
   }
@@ -245,7 +245,7 @@ extension Recorder {
     rows.elections[rows.elections.count - 1].weight = weight
   }
 
-  /// Names who asked for the coming changes of a member. The world that reports them does not know.
+  /// Records who requested a member's upcoming changes, which the world that reports them does not know.
   package mutating func attributeChanges(of node: NodeID, to decidedBy: String) { requesters[node] = decidedBy }
 
   /// Records a change of voters or fleet.
@@ -273,7 +273,7 @@ extension Recorder {
     if change == .remove { requesters[node] = nil }
   }
 
-  /// Records what a node sent, received and worked in a window; busy times are nil when they are not known.
+  /// Records a node's traffic and busy times in a window; busy times are nil if unknown.
   ///
   /// `departed` names a node whose ID may belong to another one by now.
   package mutating func traffic(
@@ -298,7 +298,7 @@ extension Recorder {
     rows.switchCommands.append(SwitchRow(at: at, order: order))
   }
 
-  /// Records a fault whose end is known, that is instantaneous, or that was not done.
+  /// Records a fault whose end is known, that is instantaneous, or that was not injected.
   package mutating func fault(_ row: FaultRow) {
     rows.faults.append(row)
     faultCount += 1

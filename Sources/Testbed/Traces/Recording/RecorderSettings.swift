@@ -2,14 +2,13 @@ import Raft
 import RaftKeyValue
 import RaftWorkload
 
-/// How long an operation may take to count as good.
+/// The latency limits within which an operation counts towards goodput.
 package struct LatencySLO: Hashable, Sendable {
-  /// The bound for reads; nil: any time is good.
+  /// The limit for reads; nil for none.
   package var read: TimeSpan?
-  /// The bound for writes; nil: any time is good.
+  /// The limit for writes; nil for none.
   package var write: TimeSpan?
 
-  /// Makes an objective.
   package init(read: TimeSpan? = nil, write: TimeSpan? = nil) {
     self.read = read
     self.write = write
@@ -18,11 +17,9 @@ package struct LatencySLO: Hashable, Sendable {
 
 /// Which operations get a row in `latency.csv`.
 package enum LatencySelection: Hashable, Sendable {
-  /// Every one.
   case all
   /// A share of them, chosen by a hash of client and sequence number.
   case share(Ratio)
-  /// None.
   case none
 
   func includes(_ record: OperationRecord) -> Bool {
@@ -42,11 +39,11 @@ package struct RecorderSettings: Hashable, Sendable {
   package var window: TimeSpan
   /// How long after its intended start an operation may still end: an availability window is written that much later.
   package var horizon: TimeSpan
-  /// What the summary leaves out at the beginning of the run.
+  /// The initial period that the summary excludes.
   package var warmup: TimeSpan
   /// How long an interval without success must be to be an outage; positive.
   package var outageThreshold: TimeSpan
-  /// When operations count as good.
+  /// The latency SLO.
   package var objective: LatencySLO
   /// Which operations get a row of their own.
   package var latencies: LatencySelection
@@ -57,7 +54,7 @@ package struct RecorderSettings: Hashable, Sendable {
   /// Nil unless operations are weighted.
   package var weights: Summary.Weights?
 
-  /// Makes settings; throws when a length that must be positive is not, or another one is negative.
+  /// Throws if a duration that must be positive is not, or if another one is negative.
   package init(
     window: TimeSpan = .seconds(1), horizon: TimeSpan = .seconds(30), warmup: TimeSpan = .zero,
     outageThreshold: TimeSpan = .seconds(1), objective: LatencySLO = LatencySLO(),
@@ -80,7 +77,7 @@ package struct RecorderSettings: Hashable, Sendable {
   }
 }
 
-/// Why settings for a recorder are refused.
+/// Why a recorder's settings are invalid.
 package enum RecorderError: Error, Hashable, Sendable, CustomStringConvertible {
   /// A length must be positive.
   case notPositive(String)
@@ -89,7 +86,7 @@ package enum RecorderError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The horizon spans more than 100,000 windows, all of which would be held in memory.
   case tooManyWindows
 
-  /// One sentence for people.
+  /// A one-sentence error message.
   package var description: String {
     switch self {
     case .notPositive(let what): "the \(what) must be longer than zero"

@@ -1,6 +1,6 @@
 import Raft
 
-/// What a run comes to, for the table at its end. Only operations meant to start after the warm-up count.
+/// A run's results, for the table printed at its end. Only operations whose intended start is after the warm-up count.
 ///
 /// Times are on the run's clock. In a sampled run, counts, durations and percentiles are weighted estimates.
 package struct Summary: Hashable, Sendable {
@@ -10,15 +10,15 @@ package struct Summary: Hashable, Sendable {
     package var site: String
     /// The kind of operation, or `all`.
     package var operation: String
-    /// Operations that ended well.
+    /// Operations that succeeded.
     package var ok: Int
     /// Operations that certainly took no effect.
     package var failed: Int
     /// Operations whose effect is unknown.
     package var unknown: Int
-    /// Those that ended well and within the SLO.
+    /// Operations that succeeded within the SLO.
     package var good: Int
-    /// Latencies of those that ended well; nil when none did.
+    /// Latencies of successful operations; nil if there were none.
     package var latencies: LatencyWindowRow.Percentiles?
     /// The failed operations that the load generator never sent; nil in formats before 4.
     package var shed: Int?
@@ -27,9 +27,8 @@ package struct Summary: Hashable, Sendable {
     package var offered: Int { ok + failed + unknown }
   }
 
-  /// A voter that never held what its group had committed.
+  /// A voter that never caught up with its group's commit index.
   package struct Straggler: Hashable, Sendable {
-    /// The voter.
     package var node: String
     /// The last entry that it applied.
     package var applied: LogIndex
@@ -59,7 +58,7 @@ package struct Summary: Hashable, Sendable {
   package var late: Int
   /// Whether any read of the run found a value.
   package var readsFoundValues: Bool
-  /// Voters that work at the end of the run, and never caught up since they joined or came back.
+  /// Voters that are running at the end of the run, and have not caught up since they joined or recovered.
   package var stragglers: [Straggler]
   /// Nil unless the run is sampled.
   package var sampling: Sampling?
@@ -77,7 +76,7 @@ package struct Summary: Hashable, Sendable {
     }
   }
 
-  /// What the estimates of a sampled run rest on.
+  /// The simulated time and the error estimates of a sampled run.
   package struct Sampling: Hashable, Sendable {
     /// How much of the run was simulated.
     package var simulated: TimeSpan
@@ -113,6 +112,6 @@ package struct Summary: Hashable, Sendable {
   /// How long the load lasted after the warm-up: the time by which goodput is divided.
   package var measured: TimeSpan { max(loadEnd - start, .zero) }
 
-  /// Operations of a line per second that ended well and within the SLO; nil when no time was measured.
+  /// A line's operations per second that succeeded within the SLO; nil if no time was measured.
   package func goodput(of line: Line) -> Rate? { Rate(Int64(line.good), in: measured) }
 }

@@ -95,7 +95,7 @@ struct SummaryBuilder: Sendable {
     union(intervals).reduce(.zero) { $0 + (clock.weighted($1.end) - clock.weighted($1.start)) }
   }
 
-  /// What intervals cover after the warm-up, in pieces that do not overlap.
+  /// The union of the intervals after the warm-up, as disjoint intervals.
   private func union(_ intervals: [OutageDetector.Interval]) -> [OutageDetector.Interval] {
     var pieces: [OutageDetector.Interval] = []
     var reached = warmup

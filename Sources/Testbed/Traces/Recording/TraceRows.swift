@@ -1,4 +1,4 @@
-/// Rows on their way from the recorder to the files.
+/// Rows buffered between the recorder and the files.
 package struct TraceRows: Sendable {
   /// Rows of `latency.csv`.
   package var latency: [LatencyRow] = []
@@ -33,10 +33,9 @@ package struct TraceRows: Sendable {
   /// Rows of `switch.csv`.
   package var switchCommands: [SwitchRow] = []
 
-  /// Makes an empty set.
   package init() {}
 
-  /// Forgets all rows and keeps the memory.
+  /// Removes all rows and keeps the capacity.
   package mutating func removeAll() {
     latency.removeAll(keepingCapacity: true)
     latencyWindows.removeAll(keepingCapacity: true)

@@ -56,7 +56,7 @@ package struct CostRow: TraceRow {
     self.cost = cost
   }
 
-  /// Makes a line for data.
+  /// Makes a line for data transfer.
   package init(from source: String, to destination: String, bytes: Int, crossZoneBytes: Int? = nil, cost: Int64) {
     kind = .transfer
     item = "\(source)>\(destination)"

@@ -19,10 +19,10 @@ package struct InstanceRow: TraceRow {
   package var end = Instant.zero
   package var endedBy = InstanceEnd.endOfRun
 
-  /// From the request until the node was ready, by the times as the file shows them.
+  /// The time from the request until the node was ready, computed from the file's rounded times.
   package var timeToReady: TimeSpan? { ready.map { Fixed.span(from: requested, to: $0) } }
 
-  /// Whether its node became ready before it had to stop taking work.
+  /// Whether its node became ready before it began draining.
   package var hasServed: Bool { ready.map { $0 < draining ?? .distantFuture } ?? false }
 
   package static var blank: Self { Self() }

@@ -1,18 +1,17 @@
 import Raft
 import RaftBase
 
-/// What a run directory says of itself, in `manifest.json`.
+/// A run directory's metadata, in `manifest.json`.
 package struct Manifest: Hashable, Sendable {
   /// The file's name.
   package static let fileName = "manifest.json"
 
-  /// The format of the directory: that of this program, or the older one in which it was found.
+  /// The directory's format: the current one, or the older one that it was written in.
   package internal(set) var format = RunFormat.current
   /// The spec's name.
   package var name: String
   /// The world, such as `simulated`.
   package var world: String
-  /// The seed.
   package var seed: UInt64
   /// The spec as it was run, defaults and overrides included.
   package var spec: String
@@ -24,22 +23,22 @@ package struct Manifest: Hashable, Sendable {
   package var congestion: String?
   /// How long the run lasted on its own clock.
   package var duration: TimeSpan
-  /// What the checks said; nil when they were not made.
+  /// The result of the checks; nil if they were not run.
   package var verdict: String?
-  /// What the checks said before the links were found not to be what the run says; nil while that is not so.
+  /// The original verdict, if it was overruled because the links did not match the spec; otherwise nil.
   package private(set) var overruled: String?
-  /// Whether the run went on to its end.
+  /// Whether the run ran to completion.
   package var isComplete: Bool
-  /// When the load ended, on the run's own clock; nil while the run goes on, and in the first format.
+  /// When the load ended, on the run's own clock; nil during the run, and in the first format.
   package var loadEnd: TimeSpan?
-  /// The table that ended the run; nil while it goes on, and in the first format.
+  /// The run's results; nil during the run, and in the first format.
   package var summary: Summary?
-  /// What makes the run's figures say less than they seem to, a sentence each.
+  /// Caveats on the run's metrics, a sentence each.
   package var remarks: [String]
-  /// The trace files, in the order of ``TraceFile``; empty while the run goes on.
+  /// The trace files, in the order of ``TraceFile``; empty during the run.
   package var files: [FileDigest]
 
-  /// Makes the manifest of a run that begins.
+  /// Makes the initial manifest of a run.
   package init(
     name: String, world: String, seed: UInt64, spec: String, version: String, host: HostFacts = .current,
     duration: TimeSpan = .zero, verdict: String? = nil, overruled: String? = nil, isComplete: Bool = false,
@@ -61,12 +60,12 @@ package struct Manifest: Hashable, Sendable {
     self.files = files
   }
 
-  /// The verdict on a run whose links were not what it says: its numbers stand for nothing.
+  /// The verdict on a run whose links did not match the spec, so that its metrics are meaningless.
   package static let invalid = "invalid"
-  /// The verdict that is never overruled: what clients saw was wrong, whatever the links were.
+  /// The verdict that is never overruled: clients saw incorrect results, regardless of the links.
   private static let fail = "fail"
 
-  /// Makes the verdict ``invalid``, or what it was before that when the links are found to be right after all.
+  /// Sets the verdict to ``invalid``, or restores the original one if the links turn out to be as configured.
   package mutating func judge(linksAreAsConfigured: Bool) {
     if linksAreAsConfigured {
       guard verdict == Manifest.invalid else { return }

@@ -1,12 +1,11 @@
 import RaftBase
 
-/// The directory that a run writes into: created or taken over at the start, locked until the end.
+/// A run's output directory: created or reused at the start, and locked until the end.
 ///
-/// A directory is a run directory when it is empty, new, or has a `manifest.json`. Taking one over removes the trace
-/// files of the earlier run (one spec and seed give the same bytes again) and its ``DerivedOutputs``, and nothing else. A manifest
-/// that says `"complete": false` is there from the first moment on, so a run that was killed leaves a run directory too.
+/// A directory is a run directory if it is empty, new, or has a `manifest.json`. Reusing one removes the trace files of
+/// the earlier run (the same spec and seed reproduce them exactly) and its ``DerivedOutputs``, and nothing else. A
+/// manifest with `"complete": false` is written first, so a killed run also leaves a run directory.
 package final class RunDirectory {
-  /// The directory's path.
   package let path: String
   /// Held open for the lock on it.
   private let lock: OpenFile<TraceError>
@@ -15,7 +14,7 @@ package final class RunDirectory {
   private var written: [String] = []
   private let tookOver: Bool
 
-  /// The name of a run's directory; throws ``TraceError/badName(_:)`` when a part is no plain file name.
+  /// The name of a run's directory; throws ``TraceError/badName(_:)`` if a part is not a plain file name.
   package static func name(spec: String, world: String, seed: UInt64) throws(TraceError) -> String {
     for part in [spec, world] {
       let isPlain = part.utf8.allSatisfy { byte in
@@ -33,10 +32,10 @@ package final class RunDirectory {
     return "\(spec)-\(world)-\(seed)"
   }
 
-  /// Creates the directory with its parents, or takes over an earlier run's, and writes a first manifest.
+  /// Creates the directory with its parents, or reuses an earlier run's, and writes an initial manifest.
   ///
-  /// When that fails, what was created is removed again and an earlier run is left as it was, except that its manifest
-  /// may say already that it is not complete.
+  /// On failure, anything created is removed and an earlier run is left unchanged, except that its manifest may already
+  /// be marked incomplete.
   package init(path: String, manifest: Manifest) throws(TraceError) {
     self.path = path
     var made: [String] = []
@@ -62,7 +61,7 @@ package final class RunDirectory {
     tookOver = isRun
   }
 
-  /// Opens the directory of a run that ended, to add to it; throws ``TraceError/inUse(path:)`` while the run goes on.
+  /// Opens the directory of a finished run, to add to it; throws ``TraceError/inUse(path:)`` if the run is in progress.
   package init(ended path: String) throws(TraceError) {
     self.path = path
     let open = try OpenFile<TraceError>.open(path)
@@ -73,26 +72,27 @@ package final class RunDirectory {
     tookOver = true
   }
 
-  /// The path of a trace file, which is this run's from now on.
+  /// Returns the path of a trace file, and marks the file as this run's.
   func claim(_ file: TraceFile) -> String {
     let path = "\(path)/\(file.name)"
     written.append(path)
     return path
   }
 
-  /// Has ``abandon()`` remove the files that the manifest's spec names, unless the manifest stays. Paths are relative.
+  /// Registers the spec's input files for removal by ``abandon()``, unless the directory was reused. Paths are
+  /// relative.
   package func claim(inputs: [String], subdirectory: String) {
     guard !tookOver else { return }
     written += inputs.map { "\(path)/\($0)" }
     created.append("\(path)/\(subdirectory)")
   }
 
-  /// Replaces the manifest in one step.
+  /// Replaces the manifest atomically.
   package func replace(manifest: Manifest) throws(TraceError) { try RunDirectory.write(manifest, to: path) }
 
   /// Undoes a start that failed: removes this run's files and the directories that were made for it.
   ///
-  /// A directory that was taken over stays a run directory, of a run that is not complete.
+  /// A reused directory remains a run directory, with an incomplete run.
   package func abandon() {
     RunDirectory.remove(
       directories: created, files: tookOver ? written : written + ["\(path)/\(Manifest.fileName)"])
@@ -132,16 +132,16 @@ package final class RunDirectory {
 }
 
 extension RunDirectory {
-  /// A file that is not what the manifest says.
+  /// A file that does not match the manifest.
   package enum Discrepancy: Hashable, Sendable, CustomStringConvertible {
     /// The file cannot be read.
     case unreadable(name: String, error: TraceError)
-    /// The file has another length.
+    /// The file has the wrong length.
     case length(name: String, found: Int, expected: Int)
-    /// The file has the right length and another checksum.
+    /// The file has the right length and the wrong checksum.
     case checksum(name: String, found: String, expected: String)
 
-    /// One line for people.
+    /// A one-line message.
     package var description: String {
       switch self {
       case .unreadable(let name, let error): "\(name): \(error)"
@@ -151,8 +151,8 @@ extension RunDirectory {
     }
   }
 
-  /// Compares the files of a run directory with its manifest; nothing found means that all are as they were written, or
-  /// say the same after a spreadsheet saved them again.
+  /// Compares the files of a run directory with its manifest. An empty result means that all are unchanged, or have the
+  /// same content after a spreadsheet saved them again.
   package static func verify(_ path: String) throws(TraceError) -> [Discrepancy] {
     var found: [Discrepancy] = []
     for file in try Manifest(directory: path).files {

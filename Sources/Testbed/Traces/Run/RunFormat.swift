@@ -2,9 +2,9 @@
 ///
 /// `docs/formats.md` says which version of the program wrote which one. Readers read all of them.
 package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
-  /// The first one; some of its figures follow older definitions, see ``metricsWithOlderDefinitions``.
+  /// Some of its metrics follow older definitions; see ``metricsWithOlderDefinitions``.
   case first = 1
-  /// Adds the end of the load, the table that ended the run, and remarks to the manifest.
+  /// Adds the end of the load, the summary, and remarks to the manifest.
   case second = 2
   /// Adds weights, `segments.csv`, zones, and standard errors.
   case third = 3
@@ -17,7 +17,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   /// Orders by age, oldest first.
   package static func < (left: RunFormat, right: RunFormat) -> Bool { left.rawValue < right.rawValue }
 
-  /// Which figures follow older definitions than the current ones, a file or two and what is different each.
+  /// The metrics that follow older definitions in this format. Each entry names the files and the difference.
   package var metricsWithOlderDefinitions: [String] {
     switch self {
     case .first:

@@ -1,12 +1,12 @@
 import Raft
 
-/// What the rows of a run come to, for those who compare runs.
+/// Totals over a run's rows, for comparing runs.
 package struct RunTotals: Hashable, Sendable {
   /// Rows of `outages.csv`.
   package private(set) var outages = 0
-  /// Instances that providers took back.
+  /// The number of revoked instances.
   package private(set) var revocations = 0
-  /// The bill, data included, in billionths of a US dollar.
+  /// The total cost, including data transfer, in billionths of a US dollar.
   package private(set) var cost: Int64 = 0
   /// The instances on which a new node started.
   package private(set) var newNodes: [InstanceRow] = []

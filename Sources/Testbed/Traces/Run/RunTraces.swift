@@ -15,13 +15,13 @@ package final class RunTraces {
   package var recorder: Recorder
   /// The run directory.
   package let directory: RunDirectory
-  /// The clock that the files tell; the recorder goes by simulated time.
+  /// The clock used in the files; the recorder uses simulated time.
   package let clock: RunClock
 
   /// Where the large files are written. Other off-thread work belongs there too: more threads would compete for the run's CPU core.
   package let queue = DispatchQueue(label: "traces")
 
-  /// What the rows written so far come to.
+  /// The totals of the rows written so far.
   package private(set) var totals = RunTotals()
 
   private var manifest: Manifest
@@ -46,8 +46,8 @@ package final class RunTraces {
 
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
-  /// `initial` are the keys that exist when the run begins, which its history tells of; `switchCommands` says whether the
-  /// run has a switch between network namespaces, whose control commands are recorded.
+  /// `initial` lists the keys that exist when the run begins, which are recorded in its history. `switchCommands` says
+  /// whether the run has a switch between network namespaces, whose control commands are recorded.
   package init(
     path: String, manifest: Manifest, recorder: Recorder, history: Bool, initial: PreparedKeys? = nil,
     switchCommands: Bool = false
@@ -101,7 +101,7 @@ package final class RunTraces {
   }
 
   deinit {
-    // Of a run that is given up no thread writes on.
+    // Wait for the writer threads, so that none keeps writing after a run is abandoned.
     _ = try? latency?.settled()
     _ = try? history?.settled()
   }
@@ -130,7 +130,7 @@ package final class RunTraces {
     }
   }
 
-  /// Has another thread write the lines of commands that ended: that it could not is thrown by a later call.
+  /// Writes completed commands to the history off-thread. A write error is thrown by a later call.
   package func addToHistory(_ commands: PackedCommands) throws(TraceError) {
     if let failure { throw failure }
     do throws(TraceError) {
@@ -141,7 +141,7 @@ package final class RunTraces {
     }
   }
 
-  /// Whether ``recordReadResult(of:)`` may still learn something.
+  /// Whether ``recordReadResult(of:)`` can still affect the summary.
   package var awaitsValues: Bool { recorder.awaitsValues }
 
   /// Records whether a command that ended has read a value.
@@ -154,7 +154,7 @@ package final class RunTraces {
   /// Records the TCP congestion control that is in force, for the final manifest.
   package func recordCongestionControl(_ name: String) { manifest.congestion = name }
 
-  /// Hands everything recorded so far to the system: after it, the files hold whole rows up to now.
+  /// Flushes everything recorded so far to the OS, so that the files hold complete rows up to now.
   package func flush() throws(TraceError) {
     if let failure { throw failure }
     try drain()
@@ -179,9 +179,9 @@ package final class RunTraces {
 
   /// Ends the run: writes what is left, closes the files, and writes the final manifest.
   ///
-  /// An interrupted run is finished in the same way with `complete: false`. Operations still pending must have been
-  /// recorded as `unknown` before; the verdict may need the summary and is asked for with it, or set later with
-  /// ``RunDirectory/replace(manifest:)``. So are the remarks on it.
+  /// An interrupted run is finished in the same way with `complete: false`. Pending operations must already have been
+  /// recorded as `unknown`. The verdict and the remarks may depend on the summary, so they are computed from it here,
+  /// or set later with ``RunDirectory/replace(manifest:)``.
   package func finish(
     at end: Instant, complete: Bool, verdict: (Summary) -> String?, remarks: (Summary) -> [String] = { _ in [] }
   ) throws(TraceError) -> (summary: Summary, manifest: Manifest) {

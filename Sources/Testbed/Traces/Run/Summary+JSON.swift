@@ -1,9 +1,9 @@
 import Raft
 import RaftBase
 
-// The table that ended a run, as manifests have it.
+// The `summary` member of a manifest.
 extension Summary {
-  /// The description of the member, which follows that of manifests.
+  /// The member's reference documentation, which comes after the manifest's.
   static let reference = """
     `summary` covers the operations scheduled to start after the warm-up:
 
@@ -77,7 +77,7 @@ extension Summary {
     }
   }
 
-  /// Reads what ``write(to:)`` wrote; members may stand in any order.
+  /// Reads what ``write(to:)`` wrote; members may appear in any order.
   init(from reader: inout JSONReader) throws(UserFileError) {
     var (lengths, spans, counts) = ([String: Int64](), [String: Int64](), [String: Int]())
     var readsFoundValues: Bool?
@@ -188,7 +188,7 @@ extension Summary.Line {
       switch name {
       case "site", "operation": texts[name] = try reader.string()
       case "offered", "ok", "failed", "shed", "unknown", "good": counts[name] = try reader.count()
-      // It follows from the others.
+      // Derived from the other members.
       case "goodput_per_s":
         if try !reader.skipNull() { _ = try reader.fixed(decimals: 3, expected: "a rate with three decimals") }
       case "p50_ms", "p90_ms", "p95_ms", "p99_ms", "p999_ms", "max_ms":

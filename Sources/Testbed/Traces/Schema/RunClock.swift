@@ -30,7 +30,7 @@ package struct RunClock: Sendable {
 
   package var isSampled: Bool { table != nil }
 
-  /// Adds a window that begins after all others, and before anything is recorded of it.
+  /// Adds a window that begins after all others. Call it before anything in the window is recorded.
   func addWindow(from start: Instant, to end: Instant, weight: Int) {
     table!.windows.withLock { windows in
       precondition(start < end && weight > 1 && start >= windows.last?.end ?? .zero, "windows overlap or are empty")
@@ -67,7 +67,7 @@ package struct RunClock: Sendable {
     return simulated < window.end ? window : nil
   }
 
-  /// For how many operations one stands that was meant to start at an instant of simulated time.
+  /// The weight of an operation whose intended start is at this instant of simulated time.
   @inline(__always)
   package func weight(at simulated: Instant) -> Int { window(at: simulated)?.weight ?? 1 }
 
@@ -97,7 +97,7 @@ package struct RunClock: Sendable {
     return window.start + window.offset + (simulated - window.start) * Int64(window.weight)
   }
 
-  /// How much of the run an interval of simulated time stands for, from its ends as files show them.
+  /// How much of the run an interval of simulated time stands for, computed from its ends as rounded in the files.
   func weightedSpan(from start: Instant, to end: Instant) -> TimeSpan {
     weighted(end.inMicroseconds) - weighted(start.inMicroseconds)
   }

@@ -32,9 +32,9 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
   case segments = "segments.csv"
   /// Control commands to the switch between network namespaces.
   case `switch` = "switch.csv"
-  /// Links as a capture shows them.
+  /// Link measurements from a packet capture.
   case links = "links.csv"
-  /// Frames as a capture shows them.
+  /// Frames from a packet capture.
   case wire = "wire.csv"
   /// The history of invocations and responses.
   case history = "history.jsonl"
@@ -42,7 +42,7 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
   /// The file's name in the run directory.
   package var name: String { rawValue }
 
-  /// Whether only runs among network namespaces have the file; what a capture shows may be added to them later.
+  /// Whether only netns runs have the file. Files derived from a capture may be added after the run.
   package var needsNamespaces: Bool {
     switch self {
     case .switch, .links, .wire: true

@@ -31,7 +31,7 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case leader
   /// A voter that follows.
   case follower
-  /// A voter that asks whether it would win an election.
+  /// A voter in the pre-vote phase.
   case preCandidate = "pre-candidate"
   /// A voter that asks for votes.
   case candidate
@@ -39,7 +39,7 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case voter
   /// A member without a vote.
   case learner
-  /// A stateless fan-out device for replication.
+  /// A stateless relay for log replication.
   case secretary
   /// A stateless server of reads.
   case observer
@@ -79,7 +79,7 @@ package enum ElectionTrigger: String, Hashable, Sendable, WordField {
   case revocation
   /// The leader left the group.
   case removal
-  /// The leader gave up by itself: check quorum, or a message of a higher term.
+  /// The leader stepped down, because of check quorum or a message with a higher term.
   case stepDown = "step-down"
   /// The leader transferred leadership.
   case transfer
@@ -94,7 +94,7 @@ package enum OutageKind: String, Hashable, Sendable, WordField {
   /// Operations that change the store.
   case write
 
-  /// What an operation of a kind counts as: what also writes is a write.
+  /// Classifies a kind of operation; any operation that writes counts as a write.
   @inline(__always)
   package init(_ kind: OperationKind) {
     self =
@@ -122,7 +122,7 @@ package enum MembershipChange: String, Hashable, Sendable, WordField {
   /// The node's spot instance was revoked.
   case revoke
 
-  /// Whether it is one of the fleet, and not of a group's members.
+  /// Whether the change concerns the fleet rather than a group's members.
   var isOfFleet: Bool {
     switch self {
     case .hire, .dismiss, .revoke: true
@@ -147,21 +147,21 @@ package enum InstanceEnd: String, Hashable, Sendable, WordField {
 package enum LinkVerdict: String, Hashable, Sendable, WordField {
   /// It did, as far as its packets can show.
   case ok
-  /// Packets came through where the link was cut.
+  /// Packets were delivered while the link was cut.
   case leaky
-  /// More or fewer packets were lost than its loss allows.
+  /// More or fewer packets were lost than its loss rate allows.
   case lossy
-  /// More or fewer packets came twice than its duplication allows.
+  /// More or fewer packets were duplicated than its duplication rate allows.
   case repeating
-  /// Packets overtook others although the link keeps order.
+  /// Packets were reordered although the link preserves order.
   case disordered
   /// Packets took longer than the model says.
   case late
   /// Packets took less time than the model says.
   case early
-  /// Less came through in a second than should have.
+  /// Throughput in some second was lower than expected.
   case slow
-  /// More came through in a second than its bandwidth allows.
+  /// Throughput in some second exceeded its bandwidth.
   case fast
   /// There were too few packets to say.
   case unchecked
@@ -169,11 +169,11 @@ package enum LinkVerdict: String, Hashable, Sendable, WordField {
 
 /// The outcome of a fault.
 package enum FaultOutcome: String, Hashable, Sendable, WordField {
-  /// It was done.
+  /// It was injected.
   case injected
   /// It had no target.
   case skipped
-  /// It could not be done.
+  /// It could not be injected.
   case failed
 }
 
